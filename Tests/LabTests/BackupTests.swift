@@ -35,6 +35,17 @@ extension LabSuite {
             try await Self.listArchives(controller, entry)
         }
 
+        @Test("disturbs no client, nor do its verification and health", .enabled(if: Lab.isReal, "make kubernetes-test"))
+        func unnoticed() async throws {
+            let controller = try Controller()
+            for command in [["run", "nightly-backup", "--yes"], ["backups", "verify", "--level", "3"], ["health"]] {
+                try await Clients.undisturbed(by: command.joined(separator: " ")) {
+                    let answer = try await controller.process(command).run()
+                    #expect(answer.code == 0, "\(answer)")
+                }
+            }
+        }
+
         /// Only the owner reads what is stored, and nothing is half done.
         static func check(_ controller: Controller, _ entry: BackupEntry) throws {
             #expect(try controller.openFiles().isEmpty)

@@ -78,7 +78,7 @@ struct EtcdDrill: Sendable {
         writer.deadline = limit
         _ = try await writer.run { running in
             try await Self.wait(for: file)
-            try await body()
+            try await Clients.undisturbed(by: Test.current?.name ?? "a run", body)
             try running.kill()
         }
         let count = try await lab("written", file)
@@ -160,14 +160,15 @@ struct EtcdDrill: Sendable {
             for attempt in 0..<(kills + 8) {
                 var process = controller.process(arguments)
                 process.deadline = .seconds(400)
-                let moment = Duration.milliseconds(Int.random(in: 0...9000, using: &random))
+                // Many kills come sooner, or the run would be over before the last one.
+ let moment = Duration.milliseconds(Int.random(in: 0...min(9000, 80_000 / max(1, kills)), using: &random))
                 let answer = try await process.run { running in
                     guard attempt < kills else { return }
                     try await running.line(withAny: " begins", "stage ")
                     try await Task.sleep(for: moment)
                     try? running.kill()
                 }
-                if answer.code == 0 { return }
+                if answer.code == 0 { return print("\(runbook[0]) was killed \(attempt) times") }
                 try #require(answer.code == -9, "\(answer)")
                 let run = try #require(try await controller.runs().first)
                 if run.status == "done" { return }

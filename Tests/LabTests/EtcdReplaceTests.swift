@@ -55,8 +55,14 @@ extension LabSuite {
             let member = drill.members[1]
             let before = try await drill.memberIDs()
             let began = ContinuousClock.now
+            let lose: @Sendable () async throws -> Void = { try await Lab.here.shell(member, loss.script.replacing("@DATA@", with: topology.data)) }
+            if Lab.isReal {
+                // Requests that fail before HAProxy notices the loss are the cost of the loss, not of the repair.
+                try await lose()
+                try await UpgradeDrill.waitForMasters(outOfService: [member])
+            }
             let written = try await drill.writing(through: [drill.members[0], drill.members[2]]) {
-                _ = try await Lab.here.shell(member, loss.script.replacing("@DATA@", with: topology.data))
+                if !Lab.isReal { try await lose() }
                 let answer = try await drill.process(
                     "etcd-member-replace",
                     "member=\(member)",

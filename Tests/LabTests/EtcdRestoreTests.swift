@@ -41,6 +41,81 @@ extension LabSuite {
             }
         }
 
+        /// Runs a restore, and reports how long it took and how long clients waited.
+        private func restore(_ title: String, _ process: Process) async throws {
+            let clients = try await Clients.during {
+                let answer = try await process.run()
+                try #require(answer.code == 0, "\(answer)")
+                print("\(title): \(answer.output)")
+            }
+            let outage = try #require(clients.outage, "no write succeeded")
+            print("clients, \(title): the first write succeeded after \(Int(outage)) s")
+        }
+
+        @Test("with quorum lost and a host gone, the survivor's data is restored; the host rejoins later", .enabled(if: Lab.isThorough, "make endurance"))
+        func withoutHost() async throws {
+            let drill = try await EtcdDrill()
+            _ = try await drill.etcdctl("put", "/lab/later", "kept")
+            let before = try await keys(drill)
+            try await Lab.here.run("fault", "power", "off", "master3")
+            try await Lab.here.shell("master2", EtcdDrill.destroy.replacing("@DATA@", with: drill.topology.data))
+            let saved = try await drill.process("etcd-save-member", "member=master1").run()
+            let backup = try #require(try await drill.controller.backups().backups.first, "\(saved)").id
+            let without = ["--without", "master3"]
+            let unconfirmed = try await drill.process("etcd-restore", "backup=\(backup)", "confirm=lab", more: without).run()
+            #expect(unconfirmed.code == 4 && unconfirmed.errors.contains("poweredOff=master3"), "\(unconfirmed)")
+            try await restore("quorum lost, master3 gone", drill.process("etcd-restore", "backup=\(backup)", "confirm=lab", "poweredOff=master3", more: without))
+            #expect(try await drill.memberIDs().keys.sorted() == ["master1", "master2"])
+
+            try await Lab.here.run("fault", "power", "on", "master3")
+            try await Lab.here.shell("master3", "timeout 120 sh -c 'until ss -Hltn sport 2380 | grep -q .; do sleep 1; done'")
+            let back = try await drill.process("etcd-member-replace", "member=master3", "reason=dead").run()
+            try #require(back.code == 0, "\(back)")
+            try await UpgradeDrill.waitForMasters(outOfService: [])
+            try await expectRestored(drill, to: before)
+            _ = try await drill.etcdctl("del", "/lab/later")
+            try await drill.tidy()
+        }
+
+        @Test("an empty controller restores from S3 with nothing but the age key", .enabled(if: Lab.isReal, "make kubernetes-test"))
+        func fromS3() async throws {
+            let (drill, key, storage, empty) = (try await EtcdDrill(), try await AgeKey(), try TemporaryFolder(), try TemporaryFolder())
+            let (configuration, place) = (storage.path + "/rclone.conf", "rclone:s3:bucket/rollbook")
+            let server = Process(
+                program: "/bin/sh",
+                arguments: [
+                    "-ec",
+                    """
+                    umask 077; mkdir -p data/bucket
+                    printf '%s\\n' '[s3]' type=s3 provider=Other access_key_id=a secret_access_key=b endpoint=http://127.0.0.1:8088 >rclone.conf
+                    exec rclone serve s3 data --auth-key a,b --addr 127.0.0.1:8088
+                    """,
+                ],
+                environment: ProcessInfo.processInfo.environment,
+                directory: storage.path,
+                deadline: .seconds(900)
+            )
+            _ = try await server.run { running in
+                try await running.line(with: "Starting s3 server")
+                try await Controller(backup: [
+                    "encryption: required", "recipients: [\(key.recipient)]",
+                    "copies: [{ name: offsite, to: \"\(place)\", rcloneConfig: \(configuration) }]",
+                ]).backup()
+                let before = try await keys(drill)
+                try await destroy(drill)
+                func rollbook(_ arguments: [String]) -> Process {
+                    let environment = ["PATH": "\(Lab.here.tools):/usr/bin:/bin", "HOME": empty.path, "ROLLBOOK_STATE_DIR": empty.path + "/state"]
+                    return Process(program: Lab.here.program, arguments: arguments, environment: environment, directory: empty.path, deadline: .seconds(600))
+                }
+                let fetched = try await rollbook(["backups", "fetch", "--from", place, "--rclone-config", configuration, "--identity", key.file]).run()
+                let next = try #require(fetched.output.firstMatch(of: /To restore: rollbook (.*)/), "\(fetched)")
+                try await restore("from S3", rollbook(next.1.split(separator: " ").map(String.init) + ["--yes"]))
+                try await expectRestored(drill, to: before)
+                try await drill.tidy()
+                try running.kill()
+            }
+        }
+
         @Test(
             "with all data directories destroyed, everything of the backup is back, and nothing of later",
             .enabled(if: Lab.isThorough, "make endurance"),
@@ -62,11 +137,7 @@ extension LabSuite {
                 "\(try #require(entry.keys)) keys",
                 "The control plane is stopped everywhere until the plan ends.",
             ] { #expect(plan.output.contains(words), "\(words): \(plan)") }
-            let began = ContinuousClock.now
-            let answer = try await drill.process("etcd-restore", "backup=\(backup)", "confirm=\(topology.cluster)")
-                .run()
-            print("\(topology), all data destroyed: restored after \(ContinuousClock.now - began)")
-            #expect(answer.code == 0, "\(answer)")
+            try await restore("\(topology), all data destroyed", drill.process("etcd-restore", "backup=\(backup)", "confirm=\(topology.cluster)"))
             try await expectRestored(drill, to: before)
             #expect(try await drill.revision > revision + 999_999_000, "revisions begin far beyond those of before")
             let again = try await drill.controller.backup()
@@ -114,7 +185,6 @@ extension LabSuite {
             #expect(try await drill.controller.runs().first?.status == "done")
             try await expectRestored(drill, to: before)
             try await drill.tidy()
-            print("restored over \(EtcdDrill.kills) kills")
         }
 
         @Test("what is not this cluster's own backup, or was not meant, is refused before anything is stopped")

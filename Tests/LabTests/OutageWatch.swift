@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// Looks about once a second at which nodes are out of service, as the load balancers and the API tell of it, while something is done.
+/// Looks every few seconds at which nodes are out of service, as the load balancers and the API tell of it, while something is done.
 ///
 /// A master is out when a load balancer was told to leave it, when its checks fail there, or when it is cordoned.
 struct OutageWatch {
@@ -47,7 +47,7 @@ struct OutageWatch {
         var watch = OutageWatch()
         while !Task.isCancelled {
             await watch.look(operators)
-            do { try await Task.sleep(for: .seconds(1)) } catch { break }
+            do { try await Task.sleep(for: .seconds(Lab.isReal ? 4 : 1)) } catch { break }
         }
         return watch
     }
@@ -56,13 +56,7 @@ struct OutageWatch {
         var out: [String: Set<String>] = [:]
         for balancer in UpgradeDrill.balancers {
             do {
-                for line in try await Lab.here.shell(balancer, UpgradeDrill.balancerScript).split(separator: "\n") {
-                    // server BACKEND NAME ADMIN OPERATIONAL
-                    let words = line.split(separator: " ").map(String.init)
-                    guard words.count == 5, UpgradeDrill.masters.contains(words[2]) else { continue }
-                    if words[3] != "0" { out[words[2], default: []].insert("told to leave on \(balancer)") }
-                    if words[4] == "0" { out[words[2], default: []].insert("down on \(balancer)") }
-                }
+                for master in try await UpgradeDrill.mastersOutOfService(on: balancer) { out[master, default: []].insert("out on \(balancer)") }
             } catch {
                 guard !Task.isCancelled else { return }
                 faults.append("\(Date()): \(balancer) does not answer: \(error)")

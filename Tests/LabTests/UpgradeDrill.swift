@@ -18,6 +18,8 @@ enum UpgradeDrill {
 
     /// How often the controller is killed, with `ROLLBOOK_UPGRADE_KILLS`.
     static let kills = number("ROLLBOOK_UPGRADE_KILLS") ?? 0
+    /// How many upgrades real Kubernetes goes through, with `ROLLBOOK_UPGRADES`; by default one to each version.
+    static let upgrades = number("ROLLBOOK_UPGRADES") ?? Lab.versions.count - 1
     /// Of the moments: another number, other moments.
     static let seed = UInt64(number("ROLLBOOK_UPGRADE_SEED") ?? 1)
 
@@ -37,31 +39,36 @@ enum UpgradeDrill {
         if found.isEmpty || found.values.contains(where: { $0 != Node(version: "v\(old)", isCordoned: false) }) {
             try await makeAnew()
         }
-        try await waitForMastersInService()
+        try await waitForMasters(outOfService: [])
     }
 
-    /// A load balancer takes a master back some checks after its API server is up again; a plan made before that is refused.
-    private static func waitForMastersInService() async throws {
-        var away: [String] = []
-        for _ in 0..<60 {
-            away = try await mastersOutOfService()
-            if away.isEmpty { return }
-            try await Task.sleep(for: .seconds(1))
-        }
-        Issue.record("not in service within a minute: \(away.joined(separator: ", "))")
-    }
-
-    /// Masters that a load balancer sends nobody to, with how it tells of them.
-    private static func mastersOutOfService() async throws -> [String] {
-        var away: [String] = []
+    /// Waits until every load balancer has exactly these masters out of service; it needs a few checks to notice a change.
+    static func waitForMasters(outOfService expected: Set<String>) async throws {
         for balancer in balancers {
-            for line in try await Lab.here.shell(balancer, balancerScript).split(separator: "\n") {
-                let words = line.split(separator: " ").map(String.init)
-                guard words.count == 5, masters.contains(words[2]), words[3] != "0" || words[4] != "2" else { continue }
-                away.append("\(words[2]) on \(balancer) (\(words[3]) \(words[4]))")
+            let deadline = ContinuousClock.now + .seconds(60)
+            while case let out = try await mastersOutOfService(on: balancer), out != expected {
+                try #require(ContinuousClock.now < deadline, "out of service on \(balancer): \(out), expected \(expected)")
+                try await Task.sleep(for: .seconds(1))
             }
         }
-        return away
+    }
+
+    /// Masters that are drained or down on a load balancer.
+    static func mastersOutOfService(on balancer: String) async throws -> Set<String> {
+        // server BACKEND NAME ADMIN OPERATIONAL
+        let rows = try await Lab.here.shell(balancer, balancerScript).split(separator: "\n").map { $0.split(separator: " ") }
+        return Set(rows.filter { $0.count == 5 && ($0[3] != "0" || $0[4] != "2") }.map { String($0[2]) }).intersection(masters)
+    }
+
+    /// Seconds that kubeadm and apt have worked on all nodes so far, according to their logs.
+    static func secondsOfCommands() async throws -> Int {
+        let script = """
+            { cut -d' ' -f1 /var/log/rollbook-lab/kubeadm || :; sed -n 's/^[A-Za-z]*-Date: //p' /var/log/apt/history.log; } 2>/dev/null |
+                date -f - +%s | awk '{ sum += NR % 2 ? -$1 : $1 } END { printf "%d", sum }'
+            """
+        var sum = 0
+        for node in nodes { sum += try #require(Int(try await Lab.here.shell(node, script))) }
+        return sum
     }
 
     static func kubectl(_ arguments: String...) async throws -> String {
@@ -92,7 +99,7 @@ enum UpgradeDrill {
         #expect(try await nodes() == Dictionary(uniqueKeysWithValues: nodes.map { ($0, expected) }), "\(comment)")
     }
 
-    /// What kubeadm was told on a host, as its stand-in noted it: how often it began, by its first words, and how it ended.
+    /// What kubeadm was told on a host, as the lab logged it: how often it began, by its first words, and how it ended.
     static func calls(on host: String) async throws -> [String] {
         try await Lab.here.shell(host, "cat /var/log/rollbook-lab/kubeadm 2>/dev/null || :").split(separator: "\n").map
         {
@@ -168,7 +175,7 @@ enum UpgradeDrill {
         """
 
     /// Server, what an operator wants of it (0: ready), and whether it runs (2).
-    static let balancerScript = """
+    private static let balancerScript = """
         python3 -c '
         import socket
         s = socket.socket(socket.AF_UNIX)

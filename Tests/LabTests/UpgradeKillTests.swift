@@ -1,4 +1,5 @@
 import Foundation
+import Synchronization
 import Testing
 
 extension LabSuite {
@@ -59,10 +60,14 @@ extension LabSuite {
             count.upgrades += 1
             let before = count.kills
             let (seed, counted) = (random, count)
-            let (watch, after) = try await OutageWatch.during {
-                try await sessions(of: controller, kills: kills, seed, counted)
+            let after = Mutex((seed, counted))
+            let (watch, _) = try await OutageWatch.during {
+                try await Clients.undisturbed(by: "an upgrade with up to \(kills) kills") {
+                    let result = try await sessions(of: controller, kills: kills, seed, counted)
+                    after.withLock { $0 = result }
+                }
             }
-            (random, count) = after
+            (random, count) = after.withLock { $0 }
             count.looks += watch.looks
             count.faults += watch.faults
             print(watch.summary)

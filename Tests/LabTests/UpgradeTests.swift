@@ -5,37 +5,9 @@ extension LabSuite {
     /// The rolling upgrade of a kubeadm-shaped cluster: real apt, etcd, HAProxy and kubectl, stand-ins for what Debian does not have.
     @Suite("upgrading Kubernetes")
     struct UpgradeTests {
-        private static let old = "v1.31.14"
-        private static let new = "1.32.13"
-        /// The lab has no CoreDNS, and kubeadm says so.
-        private static let arguments = [
-            "rolling-upgrade", "--set", "version=\(new)", "--set",
-            "ignorePreflightErrors=CoreDNSUnsupportedPlugins,CoreDNSMigration",
-        ]
+        private static let arguments = ["rolling-upgrade"] + UpgradeDrill.inputs
         private static var clients: Regex<(Substring, Substring, Substring, Substring, Substring)> {
             /([0-9]+) of [0-9]+ reads failed, longest gap ([0-9.]+) s; ([0-9]+) of [0-9]+ writes failed, longest gap ([0-9.]+) s/
-        }
-        private static let nodes = ["master1", "master2", "master3", "worker1", "worker2"]
-
-        private func kubectl(_ arguments: String...) async throws -> String {
-            try await Lab.here.run(["kubectl"] + arguments)
-        }
-
-        /// What a node's object says: its kubelet's version, and whether it is cordoned.
-        private func nodes() async throws -> [String: (version: String, cordoned: Bool)] {
-            let text = try await kubectl(
-                "get",
-                "nodes",
-                "-o",
-                #"jsonpath={range .items[*]}{.metadata.name} {.status.nodeInfo.kubeletVersion} {.spec.unschedulable}{"\n"}{end}"#
-            )
-            var found: [String: (version: String, cordoned: Bool)] = [:]
-            for line in text.split(separator: "\n") {
-                let words = line.split(separator: " ").map(String.init)
-                try #require(words.count >= 2, "\(line)")
-                found[words[0]] = (words[1], words.count > 2 && words[2] == "true")
-            }
-            return found
         }
 
         @Test(
@@ -51,7 +23,7 @@ extension LabSuite {
             #expect(answer.code == 4, "\(answer)")
             #expect(answer.errors.contains("upgrade.ready"), "\(answer)")
             #expect(answer.errors.contains(reason), "\(answer)")
-            #expect(try await nodes().values.allSatisfy { $0.version == Self.old && !$0.cordoned })
+            #expect(try await UpgradeDrill.nodes().values.allSatisfy { $0.version == "v\(UpgradeDrill.old)" && !$0.isCordoned })
         }
 
         @Test("a budget holds a drain: it ends at its limit, names pods and budget, and given up the node is as before")
@@ -74,28 +46,28 @@ extension LabSuite {
                 """.utf8
             ).write(to: URL(filePath: file))
             // One pod of the budget may go, and with the other worker closed nothing takes its place.
-            _ = try await kubectl("cordon", "worker2")
+            _ = try await UpgradeDrill.kubectl("cordon", "worker2")
             let late = try await controller.rollbook("run", file, "--yes")
             #expect(late.code == 14, "\(late)")
             let words = late.output + late.errors
             #expect(words.contains("budget demo/web"), "\(late)")
             #expect(words.contains("demo/web-"), "\(late)")
             #expect(words.contains("rollbook abandon"), "\(late)")
-            #expect(try await nodes()["worker1"]?.cordoned == true)
+            #expect(try await UpgradeDrill.nodes()["worker1"]?.isCordoned == true)
             let run = try #require(try await controller.runs().first)
             let given = try await controller.rollbook("abandon", run.run, "--yes")
             #expect(given.code == 0, "\(given)")
-            #expect(try await nodes()["worker1"]?.cordoned == false)
-            #expect(try await nodes()["worker2"]?.cordoned == true)
-            _ = try await kubectl("uncordon", "worker2")
+            #expect(try await UpgradeDrill.nodes()["worker1"]?.isCordoned == false)
+            #expect(try await UpgradeDrill.nodes()["worker2"]?.isCordoned == true)
+            _ = try await UpgradeDrill.kubectl("uncordon", "worker2")
 
-            _ = try await kubectl("-n", "demo", "rollout", "status", "deployment/web", "--timeout=60s")
-            _ = try await kubectl("-n", "demo", "patch", "pdb", "web", "-p", #"{"spec":{"minAvailable":4}}"#)
+            _ = try await UpgradeDrill.kubectl("-n", "demo", "rollout", "status", "deployment/web", "--timeout=60s")
+            _ = try await UpgradeDrill.kubectl("-n", "demo", "patch", "pdb", "web", "-p", #"{"spec":{"minAvailable":4}}"#)
             let refused = try await controller.rollbook("run", file, "--yes")
-            _ = try await kubectl("-n", "demo", "patch", "pdb", "web", "-p", #"{"spec":{"minAvailable":3}}"#)
+            _ = try await UpgradeDrill.kubectl("-n", "demo", "patch", "pdb", "web", "-p", #"{"spec":{"minAvailable":3}}"#)
             #expect(refused.code == 4, "\(refused)")
             #expect((refused.output + refused.errors).contains("demo/web"), "\(refused)")
-            #expect(try await nodes().values.allSatisfy { !$0.cordoned })
+            #expect(try await UpgradeDrill.nodes().values.allSatisfy { !$0.isCordoned })
         }
 
         /// Upgrades while kubeadm and the controller are killed on a master, then the controller twice more, and goes on each time.
@@ -146,8 +118,8 @@ extension LabSuite {
             let drill = try await EtcdDrill()
             let controller = drill.controller
             // An operator's own cordon is to stay; so the other worker's pods have nowhere to go for a while.
-            _ = try await kubectl("cordon", "worker2")
-            _ = try await kubectl("-n", "demo", "patch", "pdb", "web", "-p", #"{"spec":{"minAvailable":0}}"#)
+            _ = try await UpgradeDrill.kubectl("cordon", "worker2")
+            _ = try await UpgradeDrill.kubectl("-n", "demo", "patch", "pdb", "web", "-p", #"{"spec":{"minAvailable":0}}"#)
             let (watch, _) = try await OutageWatch.during(operators: ["worker2"]) {
                 try await Lab.here.with("kubeadm stop master2 between-moves:kube-scheduler") {
                     try await drill.writing(through: UpgradeDrill.masters, within: .seconds(1800)) {
@@ -157,14 +129,14 @@ extension LabSuite {
             }
             print("who was out: \(watch.summary)")
             #expect(watch.looksWithOneOut > 60 && watch.faults.isEmpty, "\(watch)")
-            let found = try await nodes()
-            for name in Self.nodes {
-                #expect(found[name]?.version == "v\(Self.new)", "\(name)")
-                #expect(found[name]?.cordoned == (name == "worker2"), "\(name)")
+            let found = try await UpgradeDrill.nodes()
+            for name in UpgradeDrill.nodes {
+                #expect(found[name]?.version == "v\(UpgradeDrill.new)", "\(name)")
+                #expect(found[name]?.isCordoned == (name == "worker2"), "\(name)")
                 let held = try await Lab.here.shell(name, "apt-mark showhold | tr '\\n' ' '")
                 #expect(held.contains("kubeadm kubectl kubelet"), "\(name): \(held)")
             }
-            _ = try await kubectl("uncordon", "worker2")
+            _ = try await UpgradeDrill.kubectl("uncordon", "worker2")
             for balancer in ["lb1", "lb2"] {
                 let left = try await Lab.here.shell(balancer, "ls /var/lib/rollbook-host/held 2>/dev/null | wc -l")
                 #expect(left.trimmingCharacters(in: .whitespacesAndNewlines) == "0", "\(balancer)")
@@ -176,7 +148,7 @@ extension LabSuite {
             let gaps = [clients.output.2, clients.output.4].compactMap { Double($0) }
             #expect(gaps.count == 2 && gaps.allSatisfy { $0 <= 1 }, "\(clients.output.0)")
             #expect(try await controller.runs().first?.status == "done")
-            let again = try await controller.rollbook("plan", "rolling-upgrade", "--set", "version=\(Self.new)")
+            let again = try await controller.rollbook("plan", "rolling-upgrade", "--set", "version=\(UpgradeDrill.new)")
             #expect(again.code == 0, "\(again)")
             for kind in ["kubeadm upgrade", "kubectl drain", "state drain", "apt-get install"] {
                 #expect(!again.output.contains(kind), "\(again)")
@@ -189,30 +161,31 @@ extension LabSuite {
             .enabled(if: Lab.isReal, "make kubernetes-test")
         )
         func inTurn() async throws {
-            let drill = try await EtcdDrill()
-            for version in Lab.versions.dropFirst() {
-                let began = ContinuousClock.now
-                let (watch, written) = try await OutageWatch.during {
-                    try await drill.writing(through: UpgradeDrill.masters, within: .seconds(3600)) {
-                        var process = drill.controller.process(
-                            ["run", "rolling-upgrade"] + UpgradeDrill.inputs(to: version) + ["--yes"]
-                        )
-                        process.deadline = .seconds(3600)
-                        let answer = try await process.run()
-                        try #require(answer.code == 0, "\(answer)")
-                    }
-                }
-                let shown = try await drill.controller.rollbook("show")
-                let clients = try #require(shown.output.firstMatch(of: Self.clients), "\(shown)")
-                print("to \(version) in \(ContinuousClock.now - began), \(written) writes kept: \(clients.output.0)")
-                print("who was out: \(watch.summary)")
-                #expect(watch.faults.isEmpty, "\(watch)")
-                #expect(clients.output.1 == "0", "reads")
-                // etcd drops what is proposed while its leader moves, once a pass over the masters.
-                #expect(Int(clients.output.3).map { $0 <= 3 } == true, "writes")
-                try await UpgradeDrill.expectNodes(at: version)
-                try await drill.expectWhole()
+            let versions = Array(Lab.versions.dropFirst())
+            for number in 0..<UpgradeDrill.upgrades {
+                if number % versions.count == 0 { try await UpgradeDrill.makeOld() }
+                try await upgrade(to: versions[number % versions.count])
             }
+        }
+
+        private func upgrade(to version: String) async throws {
+            let drill = try await EtcdDrill()
+            let before = try await UpgradeDrill.secondsOfCommands()
+            let (watch, written) = try await OutageWatch.during {
+                try await drill.writing(through: UpgradeDrill.masters, within: .seconds(3600)) {
+                    var process = drill.controller.process(["run", "rolling-upgrade"] + UpgradeDrill.inputs(to: version) + ["--yes"])
+                    process.deadline = .seconds(3600)
+                    let answer = try await process.run()
+                    try #require(answer.code == 0, "\(answer)")
+                    // With times, to explain what the clients saw.
+                    print(answer.errors + answer.output)
+                }
+            }
+            let commands = try await UpgradeDrill.secondsOfCommands() - before
+            print("to \(version): kubeadm and apt took \(commands) s; \(written) writes kept; \(watch.summary)")
+            #expect(watch.faults.isEmpty, "\(watch)")
+            try await UpgradeDrill.expectNodes(at: version)
+            try await drill.expectWhole()
         }
     }
 }

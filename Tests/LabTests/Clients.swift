@@ -1,0 +1,81 @@
+import Foundation
+import Testing
+
+/// What clients of the VIP noticed, measured without Rollbook by `Tests/Lab/clients`.
+struct Clients {
+    private struct Event {
+        /// Seconds since 1970.
+        let span: ClosedRange<Double>
+        let kind: Substring
+        let result: Substring
+
+        var seconds: Double { span.upperBound - span.lowerBound }
+    }
+
+    private let requests: [Event]
+    private let elections: [Event]
+
+    private init(_ lines: [Substring]) {
+        let events = lines.compactMap { line -> Event? in
+            let words = line.split(separator: " ", maxSplits: 3)
+            guard words.count == 4, let start = Double(words[0]), let end = Double(words[1]) else { return nil }
+            return Event(span: start...max(start, end), kind: words[2], result: words[3])
+        }
+        requests = events.filter { $0.kind != "leader" }
+        elections = events.filter { $0.kind == "leader" }
+    }
+
+    /// Measures while `body` runs.
+    static func during(_ body: @Sendable @escaping () async throws -> Void) async throws -> Self {
+        let clients = Process(
+            program: URL(filePath: Lab.here.tool).deletingLastPathComponent().appending(path: "clients").path,
+            arguments: [],
+            environment: ProcessInfo.processInfo.environment,
+            deadline: .seconds(7200)
+        )
+        let answer = try await clients.run { running in
+            try await running.line(with: " write ")
+            try await body()
+            try running.kill()
+        }
+        return Self(answer.lines)
+    }
+
+    /// Runs `body`; on real Kubernetes, expects no failed request and no gap over 1 s except where etcd's leader changes.
+    static func undisturbed(by title: String, _ body: @Sendable @escaping () async throws -> Void) async throws {
+        guard Lab.isReal else { return try await body() }
+        let seen = try await during(body)
+        print("clients, \(title): \(seen.summary)")
+        for event in seen.failures + seen.gaps.filter({ $0.seconds > 1 }) {
+            let when = Date(timeIntervalSince1970: event.span.lowerBound).formatted(.iso8601)
+            let text = "\(when) \(event.kind), \(tenths(event.seconds)): \(event.result)"
+            if seen.isAtElection(event) { print("  at a leader change: \(text)") } else { Issue.record("\(title): \(text)") }
+        }
+    }
+
+    /// Seconds from the first request to the first successful write.
+    var outage: Double? {
+        guard let first = requests.first else { return nil }
+        return requests.first { $0.kind == "write" && $0.result == "ok" }.map { $0.span.upperBound - first.span.lowerBound }
+    }
+
+    private var failures: [Event] { requests.filter { $0.result != "ok" } }
+
+    /// From one success to the next of the same kind.
+    private var gaps: [Event] {
+        Dictionary(grouping: requests.filter { $0.result == "ok" }, by: \.kind).flatMap { kind, good in
+            zip(good, good.dropFirst()).map { Event(span: $0.span.upperBound...$1.span.upperBound, kind: kind, result: "gap") }
+        }
+    }
+
+    private func isAtElection(_ event: Event) -> Bool { elections.contains { $0.span.overlaps(event.span) } }
+
+    private var summary: String {
+        let seconds = (requests.last?.span.upperBound ?? 0) - (requests.first?.span.lowerBound ?? 0)
+        let gap = gaps.filter { !isAtElection($0) }.map(\.seconds).max() ?? 0
+        return "\(Int(seconds)) s, \(failures.count) of \(requests.count) requests failed, "
+            + "longest gap \(Self.tenths(gap)) outside \(elections.count) leader changes"
+    }
+
+    private static func tenths(_ seconds: Double) -> String { "\((seconds * 10).rounded() / 10) s" }
+}

@@ -41,7 +41,8 @@ build_images() { # ROOT
                 image "$registry/$name" "$tag" "$work/$name"
                 ;;
             etcd) image "$registry/$name" "$tag" "$root$LAB_IMAGE" ;;
-            *) image "$registry/$name" "$tag" "$work/busybox" '"/bin/sleep", "2147483647"' ;; # pause; CoreDNS and kube-proxy are pulled, never run
+            # pause, which kubeadm's health check runs with -v and expects to end. CoreDNS and kube-proxy are pulled, never run.
+            *) image "$registry/$name" "$tag" "$work/busybox" '"/bin/sh", "-c", "[ $0 = -v ] || exec sleep 2147483647"' ;;
             esac
         done < <("$LAB_KUBERNETES/v$version/kubeadm" config images list --kubernetes-version "v$version")
     done

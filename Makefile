@@ -47,10 +47,11 @@ editor-test: build
 	Tests/Editor/check .build/debug/rollbook
 
 lint:
-	swift format lint --strict --parallel --recursive Package.swift Sources Tests Runbooks Benchmarks Fuzz
+	swift format lint --strict --parallel --recursive Package.swift Plugins Sources Tests Runbooks Benchmarks Fuzz
+	cd Sources/ClusterSteps && shellcheck --shell=dash */*.sh
 
 format:
-	swift format --in-place --parallel --recursive Package.swift Sources Tests Runbooks Benchmarks Fuzz
+	swift format --in-place --parallel --recursive Package.swift Plugins Sources Tests Runbooks Benchmarks Fuzz
 
 # Tests with real connections and time limits run first, and alone: the others keep all processors busy for minutes.
 TIMED := ^(SSHTransportTests|RollbookCLITests[.]NotifierTests|ManifestsTests[.]LargeInventoryTests)

@@ -103,19 +103,19 @@ let package = Package(
             name: "ShippedRunbooks",
             path: "Runbooks",
             exclude: ["README.md"],
-            resources: [
-                .embedInCode("certificates-renew.yaml"), .embedInCode("etcd-maintenance.yaml"),
-                .embedInCode("etcd-member-remove.yaml"), .embedInCode("etcd-member-replace.yaml"),
-                .embedInCode("etcd-restore.yaml"), .embedInCode("etcd-save-member.yaml"),
-                .embedInCode("nightly-backup.yaml"), .embedInCode("preflight.yaml"),
-                .embedInCode("rolling-upgrade.yaml"),
-            ],
-            swiftSettings: strict
+            swiftSettings: strict,
+            plugins: ["EmbedFiles"]
         ),
 
         // Operations
         library("BackupStore", ["ClusterModel", "EtcdSnapshot", crypto, system, subprocess]),
-        library("ClusterSteps", ["BackupStore", "ClusterModel", "EtcdSnapshot", "RemoteShell", "RunEngine"]),
+        .target(
+            name: "ClusterSteps",
+            dependencies: ["BackupStore", "ClusterModel", "EtcdSnapshot", "RemoteShell", "RunEngine"],
+            swiftSettings: strict,
+            plugins: ["EmbedFiles"]
+        ),
+        .plugin(name: "EmbedFiles", capability: .buildTool()),
         library("EtcdSnapshot", [crypto]),
         library(
             "Manifests",

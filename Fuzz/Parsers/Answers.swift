@@ -92,25 +92,7 @@ private let cluster: Cluster? = {
 /// Every fact that is asked of a host, by its name.
 private let facts: [String: any Fact] = {
     guard let cluster, let host = cluster.hosts.first else { preconditionFailure("the sample inventory is wrong") }
-    let paths = cluster.paths
-    let all: [any Fact] = [
-        APIServerReadiness(of: host, in: cluster), CertificateAuthority(pki: paths.pki),
-        CollectableFiles(kind: .controlPlane, paths: paths), ContainerRuntime(), ControlPlanePods(paths: paths),
-        DialledPorts(DialPlan(of: host, in: cluster)), DiskSpace(paths: paths), EtcdDiskLatency(),
-        EtcdInstallation(paths: paths), EtcdStatus(pki: paths.pki), HardwareSize(), HostAddresses(paths),
-        HostCertificates(paths: paths, address: host.clusterAddress), HostClock(), HostIdentity(),
-        HostSecurity(of: host),
-        InstalledVersions(paths), KernelModules(), LoadBalancerState(paths), MachineIdentity(),
-        NameResolution(paths: paths), OperatingSystem(), PackageSources(), PackageState(), PortListeners(),
-        RootAccess(), SwapState(), SysctlState(in: cluster), AvailabilityProbe(cluster),
-        ControlPlaneState(of: host, in: cluster), FileSize("/etc/motd"), FileState("/etc/motd"), HAProxyServers(paths),
-        InstalledPackage("etcd"), KubeadmState(paths: paths), KubernetesClient(paths), KubernetesPackages(),
-        KubernetesRepository(), ServiceState("kubelet"),
-    ]
-    let api = KubernetesAPI(on: host, in: cluster)
-    let ofKubernetes: [any Fact] = [
-        ClusterConfiguration(api), ClusterNodes(api), ClusterPods(api), ClusterWebhooks(api), ClusterWorkloads(api),
-        StaticPods(api), VIPReadiness(from: host, in: cluster),
-    ]
-    return Dictionary(uniqueKeysWithValues: (all + ofKubernetes).map { (type(of: $0).name, $0) })
+    return Dictionary(
+        uniqueKeysWithValues: StepCatalogue.facts(about: host, in: cluster).map { (type(of: $0).name, $0) }
+    )
 }()

@@ -81,7 +81,7 @@ package struct Cluster: Sendable, Hashable, Codable {
     package let paths: ClusterPaths
     package private(set) var backup: BackupPolicy
     /// What is wanted of checks, where it is not the usual; nil for nothing special.
-    package let preflight: [CheckName: CheckPolicy]?
+    package let preflight: [String: CheckPolicy]?
     package private(set) var hosts: [Host]
 
     package init(
@@ -93,7 +93,7 @@ package struct Cluster: Sendable, Hashable, Codable {
         networks: ClusterNetworks = ClusterNetworks(),
         paths: ClusterPaths = ClusterPaths(),
         backup: BackupPolicy = BackupPolicy(),
-        preflight: [CheckName: CheckPolicy]? = nil,
+        preflight: [String: CheckPolicy]? = nil,
         hosts: [Host]
     ) {
         self.id = id
@@ -133,7 +133,7 @@ package struct Cluster: Sendable, Hashable, Codable {
         return cluster
     }
 
-    package func policy(of check: CheckName) -> CheckPolicy { preflight?[check] ?? CheckPolicy() }
+    package func policy(of check: String) -> CheckPolicy { preflight?[check] ?? CheckPolicy() }
 
     package func host(named name: HostName) -> Host? { hosts.first { $0.name == name } }
 

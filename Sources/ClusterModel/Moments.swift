@@ -9,6 +9,9 @@ package protocol TimeSource: Sendable {
 }
 
 extension Duration {
+    package static func minutes(_ count: Int) -> Self { .seconds(count * 60) }
+    package static func days(_ count: Int) -> Self { .seconds(count * 86400) }
+
     /// Whole milliseconds, rounded towards zero.
     package var milliseconds: Int64 {
         let (seconds, attoseconds) = components

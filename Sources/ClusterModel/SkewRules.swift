@@ -43,10 +43,6 @@ package struct SkewRules: Sendable, Hashable {
         self.etcd = etcd
     }
 
-    /// The minor of Kubernetes from which on kubeadm brings etcd 3.6.
-    package static let firstWithNewEtcd = 34
-    private static let neededEtcd = (3, 5, 26)
-
     /// Why the cluster may not go to `target` now, each as a clause; empty when it may, or is there already.
     package func refusals(to target: KubernetesVersion) -> [String] {
         guard let newest = apiServers.map(\.version).max(), let oldest = apiServers.map(\.version).min() else {
@@ -85,7 +81,7 @@ package struct SkewRules: Sendable, Hashable {
         let far = apiServers.filter { target.minor - $0.version.minor > 1 }
         if let lowest = far.map(\.version).min() {
             found.append(
-                "one minor release at a time: from \(list(far)) to \(target.minorText) goes by way of "
+                "one minor release at a time: from \(list(far)) to \(target.release) goes by way of "
                     + "\(lowest.major).\(lowest.minor + 1)"
             )
         } else if let configured, target.minor - configured.minor > 1 {
@@ -96,10 +92,10 @@ package struct SkewRules: Sendable, Hashable {
 
     private func kubelets(at target: KubernetesVersion) -> [String] {
         var found: [String] = []
-        let behind = kubelets.filter { target.minor - $0.version.minor > ($0.version.minor < 25 ? 2 : 3) }
+        let behind = kubelets.filter { target.minor - $0.version.minor > Self.allowedLag(ofKubelet: $0.version) }
         if !behind.isEmpty {
             found.append(
-                "too old for an API server of \(target.minorText): the kubelet of \(list(behind)); upgrade it first"
+                "too old for an API server of \(target.release): the kubelet of \(list(behind)); upgrade it first"
             )
         }
         let newer = kubelets.filter { $0.version > target }
@@ -108,14 +104,13 @@ package struct SkewRules: Sendable, Hashable {
     }
 
     private func members(at target: KubernetesVersion) -> [String] {
-        guard target.minor >= Self.firstWithNewEtcd else { return [] }
-        // Its three numbers are written like those of a release of Kubernetes.
+        guard target.minor >= Self.firstWithEtcd36 else { return [] }
         let old = etcd.filter { member in
-            KubernetesVersion(member.version).map { ($0.major, $0.minor, $0.patch) < Self.neededEtcd } ?? true
+            ProgramVersion(member.version).map { $0 < Self.leastEtcdBefore36 } ?? true
         }
         guard !old.isEmpty else { return [] }
         return [
-            "Kubernetes \(target.minorText) brings etcd 3.6, which only members of 3.5.26 or later may go to: "
+            "Kubernetes \(target.release) brings etcd 3.6, which only members of 3.5.26 or later may go to: "
                 + old.map { "\($0.name) has \($0.version.isEmpty ? "an unknown one" : $0.version)" }.joined(
                     separator: ", "
                 )

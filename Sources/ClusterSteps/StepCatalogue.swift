@@ -1,99 +1,163 @@
+package import ClusterModel
 package import RunEngine
 
-extension StepRegistry {
-    /// All kinds that come with Rollbook.
-    ///
-    /// A new kind is one file, its fixtures, and one line here.
-    package static var shipped: StepRegistry {
-        var registry = StepRegistry()
-        for check in PreflightCatalogue.types { registry.register(check) }
-        registry.register(AddEtcdMember.self)
-        registry.register(MeasureAvailability.self)
-        registry.register(ReportAvailability.self)
-        registry.register(CloseLoadBalancer.self)
-        registry.register(CollectFiles.self)
-        registry.register(CollectResources.self)
-        registry.register(CompactEtcd.self)
-        registry.register(CompareKeyspace.self)
-        registry.register(CordonNode.self)
-        registry.register(ConfigureRepository.self)
-        registry.register(DefragmentEtcd.self)
-        registry.register(DisarmEtcd.self)
-        registry.register(DrainNode.self)
-        registry.register(DrainBackend.self)
-        registry.register(EnableBackend.self)
-        registry.register(JoinEtcd.self)
-        registry.register(MoveEtcdLeader.self)
-        registry.register(OpenBackup.self)
-        registry.register(OpenLoadBalancer.self)
-        registry.register(OpenRestore.self)
-        registry.register(ParkControlPlane.self)
-        registry.register(ParkEtcd.self)
-        registry.register(PromoteEtcdMember.self)
-        registry.register(PrepareEtcdData.self)
-        registry.register(PublishBackup.self)
-        registry.register(RemoveEtcdMember.self)
-        registry.register(RenewCertificates.self)
-        registry.register(RestoreEtcdData.self)
-        registry.register(CopyBackup.self)
-        registry.register(RetainBackups.self)
-        registry.register(RunShell.self)
-        registry.register(SaveEtcdSnapshot.self)
-        registry.register(SetEtcdDataAside.self)
-        registry.register(StartControlPlane.self)
-        registry.register(StartEtcd.self)
-        registry.register(StoppedGate.self)
-        registry.register(UncordonNode.self)
-        registry.register(UpgradeKubeadm.self)
-        registry.register(UpgradeKubelet.self)
-        registry.register(VerifyRestored.self)
-        registry.register(WaitForWorkloads.self)
-        registry.register(ControlPlaneReadyGate.self)
-        registry.register(Confirm.self)
-        registry.register(EditLine.self)
-        registry.register(EnsurePackage.self)
-        registry.register(EnsureService.self)
-        registry.register(FetchFile.self)
-        registry.register(PutFile.self)
-        registry.register(RebootHost.self)
-        registry.register(WaitUntil.self)
-        registry.register(EtcdHealthyGate.self)
-        registry.register(EtcdQuorumGate.self)
-        registry.register(NodeReadyGate.self)
-        registry.register(RemovableGate.self)
-        registry.register(ReplaceableGate.self)
-        registry.register(SnapshotReadyGate.self)
-        registry.register(StoredMembersGate.self)
-        registry.register(PreflightGate.self)
-        registry.register(UpgradeReadyGate.self)
-        registry.register(WorkloadsGate.self)
-        return registry
-    }
-}
+/// The one list of what comes with Rollbook; schemas, preflight's stages, the reference, fixtures and fuzzing are made from it.
+package enum StepCatalogue {
+    static let steps: [any Step.Type] = [
+        AddEtcdMember.self,
+        CloseLoadBalancer.self,
+        CollectFiles.self,
+        CollectResources.self,
+        CompactEtcd.self,
+        CompareKeyspace.self,
+        ConfigureRepository.self,
+        Confirm.self,
+        CopyBackup.self,
+        CordonNode.self,
+        DefragmentEtcd.self,
+        DisarmEtcd.self,
+        DrainBackend.self,
+        DrainNode.self,
+        EditLine.self,
+        EnableBackend.self,
+        EnsurePackage.self,
+        EnsureService.self,
+        FetchFile.self,
+        JoinEtcd.self,
+        MeasureAvailability.self,
+        MoveEtcdLeader.self,
+        OpenBackup.self,
+        OpenLoadBalancer.self,
+        OpenRestore.self,
+        ParkControlPlane.self,
+        ParkEtcd.self,
+        PrepareEtcdData.self,
+        PromoteEtcdMember.self,
+        PublishBackup.self,
+        PutFile.self,
+        RebootHost.self,
+        RemoveEtcdMember.self,
+        RenewCertificates.self,
+        ReportAvailability.self,
+        RestoreEtcdData.self,
+        RetainBackups.self,
+        RunShell.self,
+        SaveEtcdSnapshot.self,
+        SetEtcdDataAside.self,
+        StartControlPlane.self,
+        StartEtcd.self,
+        UncordonNode.self,
+        UpgradeKubeadm.self,
+        UpgradeKubelet.self,
+        VerifyRestored.self,
+        WaitForWorkloads.self,
+        WaitUntil.self,
+    ]
 
-/// Preflight's checks; a new one is one line here.
-enum PreflightCatalogue {
-    static let types: [any PreflightCheck.Type] = [
-        CheckCertificates.self,
-        CheckDisk.self,
-        CheckFirewall.self,
-        CheckHardware.self,
-        CheckIdentity.self,
-        CheckModules.self,
-        CheckOS.self,
-        CheckPackages.self,
-        CheckResolution.self,
+    static let gates: [any Gate.Type] = [
+        ControlPlaneReadyGate.self,
+        EtcdHealthyGate.self,
+        EtcdQuorumGate.self,
+        NodeReadyGate.self,
+        PreflightGate.self,
+        RemovableGate.self,
+        ReplaceableGate.self,
+        SnapshotReadyGate.self,
+        StoppedGate.self,
+        StoredMembersGate.self,
+        UpgradeReadyGate.self,
+        WorkloadsGate.self,
+    ]
+
+    /// In the order in which preflight runs them.
+    static let checks: [any PreflightCheck.Type] = [
         CheckSudo.self,
+        CheckIdentity.self,
+        CheckOS.self,
+        CheckHardware.self,
+        CheckTime.self,
+        CheckPackages.self,
+        CheckRepository.self,
+        CheckDisk.self,
+        CheckEtcdDisk.self,
         CheckSwap.self,
+        CheckModules.self,
         CheckSysctl.self,
+        CheckRuntime.self,
+        CheckVersions.self,
+        CheckResolution.self,
+        CheckFirewall.self,
         CheckPorts.self,
         CheckReachability.self,
         CheckVIP.self,
         CheckLoadBalancer.self,
-        CheckTime.self,
-        CheckVersions.self,
-        CheckRuntime.self,
-        CheckEtcdDisk.self,
-        CheckRepository.self,
+        CheckCertificates.self,
     ]
+
+    package static var checkNames: [String] { checks.map { $0.name }.sorted() }
+
+    /// One example of every fact, about a host of a cluster.
+    package static func facts(about host: Host, in cluster: Cluster) -> [any Fact] {
+        let (paths, api) = (cluster.paths, KubernetesAPI(on: host, in: cluster))
+        return [
+            APIServerReadiness(of: host, in: cluster),
+            AvailabilityProbe(cluster),
+            CertificateAuthority(pki: paths.pki),
+            ClusterConfiguration(api),
+            ClusterNodes(api),
+            ClusterPods(api),
+            ClusterWebhooks(api),
+            ClusterWorkloads(api),
+            CollectableFiles(kind: .controlPlane, paths: paths),
+            ContainerRuntime(),
+            ControlPlanePods(paths: paths),
+            ControlPlaneState(of: host, in: cluster),
+            DialledPorts(DialPlan(of: host, in: cluster)),
+            DiskSpace(paths: paths),
+            EtcdDiskLatency(),
+            EtcdInstallation(paths: paths),
+            EtcdStatus(pki: paths.pki),
+            FileSize("/etc/motd"),
+            FileState("/etc/motd"),
+            HAProxyServers(paths),
+            HardwareSize(),
+            HostAddresses(paths),
+            HostCertificates(paths: paths, address: host.clusterAddress),
+            HostClock(),
+            HostIdentity(),
+            HostSecurity(of: host),
+            InstalledPackage("etcd"),
+            InstalledVersions(paths),
+            KernelModules(),
+            KubeadmState(paths: paths),
+            KubernetesClient(paths),
+            KubernetesPackages(),
+            KubernetesRepository(for: KubernetesVersion("1.32.13")),
+            LoadBalancerState(paths),
+            MachineIdentity(),
+            NameResolution(paths: paths),
+            OperatingSystem(),
+            PackageSources(),
+            PackageState(),
+            PortListeners(),
+            RootAccess(),
+            ServiceState("kubelet"),
+            StaticPods(api),
+            SwapState(),
+            SysctlState(in: cluster),
+            VIPReadiness(from: host, in: cluster),
+        ]
+    }
+}
+
+extension StepRegistry {
+    /// All kinds that come with Rollbook.
+    package static let shipped: StepRegistry = {
+        var registry = StepRegistry()
+        for step in StepCatalogue.steps { registry.register(step) }
+        for gate in StepCatalogue.gates { registry.register(gate) }
+        for check in StepCatalogue.checks { registry.register(check) }
+        registry.checks = StepCatalogue.checks.map { ($0.kind, $0.title) }
+        return registry
+    }()
 }

@@ -38,12 +38,14 @@ struct Attention {
             } else if known == nil, case .blocked(let message) = step.decision {
                 told.append((Self.item("blocked", .bad, step, message), step.host))
             }
-            if case .warning(let reason) = step.decision {
+            if case .warning(let reason, let next) = step.decision {
                 guard !step.kind.hasPrefix("preflight.") else {
                     checkWarnings += 1
                     continue
                 }
-                warnings.append((Self.item("warning", .warning, step, Self.message(reason)), step.host))
+                warnings.append(
+                    (Self.item("warning", .warning, step, OperatorMessage(.partial, reason, next: next)), step.host)
+                )
             }
         }
         for (undo, known) in state.steps.sorted(by: { $0.key < $1.key }) where undo.text.hasPrefix("undo.") {
@@ -134,13 +136,4 @@ struct Attention {
         Item(word: word, tone: tone, what: step.kind, event: message.event, state: message.state, next: message.next)
     }
 
-    /// A warning's reason, with its command apart where it has one (`… Next: command`).
-    static func message(_ reason: String) -> OperatorMessage {
-        guard let range = reason.firstRange(of: ". Next: ") else { return OperatorMessage(.partial, reason) }
-        return OperatorMessage(
-            .partial,
-            String(reason[..<range.lowerBound]),
-            next: String(reason[range.upperBound...])
-        )
-    }
 }

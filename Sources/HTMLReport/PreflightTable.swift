@@ -111,9 +111,8 @@ struct PreflightTable {
         }
         switch step.decision {
         case .noop(let reason): return Cell(sign: "=", tone: .plain, word: "in order", finding: reason, fix: nil)
-        case .warning(let reason):
-            let message = Attention.message(reason)
-            return Cell(sign: "w", tone: .warning, word: "warning", finding: message.event, fix: message.next)
+        case .warning(let reason, let next):
+            return Cell(sign: "w", tone: .warning, word: "warning", finding: reason, fix: next)
         case .unknown(let until):
             if known?.phase == .skipped {
                 return Cell(sign: "=", tone: .plain, word: "in order", finding: said ?? "", fix: nil)

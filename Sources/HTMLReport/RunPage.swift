@@ -72,7 +72,7 @@ package struct RunPage {
             let sessions = reported.state.sessions > 1 ? " in \(reported.state.sessions) sessions" : ""
             rows.append(("took", duration.brief + sessions))
         }
-        for step in plan.steps where step.kind == ReportAvailability.signature.kind {
+        for step in plan.steps where step.kind == ReportAvailability.kind {
             let counted = try? reported.state[step.id]?.output?.decode(ReportAvailability.Output.self)
             if let counted { rows.append(("clients", counted.text)) }
         }

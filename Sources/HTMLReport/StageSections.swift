@@ -239,7 +239,7 @@ private struct Planned {
     var headline: String {
         switch step.decision {
         case .noop(let reason): "nothing to do: \(reason)"
-        case .warning(let reason): reason
+        case .warning(let reason, let next): reason.followed(by: next)
         case .unknown(let until): "known only after \(until)"
         case .blocked(let message): "blocked: \(message.event)"
         case .change(let changes): changes.isEmpty ? "change" : changes.map(\.summary).joined(separator: "; ")

@@ -1,3 +1,4 @@
+package import ClusterModel
 /// What a record says happened; exactly the types of format version 1.
 package enum JournalEvent: Sendable, Hashable {
     case runBegin(RunBegin)

@@ -1,3 +1,4 @@
+package import ClusterModel
 import Crypto
 import FoundationEssentials
 import Synchronization

@@ -1,4 +1,4 @@
-import ClusterModel
+package import ClusterModel
 
 /// An event that cannot follow what was recorded before it.
 package struct IllegalTransition: Error, Sendable, Hashable, CustomStringConvertible {

@@ -1,17 +1,5 @@
 package import ClusterModel
 
-/// Whether a step may be sent again when nobody knows what came of it.
-package enum StepClass: String, Sendable, Hashable, Codable, CaseIterable {
-    /// Changes nothing; repeats freely.
-    case read
-    /// Repeating it changes nothing more; repeats freely.
-    case idempotent
-    /// Runs under an operation record on the host, which makes the same operation id run at most once.
-    case guarded
-    /// Never repeated by the program: a person is asked.
-    case manual
-}
-
 /// `step.intent`: durable before the first byte of the attempt is sent.
 package struct StepIntent: Sendable, Hashable {
     package let step: StepID

@@ -41,6 +41,9 @@ package struct CapturedBytes: Sendable, Hashable {
     /// The bytes as text, invalid UTF-8 replaced; for people and for parsers of ASCII formats.
     package var text: String { String(decoding: bytes, as: UTF8.self) }
 
+    /// The last line that is not empty, where tools print their reason.
+    package var lastLine: String { text.split(separator: "\n").last.map(String.init) ?? "no message" }
+
     package mutating func append(_ chunk: RawSpan) {
         total += chunk.byteCount
         let room = Self.keptEachEnd - head.count

@@ -58,7 +58,11 @@ package struct HostFence: Sendable, Hashable {
 
     /// Gives the host back, when it still is this run's, and removes what it keeps of the run's operations.
     package var release: RemoteCommand {
-        RemoteCommand([Self.releaseScript, OperationRecord.removalScript], [String(run.suffix(8)), run])
+        RemoteCommand(
+            joined: "\(Self.releaseScript)\(OperationRecord.removalScript)",
+            [String(run.suffix(8)), run],
+            as: .root
+        )
     }
 
     /// Reads what a host knows of epochs and owners; changes nothing.

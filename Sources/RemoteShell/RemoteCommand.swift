@@ -4,7 +4,7 @@
 /// travel on standard input (`CommandInput`).
 package struct RemoteCommand: Sendable, Hashable {
     /// Whose rights the script runs with.
-    package enum Privilege: String, Sendable, Hashable, Codable { case login, root }
+    package enum Privilege: String, Sendable, Hashable, Codable, CaseIterable { case root, login }
 
     package let script: String
     package let arguments: [String]
@@ -16,14 +16,6 @@ package struct RemoteCommand: Sendable, Hashable {
     package init(_ script: StaticString, _ arguments: [String] = [], as privilege: Privilege = .root) {
         precondition(arguments.allSatisfy { !$0.utf8.contains(0) }, "a NUL byte cannot travel in an argument")
         self.script = script.description
-        self.arguments = arguments
-        self.privilege = privilege
-    }
-
-    /// Composes a command of several fixed parts, such as shared functions and what uses them.
-    package init(_ parts: [StaticString], _ arguments: [String] = [], as privilege: Privilege = .root) {
-        precondition(arguments.allSatisfy { !$0.utf8.contains(0) }, "a NUL byte cannot travel in an argument")
-        script = parts.map(\.description).joined()
         self.arguments = arguments
         self.privilege = privilege
     }

@@ -1,3 +1,4 @@
+package import ClusterModel
 package import Journal
 import RunEngine
 import Synchronization

@@ -1,30 +1,24 @@
-import ClusterModel
-package import Journal
+package import ClusterModel
+import Journal
 import RemoteShell
 package import RunEngine
 
 /// `toy.hold`: class idempotent and undoable; sets a value, and undoing sets what was there before.
 package struct ToyHold: Step {
-    package static let signature = KindSignature(
-        kind: "toy.hold",
-        summary: "",
-        parameters: [
-            Parameter("key", .string, required: true, ""), Parameter("value", .string, required: true, ""),
-            Parameter("away", .boolean, ""), Parameter("outage", .boolean, ""),
-        ]
-    )
+    package static let kind = "toy.hold"
+    package static let summary = ""
     package static let stepClass = StepClass.idempotent
-    package let key: String
-    package let value: String
-    package let away: Bool?
-    package let outage: Bool?
+    @Parameter("") package var key: String
+    @Parameter("") package var value: String
+    @Parameter("") package var away: Bool?
+    @Parameter("") package var outage: Bool?
 
     package struct Output: Codable, Sendable {
         package let before: String?
     }
 
     package var traits: StepTraits {
-        StepTraits(Self.stepClass, .undoable, takesHostAway: away ?? false, isOutage: outage ?? false)
+        StepTraits(Self.stepClass, .undoable, isDisruptive: away ?? false, isOutage: outage ?? false)
     }
 
     package func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(ToyValue(key), on: target.name)] }
@@ -45,11 +39,11 @@ package struct ToyHold: Step {
         return Output(before: known ?? before)
     }
 
-    package func probe(_ context: StepContext) async throws -> Probe {
+    package func probe(_ context: StepContext) async throws -> Probe<Output> {
         let present = try await context.facts.read(ToyValue(key), on: context.target.name)
         let known = try await context.facts.read(ToyValue("was-\(key)"), on: context.target.name)
         return present == value
-            ? .done(output: try JSONValue(encoding: Output(before: known)), detail: "it is held")
+            ? .done(output: Output(before: known), detail: "it is held")
             : .notDone(detail: "it is not held")
     }
 
@@ -59,4 +53,6 @@ package struct ToyHold: Step {
         guard present == value else { return }
         _ = try await context.connection.run(RemoteCommand(ToyCommand.set, [key, output.before ?? ""]))
     }
+
+    package init() {}
 }

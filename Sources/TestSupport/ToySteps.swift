@@ -1,5 +1,5 @@
 package import ClusterModel
-package import Journal
+import Journal
 package import RemoteShell
 package import RunEngine
 
@@ -26,13 +26,10 @@ package struct ToyValue: Fact {
 
 /// `toy.read`: class read; its output is the value.
 package struct ToyRead: Step {
-    package static let signature = KindSignature(
-        kind: "toy.read",
-        summary: "",
-        parameters: [Parameter("key", .string, required: true, "")]
-    )
+    package static let kind = "toy.read"
+    package static let summary = ""
     package static let stepClass = StepClass.read
-    package let key: String
+    @Parameter("") package var key: String
 
     package func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(ToyValue(key), on: target.name)] }
 
@@ -46,22 +43,19 @@ package struct ToyRead: Step {
         return try ToyValue(key).parse(ProbeBatch.Answer(exitCode: answer.exitCode, output: answer.output.bytes))
     }
 
-    package func probe(_ context: StepContext) async throws -> Probe { .notDone(detail: "read again") }
+    package func probe(_ context: StepContext) async throws -> Probe<Output> { .notDone(detail: "read again") }
+
+    package init() {}
 }
 
 /// `toy.set`: class idempotent; nothing to do when the value is there, and nothing to undo.
 package struct ToySet: Step {
-    package static let signature = KindSignature(
-        kind: "toy.set",
-        summary: "",
-        parameters: [
-            Parameter("key", .string, required: true, ""), Parameter("value", .string, required: true, ""),
-        ]
-    )
+    package static let kind = "toy.set"
+    package static let summary = ""
     package static let stepClass = StepClass.idempotent
     package static let reversal = Reversal.undoable
-    package let key: String
-    package let value: String
+    @Parameter("") package var key: String
+    @Parameter("") package var value: String
 
     package func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(ToyValue(key), on: target.name)] }
 
@@ -81,32 +75,27 @@ package struct ToySet: Step {
         return value
     }
 
-    package func probe(_ context: StepContext) async throws -> Probe {
+    package func probe(_ context: StepContext) async throws -> Probe<Output> {
         let present = try await context.facts.read(ToyValue(key), on: context.target.name)
         return present == value
-            ? .done(output: .string(value), detail: "it is set") : .notDone(detail: "it is not set")
+            ? .done(output: value, detail: "it is set") : .notDone(detail: "it is not set")
     }
+
+    package init() {}
 }
 
 /// `toy.add`: class guarded; doing it twice would show.
 package struct ToyAdd: Step {
-    package static let signature = KindSignature(
-        kind: "toy.add",
-        summary: "",
-        parameters: [
-            Parameter("key", .string, required: true, ""), Parameter("entry", .string, required: true, ""),
-            Parameter("fails", .boolean, ""), Parameter("reads", .string, ""), Parameter("outage", .boolean, ""),
-        ]
-    )
+    package static let kind = "toy.add"
+    package static let summary = ""
     package static let stepClass = StepClass.guarded
     package static let reversal = Reversal.irreversible(reason: "what is added stays")
     package var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isOutage: outage ?? false) }
-    package let key: String
-    package let entry: String
-    package let fails: Bool?
-    /// A value the decision relies on.
-    package let reads: String?
-    package let outage: Bool?
+    @Parameter("") package var key: String
+    @Parameter("") package var entry: String
+    @Parameter("") package var fails: Bool?
+    @Parameter("") package var reads: String?
+    @Parameter("") package var outage: Bool?
 
     package func facts(on target: StepTarget) -> [FactRequest] {
         reads.map { [FactRequest(ToyValue($0), on: target.name)] } ?? []
@@ -120,7 +109,7 @@ package struct ToyAdd: Step {
     package func perform(_ context: StepContext) async throws -> String {
         let command =
             fails == true ? RemoteCommand(ToyCommand.fail) : RemoteCommand(ToyCommand.add, [key, entry])
-        let outcome = try await context.guarded(command, deadline: .seconds(120)) {
+        let outcome = try await context.guardedOutcome(command, deadline: .seconds(120)) {
             $0.isEmpty ? nil : "it says: \($0)"
         }
         guard outcome.exitCode == 0 else {
@@ -129,49 +118,46 @@ package struct ToyAdd: Step {
         return outcome.text
     }
 
-    package func probe(_ context: StepContext) async throws -> Probe {
+    package func probe(_ context: StepContext) async throws -> Probe<Output> {
         let present = try await context.facts.read(ToyValue(key), on: context.target.name) ?? ""
         return present.split(separator: ";").contains(Substring(entry))
-            ? .done(output: .string("added \(entry)"), detail: "the entry is there") : .notDone(detail: "no such entry")
+            ? .done(output: "added \(entry)", detail: "the entry is there") : .notDone(detail: "no such entry")
     }
+
+    package init() {}
 }
 
 /// `toy.add-twice`: class guarded, two operations in one step.
 package struct ToyAddTwice: Step {
-    package static let signature = KindSignature(
-        kind: "toy.add-twice",
-        summary: "",
-        parameters: [Parameter("key", .string, required: true, "")]
-    )
+    package static let kind = "toy.add-twice"
+    package static let summary = ""
     package static let stepClass = StepClass.guarded
-    package let key: String
+    @Parameter("") package var key: String
 
     package func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision { .change([]) }
 
     package func perform(_ context: StepContext) async throws -> String {
         for part in ["first", "second"] {
             let command = RemoteCommand(ToyCommand.add, [key, part])
-            _ = try await context.guarded(command, part: part, deadline: .seconds(120))
+            _ = try await context.guardedOutcome(command, part: part, deadline: .seconds(120))
         }
         return "both"
     }
 
-    package func probe(_ context: StepContext) async throws -> Probe { .cannotTell(detail: "there are two parts") }
+    package func probe(_ context: StepContext) async throws -> Probe<Output> {
+        .cannotTell(detail: "there are two parts")
+    }
+
+    package init() {}
 }
 
 /// `toy.turn`: class manual; sent without a record, so only a person can say what came of it.
 package struct ToyTurn: Step {
-    package static let signature = KindSignature(
-        kind: "toy.turn",
-        summary: "",
-        parameters: [
-            Parameter("key", .string, required: true, ""),
-            Parameter("probe", .choice(["done", "notDone", "cannotTell"]), ""),
-        ]
-    )
+    package static let kind = "toy.turn"
+    package static let summary = ""
     package static let stepClass = StepClass.manual
-    package let key: String
-    package let probe: String?
+    @Parameter("") package var key: String
+    @Parameter("", as: .choice(["done", "notDone", "cannotTell"])) package var probe: String?
 
     package func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         .change([PlannedChange("turn \(key)")])
@@ -182,30 +168,27 @@ package struct ToyTurn: Step {
         return "turned"
     }
 
-    package func probe(_ context: StepContext) async throws -> Probe {
+    package func probe(_ context: StepContext) async throws -> Probe<Output> {
         switch probe {
-        case "done": .done(output: .string("turned"), detail: "it looks turned")
+        case "done": .done(output: "turned", detail: "it looks turned")
         case "notDone": .notDone(detail: "it looks as before")
         default: .cannotTell(detail: "a key looks the same from all sides")
         }
     }
+
+    package init() {}
 }
 
 /// `toy.after`: what it has to do is known only when an earlier step ran.
 package struct ToyAfter: Step {
-    package static let signature = KindSignature(
-        kind: "toy.after",
-        summary: "",
-        parameters: [
-            Parameter("key", .string, required: true, ""), Parameter("serves", .choice(["before", "after"]), ""),
-        ]
-    )
+    package static let kind = "toy.after"
+    package static let summary = ""
     package static let stepClass = StepClass.idempotent
     package var traits: StepTraits {
         StepTraits(Self.stepClass, purpose: serves.map { $0 == "before" ? .preparation : .restoration })
     }
-    package let key: String
-    package let serves: String?
+    @Parameter("") package var key: String
+    @Parameter("", as: .choice(["before", "after"])) package var serves: String?
 
     package func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(ToyValue(key), on: target.name)] }
 
@@ -224,20 +207,17 @@ package struct ToyAfter: Step {
         return "copied"
     }
 
-    package func probe(_ context: StepContext) async throws -> Probe { .notDone(detail: "copied again") }
+    package func probe(_ context: StepContext) async throws -> Probe<Output> { .notDone(detail: "copied again") }
+
+    package init() {}
 }
 
 /// `toy.is`: open when a value is as wanted on every host that has the key's role.
 package struct ToyGate: Gate {
-    package static let signature = KindSignature(
-        kind: "toy.is",
-        summary: "",
-        parameters: [
-            Parameter("key", .string, required: true, ""), Parameter("value", .string, required: true, ""),
-        ]
-    )
-    package let key: String
-    package let value: String
+    package static let kind = "toy.is"
+    package static let summary = ""
+    @Parameter("") package var key: String
+    @Parameter("") package var value: String
 
     package func facts(in cluster: Cluster) -> [FactRequest] {
         cluster.hosts(in: .master).map { FactRequest(ToyValue(key), on: $0.name) }
@@ -262,6 +242,8 @@ package struct ToyGate: Gate {
         }
         return .open(detail: "\(detail) after \(batch.map(\.text).joined(separator: ", "))", remarks: [])
     }
+
+    package init() {}
 }
 
 extension StepRegistry {

@@ -44,7 +44,7 @@ struct SourceRules {
     static let unsafeFiles: Set<String> = [
         "BackupStore", "ClusterModel/Secret.swift", "EtcdSnapshot/ByteLoads.swift", "EtcdSnapshot/SnapshotFile.swift",
         "Journal/SystemCalls.swift", "Manifests/ManifestFile.swift", "Manifests/YAML/YAMLEvents.swift", "RemoteShell",
-        "RollbookCLI", "RunEngine/Planning/FactCache.swift", "TestSupport",
+        "RollbookCLI", "RunEngine/Facts/FactCache.swift", "TestSupport",
     ]
 
     @Test("unsafe code stays at the edges that are known")
@@ -68,10 +68,9 @@ struct SourceRules {
         }
     }
 
-    @Test("planning holds nothing that can change a host but the cache that reads facts")
+    @Test("planning holds nothing that can change a host")
     func planning() {
         for file in SourceTree.sources where file.path.hasPrefix("RunEngine/Planning/") {
-            guard !file.path.hasSuffix("FactCache.swift") else { continue }
             #expect(!file.code.contains { $0.contains("HostConnection") }, "Sources/\(file.path)")
         }
     }

@@ -9,10 +9,10 @@ struct KubernetesVersionTests {
     )
     func read(text: String) throws {
         let version = try #require(KubernetesVersion(text))
-        #expect(version == KubernetesVersion(major: 1, minor: 32, patch: 13))
+        #expect(version == KubernetesVersion(1, 32, 13))
         #expect(version.description == "1.32.13")
         #expect(version.tag == "v1.32.13")
-        #expect(version.minorText == "1.32")
+        #expect(version.release == "1.32")
     }
 
     @Test(

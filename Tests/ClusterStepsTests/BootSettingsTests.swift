@@ -108,7 +108,7 @@ struct BootSettingsTests {
         trial.hosts["worker1"].answers[SysctlState(in: trial.cluster).command] = CommandResult(text: text)
         let facts = FactCache(cluster: trial.cluster, connections: trial.hosts, parallel: 1)
         let host = try #require(trial.cluster.hosts.first)
-        return try await CheckSysctl(fix: true).assess(facts.reader(of: trial.cluster), on: host)
+        return try await CheckSysctl.with(["fix": true]).assess(facts.reader(of: trial.cluster), on: host)
     }
 
     @Test("forwarding is not turned on where the host would lose its default route by it")

@@ -131,7 +131,7 @@ struct CheckIdentityTests {
         let said =
             switch try #require(plan.steps.first).decision {
             case .noop(let reason): "fine: \(reason)"
-            case .warning(let reason): "warning: \(reason)"
+            case .warning(let reason, let next): "warning: \(reason.followed(by: next))"
             case .blocked(let message): "blocked: \(message.event)"
             case let other: "\(other)"
             }

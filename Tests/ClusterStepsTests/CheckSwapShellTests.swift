@@ -51,7 +51,7 @@ struct CheckSwapShellTests {
         trial.answer(SwapState(), with: "everything-on", on: "worker1")
         let host = try #require(trial.cluster.hosts.first)
         let facts = FactCache(cluster: trial.cluster, connections: trial.hosts, parallel: 1)
-        let found = try await CheckSwap(fix: nil).assess(facts.reader(of: trial.cluster), on: host)
+        let found = try await CheckSwap.with(["fix": nil]).assess(facts.reader(of: trial.cluster), on: host)
         guard case .fixable(_, _, let command) = found else {
             Issue.record("\(found)")
             return

@@ -1,6 +1,6 @@
 import BackupStore
 import ClusterModel
-import ClusterSteps
+@testable import ClusterSteps
 import Foundation
 import Manifests
 import RemoteShell
@@ -40,8 +40,7 @@ struct CollectResourcesTests {
         let api = KubernetesAPI(on: cluster.hosts[0], in: cluster)
         let result = try await tree.connection.run(
             api.command(
-                KubernetesList.functions,
-                CollectResources.script,
+                Script.collectResources,
                 with: ["20261120T221302Z-9f3a12c4", secrets]
             )
         )

@@ -29,7 +29,7 @@ struct DefragmentEtcdShellTests {
             """
         )
         let pki = tree.root + "/etc/kubernetes/pki"
-        let answer = try await tree.run(RemoteCommand([EtcdAccess.functions, DefragmentEtcd.script], [pki, "5s", ""]))
+        let answer = try await tree.run(RemoteCommand(Script.defragmentEtcd, [pki, "5s", ""]))
         #expect(answer.exitCode == code)
         #expect((answer.text + String(decoding: answer.errorOutput, as: UTF8.self)).contains(said))
     }

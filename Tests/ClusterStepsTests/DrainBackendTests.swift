@@ -299,7 +299,7 @@ struct DrainBackendTests {
         let plan = try await world.plan(calls[0], calls[1])
         #expect(plan.obstacles == [])
         for step in plan.steps {
-            guard case .warning(let remark) = step.decision else {
+            guard case .warning(let remark, _) = step.decision else {
                 Issue.record("\(step.decision)")
                 continue
             }

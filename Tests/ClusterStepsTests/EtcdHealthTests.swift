@@ -1,5 +1,5 @@
 import ClusterModel
-import ClusterSteps
+@testable import ClusterSteps
 import RemoteShell
 import RunEngine
 import TestSupport
@@ -84,7 +84,8 @@ struct EtcdHealthTests {
         check(health.degradations, degradation)
     }
 
-    private func check(_ found: [String], _ expected: String) {
+    private func check(_ problems: [EtcdProblem], _ expected: String) {
+        let found = problems.map(\.description)
         if expected.isEmpty {
             #expect(found == [])
         } else {
@@ -143,11 +144,14 @@ struct EtcdHealthTests {
 
     @Test("a full database degrades and does not refuse; corruption refuses; an alarm nobody knows refuses")
     func alarms() throws {
-        let full = Members.health("Lvv") { $0[0].alarms = ["NOSPACE on member 1"] }
+        let full = Members.health("Lvv") { $0[0].alarms = [EtcdAlarm(kind: "NOSPACE", member: 0x1)] }
         check(full.refusals, "")
         check(full.degradations, "NOSPACE on member 1")
-        check(Members.health("Lvv") { $0[2].alarms = ["CORRUPT on member 2"] }.refusals, "alarm CORRUPT on member 2")
-        check(Members.health("Lvv") { $0[2].alarms = ["alarm 9 on member 2"] }.refusals, "alarm 9")
+        check(
+            Members.health("Lvv") { $0[2].alarms = [EtcdAlarm(kind: "CORRUPT", member: 0x2)] }.refusals,
+            "alarm CORRUPT on member 2"
+        )
+        check(Members.health("Lvv") { $0[2].alarms = [EtcdAlarm(kind: "alarm 9", member: 0x2)] }.refusals, "alarm 9")
     }
 
     @Test("etcd repeats alarms among a member's errors; a full database is no missing leader")
@@ -156,7 +160,7 @@ struct EtcdHealthTests {
         let host = try #require(HostName("m1"))
         let health = EtcdHealth([(host, status)])
         check(health.refusals, "")
-        #expect(health.degradations == ["etcd raised the alarm NOSPACE on member 628170c800dbcee"])
+        #expect(health.degradations.map(\.description) == ["etcd raised the alarm NOSPACE on member 628170c800dbcee"])
         #expect(health.bestSource == host)
     }
 
@@ -174,7 +178,7 @@ struct EtcdHealthTests {
         let health = Members.health("Lvv") { $0.removeLast() }
         check(health.degradations, "member m3 (3) is on no host of the inventory")
         let away = Members.health("Lvx")
-        #expect(away.degradations == ["m3: no etcd process"])
+        #expect(away.degradations.map(\.description) == ["m3: no etcd process"])
     }
 
     @Test(
@@ -271,8 +275,9 @@ extension EngineTrial {
 
     /// Lets a host answer all of preflight's facts as one does that is in order.
     func answerAsPlanned(_ host: ClusterModel.Host) {
-        for fact in Fixtures.facts(about: host, in: cluster) {
-            answer(fact, with: Fixtures.planned(type(of: fact).name, about: host, in: cluster), on: host.name.text)
+        for fact in StepCatalogue.facts(about: host, in: cluster) {
+            let planned = Fixtures.planned(type(of: fact).name, about: host, in: cluster)
+            if !planned.output.isEmpty { answer(fact, with: planned, on: host.name.text) }
         }
     }
 

@@ -59,7 +59,7 @@ struct EtcdInstallationShellTests {
         defer { host.remove() }
         let before = try await read(host)
         try await host.do(
-            RemoteCommand(EtcdInstallation.functions + [ParkEtcd.script], [host.root + "/etc/kubernetes"])
+            RemoteCommand(Script.parkEtcd, [host.root + "/etc/kubernetes"])
         )
         let value = try await read(host)
         #expect(value.isParked && !value.isRunning)
@@ -83,7 +83,7 @@ struct EtcdInstallationShellTests {
         )
         if readable == 0 { try host.tree.write("/read", "") }
         let command = RemoteCommand(
-            EtcdInstallation.functions + ["running && echo \"runs\"; echo \"$data\""],
+            [Script.installedEtcd, "running && echo \"runs\"; echo \"$data\""],
             [host.root + "/etc/kubernetes"]
         )
         let answer = try await host.tree.run(command)
@@ -184,7 +184,7 @@ struct RemoveEtcdMemberShellTests {
             """
         )
         let command = RemoteCommand(
-            [EtcdAccess.functions, MemberChange.retrying, RemoveEtcdMember.script, "; E -w json member list"],
+            Script.removeEtcdMember,
             [host.root + "/pki", "a1", "161"]
         )
         let answer = try await host.run(command)

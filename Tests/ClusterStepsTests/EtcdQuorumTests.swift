@@ -51,9 +51,12 @@ struct EtcdQuorumTests {
     func otherReasons() {
         let two = Members.health("Lvvvv") { $0[4].clusterID = 7 }
         #expect(two.obstacleToLosingOne?.contains("split brain") == true)
-        let corrupt = Members.health("Lvvvv") { $0[0].alarms = ["CORRUPT on member 2"] }
+        let corrupt = Members.health("Lvvvv") { $0[0].alarms = [EtcdAlarm(kind: "CORRUPT", member: 0x2)] }
         #expect(corrupt.obstacleToLosingOne == "etcd raised the alarm CORRUPT on member 2")
-        #expect(Members.health("Lvv") { $0[0].alarms = ["NOSPACE on member 2"] }.obstacleToLosingOne == nil)
+        #expect(
+            Members.health("Lvv") { $0[0].alarms = [EtcdAlarm(kind: "NOSPACE", member: 0x2)] }.obstacleToLosingOne
+                == nil
+        )
     }
 
     private func gate(

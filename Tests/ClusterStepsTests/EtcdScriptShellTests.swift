@@ -22,18 +22,17 @@ struct EtcdScriptShellTests {
 
     private func command(_ action: Action, _ host: EtcdHostTree) -> RemoteCommand {
         let kubernetes = host.root + "/etc/kubernetes"
-        let functions = EtcdInstallation.functions
         return switch action {
-        case .park: RemoteCommand(functions + [ParkEtcd.script], [kubernetes])
-        case .start: RemoteCommand(functions + [StartEtcd.script], [kubernetes])
-        case .setAside: RemoteCommand(functions + [SetEtcdDataAside.script], [kubernetes, Self.run])
+        case .park: RemoteCommand(Script.parkEtcd, [kubernetes])
+        case .start: RemoteCommand(Script.startEtcd, [kubernetes])
+        case .setAside: RemoteCommand(Script.setEtcdDataAside, [kubernetes, Self.run])
         case .putBack:
             RemoteCommand(
-                functions + [RestoredData.functions, SetEtcdDataAside.undoScript],
+                Script.setEtcdDataAsideUndo,
                 [kubernetes, host.data + ".before-" + Self.run]
             )
         case .join:
-            RemoteCommand(functions + [JoinEtcd.editScript, StartEtcd.script], [kubernetes, Self.run, Self.list])
+            RemoteCommand(Script.joinEtcd, [kubernetes, Self.run, Self.list])
         }
     }
 
@@ -173,7 +172,7 @@ struct EtcdScriptShellTests {
         #expect(said.hasSuffix(aside + "\n"))
         #expect(try host.listing().contains { $0.contains("/.before-\(Self.run)/member/snap/db ") })
         let undo = RemoteCommand(
-            EtcdInstallation.functions + [RestoredData.functions, SetEtcdDataAside.undoScript],
+            Script.setEtcdDataAsideUndo,
             [host.root + "/etc/kubernetes", aside]
         )
         try await host.do(undo)

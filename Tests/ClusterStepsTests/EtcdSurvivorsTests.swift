@@ -119,12 +119,16 @@ struct EtcdSurvivorsTests {
         arguments: ["CORRUPT", "NOSPACE", "alarm 9"]
     )
     func alarms(kind: String) throws {
-        check(try obstacle("Lvv") { $0[0].alarms = ["\(kind) on member 3"] }, nil, kind)
-        check(try obstacle("Lvv") { $0[0].alarms = ["\(kind) on member 2"] }, "alarm \(kind) on member 2", kind)
-        let both = ["\(kind) on member 2", "\(kind) on member 3"]
+        check(try obstacle("Lvv") { $0[0].alarms = [EtcdAlarm(kind: kind, member: 0x3)] }, nil, kind)
+        check(
+            try obstacle("Lvv") { $0[0].alarms = [EtcdAlarm(kind: kind, member: 0x2)] },
+            "alarm \(kind) on member 2",
+            kind
+        )
+        let both = [EtcdAlarm(kind: kind, member: 0x2), EtcdAlarm(kind: kind, member: 0x3)]
         check(try obstacle("Lvv") { $0[1].alarms = both }, "alarm \(kind) on member 2", kind)
         // An id that ends like the other one is another member.
-        check(try obstacle("Lvv") { $0[0].alarms = ["\(kind) on member 13"] }, "on member 13", kind)
+        check(try obstacle("Lvv") { $0[0].alarms = [EtcdAlarm(kind: kind, member: 0x13)] }, "on member 13", kind)
     }
 
     @Test("split brain among the others, and releases that corrupt data, hinder; the one that goes may serve anything")

@@ -11,37 +11,9 @@ import Testing
 enum Fixtures {
     static let folder = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Fixtures")
 
-    /// What preflight asks a host of a cluster; a new fact is one line here.
-    static func facts(about host: ClusterModel.Host, in cluster: Cluster) -> [any Fact] {
-        [
-            DialledPorts(DialPlan(of: host, in: cluster)), HostAddresses(cluster.paths),
-            LoadBalancerState(cluster.paths), HAProxyServers(cluster.paths), PortListeners(),
-            DiskSpace(paths: cluster.paths), HardwareSize(), HostSecurity(of: host), KernelModules(), OperatingSystem(),
-            PackageState(), RootAccess(), SwapState(), SysctlState(in: cluster),
-            MachineIdentity(),
-            HostClock(),
-            HostCertificates(paths: cluster.paths, address: host.clusterAddress),
-            NameResolution(paths: cluster.paths),
-            InstalledVersions(cluster.paths), ContainerRuntime(), EtcdDiskLatency(),
-            PackageSources(), APIServerReadiness(of: host, in: cluster), ControlPlanePods(paths: cluster.paths),
-            KubernetesPackages(), KubernetesRepository(for: KubernetesVersion("1.32.13")),
-            KubeadmState(paths: cluster.paths), KubernetesClient(cluster.paths), AvailabilityProbe(cluster),
-            ControlPlaneState(of: host, in: cluster), VIPReadiness(from: host, in: cluster), ServiceState("kubelet"),
-        ] + kubernetes(through: host, in: cluster)
-    }
-
-    /// What a master tells of the whole cluster through its own API server.
-    static func kubernetes(through master: ClusterModel.Host, in cluster: Cluster) -> [any Fact] {
-        let api = KubernetesAPI(on: master, in: cluster)
-        return [
-            ClusterConfiguration(api), ClusterNodes(api), ClusterPods(api), ClusterWebhooks(api), ClusterWorkloads(api),
-            StaticPods(api),
-        ]
-    }
-
     static func fact(_ name: String, about host: String, in cluster: Cluster) -> (any Fact)? {
         guard let host = cluster.hosts.first(where: { $0.name.text == host }) else { return nil }
-        return facts(about: host, in: cluster).first { type(of: $0).name == name }
+        return StepCatalogue.facts(about: host, in: cluster).first { type(of: $0).name == name }
     }
 
     /// What a host in order answers: `planned/<fact>/` for the first host of its role, for its role, or for any, and else
@@ -129,26 +101,12 @@ struct FactFixtureTests {
     @Test("a recorded output gives exactly the expected value", arguments: cases)
     func matches(fact: String, name: String) throws {
         let answer = Fixtures.answer(fact, name)
-        let value: [UInt8]
-        switch fact {
-        case EtcdStatus.name: value = try read(EtcdStatus(pki: "/pki"), answer)
-        case EtcdInstallation.name: value = try read(EtcdInstallation(paths: ClusterPaths()), answer)
-        case CertificateAuthority.name: value = try read(CertificateAuthority(pki: "/pki"), answer)
-        case CollectableFiles.name:
-            value = try read(CollectableFiles(kind: .controlPlane, paths: ClusterPaths()), answer)
-        case HostIdentity.name: value = try read(HostIdentity(), answer)
-        default:
-            guard let known = Fixtures.fact(fact, about: "master1", in: .sample()) else {
-                throw UnknownFact(name: fact)
-            }
-            value = try read(known, answer)
-        }
+        let known = try #require(Fixtures.fact(fact, about: "master1", in: .sample()))
+        let value = try read(known, answer)
         let file = GoldenFile(Fixtures.folder.appending(path: "facts/\(fact)/\(name)/expected.json"))
         let difference = try file.difference(from: value)
         #expect(difference == nil)
     }
-
-    private struct UnknownFact: Error { let name: String }
 
     private struct Reading<Value: Encodable>: Encodable {
         let value: Value

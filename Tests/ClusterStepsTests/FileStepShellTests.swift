@@ -264,7 +264,7 @@ struct FileStepShellTests {
         try trial.tree.write("/etc/app.conf", "old\n", mode: 0o640)
         let old = Array("old\n".utf8).sha256
         let command = RemoteCommand(
-            FileReplacement.script,
+            Script.fileReplacement,
             ["run", "step", trial.root + "/etc/app.conf", old, new.sha256, "", "", "", "", "0644"]
         )
         let host = try #require(EngineTrial().cluster.hosts.first)

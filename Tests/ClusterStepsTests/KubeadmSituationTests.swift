@@ -5,8 +5,8 @@ import Testing
 
 @Suite("Where a host stands on its way to a version")
 struct KubeadmSituationTests {
-    private static let old = KubernetesVersion(major: 1, minor: 31, patch: 14)
-    private static let new = KubernetesVersion(major: 1, minor: 32, patch: 13)
+    private static let old = KubernetesVersion(1, 31, 14)
+    private static let new = KubernetesVersion(1, 32, 13)
 
     /// One host: which pods are new, which are missing, and what else there is.
     struct Row: CustomTestStringConvertible {
@@ -134,7 +134,7 @@ struct KubeadmSituationTests {
             testDescription: "no master"
         ),
         Row(
-            kubeadm: KubernetesVersion(major: 1, minor: 33, patch: 0),
+            kubeadm: KubernetesVersion(1, 33, 0),
             wrote: true,
             expected: .hopeless("kubeadm is 1.33.0 already; going back to 1.32.13 is not supported"),
             testDescription: "kubeadm is newer"

@@ -170,7 +170,7 @@ struct KubernetesListShellTests {
         )
         let script: StaticString = "copy /api/v1/pods v1 Pod \"$1\" && cat \"$1\""
         let answer = try await tree.run(
-            api.command(KubernetesList.functions, script, with: [tree.root + "/copy"])
+            RemoteCommand([Script.kubernetesList, script], api.command(script, with: [tree.root + "/copy"]).arguments)
         )
         #expect(
             answer.text == #"{"apiVersion":"v1","kind":"List","items":["#

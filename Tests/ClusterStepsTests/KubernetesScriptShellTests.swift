@@ -231,7 +231,7 @@ struct KubernetesScriptShellTests {
         let proxies: StaticString = "export https_proxy=http://10.0.0.9:3128 HTTPS_PROXY=http://10.0.0.9:3128\n"
         let arguments = [cluster.paths.kubernetes, "10.0.1.1", "6443", "5"]
         let asked = try await tree.run(
-            RemoteCommand([proxies, KubernetesAPI.functions, "K get --raw /readyz"], arguments)
+            RemoteCommand([proxies, Script.kubectl, "K get --raw /readyz"], arguments)
         )
         #expect(asked.text == "ok\n")
         #expect(try String(contentsOfFile: tree.root + "/proxies", encoding: .utf8) == "\n")
@@ -252,7 +252,7 @@ struct KubernetesScriptShellTests {
     func write(refusal: String) async throws {
         defer { tree.remove() }
         if !refusal.isEmpty { try tree.write("/refusal", "Error from server (\(refusal))\n") }
-        let answer = try await tree.run(api.command(ServedCluster.write))
+        let answer = try await tree.run(api.command(Script.servedClusterWrite))
         #expect((answer.exitCode == 0) == (refusal != "space exceeded"))
         #expect(FileManager.default.fileExists(atPath: tree.root + "/lease") == (refusal == "space exceeded"))
     }

@@ -14,7 +14,7 @@ struct PreflightGateTests {
         }
         change(trial)
         let call = StepCall(
-            kind: PreflightGate.signature.kind,
+            kind: PreflightGate.kind,
             parameters: gate,
             location: SourceLocation(file: "r.yaml", line: 1, column: 1)
         )
@@ -55,6 +55,6 @@ struct PreflightGateTests {
     @Test("every check's name is known to inventories")
     func names() {
         let kinds = StepRegistry.shipped.stepSignatures.keys.filter { $0.hasPrefix("preflight.") }
-        #expect(Set(kinds) == Set(PreflightCatalogue.types.map { "preflight.\($0.check.rawValue)" }))
+        #expect(Set(kinds) == Set(StepCatalogue.checks.map { "preflight.\($0.name)" }))
     }
 }

@@ -28,7 +28,7 @@ struct RestoreOrderShellTests {
         )
         try await host.do(
             RemoteCommand(
-                EtcdInstallation.functions + [StartEtcd.orderScript],
+                Script.startEtcdOrder,
                 [host.root + "/etc/kubernetes", "https://10.78.0.12:2380"]
             )
         )
@@ -45,7 +45,7 @@ struct RestoreOrderShellTests {
         defer { tree.remove() }
         try tree.program("ping", "exit \(ping)")
         try tree.program("curl", "exit \(curl)")
-        let said = try await tree.run(RemoteCommand(LostHosts.script, ["10.0.1.3", "6443", "2379"]))
+        let said = try await tree.run(RemoteCommand(Script.lostHosts, ["10.0.1.3", "6443", "2379"]))
         #expect(said.exitCode == 0 && said.text.contains("answers") == answers)
     }
 }

@@ -70,7 +70,7 @@ struct RestoreScriptShellTests {
 
         func send(_ bytes: [UInt8], attempt: Int = 1) async throws -> CommandResult {
             try await host.tree.connection.run(
-                etcd(PrepareEtcdData.receiveScript, [RestoreScriptShellTests.run, String(attempt)]),
+                etcd(Script.prepareEtcdDataReceive, [RestoreScriptShellTests.run, String(attempt)]),
                 input: .bytes(bytes),
                 limits: CommandLimits(deadline: .seconds(20))
             )
@@ -79,7 +79,7 @@ struct RestoreScriptShellTests {
         /// Checks what was sent, and gives it its name.
         func check(_ sha256: String? = nil, attempt: Int = 1) -> RemoteCommand {
             let database = sha256 ?? database.sha256
-            return etcd(PrepareEtcdData.checkScript, [RestoreScriptShellTests.run, String(attempt), database])
+            return etcd(Script.prepareEtcdDataCheck, [RestoreScriptShellTests.run, String(attempt), database])
         }
 
         /// Brings the new data to the host, while etcd runs.
@@ -96,23 +96,23 @@ struct RestoreScriptShellTests {
 
         func etcd(_ script: StaticString, _ arguments: [String] = []) -> RemoteCommand {
             RemoteCommand(
-                EtcdInstallation.functions + [RestoredData.functions, script],
+                script,
                 [root + "/etc/kubernetes"] + arguments
             )
         }
 
         func pods(_ script: StaticString) -> RemoteCommand {
-            ControlPlanePods.command(script, in: root + "/etc/kubernetes")
+            RemoteCommand(script, [root + "/etc/kubernetes"])
         }
 
         func command(_ action: Action) -> RemoteCommand {
             let run = RestoreScriptShellTests.run
             return switch action {
-            case .park: pods(ParkControlPlane.script)
-            case .start: pods(StartControlPlane.script)
-            case .place: etcd(RestoreEtcdData.script, [run])
-            case .takeAway: etcd(RestoreEtcdData.undoScript, [run])
-            case .putBack: etcd(SetEtcdDataAside.undoScript, [host.data + ".before-" + run])
+            case .park: pods(Script.parkControlPlane)
+            case .start: pods(Script.startControlPlane)
+            case .place: etcd(Script.restoreEtcdData, [run])
+            case .takeAway: etcd(Script.restoreEtcdDataUndo, [run])
+            case .putBack: etcd(Script.setEtcdDataAsideUndo, [host.data + ".before-" + run])
             }
         }
 
@@ -122,8 +122,8 @@ struct RestoreScriptShellTests {
             if action != .start { try await makeData() }
             try await host.do(command(.park))
             guard action != .start else { return }
-            try await host.do(etcd(ParkEtcd.script))
-            try await host.do(etcd(SetEtcdDataAside.script, [RestoreScriptShellTests.run]))
+            try await host.do(etcd(Script.parkEtcd))
+            try await host.do(etcd(Script.setEtcdDataAside, [RestoreScriptShellTests.run]))
             guard action != .place else { return }
             try await host.do(command(.place))
         }
@@ -182,10 +182,10 @@ struct RestoreScriptShellTests {
         defer { master.remove() }
         let host = master.host
         try await host.do(master.command(.park))
-        try await host.do(master.etcd(ParkEtcd.script))
+        try await host.do(master.etcd(Script.parkEtcd))
         let before = try host.listing()
         try await master.makeData()
-        try await host.do(master.etcd(SetEtcdDataAside.script, [Self.run]))
+        try await host.do(master.etcd(Script.setEtcdDataAside, [Self.run]))
         try await host.keep()
         try host.countCommands()
         try await host.do(master.command(.place))
@@ -304,11 +304,11 @@ struct RestoreScriptShellTests {
         defer { master.remove() }
         let host = master.host
         try await host.do(master.command(.park))
-        try await host.do(master.etcd(ParkEtcd.script))
+        try await host.do(master.etcd(Script.parkEtcd))
         let before = try host.listing()
         try await master.makeData()
         #expect(master.beside == ["etcd-wal.restore-\(Self.run)", "etcd.restore-\(Self.run)"])
-        try await host.do(master.etcd(SetEtcdDataAside.script, [Self.run]))
+        try await host.do(master.etcd(Script.setEtcdDataAside, [Self.run]))
         #expect(try FileManager.default.contentsOfDirectory(atPath: host.log) == [])
         try await host.do(master.command(.place))
         let names = try host.listing()
@@ -357,7 +357,7 @@ struct RestoreScriptShellTests {
     func runs() async throws {
         let master = try await prepared(for: .takeAway)
         defer { master.remove() }
-        try await master.host.do(master.etcd(StartEtcd.script))
+        try await master.host.do(master.etcd(Script.startEtcd))
         let before = try master.host.listing()
         for action in [Action.place, .takeAway] {
             await #expect(throws: EtcdHostTree.Failed.self) { try await master.host.do(master.command(action)) }
@@ -382,15 +382,15 @@ struct RestoreScriptShellTests {
         }
         #expect(other?.text.contains("the database is not what was sent") == true)
         #expect(master.beside == ["etcd.restore-\(Self.run).part-2"])
-        try await host.do(master.etcd(PrepareEtcdData.forgetScript, [Self.run]))
+        try await host.do(master.etcd(Script.prepareEtcdDataUndo, [Self.run]))
         #expect(try host.listing() == before)
         try await master.makeData()
         #expect(host.isRunning)
-        try await host.do(master.etcd(PrepareEtcdData.forgetScript, [Self.run]))
+        try await host.do(master.etcd(Script.prepareEtcdDataUndo, [Self.run]))
         #expect(try host.listing() == before)
         let missing = await #expect(throws: EtcdHostTree.Failed.self) {
-            try await host.do(master.etcd(ParkEtcd.script))
-            try await host.do(master.etcd(SetEtcdDataAside.script, [Self.run]))
+            try await host.do(master.etcd(Script.parkEtcd))
+            try await host.do(master.etcd(Script.setEtcdDataAside, [Self.run]))
             try await host.do(master.command(.place))
         }
         #expect(missing?.text.contains("there is no prepared data") == true)

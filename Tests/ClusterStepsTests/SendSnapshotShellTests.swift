@@ -35,7 +35,7 @@ struct SendSnapshotShellTests {
         )
         return try await host.run(
             RemoteCommand(
-                [EtcdAccess.functions, SaveEtcdSnapshot.sendScript],
+                Script.saveEtcdSnapshot,
                 [host.root + "/pki", run, compressions]
             )
         )

@@ -135,7 +135,7 @@ extension Plan {
         switch outlook(index) {
         case .change(let changes): changes.map(\.summary).joined(separator: ", ")
         case .noop(let reason): "noop: \(reason)"
-        case .warning(let reason): "warning: \(reason)"
+        case .warning(let reason, let next): "warning: \(reason.followed(by: next))"
         case .unknown(let until): "unknown: \(until)"
         case .blocked(let message): "blocked: \(message.event)"
         }

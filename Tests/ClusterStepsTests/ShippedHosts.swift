@@ -63,10 +63,10 @@ enum ShippedHosts {
     private static func known(of host: ClusterModel.Host, in cluster: Cluster) -> [Known] {
         planned.withLock { planned in
             if let known = planned[cluster]?[host.name] { return known }
-            let known = Fixtures.facts(about: host, in: cluster).map { fact in
+            let known = StepCatalogue.facts(about: host, in: cluster).map { fact in
                 let name = type(of: fact).name
                 return (name, fact.command, Fixtures.planned(name, about: host, in: cluster).output)
-            }
+            }.filter { (known: Known) in !known.output.isEmpty }
             planned[cluster, default: [:]][host.name] = known
             return known
         }
@@ -137,7 +137,7 @@ enum ShippedHosts {
     /// A kubelet that is restarted once, and never before its own etcd runs on what it is to forget.
     private static func kubelet(_ host: inout SimulatedHost, _ script: String, _ etcd: SimulatedEtcd) -> CommandResult?
     {
-        guard script == EnsureService.script.description else { return nil }
+        guard script == Script.ensureService.description else { return nil }
         host.values["kubelet"] = host.values["kubelet"] == nil ? "begun anew" : "begun anew twice"
         let isRestored = etcd.now.sites.allSatisfy { $0.isLost || $0.isRunning && $0.restoredBy != nil }
         if !isRestored { etcd.change { $0.incidents.append("a kubelet began anew before etcd") } }

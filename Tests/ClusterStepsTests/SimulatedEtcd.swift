@@ -258,18 +258,18 @@ extension SimulatedEtcd.State {
     ) -> CommandResult? {
         func refused(_ text: String) -> CommandResult { CommandResult(exitCode: 1, text: "", errorText: text) }
         switch script {
-        case LostHosts.script.description: break
-        case _ where script.hasSuffix(PrepareEtcdData.receiveScript.description):
+        case Script.lostHosts.description: break
+        case _ where script.hasSuffix(Script.prepareEtcdDataReceive.description):
             site.prepared[arguments[1]] = false
-        case _ where script.hasSuffix(PrepareEtcdData.checkScript.description):
+        case _ where script.hasSuffix(Script.prepareEtcdDataCheck.description):
             guard site.prepared[arguments[1]] != nil else { return refused("the database is not what was sent") }
             site.prepared[arguments[1]] = true
-        case _ where script.hasSuffix(PrepareEtcdData.probeScript.description):
+        case _ where script.hasSuffix(Script.prepareEtcdDataProbe.description):
             if site.prepared[arguments[1]] == true {
                 return CommandResult(text: "7 \(String(repeating: "5a", count: 32))\n")
             }
             site.prepared[arguments[1]] = nil
-        case _ where script.hasSuffix(PrepareEtcdData.forgetScript.description):
+        case _ where script.hasSuffix(Script.prepareEtcdDataUndo.description):
             site.prepared[arguments[1]] = nil
         case _ where script.contains("there is no prepared data"):
             let run = arguments[arguments.count - 1]

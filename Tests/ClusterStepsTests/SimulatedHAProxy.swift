@@ -53,7 +53,7 @@ final class SimulatedHAProxy: Sendable {
     /// Answers the scripts of `HAProxySocket`; nil for any other.
     func answer(_ script: String, _ arguments: [String]) -> CommandResult? {
         if script == HAProxyServers(ClusterPaths()).command.script { return CommandResult(text: look()) }
-        guard script.hasPrefix(HAProxySocket.functions.description) else { return nil }
+        guard script.hasPrefix(Script.haproxySocket.description) else { return nil }
         return state.withLock { state in
             let isCut = arguments[1].hasPrefix("shutdown")
             let path = arguments[1].split(separator: " ").last ?? ""

@@ -24,19 +24,16 @@ final class SimulatedUpgrade: Sendable {
         record = Mutex(old)
     }
 
-    private static func text(_ parts: [StaticString]) -> String { RemoteCommand(parts).script }
+    private static func text(_ script: StaticString) -> String { script.description }
     private static let packages = KubernetesPackages().command.script
     private static let repository = KubernetesRepository().command.script
-    private static let functions: [StaticString] = [
-        PackageManager.functions, RepositoryEntries.functions, RepositoryScript.functions,
-    ]
-    private static let configure = text(functions + [RepositoryScript.configure])
-    private static let unconfigure = text(functions + [RepositoryScript.undo])
-    private static let install = text([PackageManager.functions, PackageManager.install])
-    private static let before = text([PackageManager.functions, PackageManager.before])
-    private static let goBack = text([PackageManager.functions, RepositoryEntries.functions, UpgradeKubelet.goBack])
-    private static let restart = text([KubernetesPackages.running, UpgradeKubelet.script])
-    private static let upgrade = text(KubeadmScript.upgrade)
+    private static let configure = text(Script.configureRepository)
+    private static let unconfigure = text(Script.configureRepositoryUndo)
+    private static let install = text(Script.packageManagerInstall)
+    private static let before = text(Script.packageManagerBefore)
+    private static let goBack = text(Script.upgradeKubeletUndo)
+    private static let restart = text(Script.upgradeKubelet)
+    private static let upgrade = text(Script.upgradeKubeadm)
 
     /// Does what a script asks of a node; nil for one that is no upgrade's.
     func answer(_ host: inout SimulatedHost, _ script: String, _ arguments: [String]) -> CommandResult? {

@@ -32,7 +32,7 @@ struct StepFixtureTests {
         let obstacle: String?
         let copies: [BackupCopy]?
         /// What the inventory wants of checks.
-        let preflight: [CheckName: CheckPolicy]?
+        let preflight: [String: CheckPolicy]?
         let vip: String?
         /// What is special about the backup that is to be restored; see `CannedRestore`.
         let backup: String?

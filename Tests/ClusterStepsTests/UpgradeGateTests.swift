@@ -54,7 +54,7 @@ struct UpgradeGateTests {
     func nodeReady(row: NodeRow) async throws {
         let trial = KubernetesTrial()
         trial.kubernetes.node("worker1", row.change)
-        let verdict = try await trial.verdict(NodeReadyGate(version: row.version), after: ["worker1"])
+        let verdict = try await trial.verdict(NodeReadyGate.with(["version": row.version]), after: ["worker1"])
         #expect(verdict.closed?.event == row.closed)
         #expect(verdict.remarks == row.remarks)
         let other = try await trial.verdict(NodeReadyGate(), after: ["worker2"])
@@ -160,7 +160,7 @@ struct UpgradeGateTests {
     func controlPlaneReady(row: MasterRow) async throws {
         let trial = KubernetesTrial(vip: "10.0.9.1")
         trial.kubernetes.master("master2", row.change)
-        let verdict = try await trial.verdict(ControlPlaneReadyGate(version: row.version), after: ["master2"])
+        let verdict = try await trial.verdict(ControlPlaneReadyGate.with(["version": row.version]), after: ["master2"])
         guard let closed = row.closed else {
             #expect(verdict.closed == nil)
             return
@@ -453,10 +453,10 @@ struct UpgradeGateTests {
         let down = try await trial.gate("upgrade.ready", ["version": .string("1.32.13")])
         #expect(down?.closed != nil && down?.isFinal == nil)
         trial.kubernetes.master("master2") { $0.isReady = true }
-        let old = try await trial.verdict(ControlPlaneReadyGate(version: "1.32.13"), after: ["master2"])
+        let old = try await trial.verdict(ControlPlaneReadyGate.with(["version": "1.32.13"]), after: ["master2"])
         #expect(old.isFinal)
         trial.kubernetes.master("master2") { ($0.version, $0.image) = ("1.32.13", "v1.32.13") }
-        let starting = try await trial.verdict(ControlPlaneReadyGate(version: "1.32.13"), after: ["master2"])
+        let starting = try await trial.verdict(ControlPlaneReadyGate.with(["version": "1.32.13"]), after: ["master2"])
         #expect(starting.closed != nil && !starting.isFinal)
     }
 

@@ -315,32 +315,29 @@ struct UpgradeHostTree {
 
     static func repository(_ minor: Int, _ version: String, _ url: String = "") -> RemoteCommand {
         RemoteCommand(
-            [
-                PackageManager.functions, RepositoryEntries.functions, RepositoryScript.functions,
-                RepositoryScript.configure,
-            ],
+            Script.configureRepository,
             [run, String(minor), version, url]
         )
     }
     static let undoRepository = RemoteCommand(
-        [PackageManager.functions, RepositoryEntries.functions, RepositoryScript.functions, RepositoryScript.undo],
+        Script.configureRepositoryUndo,
         [run]
     )
     static func install(_ items: String...) -> RemoteCommand {
-        RemoteCommand([PackageManager.functions, PackageManager.install], [run] + items)
+        RemoteCommand(Script.packageManagerInstall, [run] + items)
     }
     static func goBack(_ minor: Int, _ items: String...) -> RemoteCommand {
         RemoteCommand(
-            [PackageManager.functions, RepositoryEntries.functions, UpgradeKubelet.goBack],
+            Script.upgradeKubeletUndo,
             [String(minor)] + items
         )
     }
     static func restart(_ version: String) -> RemoteCommand {
-        RemoteCommand([KubernetesPackages.running, UpgradeKubelet.script], [version, "20"])
+        RemoteCommand(Script.upgradeKubelet, [version, "20"])
     }
     func upgrade(_ version: String, _ flags: String...) -> RemoteCommand {
         RemoteCommand(
-            KubeadmScript.upgrade,
+            Script.upgradeKubeadm,
             [
                 root + "/etc/kubernetes", version, isMaster ? "master" : "worker",
                 isMaster ? root + "/var/lib/etcd" : "",

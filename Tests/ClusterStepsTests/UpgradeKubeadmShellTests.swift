@@ -8,7 +8,7 @@ import Testing
 
 @Suite("Upgrading with kubeadm, in a real shell")
 struct UpgradeKubeadmShellTests {
-    private static let version = KubernetesVersion(major: 1, minor: 32, patch: 13)
+    private static let version = KubernetesVersion(1, 32, 13)
 
     private func prepared(master: Bool = true) async throws -> UpgradeHostTree {
         let host = try UpgradeHostTree(master: master)

@@ -112,7 +112,7 @@ struct UpgradePackagesShellTests {
         for name in ["zypper", "rpm"] { try tree.program(name, "echo \"$*\" >>@/calls") }
         try tree.write("/k.repo", "[kubernetes]\nbaseurl=\(url)\ngpgkey=file:///etc/pki/k.asc\n")
         let refresh: StaticString = "pm=zypper; refresh \"$1\" kubernetes\n"
-        _ = try await tree.run(RemoteCommand([RepositoryEntries.functions, refresh], [tree.root + "/k.repo"]))
+        _ = try await tree.run(RemoteCommand([Script.repositoryEntries, refresh], [tree.root + "/k.repo"]))
         #expect(try String(contentsOfFile: tree.root + "/calls", encoding: .utf8) == calls)
     }
 
@@ -158,7 +158,7 @@ struct UpgradePackagesShellTests {
         let said = try await host.do(
             RemoteCommand(
                 [
-                    PackageManager.functions, RepositoryEntries.functions,
+                    Script.repositoryEntries,
                     "rewritten \"$1\" \"$2\" \"$(of_minor \"$2\" 32)\"",
                 ],
                 [host.root + "/etc/apt/sources.list.d/a.sources", "https://pkgs.k8s.io/core:/stable:/v1.31/deb/"]
@@ -224,7 +224,7 @@ struct UpgradePackagesShellTests {
                 #expect(host.text("/state/packages/kubelet") == "1.32.13-1.1\n", "killed at \(number)")
             } else {
                 // What a run does that is given up.
-                try await host.do(RemoteCommand([PackageManager.functions, PackageManager.restoring]))
+                try await host.do(RemoteCommand(Script.packageManagerRestore))
             }
             #expect(host.names("/state/holds") == ["kubeadm", "kubelet"], "killed at \(number)")
             #expect(!host.exists("/var/lib/rollbook-host/packages/held"), "killed at \(number)")

@@ -22,7 +22,10 @@ struct ReplayTests {
     @Test("every fact of the steps is among the answers that are fuzzed, but for the one that has no words of its own")
     func facts() throws {
         let root = Self.folder.deletingLastPathComponent()
-        let fuzzed = try String(contentsOf: root.appending(path: "Fuzz/Parsers/Answers.swift"), encoding: .utf8)
+        let fuzzed = try String(
+            contentsOf: root.appending(path: "Sources/ClusterSteps/StepCatalogue.swift"),
+            encoding: .utf8
+        )
         let steps = root.appending(path: "Sources/ClusterSteps")
         let files = try #require(FileManager.default.enumerator(atPath: steps.path)).compactMap { $0 as? String }
         var names: [String] = []

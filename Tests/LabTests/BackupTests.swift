@@ -35,7 +35,10 @@ extension LabSuite {
             try await Self.listArchives(controller, entry)
         }
 
-        @Test("disturbs no client, nor do its verification and health", .enabled(if: Lab.isReal, "make kubernetes-test"))
+        @Test(
+            "disturbs no client, nor do its verification and health",
+            .enabled(if: Lab.isReal, "make kubernetes-test")
+        )
         func unnoticed() async throws {
             let controller = try Controller()
             for command in [["run", "nightly-backup", "--yes"], ["backups", "verify", "--level", "3"], ["health"]] {

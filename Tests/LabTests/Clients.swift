@@ -49,14 +49,20 @@ struct Clients {
         for event in seen.failures + seen.gaps.filter({ $0.seconds > 1 }) {
             let when = Date(timeIntervalSince1970: event.span.lowerBound).formatted(.iso8601)
             let text = "\(when) \(event.kind), \(tenths(event.seconds)): \(event.result)"
-            if seen.isAtElection(event) { print("  at a leader change: \(text)") } else { Issue.record("\(title): \(text)") }
+            if seen.isAtElection(event) {
+                print("  at a leader change: \(text)")
+            } else {
+                Issue.record("\(title): \(text)")
+            }
         }
     }
 
     /// Seconds from the first request to the first successful write.
     var outage: Double? {
         guard let first = requests.first else { return nil }
-        return requests.first { $0.kind == "write" && $0.result == "ok" }.map { $0.span.upperBound - first.span.lowerBound }
+        return requests.first { $0.kind == "write" && $0.result == "ok" }.map {
+            $0.span.upperBound - first.span.lowerBound
+        }
     }
 
     private var failures: [Event] { requests.filter { $0.result != "ok" } }
@@ -64,7 +70,9 @@ struct Clients {
     /// From one success to the next of the same kind.
     private var gaps: [Event] {
         Dictionary(grouping: requests.filter { $0.result == "ok" }, by: \.kind).flatMap { kind, good in
-            zip(good, good.dropFirst()).map { Event(span: $0.span.upperBound...$1.span.upperBound, kind: kind, result: "gap") }
+            zip(good, good.dropFirst()).map {
+                Event(span: $0.span.upperBound...$1.span.upperBound, kind: kind, result: "gap")
+            }
         }
     }
 

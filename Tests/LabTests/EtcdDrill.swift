@@ -161,7 +161,9 @@ struct EtcdDrill: Sendable {
                 var process = controller.process(arguments)
                 process.deadline = .seconds(400)
                 // Many kills come sooner, or the run would be over before the last one.
- let moment = Duration.milliseconds(Int.random(in: 0...min(9000, 80_000 / max(1, kills)), using: &random))
+                let moment = Duration.milliseconds(
+                    Int.random(in: 0...min(9000, 80_000 / max(1, kills)), using: &random)
+                )
                 let answer = try await process.run { running in
                     guard attempt < kills else { return }
                     try await running.line(withAny: " begins", "stage ")

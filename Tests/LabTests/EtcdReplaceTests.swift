@@ -55,7 +55,9 @@ extension LabSuite {
             let member = drill.members[1]
             let before = try await drill.memberIDs()
             let began = ContinuousClock.now
-            let lose: @Sendable () async throws -> Void = { try await Lab.here.shell(member, loss.script.replacing("@DATA@", with: topology.data)) }
+            let lose: @Sendable () async throws -> Void = {
+                try await Lab.here.shell(member, loss.script.replacing("@DATA@", with: topology.data))
+            }
             if Lab.isReal {
                 // Requests that fail before HAProxy notices the loss are the cost of the loss, not of the repair.
                 try await lose()

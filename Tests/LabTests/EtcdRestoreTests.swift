@@ -52,7 +52,10 @@ extension LabSuite {
             print("clients, \(title): the first write succeeded after \(Int(outage)) s")
         }
 
-        @Test("with quorum lost and a host gone, the survivor's data is restored; the host rejoins later", .enabled(if: Lab.isThorough, "make endurance"))
+        @Test(
+            "with quorum lost and a host gone, the survivor's data is restored; the host rejoins later",
+            .enabled(if: Lab.isThorough, "make endurance")
+        )
         func withoutHost() async throws {
             let drill = try await EtcdDrill()
             _ = try await drill.etcdctl("put", "/lab/later", "kept")
@@ -62,13 +65,20 @@ extension LabSuite {
             let saved = try await drill.process("etcd-save-member", "member=master1").run()
             let backup = try #require(try await drill.controller.backups().backups.first, "\(saved)").id
             let without = ["--without", "master3"]
-            let unconfirmed = try await drill.process("etcd-restore", "backup=\(backup)", "confirm=lab", more: without).run()
+            let unconfirmed = try await drill.process("etcd-restore", "backup=\(backup)", "confirm=lab", more: without)
+                .run()
             #expect(unconfirmed.code == 4 && unconfirmed.errors.contains("poweredOff=master3"), "\(unconfirmed)")
-            try await restore("quorum lost, master3 gone", drill.process("etcd-restore", "backup=\(backup)", "confirm=lab", "poweredOff=master3", more: without))
+            try await restore(
+                "quorum lost, master3 gone",
+                drill.process("etcd-restore", "backup=\(backup)", "confirm=lab", "poweredOff=master3", more: without)
+            )
             #expect(try await drill.memberIDs().keys.sorted() == ["master1", "master2"])
 
             try await Lab.here.run("fault", "power", "on", "master3")
-            try await Lab.here.shell("master3", "timeout 120 sh -c 'until ss -Hltn sport 2380 | grep -q .; do sleep 1; done'")
+            try await Lab.here.shell(
+                "master3",
+                "timeout 120 sh -c 'until ss -Hltn sport 2380 | grep -q .; do sleep 1; done'"
+            )
             let back = try await drill.process("etcd-member-replace", "member=master3", "reason=dead").run()
             try #require(back.code == 0, "\(back)")
             try await UpgradeDrill.waitForMasters(outOfService: [])
@@ -77,9 +87,14 @@ extension LabSuite {
             try await drill.tidy()
         }
 
-        @Test("an empty controller restores from S3 with nothing but the age key", .enabled(if: Lab.isReal, "make kubernetes-test"))
+        @Test(
+            "an empty controller restores from S3 with nothing but the age key",
+            .enabled(if: Lab.isReal, "make kubernetes-test")
+        )
         func fromS3() async throws {
-            let (drill, key, storage, empty) = (try await EtcdDrill(), try await AgeKey(), try TemporaryFolder(), try TemporaryFolder())
+            let (drill, key, storage, empty) = (
+                try await EtcdDrill(), try await AgeKey(), try TemporaryFolder(), try TemporaryFolder()
+            )
             let (configuration, place) = (storage.path + "/rclone.conf", "rclone:s3:bucket/rollbook")
             let server = Process(
                 program: "/bin/sh",
@@ -104,10 +119,21 @@ extension LabSuite {
                 let before = try await keys(drill)
                 try await destroy(drill)
                 func rollbook(_ arguments: [String]) -> Process {
-                    let environment = ["PATH": "\(Lab.here.tools):/usr/bin:/bin", "HOME": empty.path, "ROLLBOOK_STATE_DIR": empty.path + "/state"]
-                    return Process(program: Lab.here.program, arguments: arguments, environment: environment, directory: empty.path, deadline: .seconds(600))
+                    let environment = [
+                        "PATH": "\(Lab.here.tools):/usr/bin:/bin", "HOME": empty.path,
+                        "ROLLBOOK_STATE_DIR": empty.path + "/state",
+                    ]
+                    return Process(
+                        program: Lab.here.program,
+                        arguments: arguments,
+                        environment: environment,
+                        directory: empty.path,
+                        deadline: .seconds(600)
+                    )
                 }
-                let fetched = try await rollbook(["backups", "fetch", "--from", place, "--rclone-config", configuration, "--identity", key.file]).run()
+                let fetched = try await rollbook([
+                    "backups", "fetch", "--from", place, "--rclone-config", configuration, "--identity", key.file,
+                ]).run()
                 let next = try #require(fetched.output.firstMatch(of: /To restore: rollbook (.*)/), "\(fetched)")
                 try await restore("from S3", rollbook(next.1.split(separator: " ").map(String.init) + ["--yes"]))
                 try await expectRestored(drill, to: before)
@@ -137,7 +163,10 @@ extension LabSuite {
                 "\(try #require(entry.keys)) keys",
                 "The control plane is stopped everywhere until the plan ends.",
             ] { #expect(plan.output.contains(words), "\(words): \(plan)") }
-            try await restore("\(topology), all data destroyed", drill.process("etcd-restore", "backup=\(backup)", "confirm=\(topology.cluster)"))
+            try await restore(
+                "\(topology), all data destroyed",
+                drill.process("etcd-restore", "backup=\(backup)", "confirm=\(topology.cluster)")
+            )
             try await expectRestored(drill, to: before)
             #expect(try await drill.revision > revision + 999_999_000, "revisions begin far beyond those of before")
             let again = try await drill.controller.backup()

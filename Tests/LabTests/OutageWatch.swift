@@ -56,7 +56,9 @@ struct OutageWatch {
         var out: [String: Set<String>] = [:]
         for balancer in UpgradeDrill.balancers {
             do {
-                for master in try await UpgradeDrill.mastersOutOfService(on: balancer) { out[master, default: []].insert("out on \(balancer)") }
+                for master in try await UpgradeDrill.mastersOutOfService(on: balancer) {
+                    out[master, default: []].insert("out on \(balancer)")
+                }
             } catch {
                 guard !Task.isCancelled else { return }
                 faults.append("\(Date()): \(balancer) does not answer: \(error)")

@@ -47,7 +47,10 @@ enum UpgradeDrill {
         for balancer in balancers {
             let deadline = ContinuousClock.now + .seconds(60)
             while case let out = try await mastersOutOfService(on: balancer), out != expected {
-                try #require(ContinuousClock.now < deadline, "out of service on \(balancer): \(out), expected \(expected)")
+                try #require(
+                    ContinuousClock.now < deadline,
+                    "out of service on \(balancer): \(out), expected \(expected)"
+                )
                 try await Task.sleep(for: .seconds(1))
             }
         }
@@ -56,8 +59,12 @@ enum UpgradeDrill {
     /// Masters that are drained or down on a load balancer.
     static func mastersOutOfService(on balancer: String) async throws -> Set<String> {
         // server BACKEND NAME ADMIN OPERATIONAL
-        let rows = try await Lab.here.shell(balancer, balancerScript).split(separator: "\n").map { $0.split(separator: " ") }
-        return Set(rows.filter { $0.count == 5 && ($0[3] != "0" || $0[4] != "2") }.map { String($0[2]) }).intersection(masters)
+        let rows = try await Lab.here.shell(balancer, balancerScript).split(separator: "\n").map {
+            $0.split(separator: " ")
+        }
+        return Set(rows.filter { $0.count == 5 && ($0[3] != "0" || $0[4] != "2") }.map { String($0[2]) }).intersection(
+            masters
+        )
     }
 
     /// Seconds that kubeadm and apt have worked on all nodes so far, according to their logs.

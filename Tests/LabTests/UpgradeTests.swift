@@ -23,7 +23,11 @@ extension LabSuite {
             #expect(answer.code == 4, "\(answer)")
             #expect(answer.errors.contains("upgrade.ready"), "\(answer)")
             #expect(answer.errors.contains(reason), "\(answer)")
-            #expect(try await UpgradeDrill.nodes().values.allSatisfy { $0.version == "v\(UpgradeDrill.old)" && !$0.isCordoned })
+            #expect(
+                try await UpgradeDrill.nodes().values.allSatisfy {
+                    $0.version == "v\(UpgradeDrill.old)" && !$0.isCordoned
+                }
+            )
         }
 
         @Test("a budget holds a drain: it ends at its limit, names pods and budget, and given up the node is as before")
@@ -62,9 +66,25 @@ extension LabSuite {
             _ = try await UpgradeDrill.kubectl("uncordon", "worker2")
 
             _ = try await UpgradeDrill.kubectl("-n", "demo", "rollout", "status", "deployment/web", "--timeout=60s")
-            _ = try await UpgradeDrill.kubectl("-n", "demo", "patch", "pdb", "web", "-p", #"{"spec":{"minAvailable":4}}"#)
+            _ = try await UpgradeDrill.kubectl(
+                "-n",
+                "demo",
+                "patch",
+                "pdb",
+                "web",
+                "-p",
+                #"{"spec":{"minAvailable":4}}"#
+            )
             let refused = try await controller.rollbook("run", file, "--yes")
-            _ = try await UpgradeDrill.kubectl("-n", "demo", "patch", "pdb", "web", "-p", #"{"spec":{"minAvailable":3}}"#)
+            _ = try await UpgradeDrill.kubectl(
+                "-n",
+                "demo",
+                "patch",
+                "pdb",
+                "web",
+                "-p",
+                #"{"spec":{"minAvailable":3}}"#
+            )
             #expect(refused.code == 4, "\(refused)")
             #expect((refused.output + refused.errors).contains("demo/web"), "\(refused)")
             #expect(try await UpgradeDrill.nodes().values.allSatisfy { !$0.isCordoned })
@@ -119,7 +139,15 @@ extension LabSuite {
             let controller = drill.controller
             // An operator's own cordon is to stay; so the other worker's pods have nowhere to go for a while.
             _ = try await UpgradeDrill.kubectl("cordon", "worker2")
-            _ = try await UpgradeDrill.kubectl("-n", "demo", "patch", "pdb", "web", "-p", #"{"spec":{"minAvailable":0}}"#)
+            _ = try await UpgradeDrill.kubectl(
+                "-n",
+                "demo",
+                "patch",
+                "pdb",
+                "web",
+                "-p",
+                #"{"spec":{"minAvailable":0}}"#
+            )
             let (watch, _) = try await OutageWatch.during(operators: ["worker2"]) {
                 try await Lab.here.with("kubeadm stop master2 between-moves:kube-scheduler") {
                     try await drill.writing(through: UpgradeDrill.masters, within: .seconds(1800)) {
@@ -173,7 +201,9 @@ extension LabSuite {
             let before = try await UpgradeDrill.secondsOfCommands()
             let (watch, written) = try await OutageWatch.during {
                 try await drill.writing(through: UpgradeDrill.masters, within: .seconds(3600)) {
-                    var process = drill.controller.process(["run", "rolling-upgrade"] + UpgradeDrill.inputs(to: version) + ["--yes"])
+                    var process = drill.controller.process(
+                        ["run", "rolling-upgrade"] + UpgradeDrill.inputs(to: version) + ["--yes"]
+                    )
                     process.deadline = .seconds(3600)
                     let answer = try await process.run()
                     try #require(answer.code == 0, "\(answer)")

@@ -1,3 +1,4 @@
+import ClusterSteps
 import ClusterModel
 import Foundation
 import RunEngine
@@ -48,7 +49,9 @@ struct DocumentationTests {
             InventorySchema.notify, InventorySchema.webhook, InventorySchema.command, InventorySchema.ping,
         ]
         let hosts = InventorySchema.host + [InventorySchema.hostKeyAlias] + InventorySchema.copy
-        let known = (InventorySchema.top + hosts + InventorySchema.check).map(\.key) + sections.flatMap(leaves)
+        let known =
+            (InventorySchema.top(checks: StepCatalogue.checkNames) + hosts + InventorySchema.check).map(\.key)
+            + sections.flatMap(leaves)
         #expect(Set(try keys(documentedIn: "Inventory/README.md")) == Set(known))
     }
 
@@ -64,7 +67,8 @@ struct DocumentationTests {
     @Test(
         "the loader reads exactly the keys of the schema",
         arguments: [
-            ("zzzzzzzzz: 1", InventorySchema.top), ("cluster: { zzzzzzzzz: 1 }", InventorySchema.cluster),
+            ("zzzzzzzzz: 1", InventorySchema.top(checks: StepCatalogue.checkNames)),
+            ("cluster: { zzzzzzzzz: 1 }", InventorySchema.cluster),
             ("ssh: { zzzzzzzzz: 1 }", InventorySchema.ssh), ("paths: { zzzzzzzzz: 1 }", InventorySchema.paths),
             ("backup: { zzzzzzzzz: 1 }", InventorySchema.backup), ("notify: { zzzzzzzzz: 1 }", InventorySchema.notify),
             ("notify: { webhooks: [{ zzzzzzzzz: 1 }] }", InventorySchema.webhook),
@@ -93,10 +97,14 @@ struct DocumentationTests {
 
     @Test("the schemas are JSON objects that refuse unknown keys, with the kinds in the runbook's")
     func schemas() throws {
-        let inventory = try #require(ManifestSchemas.inventory["properties"]?.objectValue)
+        let inventory = try #require(
+            ManifestSchemas.inventory(checks: StepCatalogue.checkNames)["properties"]?.objectValue
+        )
         #expect(inventory["masters"]?["items"]?["additionalProperties"] == .bool(false))
         #expect(
-            ManifestSchemas.inventory["required"]?.arrayValue?.compactMap(\.stringValue) == [
+            ManifestSchemas.inventory(checks: StepCatalogue.checkNames)["required"]?.arrayValue?.compactMap(
+                \.stringValue
+            ) == [
                 "format", "cluster", "masters",
             ]
         )

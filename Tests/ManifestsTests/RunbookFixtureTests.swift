@@ -1,3 +1,4 @@
+import ClusterSteps
 import ClusterModel
 import Manifests
 import RunEngine
@@ -23,22 +24,24 @@ struct RunbookFixtureTests {
 
 /// A few kinds with every type of parameter.
 struct SampleKinds: KindCatalogue {
+    let checks = StepRegistry.shipped.checks
     let stepSignatures = Dictionary(
         uniqueKeysWithValues: [
-            KindSignature(kind: "node.drain", summary: "", parameters: [Parameter("timeout", .duration, "")]),
+            KindSignature(kind: "node.drain", summary: "", parameters: [ParameterSignature("timeout", .duration, "")]),
             KindSignature(kind: "node.uncordon", summary: "", parameters: []),
             KindSignature(
                 kind: "kubeadm.upgrade",
                 summary: "",
-                parameters: [Parameter("version", .kubernetesVersion, required: true, "")]
+                parameters: [ParameterSignature("version", .kubernetesVersion, required: true, "")]
             ),
             KindSignature(
                 kind: "shell.run",
                 summary: "",
                 parameters: [
-                    Parameter("command", .string, required: true, ""), Parameter("changes", .boolean, ""),
-                    Parameter("retries", .integer, ""), Parameter("arguments", .strings, ""),
-                    Parameter("level", .choice(["low", "high"]), ""),
+                    ParameterSignature("command", .string, required: true, ""),
+                    ParameterSignature("changes", .boolean, ""),
+                    ParameterSignature("retries", .integer, ""), ParameterSignature("arguments", .strings, ""),
+                    ParameterSignature("level", .choice(["low", "high"]), ""),
                 ]
             ),
         ].map { ($0.kind, $0) }
@@ -46,7 +49,7 @@ struct SampleKinds: KindCatalogue {
     let gateSignatures = Dictionary(
         uniqueKeysWithValues: [
             KindSignature(kind: "etcd.quorum", summary: "", parameters: []),
-            KindSignature(kind: "node.ready", summary: "", parameters: [Parameter("within", .duration, "")]),
+            KindSignature(kind: "node.ready", summary: "", parameters: [ParameterSignature("within", .duration, "")]),
         ].map { ($0.kind, $0) }
     )
 }

@@ -1,9 +1,11 @@
+import ClusterSteps
 import ClusterModel
 import Manifests
 
 /// What the fixtures are read with: a home, a user, a folder and a small `~/.ssh/config`.
 extension InventoryContext {
     static let sample = InventoryContext(
+        checks: StepCatalogue.checkNames,
         homeDirectory: "/home/op",
         user: "op",
         workingDirectory: "/srv/ops",

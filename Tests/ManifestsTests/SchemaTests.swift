@@ -35,7 +35,8 @@ struct SchemaTests {
     )
     func repository(path: String) throws {
         let bytes = try [UInt8](Data(contentsOf: Self.root.appending(path: path)))
-        let schema = path.hasPrefix("Runbooks") ? Self.runbook : ManifestSchemas.inventory
+        let schema =
+            path.hasPrefix("Runbooks") ? Self.runbook : ManifestSchemas.inventory(checks: StepCatalogue.checkNames)
         #expect(try SchemaChecker().problems(of: value(bytes, path), with: schema) == [])
     }
 
@@ -56,7 +57,10 @@ struct SchemaTests {
     func loads(name: String) throws {
         let bytes = try FixtureFolder("inventory").input(name)
         guard (try? InventoryLoader.load(bytes, path: "\(name).yaml", context: .sample)) != nil else { return }
-        let found = try SchemaChecker().problems(of: value(bytes, name), with: ManifestSchemas.inventory)
+        let found = try SchemaChecker().problems(
+            of: value(bytes, name),
+            with: ManifestSchemas.inventory(checks: StepCatalogue.checkNames)
+        )
         #expect(found == [])
     }
 
@@ -112,9 +116,9 @@ struct SchemaTests {
             backup: { interval: 24h, retention: { daily: 7 } }
 
             """
-        #expect(try problems(good, ManifestSchemas.inventory) == [])
+        #expect(try problems(good, ManifestSchemas.inventory(checks: StepCatalogue.checkNames)) == [])
         let text = good.replacing(right, with: wrong)
         #expect(text != good)
-        #expect(try !problems(text, ManifestSchemas.inventory).isEmpty)
+        #expect(try !problems(text, ManifestSchemas.inventory(checks: StepCatalogue.checkNames)).isEmpty)
     }
 }

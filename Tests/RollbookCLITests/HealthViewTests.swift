@@ -1,6 +1,6 @@
 import BackupStore
 import ClusterModel
-import ClusterSteps
+@testable import ClusterSteps
 import Foundation
 import Journal
 import RemoteShell

@@ -1,5 +1,5 @@
 import ClusterModel
-import ClusterSteps
+@testable import ClusterSteps
 import Foundation
 import Journal
 import RunEngine

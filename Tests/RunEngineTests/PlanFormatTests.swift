@@ -89,7 +89,7 @@ struct PlanFormatTests {
         let sample = Cluster.sample(masters: 1, workers: 2, loadBalancers: 0)
         let cluster = Cluster(
             id: sample.id,
-            preflight: [.swap: CheckPolicy(severity: .warn), .sysctl: CheckPolicy(fix: false)],
+            preflight: ["swap": CheckPolicy(severity: .warn), "sysctl": CheckPolicy(fix: false)],
             hosts: sample.hosts
         )
         let trial = EngineTrial(cluster)

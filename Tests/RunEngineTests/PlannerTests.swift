@@ -109,7 +109,11 @@ struct PlannerTests {
             given: ["list": given]
         )
         let call = StepCall.toy("read", ["key": .string("${inputs.list}")])
-        let signature = KindSignature(kind: "toy.read", summary: "", parameters: [Parameter("key", .strings, "")])
+        let signature = KindSignature(
+            kind: "toy.read",
+            summary: "",
+            parameters: [ParameterSignature("key", .strings, "")]
+        )
         let target = StepTarget(host: nil, cluster: .sample())
         let expected = given.isEmpty ? [] : given.split(separator: ",").map { JSONValue.string(String($0)) }
         #expect(try inputs.substitute(call, for: target, signature) == ["key": .array(expected)])

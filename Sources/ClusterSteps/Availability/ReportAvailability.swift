@@ -1,15 +1,10 @@
-import ClusterModel
-package import Journal
-import RemoteShell
+package import ClusterModel
 package import RunEngine
 
 /// `availability.report`: ends what `availability.measure` began on the same host, and says what clients of the VIP have noticed.
 package struct ReportAvailability: Step {
-    package static let signature = KindSignature(
-        kind: "availability.report",
-        summary: "Say how many reads and writes through the VIP failed meanwhile, and the longest gap",
-        parameters: []
-    )
+    package static let kind = "availability.report"
+    package static let summary = "Say how many reads and writes through the VIP failed meanwhile, and the longest gap"
     package static let stepClass = StepClass.idempotent
     package var traits: StepTraits { StepTraits(Self.stepClass, changesHost: false) }
 
@@ -23,7 +18,7 @@ package struct ReportAvailability: Step {
     }
 
     package func perform(_ context: StepContext) async throws -> Output {
-        let measuring = try context.results(of: MeasureAvailability.signature.kind).first {
+        let measuring = try context.results(of: MeasureAvailability.kind).first {
             $0.host == context.target.name
         }
         guard let measuring, measuring.succeeded, measuring.output != .null else {
@@ -38,7 +33,7 @@ package struct ReportAvailability: Step {
         return count
     }
 
-    package func probe(_ context: StepContext) async throws -> Probe {
+    package func probe(_ context: StepContext) async throws -> Probe<Output> {
         .notDone(detail: "the count is read again")
     }
 }

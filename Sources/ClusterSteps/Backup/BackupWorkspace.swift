@@ -1,7 +1,5 @@
 package import BackupStore
 package import ClusterModel
-import Journal
-import RemoteShell
 import RunEngine
 import Synchronization
 
@@ -98,15 +96,15 @@ extension StepContext {
 
     /// Of the whole run: a stage that is resumed must not take the files of a later one for leftovers.
     private func sealedFiles() throws -> [StoredFile] {
-        let snapshots = try resultsOfAllStages(of: SaveEtcdSnapshot.signature.kind).outputs(of: SaveEtcdSnapshot.self)
-        let archives = try resultsOfAllStages(of: CollectFiles.signature.kind).outputs(of: CollectFiles.self)
-        let objects = try resultsOfAllStages(of: CollectResources.signature.kind).outputs(of: CollectResources.self)
+        let snapshots = try resultsOfAllStages(of: SaveEtcdSnapshot.kind).outputs(of: SaveEtcdSnapshot.self)
+        let archives = try resultsOfAllStages(of: CollectFiles.kind).outputs(of: CollectFiles.self)
+        let objects = try resultsOfAllStages(of: CollectResources.kind).outputs(of: CollectResources.self)
         return snapshots.map(\.output.file) + archives.map(\.output.archive.file) + objects.map(\.output.archive.file)
     }
 
     /// Outputs of the finished steps of a kind, up to this stage and in plan order.
     func outputs<S: Step>(of step: S.Type) throws -> [(host: HostName, output: S.Output)] {
-        try results(of: S.signature.kind).outputs(of: step)
+        try results(of: S.kind).outputs(of: step)
     }
 }
 

@@ -1,7 +1,5 @@
 package import BackupStore
 package import ClusterModel
-package import Journal
-package import RemoteShell
 package import RunEngine
 
 /// `files.collect`: an archive of a host's configuration, checked on the host by the programs it belongs to.
@@ -9,25 +7,15 @@ package import RunEngine
 /// A tar stream with numeric owners, ACLs and extended attributes, hashed on its way to the controller. A broken
 /// configuration is archived all the same, with the checker's verdict beside it: it is what the host has.
 package struct CollectFiles: Step {
-    package static let signature = KindSignature(
-        kind: "files.collect",
-        summary: "Archive of a host's configuration files",
-        parameters: [
-            Parameter(
-                "set",
-                .choice(CollectableFiles.Kind.allCases.map(\.rawValue)),
-                required: true,
-                "which sort of host it is"
-            )
-        ]
-    )
+    package static let kind = "files.collect"
+    package static let summary = "Archive of a host's configuration files"
     package static let stepClass = StepClass.idempotent
     /// It copies: nothing that runs on the host is another afterwards.
     package var traits: StepTraits { StepTraits(Self.stepClass, changesHost: false) }
 
-    package let set: CollectableFiles.Kind
+    package init() {}
 
-    package init(set: CollectableFiles.Kind) { self.set = set }
+    @Parameter("which sort of host it is") package var set: CollectableFiles.Kind
 
     package struct Output: Codable, Sendable {
         package let archive: StoredArchive
@@ -137,22 +125,12 @@ package struct CollectFiles: Step {
 
     /// The command that writes an archive of `files` to its output.
     package static func archiving(_ files: [String], _ paths: ClusterPaths) -> RemoteCommand {
-        RemoteCommand(["kube=$1; shift\n", NamedFiles.leftOut, archiveScript], [paths.kubernetes] + files)
+        RemoteCommand(Script.collectFilesArchive, [paths.kubernetes] + files)
     }
-
-    /// The options beyond POSIX are used where this tar has them.
-    private static let archiveScript: StaticString = """
-        set -- "$@" --; n=$#
-        while [ "$n" -gt 1 ]; do p=$1; shift; set -- "$@" "./${p#/}"; n=$((n - 1)); done; shift
-        opts=--numeric-owner; help=$(tar --help 2>/dev/null)
-        for o in --acls --xattrs --selinux; do case $help in *" $o"*) opts="$opts $o" ;; esac; done
-        set -f; for g in $left; do opts="$opts --exclude=$g"; done
-        cd / && tar $opts -cf - "$@"
-        """
 
     private func checks(_ connection: any HostConnection, _ paths: ClusterPaths) async throws -> [SourceCheck] {
         let answer = try await connection.run(
-            RemoteCommand(Self.checkScript, [paths.haproxy, paths.keepalived, paths.nginx])
+            RemoteCommand(Script.collectFilesCheck, [paths.haproxy, paths.keepalived, paths.nginx])
         )
         var checks: [SourceCheck] = []
         for section in answer.output.text.split(separator: "\u{1}", omittingEmptySubsequences: false).dropFirst() {
@@ -167,25 +145,7 @@ package struct CollectFiles: Step {
         return checks
     }
 
-    /// Each program judges the files it was started with.
-    ///
-    /// Output: `\1program code command`, then what it said.
-    private static let checkScript: StaticString = """
-        check() { program=$1; shift; command -v "$1" >/dev/null 2>&1 || return 0
-            said=$("$@" 2>&1 </dev/null); printf '\\001%s %d %s\\n%s\\n' "$program" "$?" "$*" "$said"; }
-        files=; for d in /proc/[0-9]*; do
-            if read -r c 2>/dev/null <"$d/comm" && [ "$c" = haproxy ]; then
-                files=$(tr '\\0' '\\n' <"$d/cmdline" | sed -n '/^-f$/{n;p;}'); [ -n "$files" ] && break; fi
-        done
-        [ -n "$files" ] || { [ -e "$1" ] && files=$1; }
-        if [ -n "$files" ]; then k=$2; g=$3; set --; for f in $files; do set -- "$@" -f "$f"; done
-            check haproxy haproxy -c "$@"; set -- - "$k" "$g"; fi
-        [ -e "$2" ] && check keepalived keepalived -t -f "$2"
-        [ -e "$3" ] && check nginx nginx -t -c "$3"
-        exit 0
-        """
-
-    package func probe(_ context: StepContext) async throws -> Probe {
+    package func probe(_ context: StepContext) async throws -> Probe<Output> {
         .notDone(detail: "an archive is simply made again")
     }
 }

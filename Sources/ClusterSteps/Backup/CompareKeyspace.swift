@@ -1,7 +1,5 @@
 package import BackupStore
-import ClusterModel
-package import Journal
-import RemoteShell
+package import ClusterModel
 package import RunEngine
 
 /// `etcd.compare-keyspace`: asks every member for the hash of its keys at one revision, and compares.
@@ -13,11 +11,8 @@ package import RunEngine
 /// A member applies no write while it hashes (`HashByRev` holds its read transaction), so that large databases are left out, and the
 /// leader is asked last.
 package struct CompareKeyspace: Step {
-    package static let signature = KindSignature(
-        kind: "etcd.compare-keyspace",
-        summary: "Compare the members' keys at one revision",
-        parameters: []
-    )
+    package static let kind = "etcd.compare-keyspace"
+    package static let summary = "Compare the members' keys at one revision"
     package static let stepClass = StepClass.read
     /// etcd hashes 497 MiB in 0.2 to 0.4 s when they are in memory; gigabytes from a disk take it tens of seconds.
     static let largest: UInt64 = 512 << 20
@@ -136,7 +131,7 @@ package struct CompareKeyspace: Step {
         var found: [MemberHash] = []
         for (host, _, _) in revisions.filter({ !$0.isLeader }) + revisions.filter(\.isLeader) {
             let command = RemoteCommand(
-                [EtcdAccess.functions, "LIMIT=$2; E -w json endpoint hashkv --rev=\"$1\""],
+                Script.compareKeyspace,
                 [cluster.paths.pki, String(revision), "\(patience.components.seconds)s"]
             )
             let limits = CommandLimits(deadline: patience + .seconds(60))
@@ -162,7 +157,7 @@ package struct CompareKeyspace: Step {
         return (cluster.etcdHosts.compactMap { host in found.first { $0.host == host.name } }, unreached)
     }
 
-    package func probe(_ context: StepContext) async throws -> Probe {
+    package func probe(_ context: StepContext) async throws -> Probe<Output> {
         .notDone(detail: "a comparison is simply repeated")
     }
 }

@@ -1,7 +1,6 @@
 package import BackupStore
 package import ClusterModel
-package import Journal
-package import RunEngine
+import RunEngine
 
 /// Opens the places that the inventory names for copies.
 package protocol CopyPlaces: Sendable {
@@ -11,35 +10,30 @@ package protocol CopyPlaces: Sendable {
 /// `backup.copy`: brings every further place of the inventory up to date: the sets that it should have and has not.
 ///
 /// A place that failed is tried again by the next backup; the others do not wait for it.
-package struct CopyBackup: Step {
-    package static let signature = KindSignature(
-        kind: "backup.copy",
-        summary: "Copies of published sets in further places, verified there",
-        parameters: []
-    )
-    package static let stepClass = StepClass.idempotent
-    package static let reversal = Reversal.irreversible(reason: "copies that a place need not keep are removed there")
+struct CopyBackup: Step {
+    static let kind = "backup.copy"
+    static let summary = "Copies of published sets in further places, verified there"
+    static let stepClass = StepClass.idempotent
+    static let reversal = Reversal.irreversible(reason: "copies that a place need not keep are removed there")
 
-    package init() {}
-
-    package struct Output: Codable, Sendable {
-        package struct Place: Codable, Sendable {
-            package let name: HostName
-            package let sent: [String]
-            package let removed: [String]
-            package let kept: Int
-            package let withheld: String?
+    struct Output: Codable, Sendable {
+        struct Place: Codable, Sendable {
+            let name: HostName
+            let sent: [String]
+            let removed: [String]
+            let kept: Int
+            let withheld: String?
         }
-        package let places: [Place]
+        let places: [Place]
     }
 
-    package func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let copies = facts.cluster.backup.copies
         guard !copies.isEmpty else { return .noop("the inventory names no further place for backups") }
         return .change(copies.map { PlannedChange("copy to \($0.name) what it lacks: \($0.location)") })
     }
 
-    package func perform(_ context: StepContext) async throws -> Output {
+    func perform(_ context: StepContext) async throws -> Output {
         let workspace = try context.service(BackupWorkspace.self)
         let places = try context.service((any CopyPlaces).self)
         let policy = context.target.cluster.backup
@@ -79,7 +73,7 @@ package struct CopyBackup: Step {
         return Output(places: done)
     }
 
-    package func probe(_ context: StepContext) async throws -> Probe {
+    func probe(_ context: StepContext) async throws -> Probe<Output> {
         .notDone(detail: "each place is compared again with the store")
     }
 }

@@ -1,6 +1,6 @@
 package import BackupStore
 import ClusterModel
-package import RemoteShell
+package import RunEngine
 
 /// A folder on another host, reached over SSH as its login user: a shell, `find` and `sha256sum` are all it needs.
 package struct FolderPlace: CopyPlace {

@@ -1,27 +1,23 @@
-package import BackupStore
-package import ClusterModel
-package import Journal
-package import RunEngine
+import BackupStore
+import ClusterModel
+import RunEngine
 
 /// `backup.open`: begins a set on the controller, when everything it needs is there.
 ///
 /// Refuses before the first snapshot what would fail after it: no space, encryption that cannot be done.
-package struct OpenBackup: Step {
-    package static let signature = KindSignature(
-        kind: "backup.open",
-        summary: "Begin a backup set on the controller",
-        parameters: []
-    )
-    package static let stepClass = StepClass.idempotent
+struct OpenBackup: Step {
+    static let kind = "backup.open"
+    static let summary = "Begin a backup set on the controller"
+    static let stepClass = StepClass.idempotent
 
-    package init() {}
-
-    package struct Output: Codable, Sendable {
-        package let started: UTCMoment
+    struct Output: Codable, Sendable {
+        let started: UTCMoment
         /// What etcd said just before the first snapshot.
-        package let etcd: EtcdState
+        let etcd: EtcdState
         /// What is not whole although etcd works.
-        package let degradations: [String]
+        let degradations: [String]
+        /// Hosts whose member is among the degradations; nil in older journals.
+        package let unhealthy: [String]?
         package let identity: ClusterIdentity
     }
 
@@ -58,13 +54,14 @@ package struct OpenBackup: Step {
         return Output(
             started: context.time.now,
             etcd: health.recorded,
-            degradations: health.degradations,
+            degradations: health.degradations.map(\.description),
+            unhealthy: health.degradations.compactMap(\.unhealthyHost?.text),
             identity: ClusterIdentity(caFingerprint: await caFingerprint(context))
         )
     }
 
     /// An open set is found again by itself, so opening once more is harmless.
-    package func probe(_ context: StepContext) async throws -> Probe {
+    package func probe(_ context: StepContext) async throws -> Probe<Output> {
         .notDone(detail: "opening a set again changes nothing")
     }
 

@@ -1,17 +1,13 @@
 package import BackupStore
-import ClusterModel
-package import Journal
+package import ClusterModel
 package import RunEngine
 
 /// `backup.publish`: gives the finished set its manifest and its name, all at once or not at all.
 ///
 /// Nothing before this step may be called a backup. A set without any snapshot is not published.
 package struct PublishBackup: Step {
-    package static let signature = KindSignature(
-        kind: "backup.publish",
-        summary: "Publish the set: manifest, sync, one rename",
-        parameters: []
-    )
+    package static let kind = "backup.publish"
+    package static let summary = "Publish the set: manifest, sync, one rename"
     package static let stepClass = StepClass.idempotent
 
     package init() {}
@@ -69,8 +65,8 @@ package struct PublishBackup: Step {
         let snapshots = try context.outputs(of: SaveEtcdSnapshot.self)
         let archives = try context.outputs(of: CollectFiles.self)
         let objects = try context.outputs(of: CollectResources.self).map(\.output)
-        let comparison = try context.results(of: CompareKeyspace.signature.kind)
-        var missing = try context.results(of: SaveEtcdSnapshot.signature.kind, CollectFiles.signature.kind)
+        let comparison = try context.results(of: CompareKeyspace.kind)
+        var missing = try context.results(of: SaveEtcdSnapshot.kind, CollectFiles.kind)
             .filter { !$0.succeeded }
             .map { MissingItem(host: $0.host, what: $0.kind, why: $0.message ?? "it failed") }
         missing += archives.flatMap { host, output in
@@ -83,7 +79,7 @@ package struct PublishBackup: Step {
             }
         }
         let untold =
-            try context.results(of: CollectResources.signature.kind).filter { !$0.succeeded }
+            try context.results(of: CollectResources.kind).filter { !$0.succeeded }
             .map { MissingItem(host: $0.host, what: $0.kind, why: $0.message ?? "it failed") }
             + objects.flatMap { output in
                 output.missing.map { MissingItem(host: output.master, what: $0.name, why: $0.why) }
@@ -92,7 +88,7 @@ package struct PublishBackup: Step {
         var degradations = opened.degradations + comparison.filter { !$0.succeeded }.compactMap(\.message)
         // A member that was down before is told of already.
         degradations += (compared?.unreached ?? [])
-            .filter { host in !opened.degradations.contains { $0.hasPrefix("\(host): ") } }
+            .filter { opened.unhealthy?.contains($0) != true }
             .map { "\($0): its keyspace was not compared, for it could not be reached" }
         let workspace = try context.service(BackupWorkspace.self)
         var identity = opened.identity
@@ -102,7 +98,7 @@ package struct PublishBackup: Step {
         let cluster = context.target.cluster
         // A member whose degradation is told already has not lost its snapshot for another reason.
         let lost = missing.filter { item in
-            item.what != SaveEtcdSnapshot.signature.kind || !degradations.contains { $0.hasPrefix("\(item.host): ") }
+            item.what != SaveEtcdSnapshot.kind || !degradations.contains { $0.hasPrefix("\(item.host): ") }
         }.map { "\($0.host): \($0.what): \($0.why)" }
         let result: BackupResult =
             !degradations.isEmpty
@@ -132,12 +128,12 @@ package struct PublishBackup: Step {
     }
 
     /// A set that got its name before the journal could say so is adopted (fault B09).
-    package func probe(_ context: StepContext) async throws -> Probe {
+    package func probe(_ context: StepContext) async throws -> Probe<Output> {
         let workspace = try context.service(BackupWorkspace.self)
         switch try workspace.store.recover(try BackupID(context.run)) {
         case .adopted(let published), .finished(let published):
             return .done(
-                output: try JSONValue(encoding: Output(published)),
+                output: Output(published),
                 detail: "the set is published and verifies"
             )
         case .incomplete, .absent:

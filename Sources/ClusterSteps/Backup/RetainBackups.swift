@@ -1,17 +1,13 @@
 import BackupStore
-import ClusterModel
-package import Journal
+package import ClusterModel
 package import RunEngine
 
 /// `backup.retain`: removes the sets that the policy no longer keeps, after a new one is published.
 ///
 /// Refuses rather than guesses: in doubt about the clock, with an unreadable manifest about, or when too much would go.
 package struct RetainBackups: Step {
-    package static let signature = KindSignature(
-        kind: "backup.retain",
-        summary: "Remove sets that the retention policy no longer keeps",
-        parameters: []
-    )
+    package static let kind = "backup.retain"
+    package static let summary = "Remove sets that the retention policy no longer keeps"
     package static let stepClass = StepClass.idempotent
     package static let reversal = Reversal.irreversible(reason: "a removed set is gone")
 
@@ -65,9 +61,9 @@ package struct RetainBackups: Step {
     /// work would otherwise end as if nothing were the matter.
     private func tell(_ result: BackupResult, _ context: StepContext) throws {
         let work = try context.results(
-            of: SaveEtcdSnapshot.signature.kind,
-            CollectFiles.signature.kind,
-            CompareKeyspace.signature.kind
+            of: SaveEtcdSnapshot.kind,
+            CollectFiles.kind,
+            CompareKeyspace.kind
         )
         guard work.allSatisfy(\.succeeded) else { return }
         throw OperatorMessage(
@@ -77,7 +73,7 @@ package struct RetainBackups: Step {
         )
     }
 
-    package func probe(_ context: StepContext) async throws -> Probe {
+    package func probe(_ context: StepContext) async throws -> Probe<Output> {
         .notDone(detail: "retention decides again from what is there")
     }
 }

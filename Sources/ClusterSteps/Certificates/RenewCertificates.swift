@@ -1,6 +1,4 @@
 package import ClusterModel
-package import Journal
-import RemoteShell
 package import RunEngine
 
 /// `certificates.renew`: renews the certificates that kubeadm manages on a master, and restarts its control plane one by one.
@@ -9,19 +7,15 @@ package import RunEngine
 /// and scheduler are restarted, each proven before the next. As soon as one certificate is due, all are renewed: one restart instead of many.
 /// Source: kubernetes.io "Certificate Management with kubeadm".
 package struct RenewCertificates: Step {
-    package static let signature = KindSignature(
-        kind: "certificates.renew",
-        summary: "Renew a master's certificates, and restart its control plane one by one",
-        parameters: [
-            Parameter("within", .duration, "only when one of them ends within this time (30d)"),
-            Parameter("names", .strings, "only these, as kubeadm calls them (default all)"),
-        ]
-    )
+    package static let kind = "certificates.renew"
+    package static let summary = "Renew a master's certificates, and restart its control plane one by one"
     package static let stepClass = StepClass.guarded
-    package var traits: StepTraits { StepTraits(Self.stepClass, takesHostAway: true) }
+    package var traits: StepTraits { StepTraits(Self.stepClass, isDisruptive: true) }
 
-    package let within: String?
-    package let names: [String]?
+    package init() {}
+
+    @Parameter("only when one of them ends within this time") package var within = Duration.days(30)
+    @Parameter("only these, as kubeadm calls them (default all)") package var names: [String] = []
 
     package struct Output: Codable, Sendable {
         /// The first end of those that kubeadm manages there.
@@ -33,8 +27,6 @@ package struct RenewCertificates: Step {
     private static let components = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"]
     /// How long an API server may take to serve.
     private static let patience = Duration.seconds(300)
-
-    private var limit: Duration { within.flatMap(parseDuration) ?? .seconds(30 * 86400) }
 
     private static func certificates(_ host: Host, _ cluster: Cluster) -> HostCertificates {
         HostCertificates(paths: cluster.paths, address: host.clusterAddress)
@@ -54,7 +46,7 @@ package struct RenewCertificates: Step {
         }
         let paths = facts.cluster.paths
         let found = try await facts.read(Self.certificates(host, facts.cluster), on: host.name)
-        let outlook = try RenewalOutlook(found, paths, names: names ?? [], limit: limit)
+        let outlook = try RenewalOutlook(found, paths, names: names, limit: within)
         guard found.hasOpenSSL else {
             return .blocked(
                 OperatorMessage(
@@ -73,7 +65,7 @@ package struct RenewCertificates: Step {
         if let obstacle = outlook.obstacle { return .blocked(obstacle) }
         let pods = try await facts.read(ControlPlanePods(paths: paths), on: host.name)
         if let obstacle = pods.obstacle(in: paths) { return .blocked(obstacle) }
-        let wanted = names ?? []
+        let wanted = names
         return .change([
             PlannedChange(
                 "\(outlook.summary): renew \(wanted.isEmpty ? "all that kubeadm manages" : wanted.joined(separator: ", ")), "
@@ -89,7 +81,7 @@ package struct RenewCertificates: Step {
         let paths = context.target.cluster.paths
         let before = try await context.facts.read(Self.certificates(master, context.target.cluster), on: master.name)
         context.progress("renews its certificates")
-        let renewal = RenewalScript.renewal(names ?? [], in: paths, run: context.run.text)
+        let renewal = RenewalScript.renewal(names, in: paths, run: context.run.text)
         try await run(renewal, part: "renew", within: .seconds(120), context)
         for component in Self.components {
             context.progress("restarts \(component)")
@@ -114,7 +106,7 @@ package struct RenewCertificates: Step {
         }
         try await run(RenewalScript.end(of: context.run.text), part: "end", within: .seconds(60), context)
         let left = (before.copies ?? []).filter { $0 != RenewalOutlook.ownCopy }
-        return Output(firstEnd: try RenewalOutlook(now, paths, names: [], limit: limit).firstEnd, copies: left)
+        return Output(firstEnd: try RenewalOutlook(now, paths, names: [], limit: within).firstEnd, copies: left)
     }
 
     @discardableResult
@@ -124,28 +116,25 @@ package struct RenewCertificates: Step {
         within deadline: Duration,
         _ context: StepContext
     ) async throws -> String {
-        let outcome = try await context.guarded(command, part: part, deadline: deadline)
-        guard outcome.exitCode == 0 else {
-            let said = outcome.errorText.split(separator: "\n").last.map(String.init)
-            throw OperatorMessage(
-                .stepFailed,
-                said ?? "the script ended with \(outcome.exitCode)",
-                state: "Its certificates of before are in /var/lib/rollbook-host/certificates/\(context.run)"
-            )
-        }
+        let outcome = try await context.guarded(
+            command,
+            part: part,
+            deadline: deadline,
+            state: "Its certificates of before are in /var/lib/rollbook-host/certificates/\(context.run)"
+        )
         return outcome.text
     }
 
-    package func probe(_ context: StepContext) async throws -> Probe {
+    package func probe(_ context: StepContext) async throws -> Probe<Output> {
         guard let master = context.target.host else { throw StepFault("certificates are renewed on a master") }
         let paths = context.target.cluster.paths
         let now = try await context.lookAgain().read(
             Self.certificates(master, context.target.cluster),
             on: master.name
         )
-        let outlook = try RenewalOutlook(now, paths, names: names ?? [], limit: limit)
+        let outlook = try RenewalOutlook(now, paths, names: names, limit: within)
         guard !outlook.isDue else { return .notDone(detail: outlook.summary) }
         let output = Output(firstEnd: outlook.firstEnd, copies: [])
-        return .done(output: try JSONValue(encoding: output), detail: outlook.summary)
+        return .done(output: output, detail: outlook.summary)
     }
 }

@@ -124,7 +124,7 @@ struct RenewalOutlook {
             return "\(certificate.path) \(trouble?.text ?? "")"
         }.joined(separator: "; ")
         let remedy = CheckCertificates.Renewal(found, paths, host).remedy(for: troubled)
-        return list + (remedy.map { ". Next: \($0)" } ?? "")
+        return list.followed(by: remedy)
     }
 
     /// What a person should know besides.

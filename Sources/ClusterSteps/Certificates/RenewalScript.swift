@@ -1,59 +1,14 @@
 import ClusterModel
-import RemoteShell
+import RunEngine
 
 /// Scripts around `kubeadm certs renew` on its own host.
 ///
 /// What is begun is noted there until all of it is done.
 enum RenewalScript {
     static func renewal(_ names: [String], in paths: ClusterPaths, run: String) -> RemoteCommand {
-        RemoteCommand([place, renew], [run, paths.pki, paths.kubernetes] + (names.isEmpty ? ["all"] : names))
+        RemoteCommand(Script.renewCertificates, [run, paths.pki, paths.kubernetes] + (names.isEmpty ? ["all"] : names))
     }
 
-    static func end(of run: String) -> RemoteCommand { RemoteCommand([place, end], [run]) }
+    static func end(of run: String) -> RemoteCommand { RemoteCommand(Script.renewCertificatesEnd, [run]) }
 
-    private static let place: StaticString = """
-        own=/var/lib/rollbook-host/certificates; saved=$own/$1; run=$1; shift
-
-        """
-
-    /// `$1` folder of certificates, `$2` of kubeconfigs, then names as kubeadm has them.
-    ///
-    /// kubeadm ends with 0 also where it renewed nothing, for want of an authority's key or of the file. Authorities are not saved: they
-    /// do not change, and their keys are in as few places as can be.
-    private static let renew: StaticString = """
-        pki=$1 kubernetes=$2; shift 2
-        fail() { printf '%s\\n' "$1" >&2; exit 1; }
-        (umask 077; mkdir -p "$own") || exit 1
-        if [ ! -d "$saved" ]; then
-            rm -rf "$saved.new"; mkdir -p "$saved.new/pki/etcd" || exit 1
-            for f in admin super-admin controller-manager scheduler; do
-                [ ! -f "$kubernetes/$f.conf" ] || cp -p -- "$kubernetes/$f.conf" "$saved.new/" || exit 1
-            done
-            for f in apiserver apiserver-kubelet-client apiserver-etcd-client front-proxy-client \\
-                etcd/server etcd/peer etcd/healthcheck-client; do
-                for e in crt key; do [ ! -f "$pki/$f.$e" ] || cp -p -- "$pki/$f.$e" "$saved.new/pki/$f.$e" || exit 1; done
-            done
-            find "$saved.new" -type f -exec sync {} + && mv -T -- "$saved.new" "$saved" && sync "$own" || exit 1
-        fi
-        printf '%s\\n' "$run" >"$own/unfinished" && sync "$own/unfinished" "$own" || exit 1
-        folder=; [ "$pki" = /etc/kubernetes/pki ] || folder="--cert-dir=$pki"
-        for name in "$@"; do
-            said=$(KUBECONFIG=$kubernetes/admin.conf kubeadm certs renew "$name" ${folder:+"$folder"} 2>&1) ||
-                fail "kubeadm certs renew $name: $(printf '%s\\n' "$said" | grep -v '^To see the stack trace' | tail -n 1)"
-            case $said in *"can't be renewed"*)
-                fail "$(printf '%s\\n' "$said" | grep -F "can't be renewed" | head -n 1)" ;;
-            esac
-            case $said in *' renewed'*) ;; *) fail "kubeadm certs renew $name renewed nothing: $(printf '%s\\n' "$said" | tail -n 1)" ;; esac
-        done
-        copy=/root/.kube/config
-        if [ -f "$copy" ] && [ ! -L "$copy" ] && cmp -s "$saved/admin.conf" "$copy"; then
-            cp -- "$kubernetes/admin.conf" "$copy.new" && sync "$copy.new" && mv -T -- "$copy.new" "$copy" || exit 1
-        fi
-        """
-
-    /// The certificates of three renewals are kept, the newest.
-    private static let end: StaticString = """
-        rm -f -- "$own/unfinished"; sync "$own"
-        ls -1dt "$own"/*/ 2>/dev/null | tail -n +4 | while IFS= read -r d; do rm -rf -- "$d"; done
-        """
 }

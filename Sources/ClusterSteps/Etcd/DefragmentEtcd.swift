@@ -1,6 +1,4 @@
-import ClusterModel
-package import Journal
-import RemoteShell
+package import ClusterModel
 package import RunEngine
 
 /// `etcd.defragment`: rewrites a member's database file so that free pages go back to the file system.
@@ -10,23 +8,18 @@ package import RunEngine
 /// leader that stops answering costs every write. Sources: etcd "Maintenance"; gardener etcd-backup-restore 1052; on its own
 /// endpoint only, never `--cluster`, and with a limit of its own, for after etcdctl's 5 s the server goes on all the same.
 package struct DefragmentEtcd: Step {
-    package static let signature = KindSignature(
-        kind: "etcd.defragment",
-        summary: "Give the free pages of a member's database back to the file system, where it pays",
-        parameters: [
-            Parameter("role", .choice(Role.allCases.map(\.rawValue)), required: true, "whose turn it is"),
-            Parameter("gain", .integer, "least gain in MiB (100)"),
-            Parameter("share", .integer, "least gain in percent of the file (20)"),
-        ]
-    )
+    package static let kind = "etcd.defragment"
+    package static let summary = "Give the free pages of a member's database back to the file system, where it pays"
     package static let stepClass = StepClass.guarded
-    package var traits: StepTraits { StepTraits(Self.stepClass, takesHostAway: true) }
+    package var traits: StepTraits { StepTraits(Self.stepClass, isDisruptive: true) }
 
-    package enum Role: String, Codable, Sendable, CaseIterable { case followers, leader }
+    package init() {}
 
-    package let role: Role
-    package let gain: Int?
-    package let share: Int?
+    package enum Role: String, ParameterValue, CaseIterable { case followers, leader }
+
+    @Parameter("whose turn it is") package var role: Role
+    @Parameter("least gain in MiB") package var gain = 100
+    @Parameter("least gain in percent of the file") package var share = 20
 
     package struct Output: Codable, Sendable {
         package let bytesBefore: UInt64
@@ -75,7 +68,7 @@ package struct DefragmentEtcd: Step {
     }
 
     private func pays(_ space: EtcdSpace) -> Bool {
-        space.pays(minimumGain: UInt64(max(0, gain ?? 100)) << 20, minimumPercent: max(0, share ?? 20))
+        space.pays(minimumGain: UInt64(max(0, gain)) << 20, minimumPercent: max(0, share))
     }
 
     /// Who may lead instead, in the order of the member list; a member that is down refuses to.
@@ -88,14 +81,10 @@ package struct DefragmentEtcd: Step {
         let own = try await context.facts.read(fact, on: context.target.name)
         let others = Self.successors(of: own).map { String($0, radix: 16) }.joined(separator: " ")
         let command = RemoteCommand(
-            [EtcdAccess.functions, Self.script],
+            Script.defragmentEtcd,
             [context.target.cluster.paths.pki, "\(Self.patience.components.seconds)s", others]
         )
         let outcome = try await context.guarded(command, deadline: Self.patience + .seconds(900))
-        guard outcome.exitCode == 0 else {
-            let said = outcome.errorText.split(separator: "\n").last.map(String.init)
-            throw OperatorMessage(.stepFailed, said ?? "the script ended with \(outcome.exitCode)")
-        }
         var lines: [Substring: Substring] = [:]
         for line in outcome.text.split(separator: "\n") {
             let parts = line.split(separator: " ", maxSplits: 1)
@@ -113,47 +102,7 @@ package struct DefragmentEtcd: Step {
         )
     }
 
-    /// `$1` time limit of defrag, `$2` members that may lead instead, in hex.
-    ///
-    /// When the limit passes etcd goes on by itself: it is not asked again, but waited for until it answers. It answers no probe meanwhile,
-    /// and the kubelet starts kubeadm's anew after 80 s.
-    static let script: StaticString = """
-        patience=$1; others=$2
-        look() { s=$(E -w json endpoint status | tr -d '\\n'); }
-        number() { printf '%s' "$s" | sed -n "s/.*\\"$1\\":\\([0-9]*\\).*/\\1/p"; }
-        leads() { [ -n "$(number leader)" ] && [ "$(number leader)" = "$(number member_id)" ]; }
-        look; [ -n "$(number dbSize)" ] || { echo 'its etcd does not answer' >&2; exit 1; }
-        printf 'before %s\\n' "$s"
-        if [ -d "$data" ] && [ "$(($(stat -f -c '%a * %S' "$data")))" -lt "$(number dbSize)" ]; then
-            echo "less space is free at $data than the database has, which is written a second time" >&2; exit 1
-        fi
-        if leads && [ -n "$others" ]; then
-            LIMIT=20s
-            for m in $others; do E move-leader "$m" >/dev/null 2>&1 && break; done
-            look; ! leads || { echo 'it leads, and nobody takes over' >&2; exit 1; }
-            echo 'handed over'
-        fi
-        LIMIT=$patience
-        if ! said=$(E defrag 2>&1); then
-            case $said in
-            *'deadline exceeded'* | *'timed out'*) ;;
-            *) printf '%s\\n' "$said" | grep -v 'command terminated with exit code' | tail -n 1 >&2; exit 1 ;;
-            esac
-        fi
-        restarted() { now=$(process 2>/dev/null); [ -n "$now" ] && [ "$now" != "$pid" ]; }
-        LIMIT=5s; i=0
-        until restarted || { look; [ -n "$(number dbSize)" ]; }; do
-            i=$((i + 1)); [ "$i" -lt 120 ] || { echo 'its etcd does not answer again' >&2; exit 1; }
-            sleep 2
-        done
-        if restarted; then
-            echo "etcd was started again before it was done: for a database of this size the livenessProbe in its manifest gives up too early" >&2
-            exit 1
-        fi
-        printf 'after %s\\n' "$s"
-        """
-
-    package func probe(_ context: StepContext) async throws -> Probe {
+    package func probe(_ context: StepContext) async throws -> Probe<Output> {
         let fact = EtcdStatus(pki: context.target.cluster.paths.pki)
         let own = try await context.lookAgain().read(fact, on: context.target.name)
         guard own.answers else { return .cannotTell(detail: "its etcd does not answer: \(own.problem ?? "")") }
@@ -165,6 +114,6 @@ package struct DefragmentEtcd: Step {
             inUseAfter: space.inUse,
             handedOver: false
         )
-        return .done(output: try JSONValue(encoding: output), detail: "there is nothing more to gain: \(space.text)")
+        return .done(output: output, detail: "there is nothing more to gain: \(space.text)")
     }
 }

@@ -5,8 +5,6 @@ package struct EtcdHealth: Sendable, Hashable {
     /// The difference in revisions up to which members count as equal while they are written to; and as much for every second that may
     /// lie between their answers.
     private static let allowedRevisionLag: Int64 = 1000
-    /// etcd 3.5.0 to 3.5.2 can corrupt data silently (etcd 13766).
-    static let corruptingVersions: Set<String> = ["3.5.0", "3.5.1", "3.5.2"]
 
     /// Hosts in inventory order with what their members said.
     package let statuses: [(host: HostName, status: EtcdStatus.Value)]
@@ -47,15 +45,15 @@ package struct EtcdHealth: Sendable, Hashable {
     ///
     /// A cluster of one member has no margin to lose; what takes it away is an interruption, and that is no news.
     package var obstacleToLosingOne: String? {
-        guard refusals.isEmpty else { return refusals.joined(separator: "; ") }
+        guard refusals.isEmpty else { return refusals.text }
         guard voters > 1, spare < 1 else { return nil }
-        let lacking = degradations.isEmpty ? "" : " (\(degradations.joined(separator: "; ")))"
+        let lacking = degradations.isEmpty ? "" : " (\(degradations.text))"
         return "no more etcd member can be lost: \(healthyVoters) of \(voters) voters are healthy, "
             + "\(Quorum.needed(voters: voters)) are needed\(lacking)"
     }
 
     /// A member's file has reached its quota: etcd takes no writes, on any member.
-    package var isOutOfSpace: Bool { alarms.contains { $0.hasPrefix("NOSPACE") } }
+    package var isOutOfSpace: Bool { alarms.contains { $0.isOutOfSpace } }
 
     package var highestRevision: Int64 { healthy.map(\.status.revision).max() ?? 0 }
 
@@ -69,64 +67,46 @@ package struct EtcdHealth: Sendable, Hashable {
     var leaderName: String { leaderHost ?? "none" }
 
     /// What makes a snapshot worthless or dangerous now; empty when one can be taken.
-    package var refusals: [String] {
+    package var refusals: [EtcdProblem] {
         let answering = statuses.filter(\.status.answers)
-        let total = statuses.count
-        guard !answering.isEmpty else { return ["etcd does not answer on any of \(total) hosts"] }
-        var found: [String] = []
+        guard !answering.isEmpty else { return [.noAnswer(hosts: statuses.count)] }
+        var found: [EtcdProblem] = []
         if healthy.isEmpty {
-            found.append(
-                "etcd has no leader (\(answering.count) of \(total) members answer); a snapshot now would be stale"
-            )
-        } else {
-            if !Quorum.holds(healthy: healthyVoters, of: voters) {
-                found.append(
-                    "etcd has no quorum (\(healthyVoters) of \(voters) voters healthy, "
-                        + "\(Quorum.needed(voters: voters)) needed); a snapshot now would be stale"
-                )
-            }
+            found.append(.noLeader(answering: answering.count, of: statuses.count))
+        } else if !Quorum.holds(healthy: healthyVoters, of: voters) {
+            found.append(.noQuorum(healthy: healthyVoters, voters: voters))
         }
-        let clusters = Set(answering.map(\.status.clusterID))
-        if clusters.count > 1 {
-            found.append(
-                "the members serve \(clusters.count) different clusters ("
-                    + answering.map { "\($0.host) \(String($0.status.clusterID, radix: 16))" }.joined(separator: ", ")
-                    + "): split brain"
-            )
-        }
-        if Set(healthy.map(\.status.leader)).count > 1 { found.append("the members name different leaders") }
-        for alarm in alarms where !alarm.hasPrefix("NOSPACE") { found.append("etcd raised the alarm \(alarm)") }
-        for entry in answering where Self.corruptingVersions.contains(entry.status.version) {
-            found.append("\(entry.host) runs etcd \(entry.status.version), which can corrupt data (etcd issue 13766)")
+        let clusters = Dictionary(answering.map { ($0.host, $0.status.clusterID) }) { first, _ in first }
+        if Set(clusters.values).count > 1 { found.append(.splitBrain(clusters)) }
+        if Set(healthy.map(\.status.leader)).count > 1 { found.append(.differentLeaders) }
+        found += alarms.filter { !$0.isOutOfSpace }.map(EtcdProblem.alarm)
+        for (host, status) in answering
+        where ProgramVersion(status.version).map(SkewRules.corruptingEtcd.contains) == true {
+            found.append(.corruptingVersion(host, status.version))
         }
         return found
     }
 
-    /// What is not whole although etcd works; a snapshot can be taken but somebody should look.
-    package var degradations: [String] {
-        var found: [String] = []
-        for entry in statuses where !entry.status.answers {
-            found.append("\(entry.host): \(entry.status.problem ?? "does not answer")")
+    /// What is wrong although etcd works; a snapshot can be taken, but an operator should look.
+    package var degradations: [EtcdProblem] {
+        var found: [EtcdProblem] = []
+        for (host, status) in statuses where !status.answers {
+            found.append(.unhealthy(host, status.problem ?? "does not answer"))
         }
-        for entry in statuses where entry.status.answers && !entry.status.errors.isEmpty {
-            found.append("\(entry.host): \(entry.status.errors.joined(separator: ", "))")
+        for (host, status) in statuses where status.answers && !status.errors.isEmpty {
+            found.append(.unhealthy(host, status.errors.joined(separator: ", ")))
         }
-        for entry in healthy where highestRevision - entry.status.revision > allowedLag(of: entry.status) {
-            found.append("\(entry.host) is \(highestRevision - entry.status.revision) revisions behind")
+        for (host, status) in healthy where highestRevision - status.revision > allowedLag(of: status) {
+            found.append(.behind(host, revisions: highestRevision - status.revision))
         }
-        for member in members where member.name.isEmpty {
-            found.append("member \(member.hexID) (\(member.peerURLs.joined(separator: ","))) was never started")
+        found += members.filter(\.name.isEmpty).map(EtcdProblem.neverStarted)
+        // While a host does not answer, an unmatched member may be its own.
+        if statuses.allSatisfy(\.status.answers) {
+            let known = Set(statuses.map(\.status.memberID))
+            found += members.filter { !$0.name.isEmpty && !known.contains($0.id) }.map(EtcdProblem.outsideInventory)
         }
-        for member in members
-        where !member.name.isEmpty && !statuses.contains(where: { $0.status.memberID == member.id }) {
-            // Either its host does not answer, which is said above, or it is no host of the inventory.
-            if statuses.allSatisfy(\.status.answers) {
-                found.append("member \(member.name) (\(member.hexID)) is on no host of the inventory")
-            }
-        }
-        // The backup only reads; a full database is a reason to look, and a good moment to have a snapshot.
-        for alarm in alarms where alarm.hasPrefix("NOSPACE") { found.append("etcd raised the alarm \(alarm)") }
-        return found
+        // A backup only reads, and a full database is a good moment to have one.
+        return found + alarms.filter(\.isOutOfSpace).map(EtcdProblem.alarm)
     }
 
     /// A host that takes seconds to answer is asked of other revisions than the rest.
@@ -138,7 +118,9 @@ package struct EtcdHealth: Sendable, Hashable {
         return Self.allowedRevisionLag * (1000 + max(0, later - earlier)) / 1000
     }
 
-    package var alarms: [String] { Array(Set(statuses.flatMap(\.status.alarms))).sorted() }
+    package var alarms: [EtcdAlarm] {
+        Set(statuses.flatMap(\.status.alarms)).sorted { ($0.kind, $0.member) < ($1.kind, $1.member) }
+    }
 
     /// The member a single snapshot is best taken from: the most up to date, a follower when there is a choice.
     package var bestSource: HostName? {

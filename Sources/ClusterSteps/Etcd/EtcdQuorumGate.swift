@@ -1,24 +1,19 @@
-package import ClusterModel
-package import RunEngine
+import ClusterModel
+import RunEngine
 
 /// `etcd.quorum`: one more member of etcd can be lost now, so one may be taken away on purpose.
 ///
 /// Counted over voters as the members list them: a dead member and one that was never started are lost already, learners never
 /// count. Source: etcd FAQ "What is failure tolerance?".
-package struct EtcdQuorumGate: Gate {
-    package static let signature = KindSignature(
-        kind: "etcd.quorum",
-        summary: "One more member of etcd can be lost now",
-        parameters: []
-    )
+struct EtcdQuorumGate: Gate {
+    static let kind = "etcd.quorum"
+    static let summary = "One more member of etcd can be lost now"
 
-    package init() {}
-
-    package func facts(in cluster: Cluster) -> [FactRequest] {
+    func facts(in cluster: Cluster) -> [FactRequest] {
         cluster.etcdHosts.map { FactRequest(EtcdStatus(pki: cluster.paths.pki), on: $0.name) }
     }
 
-    package func evaluate(_ facts: any FactReader) async throws -> GateVerdict {
+    func evaluate(_ facts: any FactReader) async throws -> GateVerdict {
         let health = await EtcdHealth.read(facts)
         if let obstacle = health.obstacleToLosingOne {
             return .closed(OperatorMessage(.refused, obstacle, next: "rollbook facts --only etcd.status"))
@@ -32,7 +27,7 @@ package struct EtcdQuorumGate: Gate {
         return .open(
             detail: "\(health.healthyVoters) of \(health.voters) voters healthy, "
                 + "\(Quorum.needed(voters: health.voters)) needed: \(health.spare) may be lost",
-            remarks: health.degradations
+            remarks: health.degradations.map(\.description)
         )
     }
 }

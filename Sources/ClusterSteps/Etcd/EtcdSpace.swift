@@ -1,3 +1,4 @@
+import ClusterModel
 /// How full a member's database file is, and whether rewriting it is worth blocking the member for that long: pure arithmetic.
 package struct EtcdSpace: Sendable, Hashable {
     /// What etcd uses when nothing was set.

@@ -1,17 +1,17 @@
-package import ClusterModel
-package import RunEngine
+import ClusterModel
+import RunEngine
 
 /// The other members while one of them is taken out, put back or looked at from outside.
 ///
 /// What is done to a member's place in the cluster is done through another member: the first healthy one in inventory order, so
 /// that plan and run choose the same as long as it stays healthy.
-package struct EtcdSurvivors: Sendable {
-    package let health: EtcdHealth
+struct EtcdSurvivors: Sendable {
+    let health: EtcdHealth
     /// What the member list says of the member this is about.
-    package let entry: EtcdMemberEntry?
+    let entry: EtcdMemberEntry?
     /// By what name and peer URL it is, or will be, a member: as its host is set up, or as kubeadm would when nobody can look.
-    package let name: String
-    package let peerURL: String
+    let name: String
+    let peerURL: String
 
     init(health: EtcdHealth, entry: EtcdMemberEntry?, name: String, peerURL: String) {
         (self.health, self.entry, self.name, self.peerURL) = (health, entry, name, peerURL)
@@ -20,7 +20,7 @@ package struct EtcdSurvivors: Sendable {
     /// Reads every member but the one on `host`, whose own etcd need not run.
     ///
     /// - Throws: `OperatorMessage` when the member list names another machine by the host's name, or another name by its address.
-    package init(_ facts: any FactReader, of host: Host) async throws {
+    init(_ facts: any FactReader, of host: Host) async throws {
         let cluster = facts.cluster
         let installation = try? await facts.read(EtcdInstallation(paths: cluster.paths), on: host.name)
         name = installation.flatMap { $0.name.isEmpty ? nil : $0.name } ?? host.name.text
@@ -34,17 +34,17 @@ package struct EtcdSurvivors: Sendable {
     ///
     /// - Throws: when a recorded output cannot be read back.
     static func isOff(_ context: StepContext) throws -> Bool {
-        let kinds = [RemoveEtcdMember.signature.kind, AddEtcdMember.signature.kind]
+        let kinds = [RemoveEtcdMember.kind, AddEtcdMember.kind]
         return try context.resultsOfAllStages(of: kinds[0], kinds[1]).contains { $0.succeeded && $0.output != .null }
     }
 
     /// The member in a list that was read later.
-    package func entry(in members: [EtcdMemberEntry]) throws(OperatorMessage) -> EtcdMemberEntry? {
+    func entry(in members: [EtcdMemberEntry]) throws(OperatorMessage) -> EtcdMemberEntry? {
         try Self.entry(named: name, at: Self.host(ofURL: peerURL), in: members)
     }
 
     /// The facts that a view relies on, for reading ahead.
-    package static func facts(of member: String, in cluster: Cluster) -> [FactRequest] {
+    static func facts(of member: String, in cluster: Cluster) -> [FactRequest] {
         cluster.etcdHosts.map { host in
             host.name.text == member
                 ? FactRequest(EtcdInstallation(paths: cluster.paths), on: host.name)
@@ -53,10 +53,10 @@ package struct EtcdSurvivors: Sendable {
     }
 
     /// The host through which members are changed, or nil when none is healthy.
-    package var chosen: HostName? { health.healthy.first { !$0.status.isLearner }?.host }
+    var chosen: HostName? { health.healthy.first { !$0.status.isLearner }?.host }
 
     /// What a member list says of a name and an address; both must agree (etcd itself compares neither).
-    package static func entry(
+    static func entry(
         named name: String,
         at address: String,
         in members: [EtcdMemberEntry]
@@ -102,7 +102,7 @@ package struct EtcdSurvivors: Sendable {
     /// Why the member may not be taken out of the cluster now; nil when all others are healthy and keep quorum without it.
     ///
     /// A second sick member means stop, whatever the arithmetic says: while the list is one shorter, it may be the one too many.
-    package func obstacle(toRemoving host: Host) -> OperatorMessage? {
+    func obstacle(toRemoving host: Host) -> OperatorMessage? {
         let voters = health.members.count { !$0.isLearner } - (entry.map { $0.isLearner ? 0 : 1 } ?? 0)
         let healthy = health.healthy.count { !$0.status.isLearner }
         func refuse(_ what: String, _ next: String) -> OperatorMessage {
@@ -121,12 +121,9 @@ package struct EtcdSurvivors: Sendable {
             )
         }
         // An alarm of the very member that goes away is a reason to replace it.
-        let itself = entry.map { "on member \($0.hexID)" } ?? "none"
-        let alarms = health.degradations.filter { $0.contains("the alarm ") }
-        if let first = (health.refusals + alarms).first(where: { !$0.hasSuffix(itself) }) {
-            // What follows from it for a snapshot is not what matters here.
-            let fact = first.replacing("; a snapshot now would be stale", with: "")
-            return refuse(fact, "rollbook facts --only etcd.status")
+        let problems = health.refusals + health.degradations.filter { $0.alarm != nil }
+        if let first = problems.first(where: { $0.alarm == nil || $0.alarm?.member != entry?.id }) {
+            return refuse(first.description, "rollbook facts --only etcd.status")
         }
         if let sick = health.statuses.first(where: { status in !health.healthy.contains { $0.host == status.host } }) {
             return refuse(
@@ -153,13 +150,11 @@ package struct EtcdSurvivors: Sendable {
 }
 
 /// The member a step is about, as runbooks give it.
-package struct EtcdMemberParameter {
-    package static let parameter = Parameter("member", .string, required: true, "the etcd host it is about")
-
+struct EtcdMemberParameter {
     /// The host of that name.
     ///
     /// - Throws: `OperatorMessage` with code `invalidInput` when it is none of etcd's.
-    package static func host(_ name: String, in cluster: Cluster) throws(OperatorMessage) -> Host {
+    static func host(_ name: String, in cluster: Cluster) throws(OperatorMessage) -> Host {
         if let host = cluster.etcdHosts.first(where: { $0.name.text == name }) { return host }
         throw OperatorMessage(
             .invalidInput,

@@ -1,52 +1,40 @@
 import ClusterModel
-package import Journal
-import RemoteShell
-package import RunEngine
+import RunEngine
 
 /// `etcd.move-leader`: hands leadership to another healthy voter before its holder is stopped.
 ///
 /// Without it the others notice only after an election timeout, and writes wait meanwhile. `move-leader` has to be asked of the
 /// leader itself. A move is not free either: a write that is proposed at that moment may be dropped, and fails seconds later. So where
 /// masters take turns the leader comes last, and leadership goes to one that has had its turn: it moves once.
-package struct MoveEtcdLeader: Step {
-    package static let signature = KindSignature(
-        kind: "etcd.move-leader",
-        summary: "Hand etcd's leadership to another member",
-        parameters: [
-            Parameter(
-                "atItsTurn",
-                .boolean,
-                "true: who leads is looked at only then, for a stage that goes from member to member (default false)"
-            )
-        ]
-    )
-    package static let stepClass = StepClass.guarded
-    package var traits: StepTraits { StepTraits(Self.stepClass, purpose: atItsTurn == true ? .preparation : nil) }
+struct MoveEtcdLeader: Step {
+    static let kind = "etcd.move-leader"
+    static let summary = "Hand etcd's leadership to another member"
+    static let stepClass = StepClass.guarded
+    var traits: StepTraits { StepTraits(Self.stepClass, purpose: atItsTurn ? .preparation : nil) }
 
-    package let atItsTurn: Bool?
+    @Parameter("true: who leads is looked at only then, for a stage that goes from member to member") var atItsTurn =
+        false
 
-    package init(atItsTurn: Bool? = nil) { self.atItsTurn = atItsTurn }
-
-    package struct Output: Codable, Sendable {
+    struct Output: Codable, Sendable {
         /// The host of the leader afterwards; empty when it was none of this host's business any more.
-        package let leader: String
+        let leader: String
     }
 
-    package func facts(on target: StepTarget) -> [FactRequest] {
+    func facts(on target: StepTarget) -> [FactRequest] {
         target.cluster.etcdHosts.map { FactRequest(EtcdStatus(pki: target.cluster.paths.pki), on: $0.name) }
     }
 
-    package func reasonToBeLast(_ facts: any FactReader, on target: StepTarget) async -> String? {
-        guard atItsTurn == true, target.cluster.etcdHosts.contains(where: { $0.name == target.name }) else {
+    func reasonToBeLast(_ facts: any FactReader, on target: StepTarget) async -> String? {
+        guard atItsTurn, target.cluster.etcdHosts.contains(where: { $0.name == target.name }) else {
             return nil
         }
         let own = try? await facts.read(EtcdStatus(pki: facts.cluster.paths.pki), on: target.name)
         return own?.isLeader == true ? "it leads etcd" : nil
     }
 
-    package func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let own = try await facts.read(EtcdStatus(pki: facts.cluster.paths.pki), on: target.name)
-        if atItsTurn == true, target.cluster.etcdHosts.count > 1 { return .unknown(until: "its turn comes") }
+        if atItsTurn, target.cluster.etcdHosts.count > 1 { return .unknown(until: "its turn comes") }
         guard own.answers else { return .noop("its etcd does not answer, so it leads nothing") }
         guard own.isLeader else { return .noop("it is not the leader") }
         guard let next = await Self.successor(facts, of: target.name) else {
@@ -72,18 +60,18 @@ package struct MoveEtcdLeader: Step {
         return preferred.lazy.compactMap { name in healthy.first { $0.host == name } }.first ?? healthy.first
     }
 
-    package func perform(_ context: StepContext) async throws -> Output {
+    func perform(_ context: StepContext) async throws -> Output {
         let fact = EtcdStatus(pki: context.target.cluster.paths.pki)
         let own = try await context.facts.read(fact, on: context.target.name)
-        let turns = atItsTurn == true ? context.turns : []
+        let turns = atItsTurn ? context.turns : []
         guard own.isLeader, let next = await Self.successor(context.facts, of: context.target.name, turns: turns) else {
             return Output(leader: "")
         }
         let command = RemoteCommand(
-            [EtcdAccess.functions, "E move-leader \"$1\" >&2"],
+            Script.moveEtcdLeader,
             [context.target.cluster.paths.pki, String(next.status.memberID, radix: 16)]
         )
-        let outcome = try await context.guarded(command, deadline: .seconds(60))
+        let outcome = try await context.guardedOutcome(command, deadline: .seconds(60))
         let after = try await context.lookAgain().read(fact, on: context.target.name)
         guard !after.isLeader else {
             let said = outcome.errorText.split(separator: "\n").last.map(String.init) ?? "code \(outcome.exitCode)"
@@ -92,11 +80,11 @@ package struct MoveEtcdLeader: Step {
         return Output(leader: next.host.text)
     }
 
-    package func probe(_ context: StepContext) async throws -> Probe {
+    func probe(_ context: StepContext) async throws -> Probe<Output> {
         let fact = EtcdStatus(pki: context.target.cluster.paths.pki)
         let own = try await context.lookAgain().read(fact, on: context.target.name)
         guard own.answers, own.isLeader else {
-            return .done(output: try JSONValue(encoding: Output(leader: "")), detail: "it does not lead")
+            return .done(output: Output(leader: ""), detail: "it does not lead")
         }
         return .notDone(detail: "it still leads")
     }

@@ -1,24 +1,21 @@
-package import ClusterModel
-package import RunEngine
+import ClusterModel
+import RunEngine
 
 /// `etcd.removable`: the member of a host that was lost may be taken off the member list.
 ///
 /// Only of a host that cannot be reached, or that was made anew and has no etcd: elsewhere its etcd has to be stopped first, and
 /// etcd-member-replace does that. A host that was made anew is joined by kubeadm, which waits for ever (up to 1.32) while its old
 /// member is on the list (kubeadm 1432).
-package struct RemovableGate: Gate {
-    package static let signature = KindSignature(
-        kind: "etcd.removable",
-        summary:
-            "The member of a host that cannot be reached, or has no etcd, can be removed without endangering the others",
-        parameters: [EtcdMemberParameter.parameter]
-    )
+struct RemovableGate: Gate {
+    static let kind = "etcd.removable"
+    static let summary =
+        "The member of a host that cannot be reached, or has no etcd, can be removed without endangering the others"
 
-    package let member: String
+    @Parameter("the host of the etcd member") var member: String
 
-    package func facts(in cluster: Cluster) -> [FactRequest] { EtcdSurvivors.facts(of: member, in: cluster) }
+    func facts(in cluster: Cluster) -> [FactRequest] { EtcdSurvivors.facts(of: member, in: cluster) }
 
-    package func evaluate(_ facts: any FactReader) async throws -> GateVerdict {
+    func evaluate(_ facts: any FactReader) async throws -> GateVerdict {
         let host = try EtcdMemberParameter.host(member, in: facts.cluster)
         var isBare = false
         do {

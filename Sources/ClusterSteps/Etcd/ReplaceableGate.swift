@@ -1,21 +1,15 @@
-package import ClusterModel
-package import RunEngine
+import ClusterModel
+import RunEngine
 
 /// `etcd.replaceable`: a member may be taken out of the cluster now, and put back from nothing.
 ///
 /// Sources: etcd FAQ (quorum while members change), `server.go` `strictReconfigCheck`; a member that is well is not replaced
 /// because somebody mistyped a name.
-package struct ReplaceableGate: Gate {
-    package static let signature = KindSignature(
-        kind: "etcd.replaceable",
-        summary: "A member can be taken out and put back without endangering the others",
-        parameters: [
-            EtcdMemberParameter.parameter,
-            Parameter("reason", .choice(Reason.allCases.map(\.rawValue)), required: true, "why it is replaced"),
-        ]
-    )
+struct ReplaceableGate: Gate {
+    static let kind = "etcd.replaceable"
+    static let summary = "A member can be taken out and put back without endangering the others"
 
-    package enum Reason: String, Codable, Sendable, CaseIterable {
+    enum Reason: String, ParameterValue, CaseIterable {
         /// Its etcd does not work, and its host does.
         case dead
         /// Its data or its disk is bad; etcd may still run.
@@ -24,15 +18,15 @@ package struct ReplaceableGate: Gate {
         case newHost = "new-host"
     }
 
-    package let member: String
-    package let reason: Reason
+    @Parameter("the host of the etcd member") var member: String
+    @Parameter("why it is replaced") var reason: Reason
 
-    package func facts(in cluster: Cluster) -> [FactRequest] {
+    func facts(in cluster: Cluster) -> [FactRequest] {
         cluster.etcdHosts.map { FactRequest(EtcdStatus(pki: cluster.paths.pki), on: $0.name) }
             + EtcdSurvivors.facts(of: member, in: cluster)
     }
 
-    package func evaluate(_ facts: any FactReader) async throws -> GateVerdict {
+    func evaluate(_ facts: any FactReader) async throws -> GateVerdict {
         let host = try EtcdMemberParameter.host(member, in: facts.cluster)
         func closed(_ what: String, next: String) -> GateVerdict {
             .closed(OperatorMessage(.refused, at: member, what, state: "Nothing was changed", next: next))

@@ -1,29 +1,27 @@
-package import ClusterModel
-package import RunEngine
+import ClusterModel
+import RunEngine
 
 /// `etcd.snapshot-ready`: etcd has one leader and quorum, no alarm, one cluster id, and its members are at one revision.
 ///
 /// `snapshot save` succeeds without a leader and then stores old data without a word, so this is asked before every backup.
 /// What the inventory's `whenDegraded` allows (a member down while quorum holds) opens the gate with a remark.
-package struct SnapshotReadyGate: Gate {
-    package static let signature = KindSignature(
-        kind: "etcd.snapshot-ready",
-        summary: "etcd can be trusted to give a current snapshot",
-        parameters: []
-    )
+struct SnapshotReadyGate: Gate {
+    static let kind = "etcd.snapshot-ready"
+    static let summary = "etcd can be trusted to give a current snapshot"
 
-    package func facts(in cluster: Cluster) -> [FactRequest] {
+    func facts(in cluster: Cluster) -> [FactRequest] {
         cluster.etcdHosts.map { FactRequest(EtcdStatus(pki: cluster.paths.pki), on: $0.name) }
     }
 
-    package func evaluate(_ facts: any FactReader) async throws -> GateVerdict {
+    func evaluate(_ facts: any FactReader) async throws -> GateVerdict {
         let health = await EtcdHealth.read(facts)
-        if let first = health.refusals.first {
-            let more = health.refusals.dropFirst().map { "; \($0)" }.joined()
+        if !health.refusals.isEmpty {
+            let isStale =
+                health.refusals.contains(where: \.isOutage) && health.statuses.contains(where: \.status.answers)
             return .closed(
                 OperatorMessage(
                     .refused,
-                    first + more,
+                    health.refusals.text + (isStale ? "; a snapshot now would be stale" : ""),
                     state: "Nothing was changed and nothing published",
                     next: "look at the members: rollbook facts --only etcd.status"
                 )
@@ -33,7 +31,7 @@ package struct SnapshotReadyGate: Gate {
             return .closed(
                 OperatorMessage(
                     .refused,
-                    "etcd is degraded: " + health.degradations.joined(separator: "; "),
+                    "etcd is degraded: " + health.degradations.text,
                     state: "Nothing was changed and nothing published",
                     next: "fix it, or set backup.whenDegraded: store in the inventory"
                 )

@@ -1,27 +1,21 @@
 package import ClusterModel
-package import Journal
 package import RunEngine
 
 /// `confirm`: a person answers a question before the run goes on.
 ///
 /// Never in an unattended run: there it is refused when the plan is made, unless the answer was given beforehand.
 package struct Confirm: Step {
-    package static let signature = KindSignature(
-        kind: "confirm",
-        summary: "A person answers before the run goes on",
-        parameters: [
-            Parameter("name", .string, required: true, "a word by which it is answered beforehand: --answer name=yes"),
-            Parameter("question", .string, required: true, "what is asked"),
-            Parameter("timeout", .duration, "how long to wait for the answer (default 15m)"),
-        ]
-    )
+    package static let kind = "confirm"
+    package static let summary = "A person answers before the run goes on"
     package static let stepClass = StepClass.read
 
-    package let name: String
-    package let question: String
-    package let timeout: String?
+    package init() {}
+
+    @Parameter("a word by which it is answered beforehand: --answer name=yes") package var name: String
+    @Parameter("what is asked") package var question: String
+    @Parameter("how long to wait for the answer") package var timeout = Duration.minutes(15)
     /// Who answered yes beforehand; filled in when the plan is made.
-    package let answeredBy: String?
+    package var answeredBy: String?
 
     package struct Output: Codable, Sendable {
         package let answer: String
@@ -30,8 +24,6 @@ package struct Confirm: Step {
         package let beforehand: Bool
     }
 
-    private var limit: Duration { timeout.flatMap(parseDuration) ?? .seconds(900) }
-
     package static func completed(
         _ parameters: [String: JSONValue],
         at location: SourceLocation,
@@ -39,7 +31,7 @@ package struct Confirm: Step {
     ) throws -> [String: JSONValue] {
         let name = parameters["name"]?.stringValue ?? ""
         guard !name.isEmpty, name.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F && $0 != UInt8(ascii: "=") }) else {
-            throw refusal(location, signature.kind, "name is one word")
+            throw refusal(location, kind, "name is one word")
         }
         let attendance = try views.get((any Attendance).self)
         guard let answer = attendance.answers[name] else { return parameters }
@@ -57,7 +49,7 @@ package struct Confirm: Step {
             return .change([PlannedChange("answered with yes beforehand by \(answeredBy): \(question)")])
         }
         if let absence = try facts.view((any Attendance).self).absence { return .blocked(unattended(absence)) }
-        return .change([PlannedChange("ask, and wait \(limit.brief) for the answer: \(question)")])
+        return .change([PlannedChange("ask, and wait \(timeout.brief) for the answer: \(question)")])
     }
 
     /// Why nobody can be asked, as a message.
@@ -77,10 +69,10 @@ package struct Confirm: Step {
         let attendance = try context.service((any Attendance).self)
         if let absence = attendance.absence { throw unattended(absence) }
         context.progress("waits for an answer: \(question)")
-        guard let answer = try await attendance.ask(question, within: limit) else {
+        guard let answer = try await attendance.ask(question, within: timeout) else {
             throw OperatorMessage(
                 .deadline,
-                "no answer to '\(question)' within \(limit.brief)",
+                "no answer to '\(question)' within \(timeout.brief)",
                 next: "rollbook resume \(context.run) asks again"
             )
         }
@@ -95,7 +87,7 @@ package struct Confirm: Step {
         return Output(answer: "yes", by: attendance.person, at: context.time.now, beforehand: false)
     }
 
-    package func probe(_ context: StepContext) async throws -> Probe { .notDone(detail: "it is asked again") }
+    package func probe(_ context: StepContext) async throws -> Probe<Output> { .notDone(detail: "it is asked again") }
 }
 
 /// The person at the terminal, if there is one; the composition root provides it.

@@ -1,62 +1,40 @@
-package import ClusterModel
-package import Journal
-package import RunEngine
+import ClusterModel
+import RunEngine
 
 /// `file.edit-line`: one line of a file that is there, or is not.
 ///
 /// `match` says which line it stands for. Several matching lines are refused where one is to stay: which of them a program obeys
 /// is its own secret.
-package struct EditLine: Step {
-    package enum Presence: String, Codable, Sendable, CaseIterable { case present, absent }
-    package enum Matching: String, Codable, Sendable, CaseIterable { case text, expression }
+struct EditLine: Step {
+    enum Presence: String, ParameterValue, CaseIterable { case present, absent }
+    enum Matching: String, ParameterValue, CaseIterable { case text, expression }
 
-    package static let signature = KindSignature(
-        kind: "file.edit-line",
-        summary: "One line of a file, present or absent",
-        parameters: [
-            Parameter("path", .string, required: true, "a text file of the host, 64 KiB at most"),
-            Parameter("line", .string, "the line to have; optional with state absent"),
-            Parameter("match", .string, "the line to replace or take away; by default one that equals line"),
-            Parameter(
-                "matching",
-                .choice(["text", "expression"]),
-                "what match and insertAfter are: contained text (default), or a regular expression"
-            ),
-            Parameter("state", .choice(["present", "absent"]), "by default present"),
-            Parameter("insertAfter", .string, "where a new line goes: after the last line it matches; else at the end"),
-            Parameter("check", .script, "gets the new file as $1 before it takes its name; must end with 0"),
-            Parameter(
-                "secret",
-                .boolean,
-                "true: the lines around it are not shown, since they may hold passwords"
-            ),
-        ]
-    )
-    package static let stepClass = StepClass.idempotent
-    package static let reversal = Reversal.undoable
+    static let kind = "file.edit-line"
+    static let summary = "One line of a file, present or absent"
+    static let stepClass = StepClass.idempotent
+    static let reversal = Reversal.undoable
 
-    package let path: String
-    package let line: String?
-    package let match: String?
-    package let matching: Matching?
-    package let state: Presence?
-    package let insertAfter: String?
-    package let check: String?
-    package let secret: Bool?
+    @Parameter("a text file of the host, 64 KiB at most") var path: String
+    @Parameter("the line to have; optional with state absent") var line: String?
+    @Parameter("the line to replace or take away; by default one that equals line") var match: String?
+    @Parameter("what match and insertAfter are: contained text, or a regular expression") var matching = Matching.text
+    @Parameter("whether it must be present or absent") var state = Presence.present
+    @Parameter("where a new line goes: after the last line it matches; else at the end") var insertAfter: String?
+    @Parameter("gets the new file as $1 before it takes its name; must end with 0", as: .script) var check: String?
+    @Parameter("true: the lines around it are not shown, since they may hold passwords") var secret = false
 
-    package struct Output: Codable, Sendable {
-        package let path: String
-        package let sha256: String
+    struct Output: Codable, Sendable {
+        let path: String
+        let sha256: String
     }
 
-    package var subjects: [StepSubject] { FileReplacement.subjects(path) }
+    var subjects: [StepSubject] { FileReplacement.subjects(path) }
 
-    package static func completed(
+    static func completed(
         _ parameters: [String: JSONValue],
         at location: SourceLocation,
         _ views: StepServices
     ) throws -> [String: JSONValue] {
-        let kind = signature.kind
         try checkHostPath(parameters["path"], location, kind)
         let line = parameters["line"]?.stringValue
         if let line, line.utf8.contains(0x0A) || line.isEmpty {
@@ -94,11 +72,11 @@ package struct EditLine: Step {
         )
     }
 
-    package func facts(on target: StepTarget) -> [FactRequest] {
+    func facts(on target: StepTarget) -> [FactRequest] {
         target.host == nil ? [] : [FactRequest(FileState(path), on: target.name)]
     }
 
-    package func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         guard target.host != nil else { return .blocked(OperatorMessage(.invalidInput, "it is for hosts only")) }
         let found = try await facts.read(FileState(path), on: target.name)
         if found.kind == .absent, state == .absent { return .noop("there is no \(path)") }
@@ -130,7 +108,7 @@ package struct EditLine: Step {
         switch try edit().apply(to: bytes) {
         case .unchanged: return nil
         case .changed(let content, let summary):
-            return (FileReplacement(path: path, content: content, check: check, isSecret: secret == true), summary)
+            return (FileReplacement(path: path, content: content, check: check, isSecret: secret), summary)
         case .notText: throw OperatorMessage(.refused, "\(path) is not text in UTF-8", state: "Nothing was changed")
         case .ambiguous(let numbers):
             let list = numbers.prefix(8).map(String.init).joined(separator: ", ")
@@ -143,7 +121,7 @@ package struct EditLine: Step {
         }
     }
 
-    package func perform(_ context: StepContext) async throws -> Output {
+    func perform(_ context: StepContext) async throws -> Output {
         let found = try await context.facts.read(FileState(path), on: context.target.name)
         guard found.kind == .file || state != .absent, let (wanted, _) = try replacement(of: found) else {
             return Output(path: path, sha256: found.sha256)
@@ -152,18 +130,18 @@ package struct EditLine: Step {
         return Output(path: path, sha256: wanted.content.sha256)
     }
 
-    package func probe(_ context: StepContext) async throws -> Probe {
+    func probe(_ context: StepContext) async throws -> Probe<Output> {
         let found = try await context.lookAgain().read(FileState(path), on: context.target.name)
         if found.kind == .file, try replacement(of: found) != nil {
             return .notDone(detail: "\(path) is not up to date")
         }
         return .done(
-            output: try JSONValue(encoding: Output(path: path, sha256: found.sha256)),
+            output: Output(path: path, sha256: found.sha256),
             detail: "\(path) is up to date"
         )
     }
 
-    package func undo(_ output: Output, _ context: StepContext) async throws {
+    func undo(_ output: Output, _ context: StepContext) async throws {
         try await FileReplacement.undo(output.path, output.sha256, context)
     }
 }

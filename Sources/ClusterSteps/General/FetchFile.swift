@@ -1,45 +1,37 @@
 package import ClusterModel
 package import Journal
-package import RemoteShell
-package import RunEngine
+import RunEngine
 
 /// `fetch`: a file of a host, kept in the folder of the run on the controller.
-package struct FetchFile: Step {
-    package static let signature = KindSignature(
-        kind: "fetch",
-        summary: "Keep a host's file in the folder of the run",
-        parameters: [
-            Parameter("path", .string, required: true, "where it is on the host"),
-            Parameter("as", .string, "the end of its name in the run's folder out/; by default its own name"),
-            Parameter("limit", .integer, "the most MiB it may have (default 16, 1024 at most)"),
-        ]
-    )
-    package static let stepClass = StepClass.read
+struct FetchFile: Step {
+    static let kind = "fetch"
+    static let summary = "Keep a host's file in the folder of the run"
+    static let stepClass = StepClass.read
 
-    package let path: String
-    package let `as`: String?
-    package let limit: Int?
+    @Parameter("where it is on the host") var path: String
+    @Parameter("the end of its name in the run's folder out/; by default its own name") var `as`: String?
+    @Parameter("the most MiB it may have (1024 at most)") var limit = 16
 
-    package struct Output: Codable, Sendable {
+    struct Output: Codable, Sendable {
         /// Within the folder of the run.
-        package let file: String
-        package let bytes: Int
+        let file: String
+        let bytes: Int
         /// Begins with `sha256:`.
-        package let sha256: String
+        let sha256: String
     }
 
-    package var subjects: [StepSubject] { [.thing("file \(path)")] }
-    private var mostBytes: Int { (limit ?? 16) << 20 }
+    var subjects: [StepSubject] { [.thing("file \(path)")] }
+    private var mostBytes: Int { limit << 20 }
     private var name: String { self.as ?? String(path.split(separator: "/").last ?? "file") }
 
-    package static func completed(
+    static func completed(
         _ parameters: [String: JSONValue],
         at location: SourceLocation,
         _ views: StepServices
     ) throws -> [String: JSONValue] {
-        try checkHostPath(parameters["path"], location, signature.kind)
+        try checkHostPath(parameters["path"], location, kind)
         if case .integer(let limit)? = parameters["limit"], !(1...1024).contains(limit) {
-            throw refusal(location, signature.kind, "limit is a number of MiB from 1 to 1024")
+            throw refusal(location, kind, "limit is a number of MiB from 1 to 1024")
         }
         let own = parameters["path"]?.stringValue?.split(separator: "/").last.map(String.init)
         guard let name = parameters["as"]?.stringValue ?? own else { return parameters }
@@ -50,18 +42,18 @@ package struct FetchFile: Step {
         guard isPlain, (1...100).contains(name.utf8.count) else {
             throw refusal(
                 location,
-                signature.kind,
+                kind,
                 "'\(name)' cannot name its copy; give 'as' of letters, digits, '.', '-', '_'"
             )
         }
         return parameters
     }
 
-    package func facts(on target: StepTarget) -> [FactRequest] {
+    func facts(on target: StepTarget) -> [FactRequest] {
         target.host == nil ? [] : [FactRequest(FileSize(path), on: target.name)]
     }
 
-    package func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         guard target.host != nil else { return .blocked(OperatorMessage(.invalidInput, "it is for hosts only")) }
         guard let bytes = try await facts.read(FileSize(path), on: target.name) else {
             return .blocked(OperatorMessage(.refused, "there is no file \(path)", state: "Nothing was sent"))
@@ -78,7 +70,7 @@ package struct FetchFile: Step {
         return .change([PlannedChange("copy \(path) (\(byteCount(bytes))) into the run's folder as …\(name)")])
     }
 
-    package func perform(_ context: StepContext) async throws -> Output {
+    func perform(_ context: StepContext) async throws -> Output {
         let files = try context.service((any FetchedFiles).self)
         let file = try files.create(name, of: context.step, attempt: context.attempt, limit: mostBytes + 1)
         let result = try await context.connection.download(
@@ -97,7 +89,7 @@ package struct FetchFile: Step {
         return Output(file: record.name, bytes: record.bytes, sha256: record.sha256.text)
     }
 
-    package func probe(_ context: StepContext) async throws -> Probe { .notDone(detail: "it is copied again") }
+    func probe(_ context: StepContext) async throws -> Probe<Output> { .notDone(detail: "it is copied again") }
 }
 
 /// Where fetched files go; the composition root provides it.
@@ -113,18 +105,18 @@ private struct FetchSink: ByteSink {
 }
 
 /// `file.size`: bytes of a regular file, at the end of links; nil when there is none.
-package struct FileSize: Fact {
-    package static let name = "file.size"
+struct FileSize: Fact {
+    static let name = "file.size"
 
     let path: String
 
-    package init(_ path: String) { self.path = path }
+    init(_ path: String) { self.path = path }
 
-    package var command: RemoteCommand {
+    var command: RemoteCommand {
         RemoteCommand("if [ -f \"$1\" ]; then stat -L -c %s -- \"$1\"; else echo none; fi", [path])
     }
 
-    package func parse(_ answer: ProbeBatch.Answer) throws -> Int64? {
+    func parse(_ answer: ProbeBatch.Answer) throws -> Int64? {
         let word = answer.text.split(whereSeparator: \.isWhitespace).first.map(String.init) ?? ""
         if word == "none" { return nil }
         guard let bytes = Int64(word) else { throw IncompleteAnswer(section: "size") }
@@ -132,5 +124,5 @@ package struct FileSize: Fact {
     }
 
     /// A log grows.
-    package func bound(_ value: Int64?) throws -> JSONValue? { nil }
+    func bound(_ value: Int64?) throws -> JSONValue? { nil }
 }

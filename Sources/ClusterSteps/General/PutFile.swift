@@ -1,44 +1,31 @@
 package import ClusterModel
-package import Journal
 package import RunEngine
 
 /// `file.put`: a file with exactly this content, owner and mode.
 ///
 /// What is not said about owner and mode stays as it is; a new file is root's, with mode 0644, or 0600 when secret.
 package struct PutFile: Step {
-    package static let signature = KindSignature(
-        kind: "file.put",
-        summary: "A file with this content, owner and mode",
-        parameters: [
-            Parameter("path", .string, required: true, "where it is on the host"),
-            Parameter("content", .string, "what is in it"),
-            Parameter(
-                "from",
-                .string,
-                "a file of the controller with its content, beside the runbook; not with content"
-            ),
-            Parameter("mode", .string, "octal, in quotes: \"0644\""),
-            Parameter("owner", .string, "a user's name or number"),
-            Parameter("group", .string, "a group's name or number"),
-            Parameter("check", .script, "gets the new file as $1 before it takes its name; must end with 0"),
-            Parameter("secret", .boolean, "true: neither content nor differences are shown; needs from"),
-        ]
-    )
+    package static let kind = "file.put"
+    package static let summary = "A file with this content, owner and mode"
     package static let stepClass = StepClass.idempotent
     package static let reversal = Reversal.undoable
     /// Largest file that can be put.
     package static let longestFile = 1 << 20
 
-    package let path: String
-    package let content: String?
-    package let from: String?
+    package init() {}
+
+    @Parameter("where it is on the host") package var path: String
+    @Parameter("what is in it") package var content: String?
+    @Parameter("a file of the controller with its content, beside the runbook; not with content") package var from:
+        String?
     /// Of the file named by `from`, filled in when the plan is made.
-    package let sha256: String?
-    package let mode: String?
-    package let owner: String?
-    package let group: String?
-    package let check: String?
-    package let secret: Bool?
+    package var sha256: String?
+    @Parameter("octal, in quotes: \"0644\"") package var mode: String?
+    @Parameter("a user's name or number") package var owner: String?
+    @Parameter("a group's name or number") package var group: String?
+    @Parameter("gets the new file as $1 before it takes its name; must end with 0", as: .script) package var check:
+        String?
+    @Parameter("true: neither content nor differences are shown; needs from") package var secret = false
 
     package struct Output: Codable, Sendable {
         package let path: String
@@ -52,7 +39,6 @@ package struct PutFile: Step {
         at location: SourceLocation,
         _ views: StepServices
     ) throws -> [String: JSONValue] {
-        let kind = signature.kind
         try checkHostPath(parameters["path"], location, kind)
         if let mode = parameters["mode"]?.stringValue {
             guard (3...4).contains(mode.utf8.count), mode.utf8.allSatisfy({ (0x30...0x37).contains($0) }) else {
@@ -87,7 +73,7 @@ package struct PutFile: Step {
     }
 
     private var state: FileState {
-        FileState(path, unless: sha256 ?? content.map { Array($0.utf8).sha256 }, isSecret: secret == true)
+        FileState(path, unless: sha256 ?? content.map { Array($0.utf8).sha256 }, isSecret: secret)
     }
 
     package func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
@@ -120,7 +106,7 @@ package struct PutFile: Step {
             owner: owner,
             group: group,
             check: check,
-            isSecret: secret == true
+            isSecret: secret
         )
     }
 
@@ -132,12 +118,12 @@ package struct PutFile: Step {
         return Output(path: path, sha256: wanted.content.sha256)
     }
 
-    package func probe(_ context: StepContext) async throws -> Probe {
+    package func probe(_ context: StepContext) async throws -> Probe<Output> {
         let wanted = try replacement { try context.service((any RunbookFiles).self) }
         let found = try await context.lookAgain().read(state, on: context.target.name)
         guard wanted.isThere(found) else { return .notDone(detail: "\(path) is not up to date") }
         return .done(
-            output: try JSONValue(encoding: Output(path: path, sha256: wanted.content.sha256)),
+            output: Output(path: path, sha256: wanted.content.sha256),
             detail: "\(path) is up to date"
         )
     }

@@ -1,59 +1,52 @@
 import ClusterModel
-package import Journal
-import RemoteShell
-package import RunEngine
+import RunEngine
 
 /// `reboot`: restarts a host once, and waits until it is back.
 ///
 /// The boot id before is in the operation's record on the host, so that a controller that died meanwhile finds out, too. Done when
 /// another boot id answers, and systemd is `running` or `degraded` (some unit failed; the output says so).
-package struct RebootHost: Step {
-    package static let signature = KindSignature(
-        kind: "reboot",
-        summary: "Restart a host, and wait until it is back",
-        parameters: [Parameter("timeout", .duration, "how long to wait until it is back (default 15m)")]
-    )
-    package static let stepClass = StepClass.guarded
-    package static let reversal = Reversal.nothingToUndo
-    package var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, takesHostAway: true) }
+struct RebootHost: Step {
+    static let kind = "reboot"
+    static let summary = "Restart a host, and wait until it is back"
+    static let stepClass = StepClass.guarded
+    static let reversal = Reversal.nothingToUndo
+    var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true) }
     /// What runs afterwards is another matter.
-    package var subjects: [StepSubject] { [.anything] }
+    var subjects: [StepSubject] { [.anything] }
 
-    package let timeout: String?
+    @Parameter("how long to wait until it is back") var timeout = Duration.minutes(15)
 
-    package struct Output: Codable, Sendable {
+    struct Output: Codable, Sendable {
         /// nil when the host went down before it could tell.
-        package let bootBefore: String?
-        package let bootAfter: String
+        let bootBefore: String?
+        let bootAfter: String
         /// `running` or `degraded`.
-        package let system: String
+        let system: String
     }
 
-    private var limit: Duration { timeout.flatMap(parseDuration) ?? .seconds(900) }
-
-    package func facts(on target: StepTarget) -> [FactRequest] {
+    func facts(on target: StepTarget) -> [FactRequest] {
         target.host == nil ? [] : [FactRequest(HostIdentity(), on: target.name)]
     }
 
-    package func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         guard target.host != nil else { return .blocked(OperatorMessage(.invalidInput, "it is for hosts only")) }
         _ = try await facts.read(HostIdentity(), on: target.name)
         return .change([
             PlannedChange(
-                "restart the host, and wait until it is back, \(limit.brief) at most",
+                "restart the host, and wait until it is back, \(timeout.brief) at most",
                 commands: ["systemctl reboot"]
             )
         ])
     }
 
-    package func perform(_ context: StepContext) async throws -> Output {
-        let end = context.time.uptime + limit
+    func perform(_ context: StepContext) async throws -> Output {
+        let end = context.time.uptime + timeout
         let before = try await tell(until: end, context)
         context.progress("restarting")
         var last = "nothing was heard of it"
         while true {
             do {
-                let answer = try await context.connection.run(RemoteCommand(Self.lookScript))
+                let answer = try await context.connection.run(RemoteCommand(Script.rebootHostLook))
                 let words = answer.output.text.split(whereSeparator: \.isWhitespace).map(String.init)
                 if let boot = words.first, boot != before {
                     let system = words.dropFirst().first ?? "unknown"
@@ -77,7 +70,7 @@ package struct RebootHost: Step {
     private func late(_ last: String, _ context: StepContext) -> OperatorMessage {
         OperatorMessage(
             .outcomeUnknown,
-            "\(limit.brief) after it was asked to restart: \(last)",
+            "\(timeout.brief) after it was asked to restart: \(last)",
             state: "It is not asked a second time",
             next: "look at its console; rollbook resume \(context.run) waits on"
         )
@@ -88,10 +81,9 @@ package struct RebootHost: Step {
         var mayHaveBegun = false
         while true {
             do {
-                let outcome = try await context.guarded(RemoteCommand(Self.script), deadline: .seconds(60))
+                let outcome = try await context.guardedOutcome(RemoteCommand(Script.rebootHost), deadline: .seconds(60))
                 guard outcome.exitCode == 0, let boot = outcome.text.split(whereSeparator: \.isWhitespace).first else {
-                    let said = outcome.errorText.split(separator: "\n").last.map(String.init)
-                    throw OperatorMessage(.stepFailed, said ?? "the host cannot be restarted (\(outcome.exitCode))")
+                    throw OperatorMessage(.stepFailed, outcome.reason)
                 }
                 return String(boot)
             } catch let message as OperatorMessage where message.code == .outcomeUnknown && context.hostWasRestarted {
@@ -111,19 +103,8 @@ package struct RebootHost: Step {
         error.kind != .cancelled && (error.exitCode == .unreachable || error.exitCode == .outcomeUnknown)
     }
 
-    /// Goes down two seconds after it has told the boot id, so that the record of the operation is whole before.
-    static let script: StaticString = """
-        command -v systemctl >/dev/null || { echo 'there is no systemctl' >&2; exit 1; }
-        cat /proc/sys/kernel/random/boot_id; sync
-        setsid /bin/sh -c 'sleep 2; exec systemctl reboot' >/dev/null 2>&1 </dev/null &
-        """
-
-    private static let lookScript: StaticString = """
-        cat /proc/sys/kernel/random/boot_id; timeout 10 systemctl is-system-running || :
-        """
-
     /// Only where the operation vanished without a restart.
-    package func probe(_ context: StepContext) async throws -> Probe {
+    func probe(_ context: StepContext) async throws -> Probe<Output> {
         .notDone(detail: "the host has not restarted since it was asked to")
     }
 }

@@ -1,76 +1,58 @@
-package import ClusterModel
-package import Journal
-package import RemoteShell
-package import RunEngine
+import ClusterModel
+import RunEngine
 
 /// `shell.run`: a person's own script, for what has no kind yet.
 ///
 /// Nothing is ever pasted into a script: values reach it as `$1`, `$2`, …, and its braces are the shell's own. One that
 /// changes something says with `probe` how to find out whether it was done; it runs under an operation record, and the
 /// probe has the last word on whether it worked.
-package struct RunShell: Step {
-    package static let signature = KindSignature(
-        kind: "shell.run",
-        summary: "A script of your own",
-        parameters: [
-            Parameter("script", .script, required: true, "what /bin/sh runs on the host"),
-            Parameter("arguments", .strings, "its $1, $2, …"),
-            Parameter("changes", .boolean, "false when it only reads; else a probe is needed"),
-            Parameter(
-                "probe",
-                .script,
-                "read-only script: exit 0 when there is nothing to do (any more), 1 when there is"
-            ),
-            Parameter("undo", .script, "takes it back, and may be run twice"),
-            Parameter("as", .choice(["root", "login"]), "whose rights it has (default root)"),
-            Parameter("timeout", .duration, "how long to wait for its end (default 5m)"),
-            Parameter("takesHostAway", .boolean, "true when the host serves less meanwhile"),
-        ]
-    )
-    package static let stepClass = StepClass.guarded
+struct RunShell: Step {
+    static let kind = "shell.run"
+    static let summary = "A script of your own"
+    static let stepClass = StepClass.guarded
 
-    package let script: String
-    package let arguments: [String]?
-    package let changes: Bool?
-    package let probe: String?
-    package let undo: String?
-    package let `as`: RemoteCommand.Privilege?
-    package let timeout: String?
-    package let takesHostAway: Bool?
+    @Parameter("what /bin/sh runs on the host", as: .script) var script: String
+    @Parameter("its $1, $2, …") var arguments: [String] = []
+    @Parameter("false when it only reads; else a probe is needed") var changes = true
+    @Parameter("read-only script: exit 0 when there is nothing to do (any more), 1 when there is", as: .script)
+    var probe: String?
+    @Parameter("takes it back, and may be run twice", as: .script) var undo: String?
+    @Parameter("whose rights it has") var `as` = RemoteCommand.Privilege.root
+    @Parameter("how long to wait for its end") var timeout = Duration.minutes(5)
+    @Parameter("true if it interrupts what the host serves", formerly: "takesHostAway") var disruptive = false
 
-    package struct Output: Codable, Sendable {
-        package let output: String
-        package let errorOutput: String
+    struct Output: Codable, Sendable {
+        let output: String
+        let errorOutput: String
     }
 
-    package var traits: StepTraits {
+    var traits: StepTraits {
         let reversal: Reversal =
             isReading ? .nothingToUndo : undo == nil ? .irreversible(reason: "its script names no undo") : .undoable
         return StepTraits(
             isReading ? .read : Self.stepClass,
             reversal,
-            takesHostAway: takesHostAway ?? false
+            isDisruptive: disruptive
         )
     }
 
     /// Its probe may ask for anything, so an earlier step can make it have something to do.
-    package var subjects: [StepSubject] { isReading ? [] : [.anything] }
+    var subjects: [StepSubject] { isReading ? [] : [.anything] }
 
-    private var isReading: Bool { changes == false }
-    private var deadline: Duration { timeout.flatMap(parseDuration) ?? .seconds(300) }
+    private var isReading: Bool { !changes }
 
-    package func facts(on target: StepTarget) -> [FactRequest] {
+    func facts(on target: StepTarget) -> [FactRequest] {
         question.map { [FactRequest($0, on: target.name)] } ?? []
     }
 
-    package func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         guard target.host != nil else {
             return .blocked(OperatorMessage(.invalidInput, "it runs on hosts, not on the controller"))
         }
         let lines = script.split(separator: "\n").map(String.init)
         let plan = PlannedChange(
             isReading ? "run a script that only reads" : "run a script",
-            commands: lines + ((arguments ?? []).isEmpty ? [] : ["with \((arguments ?? []).joined(separator: " "))"])
+            commands: lines + (arguments.isEmpty ? [] : ["with \(arguments.joined(separator: " "))"])
         )
         guard let question else {
             return isReading
@@ -84,9 +66,9 @@ package struct RunShell: Step {
         }
     }
 
-    package func perform(_ context: StepContext) async throws -> Output {
+    func perform(_ context: StepContext) async throws -> Output {
         if isReading { return try await read(context) }
-        let outcome = try await context.guarded(operation(script, context), deadline: deadline)
+        let outcome = try await context.guardedOutcome(operation(script, context), deadline: timeout)
         guard outcome.exitCode == 0 else {
             throw OperatorMessage(.stepFailed, "the script ended with \(outcome.exitCode): \(lastLine(of: outcome))")
         }
@@ -97,11 +79,11 @@ package struct RunShell: Step {
         return Output(output: outcome.text, errorOutput: outcome.errorText)
     }
 
-    package func probe(_ context: StepContext) async throws -> Probe {
+    func probe(_ context: StepContext) async throws -> Probe<Output> {
         switch try await ask(context) {
         case .done:
             .done(
-                output: try JSONValue(encoding: Output(output: "", errorOutput: "")),
+                output: Output(output: "", errorOutput: ""),
                 detail: "its probe says it is done"
             )
         case .notDone: .notDone(detail: "its probe says it is not done")
@@ -109,16 +91,16 @@ package struct RunShell: Step {
         }
     }
 
-    package func undo(_ output: Output, _ context: StepContext) async throws {
+    func undo(_ output: Output, _ context: StepContext) async throws {
         guard let undo else { throw StepFault("a script without undo is never undone") }
-        let outcome = try await context.guarded(operation(undo, context), deadline: deadline)
+        let outcome = try await context.guardedOutcome(operation(undo, context), deadline: timeout)
         guard outcome.exitCode == 0 else {
             throw OperatorMessage(.stepFailed, "the undo ended with \(outcome.exitCode): \(lastLine(of: outcome))")
         }
     }
 
     private func read(_ context: StepContext) async throws -> Output {
-        let result = try await context.connection.run(command(script), limits: CommandLimits(deadline: deadline))
+        let result = try await context.connection.run(command(script), limits: CommandLimits(deadline: timeout))
         guard result.succeeded else {
             throw OperatorMessage(
                 .stepFailed,
@@ -129,7 +111,7 @@ package struct RunShell: Step {
     }
 
     private var question: ShellProbe? {
-        probe.map { ShellProbe(script: $0, arguments: arguments ?? [], privilege: self.as ?? .root) }
+        probe.map { ShellProbe(script: $0, arguments: arguments, privilege: self.as) }
     }
 
     private func ask(_ context: StepContext) async throws -> ShellProbe.Value {
@@ -138,22 +120,14 @@ package struct RunShell: Step {
     }
 
     private func command(_ text: String) -> RemoteCommand {
-        RemoteCommand(ShellProbe.runner, [text, "rollbook"] + (arguments ?? []), as: self.as ?? .root)
+        RemoteCommand(ShellProbe.runner, [text, "rollbook"] + arguments, as: self.as)
     }
 
     /// An operation record begins as root; the script then gets the rights that it shall have.
     private func operation(_ text: String, _ context: StepContext) -> RemoteCommand {
         guard self.as == .login, let user = context.target.host?.ssh.user else { return command(text) }
-        return RemoteCommand(Self.loginRunner, [user, text, "rollbook"] + (arguments ?? []))
+        return RemoteCommand(Script.runShellLoginRunner, [user, text, "rollbook"] + arguments)
     }
-
-    /// `$1` the login name, then what `ShellProbe.runner` gets.
-    private static let loginRunner: StaticString = """
-        user=$1; shift
-        [ "$(id -u)" = 0 ] && [ "$user" != root ] || exec /bin/sh -c "$@"
-        home=$(getent passwd "$user" | cut -d: -f6)
-        exec env HOME="${home:-/}" USER="$user" LOGNAME="$user" runuser -u "$user" -- /bin/sh -c "$@"
-        """
 
     private func lastLine(of outcome: OperationOutcome) -> String {
         (outcome.errorText.isEmpty ? outcome.text : outcome.errorText).split(separator: "\n").last.map(String.init)
@@ -162,8 +136,8 @@ package struct RunShell: Step {
 }
 
 /// What a script's own probe says: 0 is done, 1 is not done, all else is no answer.
-package struct ShellProbe: Fact {
-    package enum Value: Codable, Sendable, Hashable {
+struct ShellProbe: Fact {
+    enum Value: Codable, Sendable, Hashable {
         case done, notDone
         case cannotTell(String)
 
@@ -176,7 +150,7 @@ package struct ShellProbe: Fact {
         }
     }
 
-    package static let name = "shell.probe"
+    static let name = "shell.probe"
     /// Runs a person's script with its arguments; the script is a value, never a part of another.
     static let runner: StaticString = "exec /bin/sh -c \"$@\""
 
@@ -184,11 +158,11 @@ package struct ShellProbe: Fact {
     let arguments: [String]
     let privilege: RemoteCommand.Privilege
 
-    package var command: RemoteCommand {
+    var command: RemoteCommand {
         RemoteCommand(Self.runner, [script, "rollbook"] + arguments, as: privilege)
     }
 
-    package func parse(_ answer: ProbeBatch.Answer) throws -> Value {
+    func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         switch answer.exitCode {
         case 0: .done
         case 1: .notDone
@@ -197,5 +171,5 @@ package struct ShellProbe: Fact {
     }
 
     /// Earlier steps of the same run may be what changes the answer, so it makes no plan stale; it is asked again after.
-    package func bound(_ value: Value) throws -> JSONValue? { nil }
+    func bound(_ value: Value) throws -> JSONValue? { nil }
 }

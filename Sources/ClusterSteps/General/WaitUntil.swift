@@ -1,61 +1,47 @@
 import ClusterModel
-package import Journal
-package import RemoteShell
-package import RunEngine
+import RunEngine
 
 /// `wait.until`: asks a host again and again until the answer is the right one.
 ///
 /// The script only reads. A host that does not answer meanwhile is asked on, until the time is up.
-package struct WaitUntil: Step {
-    package static let signature = KindSignature(
-        kind: "wait.until",
-        summary: "Wait for an answer of a host",
-        parameters: [
-            Parameter("run", .script, required: true, "a script that only reads; asked until it ends with 0"),
-            Parameter("arguments", .strings, "its $1, $2, …"),
-            Parameter("equals", .string, "what it must print, too, without blanks around it"),
-            Parameter("for", .string, "what is waited for, in words for people"),
-            Parameter("every", .duration, "the time between two questions (default 5s)"),
-            Parameter("timeout", .duration, "how long in all (default 5m)"),
-            Parameter("as", .choice(["root", "login"]), "whose rights it has (default root)"),
-        ]
-    )
-    package static let stepClass = StepClass.read
+struct WaitUntil: Step {
+    static let kind = "wait.until"
+    static let summary = "Wait for an answer of a host"
+    static let stepClass = StepClass.read
 
-    package let run: String
-    package let arguments: [String]?
-    package let equals: String?
-    package let `for`: String?
-    package let every: String?
-    package let timeout: String?
-    package let `as`: RemoteCommand.Privilege?
+    @Parameter("a script that only reads; asked until it ends with 0", as: .script) var run: String
+    @Parameter("its $1, $2, …") var arguments: [String] = []
+    @Parameter("what it must print, too, without blanks around it") var equals: String?
+    @Parameter("what is waited for, in words for people") var `for`: String?
+    @Parameter("the time between two questions") var every = Duration.seconds(5)
+    @Parameter("how long in all") var timeout = Duration.minutes(5)
+    @Parameter("whose rights it has") var `as` = RemoteCommand.Privilege.root
 
-    package struct Output: Codable, Sendable {
+    struct Output: Codable, Sendable {
         /// The last answer, shortened.
-        package let answer: String
-        package let questions: Int
+        let answer: String
+        let questions: Int
     }
 
-    private var limit: Duration { timeout.flatMap(parseDuration) ?? .seconds(300) }
-    private var pause: Duration { max(.seconds(1), every.flatMap(parseDuration) ?? .seconds(5)) }
+    private var pause: Duration { max(.seconds(1), every) }
     private var purpose: String { self.for ?? equals.map { "the answer '\($0)'" } ?? "its script to end with 0" }
 
-    package func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         guard target.host != nil else {
             return .blocked(OperatorMessage(.invalidInput, "it asks hosts, not the controller"))
         }
         return .change([
             PlannedChange(
-                "wait for \(purpose), \(limit.brief) at most",
+                "wait for \(purpose), \(timeout.brief) at most",
                 commands: run.split(separator: "\n").map(String.init)
-                    + ((arguments ?? []).isEmpty ? [] : ["with \((arguments ?? []).joined(separator: " "))"])
+                    + (arguments.isEmpty ? [] : ["with \(arguments.joined(separator: " "))"])
             )
         ])
     }
 
-    package func perform(_ context: StepContext) async throws -> Output {
-        let end = context.time.uptime + limit
-        let command = RemoteCommand(Self.runner, [run, "rollbook"] + (arguments ?? []), as: self.as ?? .root)
+    func perform(_ context: StepContext) async throws -> Output {
+        let end = context.time.uptime + timeout
+        let command = RemoteCommand(Self.runner, [run, "rollbook"] + arguments, as: self.as)
         var questions = 0
         while true {
             questions += 1
@@ -77,7 +63,7 @@ package struct WaitUntil: Step {
             guard context.time.uptime < end else {
                 throw OperatorMessage(
                     .deadline,
-                    "still waits for \(purpose) after \(limit.brief); last answer: \(said)",
+                    "still waits for \(purpose) after \(timeout.brief); last answer: \(said)",
                     next: "rollbook resume \(context.run) waits again"
                 )
             }
@@ -99,5 +85,5 @@ package struct WaitUntil: Step {
         return line.count <= 80 ? line : line.prefix(79) + "…"
     }
 
-    package func probe(_ context: StepContext) async throws -> Probe { .notDone(detail: "it is asked again") }
+    func probe(_ context: StepContext) async throws -> Probe<Output> { .notDone(detail: "it is asked again") }
 }

@@ -29,13 +29,9 @@ struct HealthFindings {
             for text in seen.unclear { note(host, "cannot be made out: \(text)") }
         }
         // What members say of each other; what is of one host is told there.
-        let own = Set(
-            etcd.statuses.flatMap { entry in [entry.status.problem, entry.status.errors.first].compactMap(\.self) }
-        )
-        for text in etcd.refusals where !text.hasPrefix("etcd has no") && !text.hasPrefix("etcd does not answer") {
-            note(nil, text)
+        for problem in etcd.refusals + etcd.degradations where !problem.isOutage && problem.unhealthyHost == nil {
+            note(nil, problem.description)
         }
-        for text in etcd.degradations where !own.contains(where: { text.hasSuffix($0) }) { note(nil, text) }
         for member in etcd.members where member.isLearner {
             note(nil, "member \(member.name.isEmpty ? member.hexID : member.name) is still a learner")
         }

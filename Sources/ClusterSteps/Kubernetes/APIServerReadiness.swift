@@ -1,6 +1,5 @@
 package import ClusterModel
-package import RemoteShell
-import RunEngine
+package import RunEngine
 
 /// Whether a master's own API server serves: the one proof by which clients are sent to it, and by which it is called ready.
 ///
@@ -38,23 +37,8 @@ package struct APIServerReadiness: Fact {
     }
 
     package var command: RemoteCommand {
-        api.command(KubernetesAPI.asking, KubernetesAPI.aggregated, Self.script, limit: .seconds(5))
+        api.command(Script.apiServerReadiness, limit: .seconds(5))
     }
-
-    private static let script: StaticString = #"""
-        behind() {
-            get /apis/apiregistration.k8s.io/v1/apiservices || { printf 'apis\tno\t%s\n' "$said"; return; }
-            printf 'apis\tok\t\n'
-            for api in $(printf '%s\n' "$said" | aggregated); do ask "$(printf 'api\t%s' "$api")" "/apis/$api" & done
-            wait
-        }
-        [ ! -f "$manifest" ] || echo manifest
-        ask readyz /readyz &
-        ask cluster /api/v1/namespaces/kube-system 's/.*"uid":"\([^"]*\)".*/\1/p' &
-        behind &
-        wait
-        echo end
-        """#
 
     package func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         let rows = try KubernetesRows(answer)
@@ -82,7 +66,7 @@ package struct APIServerReadiness: Fact {
     package func bound(_ value: Value) throws -> JSONValue? { nil }
 }
 
-/// What kubectl said when an API server was asked for one path (`KubernetesAPI.asking`).
+/// What kubectl said when an API server was asked for one path (api-request.sh).
 struct APIAnswer {
     let isGood: Bool
     /// What was wanted of the answer, or kubectl's complaint.

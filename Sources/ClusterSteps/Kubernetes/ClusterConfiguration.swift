@@ -1,30 +1,24 @@
-package import ClusterModel
-package import RemoteShell
+import ClusterModel
 import RunEngine
 
 /// What kubeadm has noted of the cluster in its ConfigMap `kubeadm-config`.
-package struct ClusterConfiguration: Fact {
-    package static let name = "kubernetes.configuration"
+struct ClusterConfiguration: Fact {
+    static let name = "kubernetes.configuration"
     private let api: KubernetesAPI
 
-    package init(_ api: KubernetesAPI) { self.api = api }
+    init(_ api: KubernetesAPI) { self.api = api }
 
-    package struct Value: Codable, Sendable, Hashable {
-        package let kubernetesVersion: String
+    struct Value: Codable, Sendable, Hashable {
+        let kubernetesVersion: String
         /// Set when etcd's image does not follow kubeadm's own choice.
-        package let etcdImageTag: String?
+        let etcdImageTag: String?
 
-        package var version: KubernetesVersion? { KubernetesVersion(kubernetesVersion) }
+        var version: KubernetesVersion? { KubernetesVersion(kubernetesVersion) }
     }
 
-    package var command: RemoteCommand { api.command(Self.script, limit: .seconds(9)) }
+    var command: RemoteCommand { api.command(Script.clusterConfiguration, limit: .seconds(9)) }
 
-    private static let script: StaticString = #"""
-        K -n kube-system get configmap kubeadm-config -o go-template='{{.data.ClusterConfiguration}}' || exit
-        echo; echo end
-        """#
-
-    package func parse(_ answer: ProbeBatch.Answer) throws -> Value {
+    func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         var inEtcd = false
         var version = ""
         var tag: String?
@@ -42,5 +36,5 @@ package struct ClusterConfiguration: Fact {
     }
 
     /// kubeadm changes it with the first control plane.
-    package func bound(_ value: Value) throws -> JSONValue? { nil }
+    func bound(_ value: Value) throws -> JSONValue? { nil }
 }

@@ -1,51 +1,50 @@
-package import ClusterModel
-package import RemoteShell
+import ClusterModel
 import RunEngine
 
 /// A node as the API server has it.
-package struct NodeEntry: Codable, Sendable, Hashable {
-    package let name: String
-    package let kubelet: String
-    package let isReady: Bool
+struct NodeEntry: Codable, Sendable, Hashable {
+    let name: String
+    let kubelet: String
+    let isReady: Bool
     /// Why it is ready or not, in Kubernetes' word.
-    package let reason: String
-    package let isCordoned: Bool
+    let reason: String
+    let isCordoned: Bool
     /// The run that cordoned it, by our own annotation; nil when nobody of ours did.
-    package let cordonedBy: String?
-    package let taints: [String]
-    package let addresses: [String]
+    let cordonedBy: String?
+    let taints: [String]
+    let addresses: [String]
     /// When its kubelet last renewed its lease; nil when it has none.
-    package let renewed: UTCMoment?
+    let renewed: UTCMoment?
 
-    package var version: KubernetesVersion? { KubernetesVersion(kubelet) }
+    var version: KubernetesVersion? { KubernetesVersion(kubelet) }
 }
 
 /// All nodes, their leases and those of the control plane, and what time it is where the API server runs.
 ///
 /// Images and labels stay where they are, so that hundreds of nodes are some tens of KiB.
-package struct ClusterNodes: Fact {
-    package static let name = "kubernetes.nodes"
+struct ClusterNodes: Fact {
+    static let name = "kubernetes.nodes"
     /// Set on a node together with the cordon, so that another run, or giving this one up, can tell whose it is.
-    package static let annotation = "rollbook.io/cordoned-by"
+    static let annotation = "rollbook.io/cordoned-by"
 
     private let api: KubernetesAPI
 
-    package init(_ api: KubernetesAPI) { self.api = api }
+    init(_ api: KubernetesAPI) { self.api = api }
 
-    package struct Value: Codable, Sendable, Hashable {
-        package let nodes: [NodeEntry]
+    struct Value: Codable, Sendable, Hashable {
+        let nodes: [NodeEntry]
         /// Leases of controller manager and scheduler by name.
-        package let leases: [String: UTCMoment]
+        let leases: [String: UTCMoment]
         /// By the clock of the master that was asked.
-        package let clock: UTCMoment
+        let clock: UTCMoment
 
         /// The node of a host: of its name, or else with its address.
-        package func node(of host: Host) -> NodeEntry? {
+        func node(of host: Host) -> NodeEntry? {
             nodes.first { host.isCalled($0.name) } ?? nodes.first { $0.addresses.contains(where: host.hasAddress) }
         }
 
         /// Like `node(of:)`, for whom there must be one.
-        package func entry(of host: Host) throws(OperatorMessage) -> NodeEntry {
+        func entry(of host: Host) throws(OperatorMessage) -> NodeEntry {
             if let node = node(of: host) { return node }
             throw OperatorMessage(
                 .refused,
@@ -57,30 +56,9 @@ package struct ClusterNodes: Fact {
         }
     }
 
-    package var command: RemoteCommand { api.listing(Self.script) }
+    var command: RemoteCommand { api.listing(Script.clusterNodes) }
 
-    private static let script: StaticString = #"""
-        list /api/v1/nodes 'metadata.annotations spec.taints status.nodeInfo status.conditions status.addresses' '
-            function ended(at) {
-                if (at == "status.conditions" && seen[at ".type"] == "Ready") ready = seen[at ".status"] " " seen[at ".reason"]
-                if (at == "spec.taints") {
-                    value = seen[at ".value"]; taints = taints seen[at ".key"] (value == "" ? "" : "=" value) ":" seen[at ".effect"] " "
-                }
-                if (at == "status.addresses") addresses = addresses seen[at ".address"] " "
-                if (at != "") return
-                print "node", seen["metadata.name"], seen["status.nodeInfo.kubeletVersion"], ready,
-                    (seen["spec.unschedulable"] == "true" ? "cordoned" : ""), seen["metadata.annotations.rollbook.io/cordoned-by"],
-                    taints, addresses
-                ready = taints = addresses = ""
-            }' || exit
-        list /apis/coordination.k8s.io/v1/leases 'metadata spec' '
-            function ended(at) {
-                if (at == "") print "lease", seen["metadata.namespace"], seen["metadata.name"], seen["spec.renewTime"]
-            }' || exit
-        printf 'clock\t%s\n' "$(date -u +%s)"; echo end
-        """#
-
-    package func parse(_ answer: ProbeBatch.Answer) throws -> Value {
+    func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         let rows = try KubernetesRows(answer)
         var leases: [String: [String: UTCMoment]] = [:]
         for row in try rows.about("lease", columns: 3) {
@@ -110,7 +88,7 @@ package struct ClusterNodes: Fact {
         )
     }
 
-    package static let components: Set<String> = ["kube-controller-manager", "kube-scheduler"]
+    static let components: Set<String> = ["kube-controller-manager", "kube-scheduler"]
 
     /// `2026-11-20T23:02:29.270192Z`, to the millisecond.
     static func moment(_ text: String) -> UTCMoment? {
@@ -118,5 +96,5 @@ package struct ClusterNodes: Fact {
     }
 
     /// Nodes change while they are upgraded, and steps look again before they act.
-    package func bound(_ value: Value) throws -> JSONValue? { nil }
+    func bound(_ value: Value) throws -> JSONValue? { nil }
 }

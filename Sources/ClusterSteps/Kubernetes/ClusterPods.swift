@@ -1,90 +1,69 @@
-package import ClusterModel
-package import RemoteShell
+import ClusterModel
 import RunEngine
 
 /// A pod as far as draining a node looks at it.
-package struct PodEntry: Codable, Sendable, Hashable {
-    package let namespace: String
-    package let name: String
-    package let node: String
-    package let phase: String
-    package let isTerminating: Bool
+struct PodEntry: Codable, Sendable, Hashable {
+    let namespace: String
+    let name: String
+    let node: String
+    let phase: String
+    let isTerminating: Bool
     /// Kind and name of its controller; nil for a pod that nothing makes anew.
-    package let owner: WorkloadName?
+    let owner: WorkloadName?
     /// Made by a kubelet from a file: it cannot be evicted.
-    package let isMirror: Bool
+    let isMirror: Bool
     /// Has a volume `emptyDir`, which is gone with it.
-    package let hasLocalData: Bool
-    package let isReady: Bool
-    package let created: UTCMoment?
+    let hasLocalData: Bool
+    let isReady: Bool
+    let created: UTCMoment?
     /// What a container of it waits for, such as `ImagePullBackOff`; empty when none does.
-    package let waiting: String
-    package let labels: [String: String]
+    let waiting: String
+    let labels: [String: String]
 
-    package var id: String { "\(namespace)/\(name)" }
+    var id: String { "\(namespace)/\(name)" }
     /// Kubernetes' own controllers did not make it.
-    package var isOfOperator: Bool {
+    var isOfOperator: Bool {
         guard let owner else { return false }
         return !["ReplicaSet", "StatefulSet", "ReplicationController", "DaemonSet", "Job", "Node"].contains(owner.kind)
     }
-    package var isFinished: Bool { phase == "Succeeded" || phase == "Failed" }
+    var isFinished: Bool { phase == "Succeeded" || phase == "Failed" }
 }
 
 /// What makes pods: kind, namespace and name.
-package struct WorkloadName: Codable, Sendable, Hashable, Comparable, CustomStringConvertible {
-    package let kind: String
-    package let namespace: String
-    package let name: String
+struct WorkloadName: Codable, Sendable, Hashable, Comparable, CustomStringConvertible {
+    let kind: String
+    let namespace: String
+    let name: String
 
-    package var description: String { "\(kind) \(namespace)/\(name)" }
+    var description: String { "\(kind) \(namespace)/\(name)" }
 
-    package static func < (left: Self, right: Self) -> Bool {
+    static func < (left: Self, right: Self) -> Bool {
         (left.namespace, left.name, left.kind) < (right.namespace, right.name, right.kind)
     }
 }
 
 /// All pods of the cluster, or of one node: a line each, so that 5000 of them are about a MiB.
-package struct ClusterPods: Fact {
-    package static let name = "kubernetes.pods"
+struct ClusterPods: Fact {
+    static let name = "kubernetes.pods"
     private let api: KubernetesAPI
     private let node: String?
 
-    package init(_ api: KubernetesAPI, on node: String? = nil) {
+    init(_ api: KubernetesAPI, on node: String? = nil) {
         self.api = api
         self.node = node
     }
 
-    package struct Value: Codable, Sendable, Hashable {
-        package let pods: [PodEntry]
+    struct Value: Codable, Sendable, Hashable {
+        let pods: [PodEntry]
 
-        package func pods(on node: String) -> [PodEntry] { pods.filter { $0.node == node } }
+        func pods(on node: String) -> [PodEntry] { pods.filter { $0.node == node } }
     }
 
-    package var command: RemoteCommand {
-        api.listing(Self.script, with: node.map { ["spec.nodeName=\($0)"] } ?? [])
+    var command: RemoteCommand {
+        api.listing(Script.clusterPods, with: node.map { ["spec.nodeName=\($0)"] } ?? [])
     }
 
-    /// For behind `KubernetesList.functions`; `$1` a field selector, where there is one.
-    static let script: StaticString = #"""
-        list "/api/v1/pods${1:+?fieldSelector=$1}" \
-            'metadata.labels= metadata.annotations metadata.ownerReferences spec.volumes status.conditions status.containerStatuses.state.waiting' '
-            function ended(at) {
-                if (at == "metadata.ownerReferences" && seen[at ".controller"] == "true")
-                    owner = owner seen[at ".kind"] "/" seen[at ".name"]
-                if (at == "spec.volumes" && seen[at ".emptyDir"] != "") local = "local"
-                if (at == "status.conditions" && seen[at ".type"] == "Ready") ready = seen[at ".status"]
-                if (at == "status.containerStatuses.state.waiting") waiting = waiting seen[at ".reason"] " "
-                if (at != "") return
-                print "pod", seen["metadata.namespace"], seen["metadata.name"], seen["spec.nodeName"], seen["status.phase"],
-                    (seen["metadata.deletionTimestamp"] == "" ? "" : "terminating"), owner,
-                    (seen["metadata.annotations.kubernetes.io/config.mirror"] == "" ? "" : "mirror"), local, ready,
-                    seen["metadata.creationTimestamp"], waiting, seen["metadata.labels"]
-                owner = local = ready = waiting = ""
-            }' || exit
-        echo end
-        """#
-
-    package func parse(_ answer: ProbeBatch.Answer) throws -> Value { try Self.read(answer) }
+    func parse(_ answer: ProbeBatch.Answer) throws -> Value { try Self.read(answer) }
 
     static func read(_ answer: ProbeBatch.Answer) throws -> Value {
         Value(
@@ -109,5 +88,5 @@ package struct ClusterPods: Fact {
     }
 
     /// Pods come and go.
-    package func bound(_ value: Value) throws -> JSONValue? { nil }
+    func bound(_ value: Value) throws -> JSONValue? { nil }
 }

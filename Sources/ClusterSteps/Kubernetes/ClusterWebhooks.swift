@@ -1,62 +1,31 @@
-package import ClusterModel
-package import RemoteShell
+import ClusterModel
 import RunEngine
 
 /// Admission webhooks whose silence refuses requests, and how many endpoints answer for each.
-package struct ClusterWebhooks: Fact {
-    package static let name = "kubernetes.webhooks"
+struct ClusterWebhooks: Fact {
+    static let name = "kubernetes.webhooks"
     private let api: KubernetesAPI
 
-    package init(_ api: KubernetesAPI) { self.api = api }
+    init(_ api: KubernetesAPI) { self.api = api }
 
-    package struct Webhook: Codable, Sendable, Hashable {
-        package let configuration: String
-        package let name: String
+    struct Webhook: Codable, Sendable, Hashable {
+        let configuration: String
+        let name: String
         /// Namespace and name of the service that answers it.
-        package let service: String
-        package let endpoints: Int
+        let service: String
+        let endpoints: Int
         /// Every eviction has to pass it; nil where it has none to judge, or only those of some namespaces or pods.
-        package var judgesEvictions: Bool?
+        var judgesEvictions: Bool?
     }
 
-    package struct Value: Codable, Sendable, Hashable {
+    struct Value: Codable, Sendable, Hashable {
         /// Those with `failurePolicy: Fail` that a service of the cluster answers.
-        package let failing: [Webhook]
+        let failing: [Webhook]
     }
 
-    package var command: RemoteCommand { api.listing(Self.script) }
+    var command: RemoteCommand { api.listing(Script.clusterWebhooks) }
 
-    private static let script: StaticString = #"""
-        for sort in validating mutating; do
-            list "/apis/admissionregistration.k8s.io/v1/${sort}webhookconfigurations" \
-                'metadata webhooks.clientConfig.service webhooks.rules.resources webhooks.rules.operations webhooks.rules.apiGroups
-                    webhooks.namespaceSelector.matchExpressions webhooks.objectSelector.matchExpressions webhooks.matchConditions' '
-                function ended(at) {
-                    if (at ~ /[.]match(Expressions|Conditions)$/) isPartial = 1
-                    # An eviction is made, in the group without a name; a list has a blank before each of its texts.
-                    if (at == "webhooks.rules" && (seen[at ".resources"] " ") ~ /^(.* )?(pods\/eviction|pods\/[*]|[*]\/[*]) / &&
-                        (seen[at ".operations"] " ") ~ /^ $| ([*]|CREATE) / && (seen[at ".apiGroups"] " ") ~ /^ $| [*]? /)
-                        evictions = "evictions"
-                    if (at != "webhooks") return
-                    service = at ".clientConfig.service"
-                    if (seen[at ".namespaceSelector.matchLabels"] seen[at ".objectSelector.matchLabels"] != "") isPartial = 1
-                    if (seen[at ".failurePolicy"] == "Fail" && seen[service] != "")
-                        print "webhook", seen["metadata.name"], seen[at ".name"], seen[service ".namespace"], seen[service ".name"],
-                            (isPartial ? "" : evictions)
-                    evictions = ""; isPartial = 0
-                }' || exit
-        done
-        list /apis/discovery.k8s.io/v1/endpointslices 'metadata.labels endpoints.conditions' '
-            function ended(at) {
-                if (at == "endpoints.conditions" && seen[at ".ready"] == "true") ready = ready "+"
-                if (at != "") return
-                print "endpoints", seen["metadata.namespace"], seen["metadata.labels.kubernetes.io/service-name"], ready
-                ready = ""
-            }' || exit
-        echo end
-        """#
-
-    package func parse(_ answer: ProbeBatch.Answer) throws -> Value {
+    func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         let rows = try KubernetesRows(answer)
         var endpoints: [String: Int] = [:]
         for row in try rows.about("endpoints", columns: 3) {
@@ -78,5 +47,5 @@ package struct ClusterWebhooks: Fact {
     }
 
     /// Only ever remarked upon.
-    package func bound(_ value: Value) throws -> JSONValue? { nil }
+    func bound(_ value: Value) throws -> JSONValue? { nil }
 }

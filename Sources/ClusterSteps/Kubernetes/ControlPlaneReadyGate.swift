@@ -1,16 +1,14 @@
-package import ClusterModel
-package import RunEngine
+import ClusterModel
+import RunEngine
 
 /// `controlplane.ready`: each master's own control plane works: its API server at its own address, the static pods as their manifests
 /// have them, controller manager and scheduler at work; and all masters serve one cluster, through the VIP too.
 ///
 /// The uid of kube-system is one cluster's, so an API server over another etcd is found out.
-package struct ControlPlaneReadyGate: Gate {
-    package static let signature = KindSignature(
-        kind: "controlplane.ready",
-        summary: "The masters' own control planes work and serve one cluster; after a batch, those of its masters",
-        parameters: [Parameter("version", .kubernetesVersion, "all of it has this version")]
-    )
+struct ControlPlaneReadyGate: Gate {
+    static let kind = "controlplane.ready"
+    static let summary =
+        "The masters' own control planes work and serve one cluster; after a batch, those of its masters"
 
     /// For how many seconds a component has to have run: less is a restart that is not over.
     ///
@@ -20,20 +18,18 @@ package struct ControlPlaneReadyGate: Gate {
     private static let leaseSeconds: Int64 = 20
     private static let parts = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"]
 
-    package let version: String?
+    @Parameter("all of it has this version") var version: KubernetesVersion?
 
-    package init(version: String? = nil) { self.version = version }
-
-    package func facts(in cluster: Cluster) -> [FactRequest] {
+    func facts(in cluster: Cluster) -> [FactRequest] {
         KubernetesAPI.facts(in: cluster)
             + cluster.hosts(in: .master).map { FactRequest(ControlPlaneState(of: $0, in: cluster), on: $0.name) }
     }
 
-    package func evaluate(_ facts: any FactReader) async throws -> GateVerdict {
+    func evaluate(_ facts: any FactReader) async throws -> GateVerdict {
         try await evaluate(facts, on: GateOccasion())
     }
 
-    package func evaluate(_ facts: any FactReader, on occasion: GateOccasion) async throws -> GateVerdict {
+    func evaluate(_ facts: any FactReader, on occasion: GateOccasion) async throws -> GateVerdict {
         let batch = occasion.batch ?? facts.cluster.hosts.map(\.name)
         let cluster = facts.cluster
         let masters = cluster.hosts(in: .master)
@@ -69,14 +65,13 @@ package struct ControlPlaneReadyGate: Gate {
             )
         }
         let served = ServedCluster(by: Array(servers.values))
-        let wanted = version.flatMap { KubernetesVersion($0) }
         for master in judged {
             guard let server = servers[master.name], let state = states[master.name] else { continue }
             let problem = served.problem(of: server)
             if let problem { problems.append("\(master.name): API server: \(problem)") }
             // What cannot be asked has no version either.
             guard problem == nil || !state.version.isEmpty else { continue }
-            problems += Self.problems(of: state, version: wanted).map { "\(master.name): \($0)" }
+            problems += Self.problems(of: state, version: version).map { "\(master.name): \($0)" }
         }
         if !judged.isEmpty {
             let api = try await KubernetesAPI.chosen(
@@ -89,7 +84,7 @@ package struct ControlPlaneReadyGate: Gate {
             for master in judged {
                 guard let state = states[master.name] else { continue }
                 let name = nodes.node(of: master)?.name ?? master.name.text
-                problems += Self.problems(of: pods.filter { $0.node == name }, state, version: wanted)
+                problems += Self.problems(of: pods.filter { $0.node == name }, state, version: version)
                     .map { "\(master.name): \($0)" }
             }
             problems += ClusterNodes.components.sorted().compactMap { part in
@@ -110,10 +105,10 @@ package struct ControlPlaneReadyGate: Gate {
         guard problems.isEmpty else {
             return .closed(
                 OperatorMessage(.refused, problems.joined(separator: "; "), next: "rollbook health"),
-                isFinal: judged.contains { Self.isMisplaced(states[$0.name], version: wanted) }
+                isFinal: judged.contains { Self.isMisplaced(states[$0.name], version: version) }
             )
         }
-        let at = wanted.map { " at \($0)" } ?? ""
+        let at = version.map { " at \($0)" } ?? ""
         return .open(
             detail:
                 "\(judged.count == 1 ? "1 master's control plane" : "\(judged.count) masters' control planes") ready\(at)",

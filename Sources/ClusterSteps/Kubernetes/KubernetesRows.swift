@@ -1,5 +1,5 @@
 import ClusterModel
-import RemoteShell
+import RunEngine
 
 /// What a fact made of kubectl printed: lines of columns between tabs, the first says what a line is about, the last line is `end`.
 struct KubernetesRows {

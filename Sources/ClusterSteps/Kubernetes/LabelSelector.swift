@@ -1,15 +1,15 @@
 /// Which pods a selector of Kubernetes means.
 ///
 /// Source: <https://kubernetes.io/docs/concepts/overview/working-with-objects/labels/>.
-package struct LabelSelector: Codable, Sendable, Hashable {
-    package struct Expression: Codable, Sendable, Hashable {
-        package let key: String
-        package let isOperator: String
-        package let values: [String]
+struct LabelSelector: Codable, Sendable, Hashable {
+    struct Expression: Codable, Sendable, Hashable {
+        let key: String
+        let isOperator: String
+        let values: [String]
     }
 
-    package let labels: [String: String]
-    package let expressions: [Expression]
+    let labels: [String: String]
+    let expressions: [Expression]
 
     /// Reads `app=web,tier=front,` and `tier In front back;canary DoesNotExist;`.
     init(labels: String, expressions: String) {
@@ -22,7 +22,7 @@ package struct LabelSelector: Codable, Sendable, Hashable {
     }
 
     /// An operator nobody knows matches nothing.
-    package func matches(_ found: [String: String]) -> Bool {
+    func matches(_ found: [String: String]) -> Bool {
         labels.allSatisfy { found[$0.key] == $0.value }
             && expressions.allSatisfy { wanted in
                 switch wanted.isOperator {

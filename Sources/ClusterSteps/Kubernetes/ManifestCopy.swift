@@ -1,12 +1,12 @@
-import RemoteShell
+import RunEngine
 
 /// A file in the kubelet's folder of manifests that competes with the one that kubeadm writes.
 ///
 /// The kubelet starts every file there that does not begin with a dot, whatever it is called: `kube-apiserver.yaml.bak`, too. Of files
 /// with the same pod it keeps the last by name, at each of its looks every 20 s. Sources: `extractFromDir` and `newSourceFile` of the
 /// kubelet (pkg/kubelet/config/file.go); kubernetes#136962, kubeadm#2823.
-package struct ManifestCopy: Codable, Sendable, Hashable {
-    package enum Effect: String, Codable, Sendable, Hashable {
+struct ManifestCopy: Codable, Sendable, Hashable {
+    enum Effect: String, Codable, Sendable, Hashable {
         /// The kubelet runs it in place of the other one.
         case wins
         /// The kubelet runs it as soon as the other one leaves.
@@ -15,14 +15,14 @@ package struct ManifestCopy: Codable, Sendable, Hashable {
         case doubles
     }
 
-    package let file: String
-    package let original: String
-    package let effect: Effect
+    let file: String
+    let original: String
+    let effect: Effect
 
     /// Whether kubeadm's own manifest has no effect, or not the only one.
-    package var isHarmful: Bool { effect != .waits }
+    var isHarmful: Bool { effect != .waits }
 
-    package var finding: String {
+    var finding: String {
         switch effect {
         case .wins:
             "the kubelet runs \(file), not \(original): it starts every file in that folder, and the last by name counts"
@@ -41,29 +41,6 @@ package struct ManifestCopy: Codable, Sendable, Hashable {
         let paths = (copies ?? []).map { quotedForShell("\(folder)/manifests/\($0.file)") }
         return "mv \(paths.joined(separator: " ")) \(folder)/"
     }
-
-    /// Defines `manifests FOLDER`: a line for each pod that the kubelet reads there, as `manifest FILE POD PROGRAM` between tabs.
-    ///
-    /// Of etcd the data belongs to the program: one for events only is another one.
-    static let functions: StaticString = #"""
-        manifests() {
-            for f in "$1"/*; do
-                [ -f "$f" ] && [ -r "$f" ] && awk -v file="${f##*/}" '
-                    { sub(/\r$/, ""); gsub(/["\047]/, "") }
-                    /^ *(#|$)/ { next }
-                    /^[^ ]/ { inside = /^metadata:/; deep = 0 }
-                    /^kind: *Pod *$/ { known = 1 }
-                    inside && match($0, /^ +/) {
-                        if (!deep) deep = RLENGTH
-                        if (RLENGTH == deep && $1 == "name:") pod = $2
-                    }
-                    program == "" && /^ *- *(kube-apiserver|kube-controller-manager|kube-scheduler|etcd) *$/ { program = $NF }
-                    program == "etcd" && sub(/^ *- *--data-dir=/, "") { program = program " " $0 }
-                    END { if (known && pod != "") printf "manifest\t%s\t%s\t%s\n", file, pod, program }' "$f"
-            done
-        }
-
-        """#
 
     /// The copies that a section `manifests` tells of; nil for none, and where earlier programs recorded no such part.
     static func copies(in output: SectionedOutput) -> [ManifestCopy]? {

@@ -1,34 +1,28 @@
-package import ClusterModel
-package import RunEngine
+import ClusterModel
+import RunEngine
 
 /// `node.ready`: nodes are Ready, their kubelets renew their leases, and pods may be scheduled to them.
 ///
 /// Ready alone stays true for 50 s after a kubelet died; the lease tells within 40.
-package struct NodeReadyGate: Gate {
-    package static let signature = KindSignature(
-        kind: "node.ready",
-        summary: "The nodes are Ready, with fresh leases and without a cordon of ours; after a batch, its nodes",
-        parameters: [Parameter("version", .kubernetesVersion, "their kubelets have this version")]
-    )
+struct NodeReadyGate: Gate {
+    static let kind = "node.ready"
+    static let summary = "The nodes are Ready, with fresh leases and without a cordon of ours; after a batch, its nodes"
 
-    package let version: String?
+    @Parameter("their kubelets have this version") var version: KubernetesVersion?
 
-    package init(version: String? = nil) { self.version = version }
+    func facts(in cluster: Cluster) -> [FactRequest] { KubernetesAPI.facts(in: cluster) }
 
-    package func facts(in cluster: Cluster) -> [FactRequest] { KubernetesAPI.facts(in: cluster) }
-
-    package func evaluate(_ facts: any FactReader) async throws -> GateVerdict {
+    func evaluate(_ facts: any FactReader) async throws -> GateVerdict {
         try await evaluate(facts, on: GateOccasion())
     }
 
-    package func evaluate(_ facts: any FactReader, on occasion: GateOccasion) async throws -> GateVerdict {
+    func evaluate(_ facts: any FactReader, on occasion: GateOccasion) async throws -> GateVerdict {
         let batch =
             occasion.batch
             ?? facts.cluster.hosts.filter { !occasion.without.contains($0.name) && !occasion.spares($0) }.map(\.name)
         let hosts = facts.cluster.hosts.filter { batch.contains($0.name) && ($0.role == .master || $0.role == .worker) }
         let api = try await KubernetesAPI.chosen(facts, avoiding: batch.count == 1 ? batch.first : nil, orItself: true)
         let seen = try await facts.read(ClusterNodes(api), on: api.master.name)
-        let wanted = version.flatMap { KubernetesVersion($0) }
         var problems: [String] = []
         var remarks: [String] = []
         for host in hosts {
@@ -36,20 +30,20 @@ package struct NodeReadyGate: Gate {
                 problems.append("\(host.name) is not a node of the cluster")
                 continue
             }
-            problems += node.problems(at: seen.clock, version: wanted).map { "\(host.name): \($0)" }
+            problems += node.problems(at: seen.clock, version: version).map { "\(host.name): \($0)" }
             if node.isCordoned, node.cordonedBy == nil { remarks.append("\(host.name) was cordoned by an operator") }
         }
         guard problems.isEmpty else {
             return .closed(OperatorMessage(.refused, problems.joined(separator: "; "), next: "kubectl get nodes"))
         }
-        let at = wanted.map { " at \($0)" } ?? ""
+        let at = version.map { " at \($0)" } ?? ""
         return .open(detail: "\(hosts.count == 1 ? "1 node" : "\(hosts.count) nodes") Ready\(at)", remarks: remarks)
     }
 }
 
 extension NodeEntry {
     /// How long a kubelet's lease is good for; it renews it every 10 s.
-    package static let leaseSeconds: Int64 = 40
+    static let leaseSeconds: Int64 = 40
 
     /// What keeps the node from being in order.
     func problems(at clock: UTCMoment, version wanted: KubernetesVersion?) -> [String] {

@@ -1,20 +1,19 @@
-package import ClusterModel
-import RemoteShell
-package import RunEngine
+import ClusterModel
+import RunEngine
 
 /// What API servers of a cluster serve: the measure for another one of it.
-package struct ServedCluster: Codable, Sendable, Hashable {
+struct ServedCluster: Codable, Sendable, Hashable {
     /// The uid of kube-system; empty when none could tell.
-    package let uid: String
+    let uid: String
     /// The aggregated APIs that answer through any of them.
-    package let aggregated: [String]
+    let aggregated: [String]
     /// Why nobody can write, when that is so for reasons of the whole cluster, such as a full database.
-    package var writeProblem: String?
+    var writeProblem: String?
 
     /// The measure where there is no other API server: any cluster, and that it takes writes.
-    package static let unknown = ServedCluster(by: [])
+    static let unknown = ServedCluster(by: [])
 
-    package init(by answers: [APIServerReadiness.Value]) {
+    init(by answers: [APIServerReadiness.Value]) {
         let uids = answers.map(\.cluster).filter { !$0.isEmpty }
         let counts = uids.reduce(into: [:]) { $0[$1, default: 0] += 1 }
         let most = counts.values.max()
@@ -23,7 +22,7 @@ package struct ServedCluster: Codable, Sendable, Hashable {
     }
 
     /// Why an API server that answers like this must have no clients; nil when it serves what the others do.
-    package func problem(of answer: APIServerReadiness.Value) -> String? {
+    func problem(of answer: APIServerReadiness.Value) -> String? {
         if let problem = answer.problem { return problem }
         if !uid.isEmpty, answer.cluster != uid {
             return "it serves another cluster (uid of kube-system \(answer.cluster), not \(uid))"
@@ -35,17 +34,6 @@ package struct ServedCluster: Codable, Sendable, Hashable {
         .first
     }
 
-    /// One that is there was left by a proof that was cut off.
-    static let write: StaticString = """
-        leases=/apis/coordination.k8s.io/v1/namespaces/kube-system/leases
-        lease='{"apiVersion":"coordination.k8s.io/v1","kind":"Lease","metadata":{"name":"rollbook-proof"}}'
-        said=$(printf '%s' "$lease" | K create --raw "$leases" -f - 2>&1) || case $said in
-            *AlreadyExists*) ;;
-            *) printf '%s\\n' "$said" >&2; exit 1 ;;
-        esac
-        K delete --raw "$leases/rollbook-proof" >/dev/null
-
-        """
 }
 
 extension StepContext {
@@ -56,7 +44,7 @@ extension StepContext {
     /// made and deleted at once: a dry run would not reach etcd. It is measured by `served`, which `served(besides:)` finds out.
     ///
     /// - Throws: `OperatorMessage` with what was lacking last, when `patience` is over.
-    package func proveAPIServer(
+    func proveAPIServer(
         of master: Host,
         by served: ServedCluster = .unknown,
         within patience: Duration
@@ -91,7 +79,7 @@ extension StepContext {
     }
 
     /// What the cluster serves through another API server than this master's, before that one is taken away or as it comes back.
-    package func served(besides master: Host) async throws -> ServedCluster {
+    func served(besides master: Host) async throws -> ServedCluster {
         let facts = lookAgain()
         for other in target.cluster.hosts(in: .master) where other.name != master.name {
             guard let answer = try? await facts.read(APIServerReadiness(of: other, in: target.cluster), on: other.name),
@@ -113,7 +101,7 @@ extension StepContext {
 
     private func writeProblem(through master: Host) async throws -> String? {
         let api = KubernetesAPI(on: master, in: target.cluster)
-        let result = try await api.run(api.command(ServedCluster.write, limit: .seconds(5)), in: self)
+        let result = try await api.run(api.command(Script.servedClusterWrite, limit: .seconds(5)), in: self)
         if result.succeeded { return nil }
         let said = KubernetesAPI.complaint(result.errorOutput.text) ?? ""
         return APIAnswer(isGood: false, text: said).problem(of: "writing")

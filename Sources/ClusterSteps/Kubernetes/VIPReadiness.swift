@@ -1,6 +1,5 @@
 package import ClusterModel
-package import RemoteShell
-import RunEngine
+package import RunEngine
 
 /// Whether an API server answers through the VIP: the proof that load balancers serve, whatever they are and whoever holds it.
 package struct VIPReadiness: Fact {
@@ -21,14 +20,8 @@ package struct VIPReadiness: Fact {
     }
 
     package var command: RemoteCommand {
-        api.command(KubernetesAPI.asking, KubernetesAPI.endpoint, Self.script, with: [through], limit: .seconds(3))
+        api.command(Script.vipReadiness, with: [through], limit: .seconds(3))
     }
-
-    /// `$1` where the VIP leads.
-    private static let script: StaticString = """
-        server=$1; named=$(endpoint "$conf")
-        ask vip /readyz; echo end
-        """
 
     package func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         Value(problem: try APIAnswer("vip", in: KubernetesRows(answer)).problemOfVIP)

@@ -1,5 +1,4 @@
-package import ClusterModel
-import RemoteShell
+import ClusterModel
 import RunEngine
 
 /// All load balancers through which clients may come to a master's API server, as read at one moment.
@@ -146,7 +145,7 @@ struct Balancers: Sendable {
                 "\(member.others.count) other API server\(member.others.count == 1 ? "" : "s") would be left in service, \(needed) "
                     + "\(needed == 1 ? "is" : "are") needed\(list.isEmpty ? "" : ": \(list.joined(separator: "; "))")",
                 next: isShortOnlyOfWhatRunsLeft(needed)
-                    ? "put back what a run left: \(EnableBackend.signature.kind) with leftBehind: true, in a stage before this one"
+                    ? "put back what a run left: \(EnableBackend.kind) with leftBehind: true, in a stage before this one"
                     : "bring them back first; others: N in the runbook lowers the need"
             )
         }
@@ -174,22 +173,13 @@ extension StepContext {
     }
 }
 
-extension Parameter {
-    /// Of the steps that take a master out of the load balancers and bring it back.
-    static let balancersAreNeeded = Parameter(
-        "required",
-        .boolean,
-        "false: a load balancer without a control socket is skipped, with a remark (true)"
-    )
-}
-
 /// What a run did to one server on one load balancer.
-package struct BalancerRecord: Codable, Sendable, Hashable {
-    package let balancer: HostName
+struct BalancerRecord: Codable, Sendable, Hashable {
+    let balancer: HostName
     /// As `BACKEND/SERVER`.
-    package let server: String
+    let server: String
     /// HAProxy's bits of before: 0 when it was in service.
-    package let before: Int
+    let before: Int
     /// Whether the run took it out of service; else an operator had, and it stays.
-    package let isOurs: Bool
+    let isOurs: Bool
 }

@@ -1,4 +1,4 @@
-import RemoteShell
+import RunEngine
 
 /// Programs that balance or hold a VIP, however they were started: by systemd, in a container, as a static pod.
 ///
@@ -14,20 +14,6 @@ package struct BalancingProcess: Codable, Sendable, Hashable {
     private static let movers: Set<String> = ["keepalived", "kube-vip", "pacemakerd", "ucarp", "vrrpd"]
 
     var movesVIP: Bool { Self.movers.contains(name) }
-
-    /// Defines `balancing`, which prints a line for each such program: `haproxy host`, `keepalived container`; `ipvs host` is the kernel's own.
-    static let functions: StaticString = #"""
-        balancing() {
-            own=$(readlink /proc/self/ns/pid)
-            for d in /proc/[0-9]*; do
-                { read -r c <"$d/comm"; } 2>/dev/null || continue
-                case $c in haproxy | nginx | envoy | traefik | keepalived | kube-vip | pacemakerd | ucarp | vrrpd) ;; *) continue ;; esac
-                if place=$(readlink "$d/ns/pid") && [ "$place" != "$own" ]; then echo "$c container"; else echo "$c host"; fi
-            done | sort -u
-            ! grep -q '^TCP' /proc/net/ip_vs 2>/dev/null || echo 'ipvs host'
-        }
-
-        """#
 
     /// Reads the lines of `balancing`; nil when there are none, as in what earlier programs recorded.
     static func list(_ rows: [[String]]?) -> [BalancingProcess]? {

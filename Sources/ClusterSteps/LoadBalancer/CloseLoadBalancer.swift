@@ -1,35 +1,28 @@
 import ClusterModel
-package import Journal
-import RemoteShell
-package import RunEngine
+import RunEngine
 
 /// `loadBalancer.close`: lets no client through to any API server, while all of them are to be stopped.
 ///
 /// In maintenance, so that an API server that starts gets no clients by passing its check: they are let in by `loadBalancer.open`,
 /// when all of the cluster is as it should be. A load balancer that cannot be closed is told of and does not hinder a restore:
 /// the API servers behind it are stopped all the same.
-package struct CloseLoadBalancer: Step {
-    package static let signature = KindSignature(
-        kind: "loadBalancer.close",
-        summary: "Let no client through to the API servers",
-        parameters: []
-    )
-    package static let stepClass = StepClass.idempotent
-    package static let reversal = Reversal.undoable
+struct CloseLoadBalancer: Step {
+    static let kind = "loadBalancer.close"
+    static let summary = "Let no client through to the API servers"
+    static let stepClass = StepClass.idempotent
+    static let reversal = Reversal.undoable
 
-    package var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, takesHostAway: true, isOutage: true) }
+    var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true, isOutage: true) }
 
-    package init() {}
-
-    package struct Output: Codable, Sendable {
-        package let servers: [BalancerRecord]
+    struct Output: Codable, Sendable {
+        let servers: [BalancerRecord]
     }
 
-    package func facts(on target: StepTarget) -> [FactRequest] {
+    func facts(on target: StepTarget) -> [FactRequest] {
         [FactRequest(HAProxyServers(target.cluster.paths), on: target.name)]
     }
 
-    package func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let state = try await facts.read(HAProxyServers(facts.cluster.paths), on: target.name)
         if let problem = state.problem { return .warning("\(problem); clients come through as API servers start") }
         let servers = state.apiServers(of: facts.cluster)
@@ -45,7 +38,7 @@ package struct CloseLoadBalancer: Step {
         ])
     }
 
-    package func perform(_ context: StepContext) async throws -> Output {
+    func perform(_ context: StepContext) async throws -> Output {
         let (balancer, configuration) = (try context.balancer, context.target.cluster.paths.haproxy)
         var records: [BalancerRecord] = []
         for server in try await context.apiServers() {
@@ -66,7 +59,7 @@ package struct CloseLoadBalancer: Step {
         return Output(servers: records)
     }
 
-    package func probe(_ context: StepContext) async throws -> Probe {
+    func probe(_ context: StepContext) async throws -> Probe<Output> {
         let balancer = try context.balancer
         let servers = try await context.apiServers()
         guard servers.allSatisfy({ $0.isAway && ($0.heldBy == nil || $0.sessions == 0) }) else {
@@ -82,12 +75,12 @@ package struct CloseLoadBalancer: Step {
             )
         }
         return .done(
-            output: try JSONValue(encoding: Output(servers: records)),
+            output: Output(servers: records),
             detail: "no API server is in service there"
         )
     }
 
-    package func undo(_ output: Output, _ context: StepContext) async throws {
+    func undo(_ output: Output, _ context: StepContext) async throws {
         _ = try await context.open(only: context.run.text)
     }
 }

@@ -1,7 +1,5 @@
 import ClusterModel
-package import Journal
-import RemoteShell
-package import RunEngine
+import RunEngine
 
 /// `loadBalancer.drain-backend`: sends a master's API clients elsewhere, on every load balancer, before its API server stops.
 ///
@@ -11,43 +9,36 @@ package import RunEngine
 /// stays so afterwards; what a run did it notes on the load balancer, for HAProxy keeps no such note. What the cluster serves besides
 /// this master is noted, too: it is the measure for letting clients come back. Source: HAProxy's management guide, `set server` and
 /// `shutdown sessions server`.
-package struct DrainBackend: Step {
-    package static let signature = KindSignature(
-        kind: "loadBalancer.drain-backend",
-        summary: "Send a master's API clients elsewhere, on every load balancer",
-        parameters: [
-            Parameter("others", .integer, "API servers that must stay in service (2, or 1 of 2)"),
-            Parameter("settle", .duration, "how long requests may end before sessions are cut (5s)"),
-            .balancersAreNeeded,
-        ]
-    )
-    package static let stepClass = StepClass.idempotent
-    package static let reversal = Reversal.undoable
+struct DrainBackend: Step {
+    static let kind = "loadBalancer.drain-backend"
+    static let summary = "Send a master's API clients elsewhere, on every load balancer"
+    static let stepClass = StepClass.idempotent
+    static let reversal = Reversal.undoable
 
-    package var traits: StepTraits {
-        StepTraits(Self.stepClass, Self.reversal, takesHostAway: true, purpose: .preparation)
+    var traits: StepTraits {
+        StepTraits(Self.stepClass, Self.reversal, isDisruptive: true, purpose: .preparation)
     }
 
-    package let others: Int?
-    package let settle: String?
-    package let required: Bool?
+    @Parameter("API servers that must stay in service (2, or 1 of 2)") var others: Int?
+    @Parameter("how long requests may end before sessions are cut") var settle = Duration.seconds(5)
+    @Parameter("false: a load balancer without a control socket is skipped, with a remark") var required = true
 
-    package struct Output: Codable, Sendable {
-        package let servers: [BalancerRecord]
-        package let sessionsCut: Int
+    struct Output: Codable, Sendable {
+        let servers: [BalancerRecord]
+        let sessionsCut: Int
         /// What the cluster's other API servers served before; nil when that was not found out.
-        package var served: ServedCluster?
+        var served: ServedCluster?
     }
 
-    package func facts(on target: StepTarget) -> [FactRequest] { Balancers.facts(on: target) }
+    func facts(on target: StepTarget) -> [FactRequest] { Balancers.facts(on: target) }
 
     private func needed(in cluster: Cluster) -> Int {
         max(0, others ?? max(1, min(2, cluster.hosts(in: .master).count - 1)))
     }
 
-    package func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         if let idle = Balancers.idle(target) { return idle }
-        let found = try await Balancers(facts, for: target, areNeeded: required ?? true)
+        let found = try await Balancers(facts, for: target, areNeeded: required)
         if let remark = found.remark { return remark }
         let todo = found.members.filter { $0.own.contains { !$0.isAway || $0.heldBy != nil } }
         let left = found.members.flatMap(\.own).contains { $0.isAway && $0.heldBy == nil }
@@ -57,7 +48,7 @@ package struct DrainBackend: Step {
         let needed = needed(in: facts.cluster)
         if let obstacle = found.obstacle(toLeaving: needed) {
             guard found.isShortOnlyOfWhatRunsLeft(needed) else { return .blocked(obstacle) }
-            return .blockedUntil(kind: EnableBackend.signature.kind, obstacle)
+            return .blockedUntil(kind: EnableBackend.kind, obstacle)
         }
         let older = todo.filter { $0.state.olderWorkers > 0 }.map(\.host.name.text)
         let paths = todo.flatMap { member in member.own.map { "\(member.host.name): set server \($0.path) state drain" }
@@ -65,7 +56,7 @@ package struct DrainBackend: Step {
         return .change([
             PlannedChange(
                 "drain \(target.name) on \(Self.list(todo)) (\(todo.map { "\($0.others.count)" }.min() ?? "0") others in service), "
-                    + "end its sessions after \(pause.brief)"
+                    + "end its sessions after \(settle.brief)"
                     + (left ? "; what is out of service already stays so" : "")
                     + (older.isEmpty
                         ? "" : "; connections of before a reload of \(older.joined(separator: ", ")) cannot be ended")
@@ -82,9 +73,7 @@ package struct DrainBackend: Step {
         members.map(\.host.name.text).joined(separator: ", ")
     }
 
-    private var pause: Duration { settle.flatMap(parseDuration) ?? .seconds(5) }
-
-    package func perform(_ context: StepContext) async throws -> Output {
+    func perform(_ context: StepContext) async throws -> Output {
         do { return try await drain(context) } catch let problem as OperatorMessage
             where problem.code != .outcomeUnknown
         {
@@ -137,8 +126,8 @@ package struct DrainBackend: Step {
         if let obstacle = drained.obstacle(toLeaving: needed) { throw obstacle }
         // Nobody is connected to one that is dead already.
         if drained.members.contains(where: { $0.own.contains { $0.sessions > 0 } }) {
-            context.progress("in drain; sessions end in \(pause.brief)")
-            try await context.time.sleep(for: pause)
+            context.progress("in drain; sessions end in \(settle.brief)")
+            try await context.time.sleep(for: settle)
         }
         let settled = try await lookWhetherAway(context)
         for member in settled.members {
@@ -160,7 +149,7 @@ package struct DrainBackend: Step {
     }
 
     private func look(_ context: StepContext) async throws -> Balancers {
-        try await Balancers(context.lookAgain(), for: context.target, areNeeded: required ?? true)
+        try await Balancers(context.lookAgain(), for: context.target, areNeeded: required)
     }
 
     /// The states now.
@@ -180,7 +169,7 @@ package struct DrainBackend: Step {
         return now
     }
 
-    package func probe(_ context: StepContext) async throws -> Probe {
+    func probe(_ context: StepContext) async throws -> Probe<Output> {
         let now = try await look(context)
         var records: [BalancerRecord] = []
         for member in now.members {
@@ -199,13 +188,13 @@ package struct DrainBackend: Step {
             }
         }
         return .done(
-            output: try JSONValue(encoding: Output(servers: records, sessionsCut: 0)),
+            output: Output(servers: records, sessionsCut: 0),
             detail: "it is out of service on \(Self.list(now.members))"
         )
     }
 
     /// Puts it back as soon as it serves; until then it stays away, whatever else is taken back.
-    package func undo(_ output: Output, _ context: StepContext) async throws {
+    func undo(_ output: Output, _ context: StepContext) async throws {
         guard let master = context.target.host else {
             throw StepFault("a step about a master's servers is on the master")
         }

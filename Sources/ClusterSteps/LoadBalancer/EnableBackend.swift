@@ -1,57 +1,43 @@
 import ClusterModel
-package import Journal
-import RemoteShell
-package import RunEngine
+import RunEngine
 
 /// `loadBalancer.enable-backend`: lets a master's API server have clients again, on every load balancer.
 ///
 /// Only where a run took it out of service, and only after that API server was proven to serve (`APIServerReadiness`, and a write),
 /// as the others did when it was taken away. Done when the check of each load balancer has it `UP`, past its slow start: only then may
 /// the next master go.
-package struct EnableBackend: Step {
-    package static let signature = KindSignature(
-        kind: "loadBalancer.enable-backend",
-        summary: "Let a master's API server have clients again, on every load balancer",
-        parameters: [
-            Parameter("timeout", .duration, "how long it may take to serve, and then its check (3m)"),
-            Parameter(
-                "leftBehind",
-                .boolean,
-                "only where an earlier run left it out of service, and nothing else (false)"
-            ),
-            .balancersAreNeeded,
-        ]
-    )
-    package static let stepClass = StepClass.idempotent
-    package var traits: StepTraits {
-        StepTraits(Self.stepClass, purpose: leftBehind == true ? nil : .restoration)
+struct EnableBackend: Step {
+    static let kind = "loadBalancer.enable-backend"
+    static let summary = "Let a master's API server have clients again, on every load balancer"
+    static let stepClass = StepClass.idempotent
+    var traits: StepTraits {
+        StepTraits(Self.stepClass, purpose: leftBehind ? nil : .restoration)
     }
 
-    package var subjects: [StepSubject] { [.thing("what a run left of it on load balancers")] }
+    var subjects: [StepSubject] { [.thing("what a run left of it on load balancers")] }
 
-    package let timeout: String?
-    /// Whether it is there for what a run that never came to its end did, and not for what this one does.
-    package let leftBehind: Bool?
-    package let required: Bool?
+    @Parameter("how long it may take to serve, and then its check") var timeout = Duration.minutes(3)
+    @Parameter("only where an earlier run left it out of service, and nothing else") var leftBehind = false
+    @Parameter("false: a load balancer without a control socket is skipped, with a remark") var required = true
 
-    package struct Output: Codable, Sendable {
+    struct Output: Codable, Sendable {
         /// Where it was put back, as `BALANCER: BACKEND/SERVER`.
-        package let enabled: [String]
+        let enabled: [String]
         /// Where an operator has it out of service.
-        package let left: [String]
+        let left: [String]
     }
 
-    package func facts(on target: StepTarget) -> [FactRequest] { Balancers.facts(on: target) }
+    func facts(on target: StepTarget) -> [FactRequest] { Balancers.facts(on: target) }
 
-    package func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         if let idle = Balancers.idle(target) { return idle }
-        let found = try await Balancers(facts, for: target, areNeeded: required ?? true)
+        let found = try await Balancers(facts, for: target, areNeeded: required)
         if let remark = found.remark { return remark }
         guard found.members.contains(where: { $0.own.contains { !$0.isAway || $0.heldBy != nil } }) else {
             return .noop("an operator has it out of service, and it stays so")
         }
         guard found.members.contains(where: { $0.own.contains { $0.heldBy != nil } }) else {
-            return leftBehind == true
+            return leftBehind
                 ? .noop("no run left it out of service") : .unknown(until: "it was taken out of service")
         }
         let paths = found.members.flatMap { member in
@@ -67,14 +53,14 @@ package struct EnableBackend: Step {
         ])
     }
 
-    package func perform(_ context: StepContext) async throws -> Output {
-        let patience = timeout.flatMap(parseDuration) ?? .seconds(180)
-        let drained = try context.results(of: DrainBackend.signature.kind).last {
+    func perform(_ context: StepContext) async throws -> Output {
+        let patience = timeout
+        let drained = try context.results(of: DrainBackend.kind).last {
             $0.host == context.target.name && $0.output != .null
         }
         let record = try drained?.output.decode(DrainBackend.Output.self)
         try await prove(context, by: record?.served, within: patience)
-        let told = required == false ? Set((record?.servers ?? []).map(\.balancer)) : nil
+        let told = !required ? Set((record?.servers ?? []).map(\.balancer)) : nil
         let enabled = try await BalancerRelease.release(heldBy: nil, on: told, context)
         let end = context.time.uptime + patience
         while true {
@@ -103,7 +89,7 @@ package struct EnableBackend: Step {
     }
 
     private func look(_ context: StepContext) async throws -> Balancers {
-        try await Balancers(context.lookAgain(), for: context.target, areNeeded: required ?? true)
+        try await Balancers(context.lookAgain(), for: context.target, areNeeded: required)
     }
 
     /// Measured by what the cluster served before this run took the master away; where that is not known, by what it serves now.
@@ -114,7 +100,7 @@ package struct EnableBackend: Step {
         try await context.proveAPIServer(of: master, by: served ?? .unknown, within: patience)
     }
 
-    package func probe(_ context: StepContext) async throws -> Probe {
+    func probe(_ context: StepContext) async throws -> Probe<Output> {
         let now = try await look(context)
         let own = now.members.flatMap(\.own)
         guard own.allSatisfy({ $0.heldBy == nil && ($0.isAway || $0.isInFullService) }) else {
@@ -122,7 +108,7 @@ package struct EnableBackend: Step {
         }
         let left = own.filter(\.isAway).map(\.path)
         return .done(
-            output: try JSONValue(encoding: Output(enabled: [], left: left)),
+            output: Output(enabled: [], left: left),
             detail: "it is in service wherever no operator took it out"
         )
     }

@@ -1,5 +1,4 @@
-package import ClusterModel
-package import RemoteShell
+import ClusterModel
 import RunEngine
 
 /// The servers of a load balancer's running HAProxy, and whether they get new connections.
@@ -7,51 +6,51 @@ import RunEngine
 /// From `show servers state` and `show stat`: the first has what an operator set (a server in drain that its check takes for dead
 /// is `DOWN` in the second), the second has what the check says. Sources: HAProxy's management guide, section 9.3, and
 /// `include/haproxy/server-t.h` for the numbers; recordings of HAProxy 2.6.
-package struct HAProxyServers: Fact {
-    package static let name = "loadbalancer.backends"
+struct HAProxyServers: Fact {
+    static let name = "loadbalancer.backends"
 
     private let configuration: String
 
-    package init(_ paths: ClusterPaths) { configuration = paths.haproxy }
+    init(_ paths: ClusterPaths) { configuration = paths.haproxy }
 
-    package struct Server: Codable, Sendable, Hashable {
-        package let backend: String
-        package let name: String
-        package let address: String
-        package let port: Int
+    struct Server: Codable, Sendable, Hashable {
+        let backend: String
+        let name: String
+        let address: String
+        let port: Int
         /// 0 stopped, 1 starting (slowstart), 2 running, 3 stopping.
-        package let operation: Int
+        let operation: Int
         /// Bits of what was set: 1, 2, 4, 32, 64 for maintenance, 8, 16 for drain; 0 when nothing was.
-        package let admin: Int
+        let admin: Int
         /// As `show stat` has it: `UP`, `UP 1/2`, `DRAIN`, `MAINT`, `no check`, ….
-        package let status: String
+        let status: String
         /// What its check said last; empty without one.
-        package let check: String
-        package let sessions: Int
+        let check: String
+        let sessions: Int
         /// The run that took it out of service, if one did, even if HAProxy forgot in a reload.
-        package let heldBy: String?
+        let heldBy: String?
 
-        package var path: String { "\(backend)/\(name)" }
-        package var isAway: Bool { admin != 0 }
-        package var isDrained: Bool { admin & 24 != 0 }
+        var path: String { "\(backend)/\(name)" }
+        var isAway: Bool { admin != 0 }
+        var isDrained: Bool { admin & 24 != 0 }
         /// It gets new connections, and answers them.
-        package var isServing: Bool { !isAway && (status == "UP" || status == "no check") }
+        var isServing: Bool { !isAway && (status == "UP" || status == "no check") }
         /// `UP`, or `DOWN, L4CON Connection refused`.
-        package var spoken: String {
+        var spoken: String {
             check.isEmpty || ["UP", "DRAIN"].contains(status) ? status : "\(status), \(check)"
         }
     }
 
-    package struct Value: Codable, Sendable, Hashable {
+    struct Value: Codable, Sendable, Hashable {
         /// Why it cannot be asked, and what to do about it; nil when it was.
-        package let problem: String?
-        package let remedy: String?
-        package let client: String
-        package let servers: [Server]
+        let problem: String?
+        let remedy: String?
+        let client: String
+        let servers: [Server]
         /// Processes of before a reload that still serve connections, out of reach of the socket.
-        package let olderWorkers: Int
+        let olderWorkers: Int
         /// Nil where HAProxy is the host's own, and not in a container.
-        package var isContained: Bool?
+        var isContained: Bool?
 
         /// Nothing that a person does on the host now would let it be told.
         var isBeyondReach: Bool {
@@ -59,7 +58,7 @@ package struct HAProxyServers: Fact {
         }
 
         /// The servers that are an API server of the cluster.
-        package func servers(of host: Host, _ cluster: Cluster) -> [Server] {
+        func servers(of host: Host, _ cluster: Cluster) -> [Server] {
             servers.filter { server in
                 server.port == cluster.apiPort
                     && [host.clusterAddress, host.ssh.address].contains { IPAddress.areSame($0, server.address) }
@@ -67,22 +66,10 @@ package struct HAProxyServers: Fact {
         }
     }
 
-    package var command: RemoteCommand { RemoteCommand([HAProxySocket.functions, Self.script], [configuration]) }
+    var command: RemoteCommand { RemoteCommand(Script.haproxyServers, [configuration]) }
 
-    private static let script: StaticString = """
-        echo '[problem]'; echo "$problem"
-        echo '[client]'; echo "$client"
-        echo '[root]'; echo "$root"
-        echo '[workers]'; echo "$workers"
-        echo '[state]'; [ -n "$problem" ] || ask 'show servers state' 2>&1
-        echo '[stat]'; [ -n "$problem" ] || ask 'show stat' 2>&1
-        echo '[held]'; for f in "$held"/*; do [ ! -f "$f" ] || echo "${f##*/} $(cat "$f")"; done
-        echo '[end]'
-        """
-
-    package func parse(_ answer: ProbeBatch.Answer) throws -> Value {
-        let output = SectionedOutput(answer)
-        _ = try output.lines("end")
+    func parse(_ answer: ProbeBatch.Answer) throws -> Value {
+        let output = try SectionedOutput(complete: answer)
         let client = try output.line("client")
         let holders = try output.rows("held").reduce(into: [:]) { $0[$1.first ?? ""] = $1.last }
         func failed(_ problem: String, _ remedy: String) -> Value {
@@ -185,7 +172,7 @@ package struct HAProxyServers: Fact {
     ]
 
     /// What a step does is found out when it is done: who else is in service may change from one moment to the next.
-    package func bound(_ value: Value) throws -> JSONValue? { nil }
+    func bound(_ value: Value) throws -> JSONValue? { nil }
 }
 
 /// `show stat`: a row of counters for every frontend, server and backend, by `BACKEND/SERVER`.

@@ -1,32 +1,27 @@
 import ClusterModel
-package import Journal
-import RemoteShell
-package import RunEngine
+import RunEngine
 
 /// `loadBalancer.open`: lets clients through to the API servers that `loadBalancer.close` took out of service.
 ///
 /// Not to those of masters that were left out: what starts on them again is not this cluster. Their replacement lets clients in.
-package struct OpenLoadBalancer: Step {
-    package static let signature = KindSignature(
-        kind: "loadBalancer.open",
-        summary: "Let clients through to the API servers again",
-        parameters: [Parameter("timeout", .duration, "how long their checks may take (3m)")]
-    )
-    package static let stepClass = StepClass.idempotent
+struct OpenLoadBalancer: Step {
+    static let kind = "loadBalancer.open"
+    static let summary = "Let clients through to the API servers again"
+    static let stepClass = StepClass.idempotent
 
-    package let timeout: String?
+    @Parameter("how long their checks may take") var timeout = Duration.minutes(3)
 
-    package struct Output: Codable, Sendable {
-        package let opened: [String]
+    struct Output: Codable, Sendable {
+        let opened: [String]
         /// Those that an operator has out of service.
-        package let left: [String]
+        let left: [String]
     }
 
-    package func facts(on target: StepTarget) -> [FactRequest] {
+    func facts(on target: StepTarget) -> [FactRequest] {
         [FactRequest(HAProxyServers(target.cluster.paths), on: target.name)]
     }
 
-    package func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let state = try await facts.read(HAProxyServers(facts.cluster.paths), on: target.name)
         if let problem = state.problem { return .warning(problem) }
         let servers = state.apiServers(of: facts.cluster, on: target.present(facts.cluster.hosts(in: .master)))
@@ -40,8 +35,8 @@ package struct OpenLoadBalancer: Step {
         ])
     }
 
-    package func perform(_ context: StepContext) async throws -> Output {
-        let patience = timeout.flatMap(parseDuration) ?? .seconds(180)
+    func perform(_ context: StepContext) async throws -> Output {
+        let patience = timeout
         let masters = context.target.present(context.target.cluster.hosts(in: .master))
         let opened = try await context.open(only: nil, on: masters)
         let end = context.time.uptime + patience
@@ -59,7 +54,7 @@ package struct OpenLoadBalancer: Step {
         }
     }
 
-    package func probe(_ context: StepContext) async throws -> Probe {
+    func probe(_ context: StepContext) async throws -> Probe<Output> {
         let servers = try await context.apiServers(
             on: context.target.present(context.target.cluster.hosts(in: .master))
         )
@@ -67,6 +62,6 @@ package struct OpenLoadBalancer: Step {
             return .notDone(detail: "some API servers are not back")
         }
         let output = Output(opened: [], left: servers.filter(\.isAway).map(\.path))
-        return .done(output: try JSONValue(encoding: output), detail: "clients are let through")
+        return .done(output: output, detail: "clients are let through")
     }
 }

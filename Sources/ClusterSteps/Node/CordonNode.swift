@@ -1,30 +1,24 @@
 import ClusterModel
-package import Journal
-package import RunEngine
+import RunEngine
 
 /// `node.cordon`: no new pods are scheduled to the node.
-package struct CordonNode: Step {
-    package static let signature = KindSignature(
-        kind: "node.cordon",
-        summary: "Take a node out of scheduling, marked as this run's doing",
-        parameters: []
-    )
-    package static let stepClass = StepClass.idempotent
-    package static let reversal = Reversal.undoable
-    package var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, purpose: .preparation) }
+struct CordonNode: Step {
+    static let kind = "node.cordon"
+    static let summary = "Take a node out of scheduling, marked as this run's doing"
+    static let stepClass = StepClass.idempotent
+    static let reversal = Reversal.undoable
+    var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, purpose: .preparation) }
 
-    package init() {}
-
-    package struct Output: Codable, Sendable {
+    struct Output: Codable, Sendable {
         /// By this run; else it was before.
-        package let cordoned: Bool
+        let cordoned: Bool
         /// What makes its pods anew, as it was before they had to leave; nil in what earlier programs wrote.
-        package let workloads: [WorkloadEntry]?
+        let workloads: [WorkloadEntry]?
     }
 
-    package func facts(on target: StepTarget) -> [FactRequest] { NodeFacts.requests(target) }
+    func facts(on target: StepTarget) -> [FactRequest] { NodeFacts.requests(target) }
 
-    package func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let (_, node) = try await NodeFacts.node(facts, target)
         if node.isCordoned {
             return .noop(
@@ -34,7 +28,7 @@ package struct CordonNode: Step {
         return .change([PlannedChange("no new pods on \(node.name)", commands: ["kubectl cordon \(node.name)"])])
     }
 
-    package func perform(_ context: StepContext) async throws -> Output {
+    func perform(_ context: StepContext) async throws -> Output {
         let facts = context.lookAgain()
         let (api, node) = try await NodeFacts.node(facts, context.target)
         let workloads = try await EvictedWorkloads.now(on: node.name, facts, api)
@@ -44,20 +38,18 @@ package struct CordonNode: Step {
         }
     }
 
-    package func probe(_ context: StepContext) async throws -> Probe {
+    func probe(_ context: StepContext) async throws -> Probe<Output> {
         let facts = context.lookAgain()
         let (api, node) = try await NodeFacts.node(facts, context.target)
         guard node.isCordoned else { return .notDone(detail: "it is not cordoned") }
         let workloads = try await EvictedWorkloads.now(on: node.name, facts, api)
         return .done(
-            output: try JSONValue(
-                encoding: Output(cordoned: node.cordonedBy == context.run.text, workloads: workloads)
-            ),
+            output: Output(cordoned: node.cordonedBy == context.run.text, workloads: workloads),
             detail: "it is cordoned"
         )
     }
 
-    package func undo(_ output: Output, _ context: StepContext) async throws {
+    func undo(_ output: Output, _ context: StepContext) async throws {
         guard output.cordoned else { return }
         try await NodeCordon.takeBack(context)
     }

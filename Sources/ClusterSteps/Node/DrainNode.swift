@@ -1,64 +1,47 @@
 import ClusterModel
-package import Journal
-import RemoteShell
-package import RunEngine
+import RunEngine
 
 /// `node.drain`: cordons a node and evicts its pods, as their disruption budgets allow.
 ///
 /// Done by short calls of `kubectl drain` on another master, so that a controller that dies leaves nothing running for long; each
 /// call may be repeated. At the deadline the pods that are left are named, with the budgets that hold them, and the node stays
 /// cordoned. DaemonSets' pods stay always; evictions always respect budgets.
-package struct DrainNode: Step {
-    package static let signature = KindSignature(
-        kind: "node.drain",
-        summary: "Cordon a node and evict its pods within their disruption budgets",
-        parameters: [
-            Parameter("timeout", .duration, "how long evictions may take (10m)"),
-            Parameter("deleteLocalData", .boolean, "pods with emptyDir volumes may go, and their data with them"),
-            Parameter("allowUnmanaged", .boolean, "pods without a controller may be deleted; they are not recreated"),
-        ]
-    )
-    package static let stepClass = StepClass.idempotent
-    package static let reversal = Reversal.undoable
-    package var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, purpose: .preparation) }
+struct DrainNode: Step {
+    static let kind = "node.drain"
+    static let summary = "Cordon a node and evict its pods within their disruption budgets"
+    static let stepClass = StepClass.idempotent
+    static let reversal = Reversal.undoable
+    var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, purpose: .preparation) }
 
-    package let timeout: String?
-    package let deleteLocalData: Bool?
-    package let allowUnmanaged: Bool?
+    @Parameter("how long evictions may take") var timeout = Duration.minutes(10)
+    @Parameter("pods with emptyDir volumes may go, and their data with them") var deleteLocalData = false
+    @Parameter("pods without a controller may be deleted; they are not recreated") var allowUnmanaged = false
 
-    package init(timeout: String? = nil, deleteLocalData: Bool? = nil, allowUnmanaged: Bool? = nil) {
-        self.timeout = timeout
-        self.deleteLocalData = deleteLocalData
-        self.allowUnmanaged = allowUnmanaged
-    }
-
-    package struct Output: Codable, Sendable {
+    struct Output: Codable, Sendable {
         /// By this run; else it was before.
-        package let cordoned: Bool
-        package let evicted: Int
+        let cordoned: Bool
+        let evicted: Int
         /// The first of them by name.
-        package let pods: [String]
+        let pods: [String]
         /// What was to make them anew, as it was before.
-        package let workloads: [WorkloadEntry]
+        let workloads: [WorkloadEntry]
     }
 
     /// How long one call of `kubectl drain` waits.
     private static let slice = 20
     private static let namesKept = 50
 
-    private var patience: Duration { timeout.flatMap(parseDuration) ?? .seconds(600) }
+    func facts(on target: StepTarget) -> [FactRequest] { NodeFacts.requests(target) }
 
-    package func facts(on target: StepTarget) -> [FactRequest] { NodeFacts.requests(target) }
-
-    package func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let (api, node) = try await NodeFacts.node(facts, target)
         let pods = try await facts.read(ClusterPods(api), on: api.master.name).pods(on: node.name)
         let workloads = try await facts.read(ClusterWorkloads(api), on: api.master.name)
         let outlook = DrainOutlook(pods, workloads)
         if node.isCordoned, outlook.evicted.isEmpty { return .noop("it is cordoned, and no pod has to leave") }
         if let obstacle = outlook.obstacle(
-            deleteLocalData: deleteLocalData ?? false,
-            allowUnmanaged: allowUnmanaged ?? false
+            deleteLocalData: deleteLocalData,
+            allowUnmanaged: allowUnmanaged
         ) {
             return .blocked(obstacle)
         }
@@ -77,12 +60,12 @@ package struct DrainNode: Step {
     }
 
     private var flags: [String] {
-        ["--ignore-daemonsets"] + (deleteLocalData == true ? ["--delete-emptydir-data"] : [])
-            + (allowUnmanaged == true ? ["--force"] : [])
+        ["--ignore-daemonsets"] + (deleteLocalData ? ["--delete-emptydir-data"] : [])
+            + (allowUnmanaged ? ["--force"] : [])
     }
 
-    package func perform(_ context: StepContext) async throws -> Output {
-        let end = context.time.uptime + patience
+    func perform(_ context: StepContext) async throws -> Output {
+        let end = context.time.uptime + timeout
         let (api, node) = try await NodeFacts.node(context.lookAgain(), context.target)
         let cordon = try await NodeCordon.cordon(node.name, in: context, api)
         let facts = context.lookAgain()
@@ -164,7 +147,7 @@ package struct DrainNode: Step {
             let number = outlook.evicted.count
             return OperatorMessage(
                 .deadline,
-                "after \(patience.brief) \(number == 1 ? "1 pod is" : "\(number) pods are") still there: "
+                "after \(timeout.brief) \(number == 1 ? "1 pod is" : "\(number) pods are") still there: "
                     + outlook.culprits
                     + (refusals.isEmpty ? "" : "; kubectl says: \(refusals.joined(separator: "; "))"),
                 state: state,
@@ -174,7 +157,7 @@ package struct DrainNode: Step {
             let why = problem?.event ?? "the pods that are left cannot be listed"
             return OperatorMessage(
                 .deadline,
-                "it is not drained after \(patience.brief): \(why)",
+                "it is not drained after \(timeout.brief): \(why)",
                 state: state,
                 next: next
             )
@@ -182,20 +165,10 @@ package struct DrainNode: Step {
     }
 
     static func command(_ node: String, seconds: Int, _ flags: [String], _ api: KubernetesAPI) -> RemoteCommand {
-        api.command(script, KubernetesList.functions, ClusterPods.script, with: [node, String(seconds)] + flags)
+        api.command(Script.drainNode, with: [node, String(seconds)] + flags)
     }
 
-    /// `$1` node, `$2` seconds, the rest flags; then the pods that are left, by the script that follows.
-    private static let script: StaticString = #"""
-        node=$1; seconds=$2; shift 2
-        calls=$limit; limit=$((seconds + 15))
-        K drain "$node" --timeout="${seconds}s" "$@"
-        printf 'drain\t%s\n' "$?"
-        limit=$calls; set -- "spec.nodeName=$node"
-
-        """#
-
-    package func probe(_ context: StepContext) async throws -> Probe {
+    func probe(_ context: StepContext) async throws -> Probe<Output> {
         let facts = context.lookAgain()
         let (api, node) = try await NodeFacts.node(facts, context.target)
         guard node.isCordoned else { return .notDone(detail: "it is not cordoned") }
@@ -203,10 +176,10 @@ package struct DrainNode: Step {
         let left = DrainOutlook(pods).evicted.count
         guard left == 0 else { return .notDone(detail: left == 1 ? "1 pod is left" : "\(left) pods are left") }
         let output = Output(cordoned: node.cordonedBy == context.run.text, evicted: 0, pods: [], workloads: [])
-        return .done(output: try JSONValue(encoding: output), detail: "it is cordoned, and no pod has to leave")
+        return .done(output: output, detail: "it is cordoned, and no pod has to leave")
     }
 
-    package func undo(_ output: Output, _ context: StepContext) async throws {
+    func undo(_ output: Output, _ context: StepContext) async throws {
         guard output.cordoned else { return }
         try await NodeCordon.takeBack(context)
     }

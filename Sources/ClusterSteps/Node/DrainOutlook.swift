@@ -1,24 +1,24 @@
-package import ClusterModel
+import ClusterModel
 
 /// What draining a node means for its pods, by the rules of `kubectl drain`: pure.
 ///
 /// Source: kubectl's filters of package `drain`: DaemonSets' pods and mirror pods stay, finished pods may always go, a pod with an
 /// `emptyDir` or without a controller, its DaemonSet deleted for instance, only when that was allowed. And of the API server's eviction:
 /// it refuses a pod that more than one budget covers, and minds no budget for one that is pending or ending.
-package struct DrainOutlook: Sendable {
+struct DrainOutlook: Sendable {
     /// What would be evicted, in order of namespace and name.
-    package let evicted: [PodEntry]
+    let evicted: [PodEntry]
     /// Of those: nothing makes them anew.
-    package let unmanaged: [PodEntry]
+    let unmanaged: [PodEntry]
     /// Of those: data in them is lost.
-    package let local: [PodEntry]
+    let local: [PodEntry]
     /// Budgets that hold some of them back now, with these.
-    package let held: [(budget: DisruptionBudget, pods: [PodEntry])]
+    let held: [(budget: DisruptionBudget, pods: [PodEntry])]
     /// Of those: several budgets cover the pod, so that no eviction of it is ever allowed.
-    package let contested: [(pod: PodEntry, budgets: [DisruptionBudget])]
+    let contested: [(pod: PodEntry, budgets: [DisruptionBudget])]
 
     /// `workloads`: budgets and DaemonSets; without them only what the pods themselves tell is known.
-    package init(_ pods: [PodEntry], _ workloads: ClusterWorkloads.Value? = nil) {
+    init(_ pods: [PodEntry], _ workloads: ClusterWorkloads.Value? = nil) {
         let daemonSets = workloads?.daemonSets.map(Set.init)
         func isOrphan(_ pod: PodEntry) -> Bool {
             guard let owner = pod.owner, owner.kind == "DaemonSet", let daemonSets else { return false }
@@ -47,14 +47,14 @@ package struct DrainOutlook: Sendable {
     ///
     /// Not those of operators, which let go when they have moved what the pods hold: Longhorn takes its budget away once no volume is
     /// attached there, Strimzi and KubeVirt deny the eviction and move the broker or the machine themselves.
-    package var heldForGood: [(budget: DisruptionBudget, pods: [PodEntry])] {
+    var heldForGood: [(budget: DisruptionBudget, pods: [PodEntry])] {
         held.filter {
             $0.budget.isExhaustedForGood && $0.budget.owner == nil && !$0.pods.contains(where: \.isOfOperator)
         }
     }
 
     /// Why a drain is bound to fail, or nil.
-    package func obstacle(deleteLocalData: Bool, allowUnmanaged: Bool) -> OperatorMessage? {
+    func obstacle(deleteLocalData: Bool, allowUnmanaged: Bool) -> OperatorMessage? {
         if !local.isEmpty, !deleteLocalData {
             return OperatorMessage(
                 .refused,
@@ -91,7 +91,7 @@ package struct DrainOutlook: Sendable {
     }
 
     /// What the plan says, in one line.
-    package var summary: String {
+    var summary: String {
         guard !evicted.isEmpty else { return "no pod has to leave" }
         var text = "evict \(evicted.count == 1 ? "1 pod" : "\(evicted.count) pods"): \(Self.list(evicted))"
         if !unmanaged.isEmpty { text += "; not recreated: \(Self.list(unmanaged))" }
@@ -101,13 +101,13 @@ package struct DrainOutlook: Sendable {
     }
 
     /// `a/b, c/d and 3 more`: ten at most.
-    package static func list(_ pods: [PodEntry]) -> String {
+    static func list(_ pods: [PodEntry]) -> String {
         let shown = pods.prefix(10).map(\.id).joined(separator: ", ")
         return pods.count > 10 ? "\(shown) and \(pods.count - 10) more" : shown
     }
 
     /// Why pods are still there: those that budgets hold back by budget, then those that are on their way, then the rest.
-    package var culprits: String {
+    var culprits: String {
         var named: Set<String> = []
         var parts: [String] = []
         for (budget, pods) in held {

@@ -37,7 +37,7 @@ struct EvictedWorkloads {
         _ facts: any FactReader,
         _ api: KubernetesAPI
     ) async throws -> [WorkloadEntry] {
-        let cordon = try context.results(of: CordonNode.signature.kind).last {
+        let cordon = try context.results(of: CordonNode.kind).last {
             $0.host == context.target.name && $0.output != .null
         }
         if let workloads = try cordon?.output.decode(CordonNode.Output.self).workloads { return workloads }

@@ -1,13 +1,12 @@
 import ClusterModel
-import RemoteShell
-package import RunEngine
+import RunEngine
 
 /// Taking a node out of scheduling and back, so that everybody can tell whose cordon it is.
 ///
 /// A cordon of ours and its annotation are one write, made only to the node as it was read: an operator who cordons it at the same
 /// moment keeps it.
-package enum NodeCordon {
-    package enum Outcome: Sendable, Hashable {
+enum NodeCordon {
+    enum Outcome: Sendable, Hashable {
         /// Cordoned now, by this run.
         case cordoned
         /// It was before: by the run that is named, or, when that is nil, by somebody else.
@@ -15,7 +14,7 @@ package enum NodeCordon {
     }
 
     /// Repeatable.
-    package static func cordon(_ node: String, in context: StepContext, _ api: KubernetesAPI) async throws -> Outcome {
+    static func cordon(_ node: String, in context: StepContext, _ api: KubernetesAPI) async throws -> Outcome {
         let said = try await api.output(of: cordonCommand(node, run: context.run.text, api), in: context)
         let words = said.split(whereSeparator: \.isWhitespace).map(String.init)
         switch words.first {
@@ -25,7 +24,7 @@ package enum NodeCordon {
         }
     }
 
-    package enum Return: Sendable, Hashable {
+    enum Return: Sendable, Hashable {
         case uncordoned
         /// It was schedulable.
         case wasNot
@@ -34,7 +33,7 @@ package enum NodeCordon {
     }
 
     /// Takes a cordon of ours away: of this run only, or of any.
-    package static func uncordon(
+    static func uncordon(
         _ node: String,
         onlyOwn: Bool,
         in context: StepContext,
@@ -62,50 +61,14 @@ package enum NodeCordon {
     }
 
     static func cordonCommand(_ node: String, run: String, _ api: KubernetesAPI) -> RemoteCommand {
-        api.command(look, cordon, with: [node, run])
+        api.command(Script.cordonNode, with: [node, run])
     }
 
     /// `run` nil: a cordon of any run.
     static func uncordonCommand(_ node: String, run: String?, _ api: KubernetesAPI) -> RemoteCommand {
-        api.command(look, uncordon, with: [node, run ?? ""])
+        api.command(Script.uncordonNode, with: [node, run ?? ""])
     }
 
-    /// Defines `look`, which sets `version cordoned by`, and `write PATCH`, which ends with 75 when the node was changed meanwhile.
-    private static let look: StaticString = #"""
-        node=$1; run=$2
-        look() {
-            seen=$(K get node "$node" -o go-template='{{.metadata.resourceVersion}} {{if .spec.unschedulable}}yes{{else}}no{{end -}}
-        {{with .metadata.annotations}}{{with index . "rollbook.io/cordoned-by"}} {{.}}{{end}}{{end}}') || exit 1
-            set -- $seen; version=$1 cordoned=$2 by=${3:-}
-        }
-        write() {
-            if said=$(K patch node "$node" --type=merge -p "$1" 2>&1); then return 0; fi
-            case $said in *Conflict* | *'has been modified'*) return 75 ;; esac
-            printf '%s\n' "$said" >&2; exit 1
-        }
-
-        """#
-
-    private static let cordon: StaticString = #"""
-        for again in 1 2 3 4 5; do
-            look; [ "$cordoned" = no ] || { echo "already $by"; exit 0; }
-            write '{"metadata":{"resourceVersion":"'"$version"'","annotations":{"rollbook.io/cordoned-by":"'"$run"'"}},"spec":{"unschedulable":true}}' \
-                && { echo cordoned; exit 0; }
-        done
-        echo 'the node is changed by somebody else all the time' >&2; exit 1
-        """#
-
-    /// `$run` empty: a cordon of any run.
-    private static let uncordon: StaticString = #"""
-        for again in 1 2 3 4 5; do
-            look
-            [ -n "$by" ] || { [ "$cordoned" = yes ] && echo kept || echo schedulable; exit 0; }
-            [ -z "$run" ] || [ "$by" = "$run" ] || { echo kept; exit 0; }
-            write '{"metadata":{"resourceVersion":"'"$version"'","annotations":{"rollbook.io/cordoned-by":null}},"spec":{"unschedulable":null}}' \
-                && { [ "$cordoned" = yes ] && echo uncordoned || echo schedulable; exit 0; }
-        done
-        echo 'the node is changed by somebody else all the time' >&2; exit 1
-        """#
 }
 
 /// What steps on nodes read before they decide.

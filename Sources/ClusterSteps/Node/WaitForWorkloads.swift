@@ -1,41 +1,33 @@
 import ClusterModel
-package import Journal
-package import RunEngine
+import RunEngine
 
 /// `kubernetes.wait-workloads`: waits until what this run evicted runs again elsewhere.
 ///
 /// On a node of what its own drain evicted, on the controller of all drains. As many ready replicas as before are wanted, or fewer
 /// where fewer are wanted by now.
-package struct WaitForWorkloads: Step {
-    package static let signature = KindSignature(
-        kind: "kubernetes.wait-workloads",
-        summary: "Wait until what was evicted runs again elsewhere",
-        parameters: [Parameter("timeout", .duration, "how long to wait (10m)")]
-    )
-    package static let stepClass = StepClass.read
+struct WaitForWorkloads: Step {
+    static let kind = "kubernetes.wait-workloads"
+    static let summary = "Wait until what was evicted runs again elsewhere"
+    static let stepClass = StepClass.read
 
-    package let timeout: String?
+    @Parameter("how long to wait") var timeout = Duration.minutes(10)
 
-    package init(timeout: String? = nil) { self.timeout = timeout }
-
-    package struct Output: Codable, Sendable {
+    struct Output: Codable, Sendable {
         /// How many workloads were looked at.
-        package let workloads: Int
+        let workloads: Int
     }
 
-    private var patience: Duration { timeout.flatMap(parseDuration) ?? .seconds(600) }
-
-    package func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        .unknown(until: DrainNode.signature.kind)
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        .unknown(until: DrainNode.kind)
     }
 
-    package func perform(_ context: StepContext) async throws -> Output {
-        let drains = try context.results(of: CordonNode.signature.kind, DrainNode.signature.kind)
+    func perform(_ context: StepContext) async throws -> Output {
+        let drains = try context.results(of: CordonNode.kind, DrainNode.kind)
         let evicted = try EvictedWorkloads(
             drains.filter { context.target.host == nil || $0.host == context.target.name }
         )
         guard evicted.count > 0 else { return Output(workloads: 0) }
-        let end = context.time.uptime + patience
+        let end = context.time.uptime + timeout
         while true {
             let lacking: [String]
             do {
@@ -53,7 +45,7 @@ package struct WaitForWorkloads: Step {
             guard context.time.uptime < end else {
                 throw OperatorMessage(
                     .deadline,
-                    "after \(patience.brief) not all that was evicted runs again: "
+                    "after \(timeout.brief) not all that was evicted runs again: "
                         + lacking.prefix(10).joined(separator: ", "),
                     next: "rollbook resume \(context.run)"
                 )
@@ -62,5 +54,5 @@ package struct WaitForWorkloads: Step {
         }
     }
 
-    package func probe(_ context: StepContext) async throws -> Probe { .notDone(detail: "it only waits") }
+    func probe(_ context: StepContext) async throws -> Probe<Output> { .notDone(detail: "it only waits") }
 }

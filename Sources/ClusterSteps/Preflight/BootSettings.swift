@@ -14,17 +14,17 @@ struct KernelSwitch: Sendable, Hashable {
 /// It keeps one entry for each name: a later line with another value takes the place at the end, one with the same value changes
 /// nothing. So `ip_forward = 1` written once more does not help against `conf.all.forwarding = 0` in between, which is the same switch. A
 /// pattern sets only what no line sets by its name. What ufw and systemd-networkd apply when they start comes later than all. Source: sysctl.d(5).
-package struct BootSettings {
+struct BootSettings {
     /// Sorts behind what distributions and people use.
     static let ownName = "zz-rollbook.conf"
     static let ownFile = "/etc/sysctl.d/zz-rollbook.conf"
 
     /// A line of a file that sets something, or (without a value) keeps patterns from setting it.
-    package struct Line: Codable, Sendable, Hashable {
-        package let file: String
+    struct Line: Codable, Sendable, Hashable {
+        let file: String
         /// With dots between its parts; it may be a pattern.
-        package let key: String
-        package let value: String?
+        let key: String
+        let value: String?
 
         /// `net/ipv4/ip_forward=1`, `-net.ipv4.ip_forward = 1`, `-net.ipv4.conf.all.rp_filter`; nil for comments and nonsense.
         init?(_ line: Substring, in file: String) {

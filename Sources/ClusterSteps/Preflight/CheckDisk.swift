@@ -1,16 +1,13 @@
-package import ClusterModel
-package import RemoteShell
-package import RunEngine
+import ClusterModel
+import RunEngine
 
 /// `preflight.disk`: file systems have the space and the inodes that are needed, computed from what etcd holds now.
 ///
 /// Needs of folders that share a file system are added up. Nothing is mended: what may go is for people to say.
-package struct CheckDisk: PreflightCheck {
-    package static let check = CheckName.disk
-    package static let signature: KindSignature = described(
-        "Space and inodes, against the need computed for each folder"
-    )
-    package let fix: Bool?
+struct CheckDisk: PreflightCheck {
+    static let name = "disk"
+    static let title = "Disk space"
+    static let summary = "Space and inodes, against the need computed for each folder"
 
     private static let gibibyte: Int64 = 1 << 30
     /// The kubelet evicts pods below this share of free space.
@@ -28,14 +25,14 @@ package struct CheckDisk: PreflightCheck {
     /// For logs and everything else that is written all the time.
     static let logFloor: Int64 = gibibyte
 
-    package func facts(on target: StepTarget) -> [FactRequest] {
+    func facts(on target: StepTarget) -> [FactRequest] {
         [FactRequest(DiskSpace(paths: target.cluster.paths), on: target.name)]
     }
 
     /// Load balancers too: only their logs are looked at.
-    package func concerns(_ host: Host, in cluster: Cluster) -> Bool { true }
+    func concerns(_ host: Host, in cluster: Cluster) -> Bool { true }
 
-    package func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
+    func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
         let cluster = facts.cluster
         let state = try await facts.read(DiskSpace(paths: cluster.paths), on: host.name)
         let hasEtcd = cluster.etcdHosts.contains { $0.name == host.name }
@@ -165,67 +162,45 @@ package struct CheckDisk: PreflightCheck {
 }
 
 /// Space and inodes below the folders that matter on a host, and how much etcd has there.
-package struct DiskSpace: Fact {
-    package static let name = "host.disk"
+struct DiskSpace: Fact {
+    static let name = "host.disk"
     let paths: ClusterPaths
 
-    package init(paths: ClusterPaths) { self.paths = paths }
+    init(paths: ClusterPaths) { self.paths = paths }
 
     /// What a folder is for.
-    package enum Purpose: String, Codable, Sendable, Hashable { case etcd, kubernetes, kubelet, runtime, log }
+    enum Purpose: String, Codable, Sendable, Hashable { case etcd, kubernetes, kubelet, runtime, log }
 
-    package struct Folder: Codable, Sendable, Hashable {
-        package let purpose: Purpose
-        package let path: String
+    struct Folder: Codable, Sendable, Hashable {
+        let purpose: Purpose
+        let path: String
         /// Equal for folders on one file system.
-        package let device: String
-        package let type: String
-        package let total: Int64
+        let device: String
+        let type: String
+        let total: Int64
         /// What is left for everybody, without what is kept for root.
-        package let available: Int64
+        let available: Int64
         /// 0 on file systems that do not count them.
-        package let inodes: Int64
-        package let inodesFree: Int64
-        package let isWritable: Bool
+        let inodes: Int64
+        let inodesFree: Int64
+        let isWritable: Bool
     }
 
-    package struct Value: Codable, Sendable, Hashable {
-        package let folders: [Folder]
+    struct Value: Codable, Sendable, Hashable {
+        let folders: [Folder]
         /// All of etcd's folder; 0 when there is none.
-        package let etcdBytes: Int64
+        let etcdBytes: Int64
         /// The size of the database file, with what is free in it.
-        package let databaseBytes: Int64
+        let databaseBytes: Int64
     }
 
     /// A folder that does not exist yet stands for the nearest one above it; the container runtime's only counts when it exists.
-    package var command: RemoteCommand {
-        RemoteCommand([EtcdDataFolder.function, Self.script], [paths.etcdData, paths.kubernetes])
+    var command: RemoteCommand {
+        RemoteCommand(Script.diskSpace, [paths.etcdData, paths.kubernetes])
     }
 
-    /// `$1` etcd's folder by the inventory, `$2` kubeadm's.
-    private static let script: StaticString = """
-        set -- "$(etcd_data "$2" "$1")" "$2"
-        echo '[folders]'
-        look() {
-            at=$2
-            while [ ! -e "$at" ] && [ -n "$at" ]; do at=${at%/*}; done
-            at=${at:-/}
-            if [ -w "$at" ]; then mode=rw; else mode=ro; fi
-            printf '%s %s %s %s %s\\n' "$1" "$mode" "$(stat -Lc %d "$at")" "$(stat -fc '%T %S %b %a %c %d' "$at" | tr / _)" "$2"
-        }
-        look etcd "$1"; look kubernetes "$2"; look kubelet /var/lib/kubelet
-        for folder in /var/lib/containerd /var/lib/containers /var/lib/docker; do
-            [ -d "$folder" ] && look runtime "$folder"
-        done
-        look log /var/log
-        echo '[etcd]'; [ -d "$1" ] && du -sB1 "$1" 2>/dev/null | cut -f1
-        echo '[database]'; stat -Lc %s "$1/member/snap/db" 2>/dev/null
-        echo '[end]'
-        """
-
-    package func parse(_ answer: ProbeBatch.Answer) throws -> Value {
-        let output = SectionedOutput(answer)
-        _ = try output.lines("end")
+    func parse(_ answer: ProbeBatch.Answer) throws -> Value {
+        let output = try SectionedOutput(complete: answer)
         let folders = try output.lines("folders").map { line throws(IncompleteAnswer) in try Self.folder(line) }
         guard !folders.isEmpty else { throw IncompleteAnswer(section: "folders") }
         return Value(
@@ -257,5 +232,5 @@ package struct DiskSpace: Fact {
     }
 
     /// Nothing here stays as it is from one second to the next.
-    package func bound(_ value: Value) throws -> JSONValue? { nil }
+    func bound(_ value: Value) throws -> JSONValue? { nil }
 }

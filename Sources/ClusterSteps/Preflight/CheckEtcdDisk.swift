@@ -1,22 +1,15 @@
-package import ClusterModel
-import Journal
-package import RemoteShell
-package import RunEngine
+import ClusterModel
+import RunEngine
 
 /// `preflight.etcd-disk`: the disk below etcd is fast enough, as etcd itself has measured since it was started.
 ///
 /// Nothing is written to find out, unless `measure` asks for it: a run then writes beside etcd's data what etcd's log would,
 /// for 5 s at most. Thresholds: etcd.io "FAQ", 99 % of WAL syncs within 10 ms and of backend commits within 25 ms; ten times the
 /// former is where leaders are lost.
-package struct CheckEtcdDisk: LookingCheck {
-    package static let check = CheckName.etcdDisk
-    package static let signature = KindSignature(
-        kind: "preflight.etcd-disk",
-        summary: "How fast etcd's disk syncs, by etcd's own measure",
-        parameters: [
-            Parameter("measure", .boolean, "true: a run writes beside etcd's data to find out (default false)")
-        ]
-    )
+struct CheckEtcdDisk: PreflightCheck {
+    static let name = "etcd-disk"
+    static let title = "Speed of etcd's disk"
+    static let summary = "How fast etcd's disk syncs, by etcd's own measure"
 
     static let slowSync = 0.010
     static let slowCommit = 0.025
@@ -25,24 +18,18 @@ package struct CheckEtcdDisk: LookingCheck {
     /// With fewer samples the slowest hundredth is one sample or none.
     static let enough: UInt64 = 100
 
-    package let fix: Bool?
-    package let measure: Bool?
-
-    package init(fix: Bool? = nil, measure: Bool? = nil) {
-        self.fix = fix
-        self.measure = measure
-    }
+    @Parameter("true: a run writes beside etcd's data to find out") var measure = false
 
     /// Measuring may be repeated, and nothing that runs on the host is another afterwards.
-    package var traits: StepTraits { StepTraits(measure == true ? .idempotent : .read, changesHost: false) }
+    var traits: StepTraits { StepTraits(measure ? .idempotent : .read, changesHost: false) }
 
-    package func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(EtcdDiskLatency(), on: target.name)] }
+    func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(EtcdDiskLatency(), on: target.name)] }
 
-    package func concerns(_ host: Host, in cluster: Cluster) -> Bool {
+    func concerns(_ host: Host, in cluster: Cluster) -> Bool {
         cluster.etcdHosts.contains { $0.name == host.name }
     }
 
-    package func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
+    func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
         let disk = try await facts.read(EtcdDiskLatency(), on: host.name)
         guard let sync = disk.sync, let commit = disk.commit else {
             return .warn("etcd does not answer at 127.0.0.1:2381/metrics, so the speed of its disk is not known")
@@ -66,9 +53,9 @@ package struct CheckEtcdDisk: LookingCheck {
         return both.contains { $0.1.p99 > $0.2 } ? .warn("etcd's disk is slow: \(said)") : .ok(said)
     }
 
-    package func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        guard measure == true, let host = target.host, concerns(host, in: target.cluster),
-            target.cluster.policy(of: Self.check).severity != .off
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        guard measure, let host = target.host, concerns(host, in: target.cluster),
+            target.cluster.policy(of: Self.name).severity != .off
         else { return try await verdict(facts, on: target) }
         let known = try await assess(facts, on: host)
         return .change([
@@ -80,10 +67,10 @@ package struct CheckEtcdDisk: LookingCheck {
         ])
     }
 
-    package func perform(_ context: StepContext) async throws -> PreflightProof {
+    func perform(_ context: StepContext) async throws -> PreflightProof {
         let result = try await context.connection.run(
             RemoteCommand(
-                [EtcdDataFolder.function, Self.measureScript],
+                Script.checkEtcdDiskMeasure,
                 [context.target.cluster.paths.etcdData, context.target.cluster.paths.kubernetes]
             ),
             limits: CommandLimits(deadline: .seconds(60))
@@ -108,35 +95,9 @@ package struct CheckEtcdDisk: LookingCheck {
         return PreflightProof(finding: p99 > Self.slowSync ? "slow: \(text)" : text)
     }
 
-    package func probe(_ context: StepContext) async throws -> Probe {
+    func probe(_ context: StepContext) async throws -> Probe<Output> {
         .notDone(detail: "measuring is simply repeated")
     }
-
-    /// `$1` etcd's folder by the inventory, `$2` kubeadm's; prints the program, the number of writes, and the 99th percentile in nanoseconds.
-    ///
-    /// The start of `dd`, a few milliseconds, is in its times: they are upper bounds. Source of fio's options: etcd.io "FAQ" and
-    /// the WAL's usual record size.
-    private static let measureScript: StaticString = """
-        d=$(etcd_data "$2" "$1"); while [ ! -d "$d" ]; do d=${d%/*}; d=${d:-/}; done
-        free=$(df -Pk "$d" | awk 'NR == 2 { print $4 }')
-        [ "$free" -gt 131072 ] || { echo "$d has $free KiB free, too few to write on" >&2; exit 1; }
-        umask 077; t=$d/.rollbook-disk.$$; mkdir "$t" || exit 1
-        trap 'rm -rf -- "$t"' EXIT; trap 'exit 1' INT TERM HUP
-        if command -v fio >/dev/null; then
-            fio --rw=write --ioengine=sync --fdatasync=1 --directory="$t" --size=22m --bs=2300 --runtime=5 --name=rollbook \\
-                --output-format=json >"$t/said" 2>&1 || { tail -n 1 "$t/said" >&2; exit 1; }
-            printf 'fio %s %s\\n' "$(sed -n 's/.*"total_ios" : \\([0-9]*\\).*/\\1/p' "$t/said" | sort -n | tail -n 1)" \\
-                "$(sed -n 's/.*"99.000000" : \\([0-9]*\\).*/\\1/p' "$t/said" | tail -n 1)"
-        else
-            i=0; end=$(($(date +%s) + 5))
-            while [ "$i" -lt 500 ] && [ "$(date +%s)" -lt "$end" ]; do
-                a=$(date +%s%N)
-                dd if=/dev/zero of="$t/file" bs=2300 count=1 seek="$i" conv=notrunc,fdatasync 2>/dev/null || exit 1
-                echo $(($(date +%s%N) - a)); i=$((i + 1))
-            done >"$t/times"
-            sort -n "$t/times" | awk '{ v[NR] = $1 } END { print "dd", NR, v[int(NR * 0.99 + 0.5)] }'
-        fi
-        """
 
     private static func milliseconds(_ seconds: Double) -> String {
         let tenths = Int((seconds * 10_000).rounded())
@@ -145,40 +106,31 @@ package struct CheckEtcdDisk: LookingCheck {
 }
 
 /// What etcd on a host has measured of its disk since it was started.
-package struct EtcdDiskLatency: Fact {
-    package static let name = "host.etcd-disk"
+struct EtcdDiskLatency: Fact {
+    static let name = "host.etcd-disk"
 
-    package init() {}
+    init() {}
 
-    package struct Measure: Codable, Sendable, Hashable {
-        package let samples: UInt64
+    struct Measure: Codable, Sendable, Hashable {
+        let samples: UInt64
         /// Seconds that 99 % of the samples stay within, between the bounds of a bucket by proportion.
-        package let p99: Double
+        let p99: Double
     }
 
     /// Nil where etcd does not answer, or has no such metric.
-    package struct Value: Codable, Sendable, Hashable {
-        package let sync: Measure?
-        package let commit: Measure?
+    struct Value: Codable, Sendable, Hashable {
+        let sync: Measure?
+        let commit: Measure?
     }
 
-    package var command: RemoteCommand {
+    var command: RemoteCommand {
         RemoteCommand(
-            """
-            echo '[metrics]'
-            if command -v curl >/dev/null; then
-                curl -s --noproxy '*' --max-time 3 http://127.0.0.1:2381/metrics 2>/dev/null
-            elif command -v bash >/dev/null; then
-                timeout 3 env -u BASH_ENV bash --norc -c 'exec 3<>/dev/tcp/127.0.0.1/2381 && printf "GET /metrics HTTP/1.0\\r\\n\\r\\n" >&3 && cat <&3' 2>/dev/null
-            fi | grep -E '^etcd_disk_(wal_fsync|backend_commit)_duration_seconds_bucket'
-            echo '[end]'
-            """
+            Script.etcdDiskLatency
         )
     }
 
-    package func parse(_ answer: ProbeBatch.Answer) throws -> Value {
-        let output = SectionedOutput(answer)
-        _ = try output.lines("end")
+    func parse(_ answer: ProbeBatch.Answer) throws -> Value {
+        let output = try SectionedOutput(complete: answer)
         let lines = try output.lines("metrics")
         return Value(
             sync: Self.measure(lines, "etcd_disk_wal_fsync_duration_seconds_bucket{le=\""),
@@ -214,14 +166,14 @@ package struct EtcdDiskLatency: Fact {
     }
 
     /// It changes with every write.
-    package func bound(_ value: Value) throws -> JSONValue? { nil }
+    func bound(_ value: Value) throws -> JSONValue? { nil }
 }
 
 extension Assessment {
     /// What was found, however it is judged.
     fileprivate var finding: String {
         switch self {
-        case .ok(let text), .warn(let text), .fail(let text, _), .fixable(let text, _, _): text
+        case .ok(let text), .warn(let text, _), .fail(let text, _), .fixable(let text, _, _): text
         case .later(let kind): "known only after \(kind)"
         }
     }

@@ -1,23 +1,23 @@
-package import ClusterModel
-import RemoteShell
-package import RunEngine
+import ClusterModel
+import RunEngine
 
 /// `preflight.firewall`: what firewalls, SELinux and AppArmor on a host would keep from working.
 ///
 /// Everything is reported, nothing is ever switched off. A host's own rules are only half of the way: what really gets through is
 /// found by dialling from host to host.
-package struct CheckFirewall: LookingCheck {
-    package static let check = CheckName.firewall
-    package static let signature: KindSignature = looking("firewalld, ufw, SELinux and AppArmor; never switched off")
+struct CheckFirewall: PreflightCheck {
+    static let name = "firewall"
+    static let title = "Firewall and access control"
+    static let summary = "firewalld, ufw, SELinux and AppArmor; never switched off"
 
-    package func facts(on target: StepTarget) -> [FactRequest] {
+    func facts(on target: StepTarget) -> [FactRequest] {
         target.host.map { [FactRequest(HostSecurity(of: $0), on: $0.name)] } ?? []
     }
 
     /// Load balancers too.
-    package func concerns(_ host: Host, in cluster: Cluster) -> Bool { true }
+    func concerns(_ host: Host, in cluster: Cluster) -> Bool { true }
 
-    package func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
+    func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
         let state = try await facts.read(HostSecurity(of: host), on: host.name)
         var remarks: [String] = []
         var fine: [String] = []

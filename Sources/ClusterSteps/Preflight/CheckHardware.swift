@@ -1,15 +1,15 @@
-package import ClusterModel
-package import RemoteShell
-package import RunEngine
+import ClusterModel
+import RunEngine
 
 /// `preflight.hardware`: processors and memory are enough for what the host does.
 ///
 /// Masters are held to what kubeadm itself refuses, and are warned of what works but will not for long; workers and etcd hosts,
 /// of which kubeadm asks nothing, are only warned.
-package struct CheckHardware: PreflightCheck {
-    package static let check = CheckName.hardware
-    package static let signature: KindSignature = described("Processors and memory for the host's role")
-    package let fix: Bool?
+struct CheckHardware: PreflightCheck {
+    static let name = "hardware"
+    static let title = "Processors and memory"
+    static let summary = "Processors and memory for the host's role"
+    static let isLasting = true
 
     /// Source: kubeadm, `ControlPlaneNumCPU`.
     static let leastProcessors = 2
@@ -24,9 +24,9 @@ package struct CheckHardware: PreflightCheck {
     /// Source: kubernetes.io "Installing kubeadm": less than 2 GB leaves little room for workloads.
     static let comfortableMemory = leastMemory
 
-    package func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(HardwareSize(), on: target.name)] }
+    func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(HardwareSize(), on: target.name)] }
 
-    package func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
+    func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
         let size = try await facts.read(HardwareSize(), on: host.name)
         let found = "\(size.processors) processor\(size.processors == 1 ? "" : "s"), \(size.memory) MiB of memory"
         var short: [String] = []
@@ -50,31 +50,26 @@ package struct CheckHardware: PreflightCheck {
 }
 
 /// Processors that may be used and memory that the kernel has, on a host.
-package struct HardwareSize: Fact {
-    package static let name = "host.hardware"
+struct HardwareSize: Fact {
+    static let name = "host.hardware"
 
-    package init() {}
+    init() {}
 
-    package struct Value: Codable, Sendable, Hashable {
+    struct Value: Codable, Sendable, Hashable {
         /// Those that processes may run on, as kubeadm counts them.
-        package let processors: Int
+        let processors: Int
         /// MiB.
-        package let memory: Int
+        let memory: Int
     }
 
-    package var command: RemoteCommand {
+    var command: RemoteCommand {
         RemoteCommand(
-            """
-            echo '[processors]'; nproc 2>/dev/null || getconf _NPROCESSORS_ONLN
-            echo '[memory]'; grep '^MemTotal:' /proc/meminfo
-            echo '[end]'
-            """
+            Script.hardwareSize
         )
     }
 
-    package func parse(_ answer: ProbeBatch.Answer) throws -> Value {
-        let output = SectionedOutput(answer)
-        _ = try output.lines("end")
+    func parse(_ answer: ProbeBatch.Answer) throws -> Value {
+        let output = try SectionedOutput(complete: answer)
         guard let processors = Int(try output.line("processors")), processors > 0 else {
             throw IncompleteAnswer(section: "processors")
         }
@@ -86,7 +81,7 @@ package struct HardwareSize: Fact {
     }
 
     /// Memory comes and goes by a little with balloons and new kernels; what is decided is decided anew each time.
-    package func bound(_ value: Value) throws -> JSONValue? {
+    func bound(_ value: Value) throws -> JSONValue? {
         .object(["processors": .integer(Int64(value.processors))])
     }
 }

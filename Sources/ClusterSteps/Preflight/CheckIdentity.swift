@@ -1,24 +1,23 @@
-package import ClusterModel
-package import RemoteShell
-package import RunEngine
+import ClusterModel
+import RunEngine
 
 /// `preflight.identity`: a host is who the inventory says, now and after the next boot, and nobody else is.
 ///
 /// Sources: kubernetes.io "Before you begin" (unique hostname, MAC address and product_uuid for every node); RFC 1123 names
 /// as Kubernetes checks them for nodes; machine-id(5).
-package struct CheckIdentity: LookingCheck {
-    package static let check = CheckName.identity
-    package static let signature: KindSignature = looking(
-        "Host name, machine id, product_uuid and MACs: valid and unique"
-    )
+struct CheckIdentity: PreflightCheck {
+    static let name = "identity"
+    static let title = "Identity"
+    static let summary = "Host name, machine id, product_uuid and MACs: valid and unique"
+    static let isLasting = true
 
-    package func concerns(_ host: Host, in cluster: Cluster) -> Bool { true }
+    func concerns(_ host: Host, in cluster: Cluster) -> Bool { true }
 
-    package func facts(on target: StepTarget) -> [FactRequest] {
+    func facts(on target: StepTarget) -> [FactRequest] {
         target.cluster.hosts.map { FactRequest(MachineIdentity(), on: $0.name) }
     }
 
-    package func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
+    func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
         let own = try await facts.read(MachineIdentity(), on: host.name)
         let others = await SharedReading(facts, of: facts.cluster.hosts.filter { $0.name != host.name }) { _ in
             MachineIdentity()
@@ -212,32 +211,32 @@ package struct CheckIdentity: LookingCheck {
 }
 
 /// Everything by which a machine is told from another.
-package struct MachineIdentity: Fact {
-    package static let name = "host.machine"
+struct MachineIdentity: Fact {
+    static let name = "host.machine"
 
-    package init() {}
+    init() {}
 
-    package struct NIC: Codable, Sendable, Hashable {
-        package let name: String
-        package let address: String
+    struct NIC: Codable, Sendable, Hashable {
+        let name: String
+        let address: String
     }
 
-    package struct Value: Codable, Sendable, Hashable {
-        package let hostname: String
+    struct Value: Codable, Sendable, Hashable {
+        let hostname: String
         /// From `/etc/hostname`; empty when something else names the host at boot.
-        package let staticName: String
-        package let machineID: String
+        let staticName: String
+        let machineID: String
         /// It was made up at boot and lies in memory, over the file.
-        package let isMachineIDTransient: Bool
-        package let product: String
+        let isMachineIDTransient: Bool
+        let product: String
         /// The kind of container it is; nil for a machine.
-        package let container: String?
+        let container: String?
         /// Physical ones: those with a device.
-        package let nics: [NIC]
+        let nics: [NIC]
         /// It has a kubelet's kubeconfig.
-        package let hasJoined: Bool
+        let hasJoined: Bool
         /// What the kubelet is told to call it; nil when it goes by the host's name.
-        package let nodeName: String?
+        let nodeName: String?
 
         /// A container shows the UUID of the machine it runs on; firmware without one says only zeros or only `f`.
         var comparableProduct: String? {
@@ -247,35 +246,15 @@ package struct MachineIdentity: Fact {
     }
 
     /// product_uuid is root's to read.
-    package var command: RemoteCommand {
+    var command: RemoteCommand {
         RemoteCommand(
-            """
-            echo '[hostname]'; uname -n
-            echo '[static]'; [ -r /etc/hostname ] && sed 's/#.*//; s/[[:space:]]//g; /^$/d' /etc/hostname | head -n 1
-            echo '[machine-id]'; cat /etc/machine-id 2>/dev/null
-            echo '[transient]'; grep ' /etc/machine-id ' /proc/self/mountinfo 2>/dev/null | grep -c ' - tmpfs '
-            echo '[container]'; systemd-detect-virt --container 2>/dev/null | grep -vx none
-            echo '[product]'; cat /sys/class/dmi/id/product_uuid 2>/dev/null
-            echo '[nics]'
-            for nic in /sys/class/net/*; do
-                [ -e "$nic/device" ] || continue
-                # What a board's controller offers over USB has one address on all boards.
-                case $(readlink -f "$nic/device") in */usb[0-9]*) continue ;; esac
-                echo "${nic##*/} $(cat "$nic/address" 2>/dev/null)"
-            done
-            echo '[joined]'; [ -e /etc/kubernetes/kubelet.conf ] && echo yes
-            echo '[node]'
-            cat /var/lib/kubelet/kubeadm-flags.env /etc/default/kubelet /etc/sysconfig/kubelet 2>/dev/null |
-                sed -n "s/^[^#]*--hostname-override[= ]\\([^\\"' ]*\\).*/\\1/p" | tail -n 1
-            echo '[end]'
-            """,
+            Script.machineIdentity,
             as: .root
         )
     }
 
-    package func parse(_ answer: ProbeBatch.Answer) throws -> Value {
-        let output = SectionedOutput(answer)
-        _ = try output.lines("end")
+    func parse(_ answer: ProbeBatch.Answer) throws -> Value {
+        let output = try SectionedOutput(complete: answer)
         let hostname = try output.line("hostname")
         guard !hostname.isEmpty else { throw IncompleteAnswer(section: "hostname") }
         return Value(
@@ -294,5 +273,5 @@ package struct MachineIdentity: Fact {
     }
 
     /// Nothing is ever changed because of it, and every host's verdict reads all hosts': a plan would grow with their square.
-    package func bound(_ value: Value) throws -> JSONValue? { nil }
+    func bound(_ value: Value) throws -> JSONValue? { nil }
 }

@@ -1,26 +1,24 @@
-package import ClusterModel
-import RemoteShell
-package import RunEngine
+import ClusterModel
+import RunEngine
 
 /// `preflight.load-balancer`: a load balancer works, starts at boot, knows every master, and loses the VIP when it should.
 ///
 /// Sources: haproxy(1), keepalived(8) and nginx(8) for the programs' own checks; keepalived.conf(5). nginx's servers are not compared with the
 /// inventory.
-package struct CheckLoadBalancer: LookingCheck {
-    package static let check = CheckName.loadBalancer
-    package static let signature: KindSignature = looking(
-        "HAProxy or nginx, keepalived, their servers, and how the VIP moves"
-    )
+struct CheckLoadBalancer: PreflightCheck {
+    static let name = "load-balancer"
+    static let title = "Load balancers"
+    static let summary = "HAProxy or nginx, keepalived, their servers, and how the VIP moves"
 
-    package func concerns(_ host: Host, in cluster: Cluster) -> Bool { host.has(.loadBalancer) }
+    func concerns(_ host: Host, in cluster: Cluster) -> Bool { host.has(.loadBalancer) }
 
-    package func facts(on target: StepTarget) -> [FactRequest] {
+    func facts(on target: StepTarget) -> [FactRequest] {
         target.cluster.hosts(in: .loadBalancer).map {
             FactRequest(LoadBalancerState(target.cluster.paths), on: $0.name)
         }
     }
 
-    package func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
+    func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
         let cluster = facts.cluster
         let fact = LoadBalancerState(cluster.paths)
         let own = try await facts.read(fact, on: host.name)

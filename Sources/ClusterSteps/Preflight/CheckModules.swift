@@ -1,19 +1,19 @@
-package import ClusterModel
-package import RemoteShell
-package import RunEngine
+import ClusterModel
+import RunEngine
 
 /// `preflight.modules`: the kernel features that container networking needs are there, now and after the next boot.
 ///
 /// A feature counts as there when its module is loaded, or built in, or the kernel shows the feature itself: a kernel without
 /// modules is as good as any. Source: kubernetes.io "Container runtimes", prerequisites.
-package struct CheckModules: PreflightCheck {
-    package static let check = CheckName.modules
-    package static let signature: KindSignature = described("overlay and br_netfilter, now and after the next boot")
-    package let fix: Bool?
+struct CheckModules: FixingCheck {
+    static let name = "modules"
+    static let title = "Kernel modules"
+    static let summary = "overlay and br_netfilter, now and after the next boot"
+    @Parameter("true: fix what can be fixed safely") var fix = false
 
-    package func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(KernelModules(), on: target.name)] }
+    func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(KernelModules(), on: target.name)] }
 
-    package func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
+    func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
         let kernel = try await facts.read(KernelModules(), on: host.name)
         let absent = KernelModules.wanted.filter { !kernel.present.contains($0) }
         let unknown = absent.filter { !kernel.loadable.contains($0) }
@@ -49,71 +49,42 @@ package struct CheckModules: PreflightCheck {
         return .fixable(
             finding,
             changes,
-            RemoteCommand(Self.script, [absent.joined(separator: " "), forgotten.joined(separator: " ")])
+            RemoteCommand(Script.checkModules, [absent.joined(separator: " "), forgotten.joined(separator: " ")])
         )
     }
 
     private static let file = "/etc/modules-load.d/90-rollbook.conf"
 
-    /// `$1` modules to load, `$2` modules for the next boots, both separated by spaces.
-    private static let script: StaticString = """
-        file=/etc/modules-load.d/90-rollbook.conf
-        for module in $1; do modprobe "$module" || exit 1; done
-        [ -n "$2" ] || exit 0
-        mkdir -p /etc/modules-load.d || exit 1
-        { cat "$file" 2>/dev/null || echo "# Kubernetes needs these; written by rollbook"; for module in $2; do echo "$module"; done; } \\
-            >"$file.new" || exit 1
-        chmod 0644 "$file.new" && sync "$file.new" && mv "$file.new" "$file"
-        """
 }
 
 /// Which of the wanted kernel features a host has.
-package struct KernelModules: Fact {
-    package static let name = "host.kernel-modules"
+struct KernelModules: Fact {
+    static let name = "host.kernel-modules"
     static let wanted = ["overlay", "br_netfilter"]
 
-    package init() {}
+    init() {}
 
-    package struct Value: Codable, Sendable, Hashable {
-        package let release: String
+    struct Value: Codable, Sendable, Hashable {
+        let release: String
         /// Loaded, built in, or shown by the kernel in another way.
-        package let present: [String]
+        let present: [String]
         /// There without anything that could be forgotten at boot.
-        package let builtIn: [String]
+        let builtIn: [String]
         /// A file for them exists.
-        package let loadable: [String]
+        let loadable: [String]
         /// Named in a file of modules-load.d that counts.
-        package let atBoot: [String]
+        let atBoot: [String]
     }
 
-    package var command: RemoteCommand {
+    var command: RemoteCommand {
         RemoteCommand(
-            """
-            echo '[release]'; uname -r
-            echo '[loaded]'; [ -r /proc/modules ] && cut -d' ' -f1 /proc/modules
-            echo '[features]'
-            grep -qw overlay /proc/filesystems && echo overlay
-            [ -d /proc/sys/net/bridge ] && echo br_netfilter
-            echo '[builtin]'; sed -n 's#.*/\\([^/]*\\)\\.ko.*#\\1#p' "/lib/modules/$(uname -r)/modules.builtin" 2>/dev/null
-            echo '[loadable]'
-            for m in overlay br_netfilter; do modinfo -n "$m" >/dev/null 2>&1 && echo "$m"; done
-            echo '[boot]'
-            for f in $(ls /etc/modules-load.d /run/modules-load.d /usr/local/lib/modules-load.d /usr/lib/modules-load.d 2>/dev/null |
-                grep '\\.conf$' | sort -u); do
-                for d in /etc /run /usr/local/lib /usr/lib; do
-                    [ -e "$d/modules-load.d/$f" ] && { grep -v '^[[:space:]]*[#;]' "$d/modules-load.d/$f"; break; }
-                done
-            done
-            [ -r /etc/modules ] && grep -v "^[[:space:]]*#" /etc/modules
-            echo '[end]'
-            """,
+            Script.kernelModules,
             as: .root
         )
     }
 
-    package func parse(_ answer: ProbeBatch.Answer) throws -> Value {
-        let output = SectionedOutput(answer)
-        _ = try output.lines("end")
+    func parse(_ answer: ProbeBatch.Answer) throws -> Value {
+        let output = try SectionedOutput(complete: answer)
         func words(_ section: String) throws -> Set<String> {
             Set(try output.rows(section).compactMap(\.first).map { $0.replacing("-", with: "_") })
         }

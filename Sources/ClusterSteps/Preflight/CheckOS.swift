@@ -1,25 +1,17 @@
-package import ClusterModel
-package import RemoteShell
-package import RunEngine
+import ClusterModel
+import RunEngine
 
 /// `preflight.os`: distribution, architecture, kernel and cgroups are of a kind that Kubernetes, and this program, work on.
 ///
 /// Kubernetes' version is the `kubernetes` parameter, or else the newest of kubelet and kubeadm on the host: kubeadm is the one
 /// that is upgraded first, and the one that refuses.
-package struct CheckOS: PreflightCheck {
-    package static let check = CheckName.os
-    package static let signature: KindSignature = described(
-        "Distribution, kernel and cgroups against the Kubernetes version",
-        [
-            Parameter(
-                "kubernetes",
-                .kubernetesVersion,
-                "the version to judge by (default: that of kubelet and kubeadm on the host)"
-            )
-        ]
-    )
-    package let fix: Bool?
-    package let kubernetes: String?
+struct CheckOS: PreflightCheck {
+    static let name = "os"
+    static let title = "Operating system"
+    static let summary = "Distribution, kernel and cgroups against the Kubernetes version"
+    static let isLasting = true
+    @Parameter("the version to judge by (default: that of kubelet and kubeadm on the host)") var kubernetes:
+        KubernetesVersion?
 
     /// From this minor on kubeadm and kubelet refuse cgroup v1.
     ///
@@ -41,12 +33,12 @@ package struct CheckOS: PreflightCheck {
         "opensuse-leap": 15,
     ]
 
-    package func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(OperatingSystem(), on: target.name)] }
+    func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(OperatingSystem(), on: target.name)] }
 
     /// Load balancers too: packages and services are handled there as well.
-    package func concerns(_ host: Host, in cluster: Cluster) -> Bool { true }
+    func concerns(_ host: Host, in cluster: Cluster) -> Bool { true }
 
-    package func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
+    func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
         let system = try await facts.read(OperatingSystem(), on: host.name)
         let called = system.name.isEmpty ? "the operating system has no name" : system.name
         guard let family = system.family else {
@@ -64,7 +56,7 @@ package struct CheckOS: PreflightCheck {
         if host.role != .loadBalancer {
             switch node(system) {
             case .fail(let finding, let remedy): return .fail(finding, remedy: remedy)
-            case .warn(let finding): remarks.append(finding)
+            case .warn(let finding, _): remarks.append(finding)
             default: break
             }
             said.append("cgroup v\(system.cgroup)")
@@ -80,7 +72,7 @@ package struct CheckOS: PreflightCheck {
         guard let kernel = KernelVersion(release: system.kernel) else {
             return .warn("the kernel's release \(system.kernel) says no version")
         }
-        let minor = kubernetes.flatMap(Self.minor(of:)) ?? system.versions.compactMap(Self.minor(of:)).max()
+        let minor = kubernetes?.minor ?? system.versions.compactMap(Self.minor(of:)).max()
         let version = minor.map { "Kubernetes 1.\($0)" } ?? "Kubernetes"
         var remarks: [String] = []
         if kernel < Self.leastKernel {
@@ -139,13 +131,13 @@ struct KernelVersion: Comparable, CustomStringConvertible {
 }
 
 /// What runs below Kubernetes on a host.
-package struct OperatingSystem: Fact {
-    package static let name = "host.os"
+struct OperatingSystem: Fact {
+    static let name = "host.os"
 
-    package init() {}
+    init() {}
 
     /// Distributions that are handled alike.
-    package enum Family: String, Codable, Sendable, Hashable, CaseIterable {
+    enum Family: String, Codable, Sendable, Hashable, CaseIterable {
         case apt, dnf, zypper
 
         var program: String { self == .apt ? "apt-get" : rawValue }
@@ -165,43 +157,32 @@ package struct OperatingSystem: Fact {
         }
     }
 
-    package struct Value: Codable, Sendable, Hashable {
-        package let id: String
-        package let version: String
+    struct Value: Codable, Sendable, Hashable {
+        let id: String
+        let version: String
         /// For people.
-        package let name: String
-        package let family: Family?
-        package let kernel: String
-        package let machine: String
+        let name: String
+        let family: Family?
+        let kernel: String
+        let machine: String
         /// 2, or 1 for the old hierarchy, alone or beside the new one.
-        package let cgroup: Int
+        let cgroup: Int
         /// Which of apt-get, dnf and zypper there are.
-        package let managers: [String]
-        package let hasSystemd: Bool
+        let managers: [String]
+        let hasSystemd: Bool
         /// As kubelet and kubeadm on the host say; none on a fresh one.
-        package let versions: [String]
-        package let kubeletAllowsCgroupV1: Bool
+        let versions: [String]
+        let kubeletAllowsCgroupV1: Bool
     }
 
-    package var command: RemoteCommand {
+    var command: RemoteCommand {
         RemoteCommand(
-            """
-            echo '[release]'; cat /etc/os-release 2>/dev/null || cat /usr/lib/os-release 2>/dev/null
-            echo '[kernel]'; uname -r
-            echo '[machine]'; uname -m
-            echo '[cgroup]'; stat -fc %T /sys/fs/cgroup 2>/dev/null
-            echo '[managers]'; for p in apt-get dnf zypper; do command -v "$p" >/dev/null && echo "$p"; done
-            echo '[systemd]'; [ -d /run/systemd/system ] && echo yes
-            echo '[versions]'; kubelet --version 2>/dev/null; kubeadm version -o short 2>/dev/null
-            echo '[kubelet]'; grep -E '^failCgroupV1:' /var/lib/kubelet/config.yaml 2>/dev/null
-            echo '[end]'
-            """
+            Script.operatingSystem
         )
     }
 
-    package func parse(_ answer: ProbeBatch.Answer) throws -> Value {
-        let output = SectionedOutput(answer)
-        _ = try output.lines("end")
+    func parse(_ answer: ProbeBatch.Answer) throws -> Value {
+        let output = try SectionedOutput(complete: answer)
         var release: [String: String] = [:]
         for line in try output.lines("release") {
             guard let equals = line.firstIndex(of: "=") else { continue }

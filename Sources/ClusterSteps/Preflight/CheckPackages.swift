@@ -1,24 +1,22 @@
-package import ClusterModel
-package import RemoteShell
-package import RunEngine
+import ClusterModel
+import RunEngine
 
 /// `preflight.packages`: the package manager is free and has nothing left unfinished, and kubelet, kubeadm and kubectl are held.
 ///
 /// Only the holds are mended, with apt: finishing what dpkg left runs the packages' own scripts, which restart services, and
 /// whoever holds a lock is not stopped.
-package struct CheckPackages: PreflightCheck {
-    package static let check = CheckName.packages
-    package static let signature: KindSignature = described(
-        "Package manager free and in order; Kubernetes packages held"
-    )
-    package let fix: Bool?
+struct CheckPackages: FixingCheck {
+    static let name = "packages"
+    static let title = "Package manager"
+    static let summary = "Package manager free and in order; Kubernetes packages held"
+    @Parameter("true: fix what can be fixed safely") var fix = false
 
-    package func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(PackageState(), on: target.name)] }
+    func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(PackageState(), on: target.name)] }
 
     /// Load balancers too.
-    package func concerns(_ host: Host, in cluster: Cluster) -> Bool { true }
+    func concerns(_ host: Host, in cluster: Cluster) -> Bool { true }
 
-    package func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
+    func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
         let state = try await facts.read(PackageState(), on: host.name)
         guard let manager = state.manager else {
             return .fail("none of apt-get, dnf and zypper is there", remedy: nil)
@@ -62,7 +60,7 @@ package struct CheckPackages: PreflightCheck {
         }
     }
 
-    private static func remedy(_ manager: PackageState.Manager, _ unfinished: [PackageState.Unfinished]) -> String {
+    private static func remedy(_ manager: PackageTool, _ unfinished: [PackageState.Unfinished]) -> String {
         guard manager == .apt else { return manager == .dnf ? "dnf remove --duplicates" : "zypper verify" }
         let broken = unfinished.filter { $0.state == "reinstallation required" }.map(\.package)
         let reinstall = broken.isEmpty ? "" : "apt-get install --reinstall \(broken.joined(separator: " ")) && "
@@ -74,38 +72,33 @@ package struct CheckPackages: PreflightCheck {
 }
 
 /// What the package manager of a host is at, and has left.
-package struct PackageState: Fact {
-    package static let name = "host.packages"
+struct PackageState: Fact {
+    static let name = "host.packages"
 
-    package init() {}
+    init() {}
 
-    package enum Manager: String, Codable, Sendable, Hashable {
-        case apt = "apt-get"
-        case dnf, zypper
-    }
-
-    package struct Unfinished: Codable, Sendable, Hashable {
-        package let package: String
+    struct Unfinished: Codable, Sendable, Hashable {
+        let package: String
         /// As `dpkg --audit` calls it; `installed twice` of rpm.
-        package let state: String
+        let state: String
     }
 
-    package struct Lock: Codable, Sendable, Hashable {
-        package let file: String
-        package let process: Int
-        package let command: String
+    struct Lock: Codable, Sendable, Hashable {
+        let file: String
+        let process: Int
+        let command: String
     }
 
-    package struct Value: Codable, Sendable, Hashable {
-        package let manager: Manager?
-        package let unfinished: [Unfinished]
+    struct Value: Codable, Sendable, Hashable {
+        let manager: PackageTool?
+        let unfinished: [Unfinished]
         /// dpkg was stopped while it wrote its database.
-        package let wasInterrupted: Bool
-        package let isDatabaseSound: Bool
-        package let locks: [Lock]
+        let wasInterrupted: Bool
+        let isDatabaseSound: Bool
+        let locks: [Lock]
         /// Of kubelet, kubeadm and kubectl, in this order.
-        package let installed: [String]
-        package let held: [String]
+        let installed: [String]
+        let held: [String]
     }
 
     static let wanted = ["kubelet", "kubeadm", "kubectl"]
@@ -114,56 +107,16 @@ package struct PackageState: Fact {
     ///
     /// Locks of dpkg, apt and rpm are the kernel's: whoever has one is in /proc/locks, by the file's inode, and has it open.
     /// dnf and zypper leave their process id in a file.
-    package var command: RemoteCommand {
+    var command: RemoteCommand {
         RemoteCommand(
-            """
-            echo '[manager]'; for p in apt-get dnf zypper; do command -v "$p" >/dev/null && echo "$p"; done
-            apt=$(command -v apt-get); rpm=; [ -n "$apt" ] || rpm=$(command -v rpm)
-            echo '[dpkg]'
-            [ -n "$apt" ] && dpkg-query -W -f '${db:Status-Abbrev}|${binary:Package}\\n' 2>/dev/null |
-                grep -E -v '^(ii |rc |un |pn )\\|' | grep -E -v '^hi \\|' ; :
-            echo '[interrupted]'; ls /var/lib/dpkg/updates 2>/dev/null | grep -E '^[0-9]+$'
-            echo '[kubernetes]'
-            if [ -n "$apt" ]; then
-                dpkg-query -W -f '${db:Status-Abbrev}|${Package}\\n' kubelet kubeadm kubectl 2>/dev/null
-            elif [ -n "$rpm" ]; then
-                rpm -q --qf 'ri |%{NAME}\\n' kubelet kubeadm kubectl 2>/dev/null | grep '^ri '
-            fi
-            echo '[database]'; if [ -n "$apt" ]; then dpkg-query -W; else [ -z "$rpm" ] || rpm -q rpm; fi >/dev/null 2>&1 || echo broken
-            echo '[twice]'
-            [ -z "$rpm" ] || rpm -qa --qf '%{NAME}.%{ARCH}\\n' 2>/dev/null | grep -E -v '^(kernel|gpg-pubkey)' | sort | uniq -d
-            echo '[excluded]'
-            [ -z "$rpm" ] || { grep -hE '^(exclude|excludepkgs)[[:space:]]*=' /etc/dnf/dnf.conf /etc/yum.repos.d/*.repo
-                grep -hE -v '^[[:space:]]*(#|$|!)' /etc/dnf/plugins/versionlock.list
-                sed -n 's/^name[[:space:]]*=[[:space:]]*"\\(.*\\)"/\\1/p' /etc/dnf/versionlock.toml
-                sed -n 's/^solvable_name:[[:space:]]*//p' /etc/zypp/locks; } 2>/dev/null
-            echo '[locks]'
-            for f in /var/lib/dpkg/lock-frontend /var/lib/dpkg/lock /var/lib/apt/lists/lock /var/cache/apt/archives/lock \\
-                /var/lib/rpm/.rpm.lock /usr/lib/sysimage/rpm/.rpm.lock /run/dnf/rpmtransaction.lock; do
-                inode=$(stat -Lc %i "$f" 2>/dev/null) || continue
-                # On an overlay the kernel names another inode than stat does: there every holder of a lock is looked at.
-                any=; [ "$(stat -fc %T "$f" 2>/dev/null)" != overlayfs ] || any=1
-                for pid in $(awk -v i="$inode" -v any="$any" \\
-                    '$2 != "->" && $5 > 0 { n = split($6, p, ":"); if (any || p[n] == i) print $5 }' \\
-                    /proc/locks 2>/dev/null | sort -u); do
-                    for d in "/proc/$pid/fd"/*; do
-                        [ "$d" -ef "$f" ] && { echo "$pid $f $(cat "/proc/$pid/comm")"; break; }
-                    done
-                done
-            done
-            for f in /run/dnf.pid /var/cache/dnf/metadata_lock.pid /var/lib/dnf/rpmdb_lock.pid /run/yum.pid /run/zypp.pid; do
-                pid=$(cat "$f" 2>/dev/null) && [ -n "$pid" ] && [ -r "/proc/$pid/comm" ] && echo "$pid $f $(cat "/proc/$pid/comm")"
-            done
-            echo '[end]'
-            """,
+            Script.packageState,
             as: .root
         )
     }
 
-    package func parse(_ answer: ProbeBatch.Answer) throws -> Value {
-        let output = SectionedOutput(answer)
-        _ = try output.lines("end")
-        let managers = try output.lines("manager").compactMap(Manager.init(rawValue:))
+    func parse(_ answer: ProbeBatch.Answer) throws -> Value {
+        let output = try SectionedOutput(complete: answer)
+        let managers = try output.lines("manager").compactMap(PackageTool.init(rawValue:))
         let kubernetes = try output.lines("kubernetes").compactMap(Self.row)
         let installed = Self.wanted.filter { name in
             kubernetes.contains { $0.package == name && $0.abbreviation.dropFirst().first == "i" }
@@ -224,7 +177,7 @@ package struct PackageState: Fact {
     }
 
     /// Who holds a lock just now is not relied upon.
-    package func bound(_ value: Value) throws -> JSONValue? {
+    func bound(_ value: Value) throws -> JSONValue? {
         try JSONValue(encoding: ["held": value.held, "installed": value.installed])
     }
 }

@@ -1,23 +1,21 @@
-package import ClusterModel
-package import RemoteShell
-package import RunEngine
+import ClusterModel
+import RunEngine
 
 /// `preflight.ports`: the ports of a host's role are free, or held by the program they are for.
 ///
 /// Free is what a host needs before it joins, held is how it is afterwards; whether a program that should run does is for
 /// others to say. Any address counts: who listens on the loopback keeps a program from listening everywhere. Sources:
 /// kubernetes.io "Ports and Protocols"; kubeadm's `Port-*` checks.
-package struct CheckPorts: LookingCheck {
-    package static let check = CheckName.ports
-    package static let signature: KindSignature = looking(
-        "The ports of its role are free, or held by the right program"
-    )
+struct CheckPorts: PreflightCheck {
+    static let name = "ports"
+    static let title = "Ports"
+    static let summary = "The ports of its role are free, or held by the right program"
 
-    package func concerns(_ host: Host, in cluster: Cluster) -> Bool { true }
+    func concerns(_ host: Host, in cluster: Cluster) -> Bool { true }
 
-    package func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(PortListeners(), on: target.name)] }
+    func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(PortListeners(), on: target.name)] }
 
-    package func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
+    func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
         let state = try await facts.read(PortListeners(), on: host.name)
         if let problem = state.problem {
             return .fail(
@@ -90,15 +88,15 @@ package struct CheckPorts: LookingCheck {
 }
 
 /// Who listens on which TCP port of a host.
-package struct PortListeners: Fact {
-    package static let name = "host.listeners"
+struct PortListeners: Fact {
+    static let name = "host.listeners"
 
-    package init() {}
+    init() {}
 
-    package struct Program: Codable, Sendable, Hashable {
+    struct Program: Codable, Sendable, Hashable {
         /// As the kernel has it: 15 bytes at most.
-        package let name: String
-        package let pid: Int
+        let name: String
+        let pid: Int
 
         /// Whether it is one of the programs, or goes by one's name and a suffix (`etcd-3.5`).
         ///
@@ -109,12 +107,12 @@ package struct PortListeners: Fact {
         }
     }
 
-    package struct Listener: Codable, Sendable, Hashable {
+    struct Listener: Codable, Sendable, Hashable {
         /// `*` for all addresses of both families.
-        package let address: String
-        package let port: Int
+        let address: String
+        let port: Int
         /// Several when they share the socket; none when the kernel itself listens.
-        package let programs: [Program]
+        let programs: [Program]
 
         /// Whether a connection to an address of the host ends here; a name may stand for any address.
         func answers(on wanted: String) -> Bool {
@@ -127,29 +125,20 @@ package struct PortListeners: Fact {
         }
     }
 
-    package struct Value: Codable, Sendable, Hashable {
-        package let listeners: [Listener]
+    struct Value: Codable, Sendable, Hashable {
+        let listeners: [Listener]
         /// Why they are not known.
-        package let problem: String?
+        let problem: String?
     }
 
-    package var command: RemoteCommand {
+    var command: RemoteCommand {
         RemoteCommand(
-            """
-            echo '[listening]'
-            if command -v ss >/dev/null 2>&1; then
-                timeout 5 ss -Hltnp 2>/dev/null || echo "problem ss ended with $?"
-            else
-                echo 'problem there is no ss'
-            fi
-            echo '[end]'
-            """
+            Script.portListeners
         )
     }
 
-    package func parse(_ answer: ProbeBatch.Answer) throws -> Value {
-        let output = SectionedOutput(answer)
-        _ = try output.lines("end")
+    func parse(_ answer: ProbeBatch.Answer) throws -> Value {
+        let output = try SectionedOutput(complete: answer)
         let lines = try output.lines("listening")
         return Value(
             listeners: lines.compactMap(Self.listener),
@@ -180,5 +169,5 @@ package struct PortListeners: Fact {
     }
 
     /// Nothing is ever changed because of it.
-    package func bound(_ value: Value) throws -> JSONValue? { nil }
+    func bound(_ value: Value) throws -> JSONValue? { nil }
 }

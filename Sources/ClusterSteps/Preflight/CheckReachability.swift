@@ -1,19 +1,19 @@
-package import ClusterModel
-import RemoteShell
-package import RunEngine
+import ClusterModel
+import RunEngine
 
 /// `preflight.reachability`: a host really gets through to every port of the others that it will need (`DialPlan`).
 ///
 /// "Connection refused" shows that the way is open and nobody listens yet; where the other host itself says that somebody
 /// does, a firewall refused. No answer, or "No route to host", is a firewall as well. What fails is reported on the host that dialled. A
 /// host that cannot be asked over SSH is remarked on and hides nothing about others. VRRP is no TCP and cannot be dialled.
-package struct CheckReachability: LookingCheck {
-    package static let check = CheckName.reachability
-    package static let signature: KindSignature = looking("Every port that it will need on other hosts, really dialled")
+struct CheckReachability: PreflightCheck {
+    static let name = "reachability"
+    static let title = "Connections between hosts"
+    static let summary = "Every port that it will need on other hosts, really dialled"
 
-    package func concerns(_ host: Host, in cluster: Cluster) -> Bool { true }
+    func concerns(_ host: Host, in cluster: Cluster) -> Bool { true }
 
-    package func facts(on target: StepTarget) -> [FactRequest] {
+    func facts(on target: StepTarget) -> [FactRequest] {
         guard let host = target.host else { return [] }
         let plan = DialPlan(of: host, in: target.cluster)
         return [FactRequest(DialledPorts(plan), on: host.name)]
@@ -33,7 +33,7 @@ package struct CheckReachability: LookingCheck {
         return cluster.hosts.filter { names.contains($0.name) || holders.contains($0.name) }
     }
 
-    package func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
+    func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
         let plan = DialPlan(of: host, in: facts.cluster)
         guard !plan.dials.isEmpty else { return .ok("it needs no port of another host") }
         let own = try await facts.read(DialledPorts(plan), on: host.name)

@@ -1,15 +1,14 @@
-package import ClusterModel
-package import RunEngine
+import ClusterModel
+import RunEngine
 
 /// `preflight.resolution`: the names that Kubernetes relies on lead where they should.
 ///
 /// The kubelet takes its node's address from its own name when nobody tells it one, so a wrong entry makes a node with a wrong
 /// address. Sources: kubelet, `nodestatus.NodeAddress` and `dns.Configurer`; kubeadm, `HostnameCheck` (a warning only).
-package struct CheckResolution: LookingCheck {
-    package static let check = CheckName.resolution
-    package static let signature: KindSignature = looking(
-        "Own name, localhost, the API's name, nameservers and search list"
-    )
+struct CheckResolution: PreflightCheck {
+    static let name = "resolution"
+    static let title = "Name resolution"
+    static let summary = "Own name, localhost, the API's name, nameservers and search list"
 
     /// Source: resolv.conf(5), MAXNS; kubelet, `MaxDNSNameservers`.
     static let mostNameservers = 3
@@ -20,13 +19,13 @@ package struct CheckResolution: LookingCheck {
     /// Source: kubelet, `MaxDNSSearchListChars`.
     static let longestSearchList = 2048
 
-    package func concerns(_ host: Host, in cluster: Cluster) -> Bool { true }
+    func concerns(_ host: Host, in cluster: Cluster) -> Bool { true }
 
-    package func facts(on target: StepTarget) -> [FactRequest] {
+    func facts(on target: StepTarget) -> [FactRequest] {
         [FactRequest(NameResolution(paths: target.cluster.paths), on: target.name)]
     }
 
-    package func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
+    func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
         let value = try await facts.read(NameResolution(paths: facts.cluster.paths), on: host.name)
         var failed: [Finding] = []
         var doubted: [Finding] = []
@@ -61,7 +60,7 @@ package struct CheckResolution: LookingCheck {
         let text = worst.map(\.text).joined(separator: "; ")
         let more = failed.isEmpty || doubted.isEmpty ? "" : "; also: " + doubted.map(\.text).joined(separator: "; ")
         guard failed.isEmpty else { return .fail(text + more, remedy: first.remedy) }
-        return .warn("\(text). Next: \(first.remedy)")
+        return .warn(text, remedy: first.remedy)
     }
 
     private struct Finding {

@@ -1,14 +1,15 @@
-package import ClusterModel
-package import RunEngine
+import ClusterModel
+import RunEngine
 
 /// `preflight.runtime`: one container runtime answers, the kubelet means that one, both use one cgroup driver, and both are
 /// started at the next boot.
 ///
 /// A host without a kubelet is one that is yet to be made a node: there a missing runtime is a warning. Source: kubernetes.io
 /// "Container runtimes"; kubeadm's `CRI` and `Service-kubelet`.
-package struct CheckRuntime: LookingCheck {
-    package static let check = CheckName.runtime
-    package static let signature: KindSignature = looking("A container runtime that answers and suits the kubelet")
+struct CheckRuntime: PreflightCheck {
+    static let name = "runtime"
+    static let title = "Container runtime"
+    static let summary = "A container runtime that answers and suits the kubelet"
 
     /// From this minor on a kubelet takes the cgroup driver from a runtime that tells it (containerd 2.0, CRI-O 1.28).
     ///
@@ -16,14 +17,12 @@ package struct CheckRuntime: LookingCheck {
     static let firstThatAsks = 31
     static let containerdTells = ProgramVersion(2, 0, 0)
 
-    package let fix: Bool?
-
-    package func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(ContainerRuntime(), on: target.name)] }
+    func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(ContainerRuntime(), on: target.name)] }
 
     /// External etcd runs without containers.
-    package func concerns(_ host: Host, in cluster: Cluster) -> Bool { host.role == .master || host.role == .worker }
+    func concerns(_ host: Host, in cluster: Cluster) -> Bool { host.role == .master || host.role == .worker }
 
-    package func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
+    func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
         let state = try await facts.read(ContainerRuntime(), on: host.name)
         let used: ContainerRuntime.Socket
         switch Self.choose(state) {

@@ -1,22 +1,21 @@
-package import ClusterModel
-package import RemoteShell
-package import RunEngine
+import ClusterModel
+import RunEngine
 
 /// `preflight.sudo`: commands reach root, with all of root's rights, and will next time too.
 ///
 /// A host where `sudo` refuses at once cannot be read at all and is blocked by that. What is looked for here is what works now
 /// and not later, or only in part.
-package struct CheckSudo: PreflightCheck {
-    package static let check = CheckName.sudo
-    package static let signature: KindSignature = described("Root is reached without a question, with all its rights")
-    package let fix: Bool?
+struct CheckSudo: PreflightCheck {
+    static let name = "sudo"
+    static let title = "Root"
+    static let summary = "Root is reached without a question, with all its rights"
 
-    package func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(RootAccess(), on: target.name)] }
+    func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(RootAccess(), on: target.name)] }
 
     /// Load balancers too.
-    package func concerns(_ host: Host, in cluster: Cluster) -> Bool { true }
+    func concerns(_ host: Host, in cluster: Cluster) -> Bool { true }
 
-    package func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
+    func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
         let access = try await facts.read(RootAccess(), on: host.name)
         let user = access.login ?? host.ssh.user
         let rule = "\(user) ALL=(root) NOPASSWD: ALL"
@@ -52,22 +51,22 @@ package struct CheckSudo: PreflightCheck {
 }
 
 /// What commands that are sent as root really are on a host.
-package struct RootAccess: Fact {
-    package static let name = "host.root"
+struct RootAccess: Fact {
+    static let name = "host.root"
 
-    package init() {}
+    init() {}
 
-    package struct Value: Codable, Sendable, Hashable {
+    struct Value: Codable, Sendable, Hashable {
         /// Whether the shell could start another program; if not, nothing else is known.
-        package let startsPrograms: Bool
+        let startsPrograms: Bool
         /// The effective user id.
-        package let user: Int
+        let user: Int
         /// Who logged in, when sudo made root of them.
-        package let login: String?
+        let login: String?
         /// What sudo allows that user, a rule each, and `!authenticate` when it never asks.
-        package let rules: [String]
-        package let isInputRecorded: Bool
-        package let missingCapabilities: [String]
+        let rules: [String]
+        let isInputRecorded: Bool
+        let missingCapabilities: [String]
 
         static func withoutPrograms(login: String?) -> Self {
             Self(
@@ -89,22 +88,15 @@ package struct RootAccess: Fact {
         (22, "CAP_SYS_BOOT"),
     ]
 
-    package var command: RemoteCommand {
+    var command: RemoteCommand {
         RemoteCommand(
-            """
-            echo '[user]'; id -u
-            echo '[login]'; echo "${SUDO_USER:-}"
-            echo '[sudo]'; [ -n "${SUDO_USER:-}" ] && LC_ALL=C COLUMNS=4096 sudo -n -l -U "$SUDO_USER" 2>/dev/null
-            echo '[capabilities]'; sed -n 's/^CapEff:[[:space:]]*//p' /proc/self/status
-            echo '[end]'
-            """,
+            Script.rootAccess,
             as: .root
         )
     }
 
-    package func parse(_ answer: ProbeBatch.Answer) throws -> Value {
-        let output = SectionedOutput(answer)
-        _ = try output.lines("end")
+    func parse(_ answer: ProbeBatch.Answer) throws -> Value {
+        let output = try SectionedOutput(complete: answer)
         let login = try output.line("login")
         // Under NOEXEC the shell runs, and its own `echo`, but neither id nor sudo.
         guard try !output.lines("user").isEmpty else { return .withoutPrograms(login: login.isEmpty ? nil : login) }

@@ -1,20 +1,20 @@
-package import ClusterModel
-import RemoteShell
-package import RunEngine
+import ClusterModel
+import RunEngine
 
 /// `preflight.swap`: no swap is active, and nothing would bring it back at the next boot.
 ///
 /// A kubelet that is told to run beside swap (`failSwapOn: false`) wants it otherwise, and is left alone. Swap that holds more than
 /// memory has room for is not turned off: the kernel would end processes. Source: kubernetes.io "Swap memory management"; kubelet reads
 /// `/proc/swaps`, so zram counts.
-package struct CheckSwap: PreflightCheck {
-    package static let check = CheckName.swap
-    package static let signature: KindSignature = described("No swap, now and after the next boot")
-    package let fix: Bool?
+struct CheckSwap: FixingCheck {
+    static let name = "swap"
+    static let title = "Swap"
+    static let summary = "No swap, now and after the next boot"
+    @Parameter("true: fix what can be fixed safely") var fix = false
 
-    package func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(SwapState(), on: target.name)] }
+    func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(SwapState(), on: target.name)] }
 
-    package func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
+    func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
         let state = try await facts.read(SwapState(), on: host.name)
         if state.kubeletAllowsSwap { return .ok("the kubelet is configured to work with swap") }
         if !state.active.isEmpty, let memory = state.memory, !memory.hasRoom {
@@ -41,7 +41,7 @@ package struct CheckSwap: PreflightCheck {
         return .fixable(
             now + (causes.isEmpty ? "" : boot),
             changes,
-            RemoteCommand(Self.script, state.units.map(\.name))
+            RemoteCommand(Script.checkSwap, state.units.map(\.name))
         )
     }
 
@@ -93,37 +93,4 @@ package struct CheckSwap: PreflightCheck {
         return changes
     }
 
-    /// `$@` are the units to switch off.
-    ///
-    /// Lines of fstab are found by their third field, tabs or spaces, and kept as comments. As long as fstab has swap, systemd leaves
-    /// swap partitions that it finds by their GPT type alone; their units exist only once it has read fstab again.
-    private static let script: StaticString = """
-        off() {
-            systemctl stop "$1" 2>/dev/null
-            file=/etc/systemd/system/$1
-            [ -e "$file" ] || { systemctl mask "$1"; return; }
-            systemctl disable "$1" || return 1
-            systemctl show -p WantedBy -p RequiredBy "$1" 2>/dev/null | grep -q '=.' || return 0
-            mv "$file" "$file.rollbook-before" && systemctl mask "$1"
-        }
-        tail -n +2 /proc/swaps | awk '{ print $1 }' | while read -r device; do swapoff "$(printf %b "$device")" || exit 1; done || exit 1
-        keep() { [ -e "$1.rollbook-before" ] || cp -a "$1" "$1.rollbook-before"; }
-        swap='$1 !~ /^#/ && $3 == "swap" && $4 !~ /(^|,)noauto(,|$)/'
-        if awk "$swap { found = 1 } END { exit !found }" /etc/fstab; then
-            keep /etc/fstab && cp -a /etc/fstab /etc/fstab.rollbook-new || exit 1
-            awk "$swap"' { print "# rollbook: " $0; next } { print }' /etc/fstab >/etc/fstab.rollbook-new || exit 1
-            sync /etc/fstab.rollbook-new && mv /etc/fstab.rollbook-new /etc/fstab || exit 1
-        fi
-        if grep -q '^ResourceDisk.EnableSwap=y' /etc/waagent.conf 2>/dev/null; then
-            keep /etc/waagent.conf || exit 1
-            sed -i 's/^ResourceDisk.EnableSwap=y.*/ResourceDisk.EnableSwap=n/' /etc/waagent.conf || exit 1
-        fi
-        for unit; do off "$unit" || exit 1; done
-        systemctl daemon-reload 2>/dev/null
-        systemctl list-unit-files --type=swap --no-legend --plain 2>/dev/null | while read -r unit state rest; do
-            [ "$state" = generated ] || continue
-            case $(systemctl show -p SourcePath "$unit" 2>/dev/null) in *fstab) ;; *) off "$unit" || exit 1 ;; esac
-        done || exit 1
-        exit 0
-        """
 }

@@ -1,6 +1,5 @@
-package import ClusterModel
-package import RemoteShell
-package import RunEngine
+import ClusterModel
+import RunEngine
 
 /// `preflight.time`: something keeps the clock right, now and after the next boot, and it agrees with the other hosts' clocks.
 ///
@@ -8,22 +7,23 @@ package import RunEngine
 /// for certain only as far as their intervals are apart. What is reported is that certain difference, never more, so a slow
 /// link cannot raise an alarm, and a small difference may go unseen. A clock that differs from most of the others is the one
 /// that is wrong. Sources: timedatectl(1), chronyc(1).
-package struct CheckTime: LookingCheck {
-    package static let check = CheckName.time
-    package static let signature: KindSignature = looking("Clock synchronised, and in agreement with the other hosts")
+struct CheckTime: PreflightCheck {
+    static let name = "time"
+    static let title = "Clocks"
+    static let summary = "Clock synchronised, and in agreement with the other hosts"
 
     /// Source: etcd, `rafthttp`: "prober found high clock drift" begins at 1 s.
     static let warnFrom = Duration.seconds(1)
     /// kubeadm dates its certificates back by 5 min, leases last 15 to 40 s: 5 s is a fault of the clock, and early enough.
     static let failFrom = Duration.seconds(5)
 
-    package func concerns(_ host: Host, in cluster: Cluster) -> Bool { true }
+    func concerns(_ host: Host, in cluster: Cluster) -> Bool { true }
 
-    package func facts(on target: StepTarget) -> [FactRequest] {
+    func facts(on target: StepTarget) -> [FactRequest] {
         target.cluster.hosts.map { FactRequest(HostClock(), on: $0.name) }
     }
 
-    package func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
+    func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
         let own = try await facts.read(HostClock(), on: host.name)
         let others = await SharedReading(facts, of: facts.cluster.hosts.filter { $0.name != host.name }) { _ in
             HostClock()
@@ -109,15 +109,15 @@ package struct CheckTime: LookingCheck {
 }
 
 /// What a host's clock shows, and what keeps it right.
-package struct HostClock: Fact {
-    package static let name = "host.clock"
+struct HostClock: Fact {
+    static let name = "host.clock"
 
-    package init() {}
+    init() {}
 
     /// What a host's clock shows less the controller's uptime, in milliseconds: known only to lie between two values.
-    package struct Offset: Codable, Sendable, Hashable {
-        package let least: Int64
-        package let most: Int64
+    struct Offset: Codable, Sendable, Hashable {
+        let least: Int64
+        let most: Int64
 
         /// How far this clock is ahead of another for certain, negative when it is behind; nil when both may be equal.
         func certainlyAhead(of other: Offset) -> Duration? {
@@ -126,43 +126,29 @@ package struct HostClock: Fact {
         }
     }
 
-    package struct Value: Codable, Sendable, Hashable {
-        package let isSynchronised: Bool
+    struct Value: Codable, Sendable, Hashable {
+        let isSynchronised: Bool
         /// Services that keep a clock right, by the names of their units without `.service`.
-        package let running: [String]
-        package let installed: [String]
-        package let enabled: [String]
+        let running: [String]
+        let installed: [String]
+        let enabled: [String]
         /// The kind of container it is; nil for a machine.
-        package let container: String?
+        let container: String?
         /// nil when nobody noted when the host was asked.
-        package let offset: Offset?
+        let offset: Offset?
     }
 
     /// The clock is looked at last, next to the end of the answer, whose arrival the controller notes.
     ///
     /// The time since the shell's own start is time that the host spent between the question and its look at the clock.
-    package var command: RemoteCommand {
+    var command: RemoteCommand {
         RemoteCommand(
-            """
-            echo '[synchronised]'; timeout 3 timedatectl show -p NTPSynchronized --value 2>/dev/null
-            timeout 2 chronyc -n tracking 2>/dev/null | grep '^Leap status'
-            echo '[units]'
-            timeout 3 systemctl show -p Id,LoadState,ActiveState,UnitFileState chrony chronyd systemd-timesyncd ntpsec ntpd ntp openntpd 2>/dev/null
-            echo '[container]'; systemd-detect-virt --container 2>/dev/null | grep -vx none
-            echo '[ticks]'; getconf CLK_TCK 2>/dev/null
-            echo '[clock]'
-            read -r stat <"/proc/$$/stat"; read -r uptime idle </proc/uptime; now=$(date +%s.%N)
-            set -- ${stat##*) }
-            shift 19
-            echo "$now $uptime $1"
-            echo '[end]'
-            """
+            Script.hostClock
         )
     }
 
-    package func parse(_ answer: ProbeBatch.Answer) throws -> Value {
-        let output = SectionedOutput(answer)
-        _ = try output.lines("end")
+    func parse(_ answer: ProbeBatch.Answer) throws -> Value {
+        let output = try SectionedOutput(complete: answer)
         let said = try output.lines("synchronised")
         let clock = try output.rows("clock").first ?? []
         guard clock.count >= 2, let now = Double(clock[0]) else { throw IncompleteAnswer(section: "clock") }
@@ -211,5 +197,5 @@ package struct HostClock: Fact {
     }
 
     /// Nothing is ever changed because of it, and a clock is another at every reading.
-    package func bound(_ value: Value) throws -> JSONValue? { nil }
+    func bound(_ value: Value) throws -> JSONValue? { nil }
 }

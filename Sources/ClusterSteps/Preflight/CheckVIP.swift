@@ -1,5 +1,4 @@
 package import ClusterModel
-package import RemoteShell
 package import RunEngine
 
 /// `preflight.vip`: the VIP is held once, by a load balancer, and can move after the next boot.
@@ -7,13 +6,14 @@ package import RunEngine
 /// Read on every host, because a neighbour table shows only who answered last: with two holders both answer every request for
 /// the address. Where the inventory has no load balancers, masters may hold it. An address on the loopback (direct routing)
 /// is not held: nobody answers for it. What moves it may run in a container: keepalived, or kube-vip on the masters. Sources: keepalived.conf(5); keepalived#2649.
-package struct CheckVIP: LookingCheck {
-    package static let check = CheckName.vip
-    package static let signature: KindSignature = looking("The VIP is held exactly once, and by a load balancer")
+struct CheckVIP: PreflightCheck {
+    static let name = "vip"
+    static let title = "VIP"
+    static let summary = "The VIP is held exactly once, and by a load balancer"
 
-    package func concerns(_ host: Host, in cluster: Cluster) -> Bool { true }
+    func concerns(_ host: Host, in cluster: Cluster) -> Bool { true }
 
-    package func facts(on target: StepTarget) -> [FactRequest] {
+    func facts(on target: StepTarget) -> [FactRequest] {
         guard let host = target.host, target.cluster.vip != nil else { return [] }
         let fact = HostAddresses(target.cluster.paths)
         guard Self.mayHold(host, in: target.cluster) else { return [FactRequest(fact, on: host.name)] }
@@ -27,7 +27,7 @@ package struct CheckVIP: LookingCheck {
         host.has(cluster.hosts(in: .loadBalancer).isEmpty ? .master : .loadBalancer)
     }
 
-    package func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
+    func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
         let cluster = facts.cluster
         guard let vip = cluster.vip, let address = IPAddress(vip) else {
             return .ok("there is no VIP in the inventory")
@@ -204,29 +204,11 @@ package struct HostAddresses: Fact {
     }
 
     package var command: RemoteCommand {
-        RemoteCommand([BalancingProcess.functions, Self.script], [keepalived])
+        RemoteCommand(Script.hostAddresses, [keepalived])
     }
 
-    /// `$1` the configuration of keepalived.
-    private static let script: StaticString = """
-        echo '[addresses]'
-        if command -v ip >/dev/null 2>&1; then
-            ip -o addr show | while read -r _ link family address _; do echo "$link $address"; done
-        else
-            echo 'no ip'
-        fi
-        echo '[keepalived]'
-        active=$(systemctl is-active keepalived 2>/dev/null)
-        enabled=$(systemctl is-enabled keepalived 2>/dev/null)
-        echo "keepalived ${active:-none} ${enabled:-none}"
-        echo '[configured]'; [ -s "$1" ] && echo yes
-        echo '[processes]'; balancing
-        echo '[end]'
-        """
-
     package func parse(_ answer: ProbeBatch.Answer) throws -> Value {
-        let output = SectionedOutput(answer)
-        _ = try output.lines("end")
+        let output = try SectionedOutput(complete: answer)
         let rows = try output.rows("addresses")
         let keepalived = UnitState(try output.rows("keepalived").first ?? [])
         let movers = BalancingProcess.list(try? output.rows("processes"))?.filter(\.movesVIP) ?? []

@@ -1,45 +1,22 @@
-package import ClusterModel
-package import RemoteShell
-package import RunEngine
+import ClusterModel
+import RunEngine
 
 /// `preflight.versions`: kubelet, kubeadm, kubectl, apiservers, etcd and the runtime go together, on one host and across hosts.
 ///
 /// Source of the skews: kubernetes.io "Version skew policy"; kubeadm's `KubeletVersion` and `ExternalEtcdVersion`.
-package struct CheckVersions: LookingCheck {
-    package static let check = CheckName.versions
-    package static let signature: KindSignature = looking("Versions that go together, on a host and across hosts")
+struct CheckVersions: PreflightCheck {
+    static let name = "versions"
+    static let title = "Versions"
+    static let summary = "Versions that go together, on a host and across hosts"
+    static let isLasting = true
 
-    /// How many minors a kubelet may be older than an apiserver; of a kubelet before 1.25 two.
-    static let kubeletBehind = 3
-    static let firstKubeletThreeBehind = 25
-    /// etcd releases that may lose data silently after a crash.
-    ///
-    /// Source: etcd's announcement of 2022-03-31, "v3.5.[0-2] not recommended for production"; mended in 3.5.3.
-    static let corrupting = ProgramVersion(3, 5, 0)..<ProgramVersion(3, 5, 3)
-    /// etcd 3.6 after an older 3.5 may bring removed members back.
-    ///
-    /// Source: etcd.io/blog/2025/zombie_members_upgrade.
-    static let leastBefore36 = ProgramVersion(3, 5, 26)
-    /// kubeadm's upgrade to this minor brings etcd 3.6.
-    static let firstWithEtcd36 = 34
-    /// Older ones are refused by `ExternalEtcdVersion` of kubeadm's newest patches.
-    static let leastExternal = ProgramVersion(3, 5, 24)
-    /// Source: kubernetes.io "Container runtimes": CRI v1, which a kubelet needs since 1.26, came with containerd 1.6.
-    static let leastContainerd = ProgramVersion(1, 6, 0)
-    /// kubeadm's `ContainerRuntimeVersion`: a warning from 1.35, an error from 1.37.
-    static let nextContainerd = ProgramVersion(2, 0, 0)
-    static let firstWarningOfContainerd = 35
-    static let firstRefusingContainerd = 37
-
-    package let fix: Bool?
-
-    package func facts(on target: StepTarget) -> [FactRequest] {
+    func facts(on target: StepTarget) -> [FactRequest] {
         Self.asked(target.cluster).map { FactRequest(InstalledVersions(target.cluster.paths), on: $0.name) }
     }
 
     private static func asked(_ cluster: Cluster) -> [Host] { cluster.hosts.filter { $0.role != .loadBalancer } }
 
-    package func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
+    func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
         let cluster = facts.cluster
         let own = try await facts.read(InstalledVersions(cluster.paths), on: host.name)
         let all = await SharedReading(facts, of: Self.asked(cluster)) { _ in InstalledVersions(cluster.paths) }
@@ -116,7 +93,7 @@ package struct CheckVersions: LookingCheck {
             )
         }
         if let kubelet = own.kubelet {
-            let behind = kubelet.minor >= firstKubeletThreeBehind ? kubeletBehind : kubeletBehind - 1
+            let behind = SkewRules.allowedLag(ofKubelet: kubelet)
             if kubelet.minor > oldest.minor {
                 verdict.failures.append(
                     (
@@ -165,7 +142,7 @@ package struct CheckVersions: LookingCheck {
         _ minor: Int?,
         _ verdict: inout Verdict
     ) {
-        if corrupting.contains(version) {
+        if SkewRules.corruptingEtcd.contains(version) {
             verdict.failures.append(
                 (
                     "etcd \(version) may lose data silently after a crash (3.5.0 to 3.5.2)",
@@ -176,59 +153,62 @@ package struct CheckVersions: LookingCheck {
         if Set(members.map(\.version.release)).count > 1 {
             verdict.remarks.append("etcd's members are on different minors, an upgrade is unfinished: \(list(members))")
         }
-        if topology == .external, version < leastExternal {
+        if topology == .external, version < SkewRules.leastExternalEtcd {
             verdict.remarks.append(
-                "etcd \(version) is older than \(leastExternal), which kubeadm's newest patches want of an external etcd"
+                "etcd \(version) is older than \(SkewRules.leastExternalEtcd), which kubeadm's newest patches want of an external etcd"
             )
         }
-        let goesTo36 = members.contains { $0.version >= ProgramVersion(3, 6, 0) } || (minor ?? 0) >= firstWithEtcd36 - 1
-        if version < leastBefore36, version.release == "3.5", goesTo36 {
+        let goesTo36 =
+            members.contains { $0.version >= ProgramVersion(3, 6, 0) } || (minor ?? 0) >= SkewRules.firstWithEtcd36 - 1
+        if version < SkewRules.leastEtcdBefore36, version.release == "3.5", goesTo36 {
             verdict.remarks.append(
-                "etcd \(version) is older than \(leastBefore36): going to 3.6 from it may bring removed members back"
+                "etcd \(version) is older than \(SkewRules.leastEtcdBefore36): going to 3.6 from it may bring removed members back"
             )
         }
     }
 
     private static func containerd(_ version: ProgramVersion, _ minor: Int?, _ verdict: inout Verdict) {
-        if version < leastContainerd {
-            verdict.remarks.append("containerd \(version) is older than \(leastContainerd), which has CRI v1")
-        } else if let minor, minor >= firstWarningOfContainerd, version < nextContainerd {
-            let finding = "containerd \(version) is older than \(nextContainerd)"
-            if minor >= firstRefusingContainerd {
+        if version < SkewRules.leastContainerd {
+            verdict.remarks.append("containerd \(version) is older than \(SkewRules.leastContainerd), which has CRI v1")
+        } else if let minor, minor >= SkewRules.firstWarningOfContainerd, version < SkewRules.nextContainerd {
+            let finding = "containerd \(version) is older than \(SkewRules.nextContainerd)"
+            if minor >= SkewRules.firstRefusingContainerd {
                 verdict.failures.append(
                     (
                         "\(finding), which Kubernetes 1.\(minor) refuses",
-                        "upgrade containerd to \(nextContainerd) or later"
+                        "upgrade containerd to \(SkewRules.nextContainerd) or later"
                     )
                 )
             } else {
-                verdict.remarks.append("\(finding): Kubernetes refuses it from 1.\(firstRefusingContainerd) on")
+                verdict.remarks.append(
+                    "\(finding): Kubernetes refuses it from 1.\(SkewRules.firstRefusingContainerd) on"
+                )
             }
         }
     }
 }
 
 /// The versions of what Kubernetes is made of on a host; nil of what is not there, or does not say.
-package struct InstalledVersions: Fact {
-    package static let name = "host.versions"
+struct InstalledVersions: Fact {
+    static let name = "host.versions"
     private let kubernetes: String
 
-    package init(_ paths: ClusterPaths) { kubernetes = paths.kubernetes }
+    init(_ paths: ClusterPaths) { kubernetes = paths.kubernetes }
 
-    package struct Value: Codable, Sendable, Hashable {
-        package let kubelet: ProgramVersion?
-        package let kubeadm: ProgramVersion?
-        package let kubectl: ProgramVersion?
+    struct Value: Codable, Sendable, Hashable {
+        let kubelet: ProgramVersion?
+        let kubeadm: ProgramVersion?
+        let kubectl: ProgramVersion?
         /// By the image of its manifest.
-        package let apiserver: ProgramVersion?
+        let apiserver: ProgramVersion?
         /// By the image of its manifest, and without one by the program.
-        package let etcd: ProgramVersion?
-        package let containerd: ProgramVersion?
-        package let crio: ProgramVersion?
+        let etcd: ProgramVersion?
+        let containerd: ProgramVersion?
+        let crio: ProgramVersion?
         /// What is there, but says no version.
-        package let unclear: [String]
+        let unclear: [String]
         /// Files that compete with the manifests; nil when there are none.
-        package let copies: [ManifestCopy]?
+        let copies: [ManifestCopy]?
 
         var said: String {
             let all: [(String, ProgramVersion?)] = [
@@ -243,31 +223,15 @@ package struct InstalledVersions: Fact {
     /// `$1` is kubeadm's folder.
     ///
     /// Nothing is asked of a server; a program that hangs costs a second or two.
-    package var command: RemoteCommand {
+    var command: RemoteCommand {
         RemoteCommand(
-            [ManifestCopy.functions, Self.script],
+            Script.installedVersions,
             [kubernetes]
         )
     }
 
-    private static let script: StaticString = """
-        echo '[kubelet]'; command -v kubelet && timeout 2 kubelet --version 2>/dev/null
-        echo '[kubeadm]'; command -v kubeadm && timeout 2 kubeadm version -o short 2>/dev/null
-        echo '[kubectl]'; command -v kubectl && timeout 1 kubectl version --client 2>/dev/null
-        for m in kube-apiserver etcd; do
-            echo "[$m-image]"
-            sed -n 's/^[[:space:]]*image:[[:space:]]*//p' "$1/manifests/$m.yaml" 2>/dev/null
-        done
-        echo '[manifests]'; manifests "$1/manifests"
-        echo '[etcd]'; command -v etcd && timeout 1 etcd --version 2>/dev/null
-        echo '[containerd]'; command -v containerd && timeout 1 containerd --version 2>/dev/null
-        echo '[crio]'; command -v crio && timeout 1 crio --version 2>/dev/null | head -n 3
-        echo '[end]'
-        """
-
-    package func parse(_ answer: ProbeBatch.Answer) throws -> Value {
-        let output = SectionedOutput(answer)
-        _ = try output.lines("end")
+    func parse(_ answer: ProbeBatch.Answer) throws -> Value {
+        let output = try SectionedOutput(complete: answer)
         func version(_ section: String) throws -> ProgramVersion? {
             try output.lines(section).lazy.compactMap(ProgramVersion.init(in:)).first
         }

@@ -1,14 +1,13 @@
-package import ClusterModel
-package import RemoteShell
+import ClusterModel
 import RunEngine
 
 /// The container runtimes of a host, and what its kubelet expects of one.
-package struct ContainerRuntime: Fact {
-    package static let name = "host.runtime"
+struct ContainerRuntime: Fact {
+    static let name = "host.runtime"
 
-    package init() {}
+    init() {}
 
-    package enum Kind: String, Codable, Sendable, Hashable, CaseIterable {
+    enum Kind: String, Codable, Sendable, Hashable, CaseIterable {
         case containerd, crio, dockerd
 
         var spoken: String {
@@ -34,76 +33,43 @@ package struct ContainerRuntime: Fact {
         }
     }
 
-    package struct Socket: Codable, Sendable, Hashable {
-        package let path: String
-        package let kind: Kind
+    struct Socket: Codable, Sendable, Hashable {
+        let path: String
+        let kind: Kind
         /// There is a crictl, and it asked.
-        package let wasAsked: Bool
+        let wasAsked: Bool
         /// What crictl says when it gets no answer.
-        package let complaint: String?
-        package let version: ProgramVersion?
+        let complaint: String?
+        let version: ProgramVersion?
         /// `systemd` or `cgroupfs`; nil when the runtime does not say.
-        package let driver: String?
+        let driver: String?
     }
 
-    package struct UnitState: Codable, Sendable, Hashable {
-        package let isActive: Bool
-        package let isEnabled: Bool
+    struct UnitState: Codable, Sendable, Hashable {
+        let isActive: Bool
+        let isEnabled: Bool
     }
 
-    package struct Value: Codable, Sendable, Hashable {
-        package let hasKubelet: Bool
-        package let kubelet: ProgramVersion?
+    struct Value: Codable, Sendable, Hashable {
+        let hasKubelet: Bool
+        let kubelet: ProgramVersion?
         /// A path, by the kubelet's flags, else its configuration.
-        package let endpoint: String?
-        package let kubeletDriver: String
-        package let sockets: [Socket]
+        let endpoint: String?
+        let kubeletDriver: String
+        let sockets: [Socket]
         /// By name, without `.service`; only units that there are.
-        package let unitStates: [String: UnitState]
+        let unitStates: [String: UnitState]
     }
 
     /// Changes nothing; each question ends after a second or two.
-    package var command: RemoteCommand {
+    var command: RemoteCommand {
         RemoteCommand(
-            """
-            echo '[kubelet]'; command -v kubelet >/dev/null && { echo installed; timeout 1 kubelet --version 2>/dev/null; }
-            echo '[configuration]'; [ -e /var/lib/kubelet/config.yaml ] && echo present
-            grep -E '^(containerRuntimeEndpoint|cgroupDriver):' /var/lib/kubelet/config.yaml 2>/dev/null
-            echo '[flags]'
-            cat /var/lib/kubelet/kubeadm-flags.env /etc/default/kubelet /etc/sysconfig/kubelet 2>/dev/null | grep -v '^[[:space:]]*#' |
-                tr " '\\"" '\\n\\n\\n' | grep -E '^--(container-runtime-endpoint|cgroup-driver)='
-            sockets=
-            for s in /run/containerd/containerd.sock /run/crio/crio.sock /run/cri-dockerd.sock; do
-                [ -S "$s" ] && sockets="$sockets $s"
-            done
-            echo '[sockets]'; for s in $sockets; do echo "$s"; done
-            echo '[crictl]'
-            set -- $sockets
-            [ $# -le 2 ] && command -v crictl >/dev/null && for s in $sockets; do
-                if said=$(timeout 2 crictl --runtime-endpoint "unix://$s" --timeout 2s version 2>&1); then
-                    echo "$s answers $(echo "$said" | sed -n 's/^RuntimeVersion:[[:space:]]*//p')"
-                else
-                    echo "$s silent $(echo "$said" | tail -n 1)"
-                fi
-            done
-            echo '[units]'
-            timeout 1 systemctl show kubelet.service containerd.service crio.service cri-docker.service \\
-                -p Id,LoadState,ActiveState,UnitFileState 2>/dev/null | awk 'BEGIN { RS = "" } { gsub(/\\n/, " "); print }'
-            echo '[containerd]'
-            command -v containerd >/dev/null && { timeout 1 containerd --version; timeout 1 containerd config dump |
-                grep -E 'runtimes\\.[^.]*\\.options\\]|SystemdCgroup|default_runtime_name' | sed 's/^/: /'; } 2>/dev/null
-            echo '[crio]'
-            command -v crio >/dev/null && { timeout 1 crio --version | sed -n 1,3p
-                cat /etc/crio/crio.conf /etc/crio/crio.conf.d/* | grep -E '^[[:space:]]*cgroup_manager[[:space:]]*='; } 2>/dev/null
-            echo '[docker]'; command -v docker >/dev/null && timeout 1 docker info -f '{{.CgroupDriver}}' 2>/dev/null
-            echo '[end]'
-            """
+            Script.containerRuntime
         )
     }
 
-    package func parse(_ answer: ProbeBatch.Answer) throws -> Value {
-        let output = SectionedOutput(answer)
-        _ = try output.lines("end")
+    func parse(_ answer: ProbeBatch.Answer) throws -> Value {
+        let output = try SectionedOutput(complete: answer)
         var settings: [String: String] = [:]
         for row in try output.rows("configuration") where row.count == 2 {
             settings[row[0].replacing(":", with: "")] = row[1].filter { $0 != "\"" && $0 != "'" }
@@ -204,7 +170,7 @@ package struct ContainerRuntime: Fact {
     }
 
     /// What runs just now, and how a runtime complains, is not relied upon.
-    package func bound(_ value: Value) throws -> JSONValue? {
+    func bound(_ value: Value) throws -> JSONValue? {
         try JSONValue(encoding: [
             "endpoint": [value.endpoint ?? "", value.kubeletDriver],
             "sockets": value.sockets.map { "\($0.path) \($0.driver ?? "")" },

@@ -1,4 +1,4 @@
-package import ClusterModel
+import ClusterModel
 
 /// Whom a host of a cluster must be able to dial, and what for.
 ///
@@ -16,18 +16,18 @@ package import ClusterModel
 /// The API is at the VIP, else at every load balancer, else at every master. Workers are not dialled by workers, so the number
 /// of dials grows with the number of workers, not with its square: 100 workers and 3 masters make 400 of them.
 /// Sources: kubernetes.io "Ports and Protocols"; etcd.io "Clustering Guide".
-package struct DialPlan: Sendable, Hashable {
-    package struct Dial: Sendable, Hashable {
+struct DialPlan: Sendable, Hashable {
+    struct Dial: Sendable, Hashable {
         /// nil for the VIP, which is on whichever host holds it.
-        package let host: HostName?
-        package let address: String
-        package let port: Int
-        package let purpose: String
+        let host: HostName?
+        let address: String
+        let port: Int
+        let purpose: String
     }
 
-    package let dials: [Dial]
+    let dials: [Dial]
 
-    package init(of host: Host, in cluster: Cluster) {
+    init(of host: Host, in cluster: Cluster) {
         func dial(_ hosts: [Host], _ port: Int, _ purpose: String) -> [Dial] {
             hosts.filter { $0.name != host.name }.map {
                 Dial(host: $0.name, address: $0.clusterAddress, port: port, purpose: purpose)

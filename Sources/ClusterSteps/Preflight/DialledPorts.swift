@@ -1,21 +1,20 @@
-package import ClusterModel
-package import RemoteShell
+import ClusterModel
 import RunEngine
 
 /// What became of connections that a host really tried to make.
 ///
 /// They are closed at once, without a byte sent; servers with TLS may log a failed handshake.
-package struct DialledPorts: Fact {
-    package static let name = "host.dialled"
+struct DialledPorts: Fact {
+    static let name = "host.dialled"
 
     /// How long an answer may take.
     static let patience = Duration.seconds(3)
 
     private let plan: DialPlan
 
-    package init(_ plan: DialPlan) { self.plan = plan }
+    init(_ plan: DialPlan) { self.plan = plan }
 
-    package enum Outcome: Codable, Sendable, Hashable {
+    enum Outcome: Codable, Sendable, Hashable {
         case connected, refused, silent
         /// Anything else, in the kernel's words: `No route to host`.
         case failed(String)
@@ -23,16 +22,16 @@ package struct DialledPorts: Fact {
         case untried
     }
 
-    package struct Dialled: Codable, Sendable, Hashable {
-        package let address: String
-        package let port: Int
-        package let outcome: Outcome
+    struct Dialled: Codable, Sendable, Hashable {
+        let address: String
+        let port: Int
+        let outcome: Outcome
     }
 
-    package struct Value: Codable, Sendable, Hashable {
-        package let dialled: [Dialled]
+    struct Value: Codable, Sendable, Hashable {
+        let dialled: [Dialled]
         /// A program that it takes and that is not there.
-        package let missing: String?
+        let missing: String?
 
         func outcome(of dial: DialPlan.Dial) -> Outcome {
             dialled.first { $0.address == dial.address && $0.port == dial.port }?.outcome ?? .untried
@@ -43,44 +42,16 @@ package struct DialledPorts: Fact {
     ///
     /// Below sshd, bash reads `.bashrc` for each command, and `BASH_ENV` everywhere: what people load there may take longer than the
     /// connection may.
-    package var command: RemoteCommand {
+    var command: RemoteCommand {
         RemoteCommand(
-            """
-            echo '[missing]'
-            for program in bash timeout; do
-                command -v "$program" >/dev/null 2>&1 || { echo "$program"; set --; }
-            done
-            echo '[dialled]'
-            export LC_ALL=C
-            unset BASH_ENV
-            dial() {
-                said=$(timeout 3 bash --norc -c 'exec 3<>"/dev/tcp/$0/$1"' "$1" "$2" 2>&1)
-                code=$?
-                said=$(printf '%s\\n' "$said" | tail -n 1)
-                echo "$1 $2 $code ${said##*: }"
-            }
-            begun=$(date +%s)
-            count=0
-            while [ $# -gt 1 ]; do
-                dial "$1" "$2" &
-                shift 2
-                count=$((count + 1))
-                if [ $((count % 128)) -eq 0 ]; then
-                    wait
-                    [ $(($(date +%s) - begun)) -lt 6 ] || break
-                fi
-            done
-            wait
-            echo '[end]'
-            """,
+            Script.dialledPorts,
             plan.dials.flatMap { [$0.address, String($0.port)] },
             as: .login
         )
     }
 
-    package func parse(_ answer: ProbeBatch.Answer) throws -> Value {
-        let output = SectionedOutput(answer)
-        _ = try output.lines("end")
+    func parse(_ answer: ProbeBatch.Answer) throws -> Value {
+        let output = try SectionedOutput(complete: answer)
         let dialled = try output.lines("dialled").compactMap { line -> Dialled? in
             let words = line.split(separator: " ", maxSplits: 3).map(String.init)
             guard words.count >= 3, let port = Int(words[1]), let code = Int(words[2]) else { return nil }
@@ -101,5 +72,5 @@ package struct DialledPorts: Fact {
     }
 
     /// Nothing is ever changed because of it.
-    package func bound(_ value: Value) throws -> JSONValue? { nil }
+    func bound(_ value: Value) throws -> JSONValue? { nil }
 }

@@ -1,13 +1,13 @@
 import ClusterModel
 
 /// A firewall that runs on a host: who may connect to which TCP port, as far as its rules tell.
-package struct HostFirewall: Codable, Sendable, Hashable {
-    package enum Program: String, Codable, Sendable, Hashable { case firewalld, ufw }
+struct HostFirewall: Codable, Sendable, Hashable {
+    enum Program: String, Codable, Sendable, Hashable { case firewalld, ufw }
 
     /// TCP ports, both ends included.
-    package struct PortRange: Codable, Sendable, Hashable {
-        package let first: Int
-        package let last: Int
+    struct PortRange: Codable, Sendable, Hashable {
+        let first: Int
+        let last: Int
 
         /// `6443`, or `30000-32767` with any separator.
         init?(_ text: some StringProtocol, separator: Character) {
@@ -21,7 +21,7 @@ package struct HostFirewall: Codable, Sendable, Hashable {
     }
 
     /// What becomes of connections; the first rule about one decides.
-    package struct Rule: Codable, Sendable, Hashable {
+    struct Rule: Codable, Sendable, Hashable {
         let accepts: Bool
         /// None for all.
         let ports: [PortRange]
@@ -35,8 +35,8 @@ package struct HostFirewall: Codable, Sendable, Hashable {
     }
 
     /// Rules for what comes from some addresses, or in through some interfaces.
-    package struct Zone: Codable, Sendable, Hashable {
-        package let name: String
+    struct Zone: Codable, Sendable, Hashable {
+        let name: String
         let sources: [String]
         let interfaces: [String]
         /// What becomes of connections that no rule is about.
@@ -48,9 +48,9 @@ package struct HostFirewall: Codable, Sendable, Hashable {
         }
     }
 
-    package let program: Program
+    let program: Program
     /// Those in use; the last is for what no other is for.
-    package let zones: [Zone]
+    let zones: [Zone]
 
     /// The zone of connections from an address: that of the address goes before that of the interface.
     func zone(of address: IPAddress, through interface: String?) -> Zone? {

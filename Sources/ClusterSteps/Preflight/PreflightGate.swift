@@ -1,38 +1,27 @@
-package import ClusterModel
-import FoundationEssentials
-package import RunEngine
+import ClusterModel
+import RunEngine
 
 /// `preflight.ready`: the checks find nothing that keeps a host from working; for the way into other runbooks.
 ///
 /// kubeadm looks at almost nothing again when it upgrades. The gate mends nothing: what could be mended closes it like
 /// everything else, and the message names the runbook that mends it.
-package struct PreflightGate: Gate {
-    package static let signature = KindSignature(
-        kind: "preflight.ready",
-        summary: "Preflight finds nothing that must be mended",
-        parameters: [
-            Parameter("checks", .strings, "only these checks, by name (default all)"),
-            Parameter("on", .string, "only these hosts, a selector (default all)"),
-        ]
-    )
+struct PreflightGate: Gate {
+    static let kind = "preflight.ready"
+    static let summary = "Preflight finds nothing that must be mended"
 
-    package let checks: [String]?
-    package let on: String?
+    @Parameter("only these checks, by name (default all)") var checks: [String]?
+    @Parameter("only these hosts, a selector (default all)") var on: String?
 
     /// Every check, as one that only looks.
     private func all() throws -> [any PreflightCheck] {
         let wanted = checks.map(Set.init)
-        let known = Set(PreflightCatalogue.types.map { $0.check.rawValue })
+        let known = Set(StepCatalogue.checks.map { $0.name })
         if let unknown = wanted?.subtracting(known).min() {
             throw OperatorMessage(.invalidInput, "there is no check '\(unknown)'")
         }
-        return try PreflightCatalogue.types.filter { wanted?.contains($0.check.rawValue) ?? true }.map {
-            try Self.make($0)
+        return StepCatalogue.checks.filter { wanted?.contains($0.name) ?? true }.map {
+            $0.init()
         }
-    }
-
-    private static func make<Check: PreflightCheck>(_ type: Check.Type) throws -> any PreflightCheck {
-        try JSONValue.object(["fix": .bool(false)]).decode(type)
     }
 
     private func hosts(in cluster: Cluster) throws -> [Host] {
@@ -42,7 +31,7 @@ package struct PreflightGate: Gate {
         }
     }
 
-    package func facts(in cluster: Cluster) -> [FactRequest] {
+    func facts(in cluster: Cluster) -> [FactRequest] {
         guard let checks = try? all(), let hosts = try? hosts(in: cluster) else { return [] }
         return hosts.flatMap { host in
             checks.filter { $0.concerns(host, in: cluster) }
@@ -50,11 +39,11 @@ package struct PreflightGate: Gate {
         }
     }
 
-    package func evaluate(_ facts: any FactReader) async throws -> GateVerdict {
+    func evaluate(_ facts: any FactReader) async throws -> GateVerdict {
         try await evaluate(facts, on: GateOccasion())
     }
 
-    package func evaluate(_ facts: any FactReader, on occasion: GateOccasion) async throws -> GateVerdict {
+    func evaluate(_ facts: any FactReader, on occasion: GateOccasion) async throws -> GateVerdict {
         var remarks: [String] = []
         var findings: [OperatorMessage] = []
         let checks = try all()
@@ -65,13 +54,13 @@ package struct PreflightGate: Gate {
         for host in hosts {
             for check in checks {
                 let decision = try await check.decide(facts, on: StepTarget(host: host, cluster: facts.cluster))
-                let place = "\(host.name)/\(type(of: check).signature.kind)"
+                let place = "\(host.name)/\(type(of: check).kind)"
                 switch decision {
                 case .noop: continue
-                case .warning(let finding): remarks.append("\(place): \(finding)")
+                case .warning(let finding, let next): remarks.append("\(place): \(finding.followed(by: next))")
                 case .blocked(let message), .blockedUntil(_, let message):
                     findings.append(message.completed(place: place))
-                    isFinal = isFinal || (message.code == .refused && Self.lasting.contains(type(of: check).check))
+                    isFinal = isFinal || (message.code == .refused && type(of: check).isLasting)
                 case .unknown(let kind): findings.append(OperatorMessage(.refused, at: place, "it waits for \(kind)"))
                 case .change: continue
                 }
@@ -96,7 +85,4 @@ package struct PreflightGate: Gate {
             isFinal: isFinal
         )
     }
-
-    /// Checks of what stays as it is until somebody does something.
-    private static let lasting: Set<CheckName> = [.certificates, .hardware, .identity, .os, .versions]
 }

@@ -1,6 +1,4 @@
 import ClusterModel
-import Journal
-import RemoteShell
 import RunEngine
 
 /// The masters and etcd hosts that a restore does without (`--without`), because they are gone.
@@ -100,7 +98,7 @@ struct LostHosts {
         for host in hosts {
             for survivor in survivors {
                 let answer = try await context.connection(to: survivor).run(
-                    RemoteCommand(Self.script, [host.clusterAddress, String(cluster.apiPort), "2379", "2380"])
+                    RemoteCommand(Script.lostHosts, [host.clusterAddress, String(cluster.apiPort), "2379", "2380"])
                 )
                 if answer.succeeded, !answer.output.text.contains("answers") { continue }
                 throw OperatorMessage(
@@ -116,16 +114,4 @@ struct LostHosts {
         }
     }
 
-    /// `$1` address, then ports; says `answers` when anything there does.
-    static let script: StaticString = """
-        ping -c 1 -W 2 "$1" >/dev/null 2>&1 && echo answers &
-        address=$1; shift; case $address in *:*) address="[$address]" ;; esac
-        for port in "$@"; do
-            {
-                curl -sk --noproxy '*' --max-time 3 -o /dev/null "https://$address:$port/"
-                case $? in 6 | 7 | 28 | 127) ;; *) echo answers ;; esac
-            } 2>/dev/null &
-        done
-        wait
-        """
 }

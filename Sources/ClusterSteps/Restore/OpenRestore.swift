@@ -1,44 +1,35 @@
 import BackupStore
 import ClusterModel
-package import Journal
-package import RunEngine
+import RunEngine
 
 /// `restore.open`: proves, before anything is stopped, that a backup can be restored and is this cluster's own.
 ///
 /// Level 3 again, now: the snapshot is restored on the controller into a scratch etcd, with the tools that the restore itself
 /// will use. Identity is compared by cluster id, CA and the UID of kube-system, as far as both sides are known.
-package struct OpenRestore: Step {
-    package static let signature = KindSignature(
-        kind: "restore.open",
-        summary: "Prove that a backup restores, and is of this cluster",
-        parameters: [
-            Parameter("backup", .string, required: true, "the backup's id"),
-            Parameter("confirm", .string, "the cluster's id, typed by who wants this"),
-            Parameter("identity", .string, "age identity file on the controller, for an encrypted backup"),
-            Parameter("poweredOff", .string, "hosts left out (--without) that are known to be off, with commas"),
-        ]
-    )
-    package static let stepClass = StepClass.read
+struct OpenRestore: Step {
+    static let kind = "restore.open"
+    static let summary = "Prove that a backup restores, and is of this cluster"
+    static let stepClass = StepClass.read
 
-    package let backup: String
-    package let confirm: String?
-    package let identity: String?
-    package let poweredOff: String?
+    @Parameter("the backup's id") var backup: String
+    @Parameter("the cluster's id, typed by who wants this") var confirm: String?
+    @Parameter("age identity file on the controller, for an encrypted backup") var identity: String?
+    @Parameter("hosts left out (--without) that are known to be off, with commas") var poweredOff: String?
 
     /// An input that was not given is an empty text.
     private var key: String? { identity.flatMap { $0.isEmpty ? nil : $0 } }
 
-    package struct Output: Codable, Sendable {
-        package let backup: String
-        package let revision: Int64
-        package let keys: Int64
+    struct Output: Codable, Sendable {
+        let backup: String
+        let revision: Int64
+        let keys: Int64
         /// How many a restored etcd has at least, when all leases have run out; nil in runs of earlier releases.
-        package let leastKeys: Int64?
+        let leastKeys: Int64?
         /// Version of the servers when the backup was taken.
-        package let etcd: String
+        let etcd: String
     }
 
-    package func facts(on target: StepTarget) -> [FactRequest] {
+    func facts(on target: StepTarget) -> [FactRequest] {
         target.present(target.cluster.etcdHosts).map {
             FactRequest(EtcdStatus(pki: target.cluster.paths.pki), on: $0.name)
         }
@@ -47,7 +38,7 @@ package struct OpenRestore: Step {
             }
     }
 
-    package func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let outlook = try facts.view((any RestoreOutlook).self)
         let (manifest, level) = try outlook.backup(backup)
         guard manifest.cluster == facts.cluster.id else {
@@ -118,7 +109,7 @@ package struct OpenRestore: Step {
         ])
     }
 
-    package func perform(_ context: StepContext) async throws -> Output {
+    func perform(_ context: StepContext) async throws -> Output {
         let cluster = context.target.cluster
         let lost = LostHosts(context.target)
         guard confirm == cluster.id.text else {
@@ -154,7 +145,7 @@ package struct OpenRestore: Step {
         )
     }
 
-    package func probe(_ context: StepContext) async throws -> Probe {
+    func probe(_ context: StepContext) async throws -> Probe<Output> {
         .notDone(detail: "a backup is simply verified again")
     }
 }

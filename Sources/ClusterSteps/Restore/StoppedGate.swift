@@ -1,17 +1,14 @@
-package import ClusterModel
-package import RunEngine
+import ClusterModel
+import RunEngine
 
 /// `etcd.stopped`: no etcd and no API server runs anywhere, and none will be started.
 ///
 /// Restoring one member while another still runs makes two clusters.
-package struct StoppedGate: Gate {
-    package static let signature = KindSignature(
-        kind: "etcd.stopped",
-        summary: "Every etcd and every API server is stopped, and stays so",
-        parameters: [Parameter("poweredOff", .string, "hosts that are off and are not asked, with commas")]
-    )
+struct StoppedGate: Gate {
+    static let kind = "etcd.stopped"
+    static let summary = "Every etcd and every API server is stopped, and stays so"
 
-    package let poweredOff: String?
+    @Parameter("hosts that are off and are not asked, with commas") var poweredOff: String?
 
     /// Hosts that are to be asked.
     private func present(_ hosts: [Host]) -> [Host] {
@@ -19,14 +16,14 @@ package struct StoppedGate: Gate {
         return hosts.filter { !off.contains($0.name.text) }
     }
 
-    package func facts(in cluster: Cluster) -> [FactRequest] {
+    func facts(in cluster: Cluster) -> [FactRequest] {
         present(cluster.etcdHosts).map { FactRequest(EtcdInstallation(paths: cluster.paths), on: $0.name) }
             + present(cluster.hosts(in: .master)).map {
                 FactRequest(ControlPlanePods(paths: cluster.paths), on: $0.name)
             }
     }
 
-    package func evaluate(_ facts: any FactReader) async throws -> GateVerdict {
+    func evaluate(_ facts: any FactReader) async throws -> GateVerdict {
         let (etcd, masters) = (present(facts.cluster.etcdHosts), present(facts.cluster.hosts(in: .master)))
         var running: [String] = []
         for host in etcd {

@@ -1,38 +1,31 @@
 import ClusterModel
-package import Journal
-import RemoteShell
-package import RunEngine
+import RunEngine
 
 /// `restore.verify`: the restored members are one healthy cluster, and hold what the backup held.
 ///
 /// Members are looked at until all are healthy, and no longer: nobody is served before the API servers start. Keys are counted as the
 /// backup's manifest counts: those that live. Those with a lease may be gone by now: every API server has one in
 /// `/registry/masterleases/` that ends 15 s after it does.
-package struct VerifyRestored: Step {
-    package static let signature = KindSignature(
-        kind: "restore.verify",
-        summary: "Compare what the restored members hold with the backup",
-        parameters: []
-    )
-    package static let stepClass = StepClass.read
+struct VerifyRestored: Step {
+    static let kind = "restore.verify"
+    static let summary = "Compare what the restored members hold with the backup"
+    static let stepClass = StepClass.read
 
-    package init() {}
-
-    package struct Output: Codable, Sendable {
-        package let cluster: String
-        package let revision: Int64
-        package let keys: Int64
+    struct Output: Codable, Sendable {
+        let cluster: String
+        let revision: Int64
+        let keys: Int64
     }
 
-    package func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         .change([
             PlannedChange("compare the keys of all restored members with each other and with the backup (reads only)")
         ])
     }
 
-    package func perform(_ context: StepContext) async throws -> Output {
+    func perform(_ context: StepContext) async throws -> Output {
         guard
-            let opened = try context.resultsOfAllStages(of: OpenRestore.signature.kind).first?.output
+            let opened = try context.resultsOfAllStages(of: OpenRestore.kind).first?.output
                 .decode(OpenRestore.Output.self)
         else { throw OperatorMessage(.stepFailed, "no step of this run says what the backup holds") }
         let cluster = context.target.cluster
@@ -42,7 +35,7 @@ package struct VerifyRestored: Step {
         for host in context.target.present(cluster.etcdHosts) {
             let answer = try await context.connection(to: host).run(
                 RemoteCommand(
-                    [EtcdAccess.functions, "LIMIT=60s; E -w json get '' --prefix --limit=1 | tr -d '\\n'"],
+                    Script.verifyRestored,
                     [cluster.paths.pki]
                 ),
                 limits: CommandLimits(deadline: .seconds(120))
@@ -98,5 +91,5 @@ package struct VerifyRestored: Step {
         }
     }
 
-    package func probe(_ context: StepContext) async throws -> Probe { .notDone(detail: "counting is simply repeated") }
+    func probe(_ context: StepContext) async throws -> Probe<Output> { .notDone(detail: "counting is simply repeated") }
 }

@@ -1,63 +1,32 @@
 import ClusterModel
-package import Journal
-import RemoteShell
-package import RunEngine
+import RunEngine
 
 /// `package.repository`: has a host take Kubernetes' packages from the repository of the minor it is to be upgraded to.
 ///
 /// Every minor has a repository of its own. Where one is configured already only its minor changes, in whatever file it stands: the
 /// host's mirror stays its mirror. The key is fetched anew (they expire), over https only. Only this repository's lists are read again. Source:
 /// kubernetes.io "Changing the Kubernetes package repository".
-package struct ConfigureRepository: Step {
-    package static let signature = KindSignature(
-        kind: "package.repository",
-        summary: "Take Kubernetes' packages from the repository of a version's minor",
-        parameters: [
-            Parameter("version", .kubernetesVersion, required: true, "must be on offer afterwards"),
-            Parameter(
-                "url",
-                .string,
-                "address of the repository, its v1.N becomes the wanted one (default: the host's own)"
-            ),
-        ]
-    )
-    package static let stepClass = StepClass.guarded
-    package static let reversal = Reversal.undoable
+struct ConfigureRepository: Step {
+    static let kind = "package.repository"
+    static let summary = "Take Kubernetes' packages from the repository of a version's minor"
+    static let stepClass = StepClass.guarded
+    static let reversal = Reversal.undoable
 
-    package let version: String
-    package let url: String?
+    @Parameter("must be on offer afterwards") var version: KubernetesVersion
+    @Parameter("address of the repository, its v1.N becomes the wanted one (default: the host's own)") var url: String?
 
-    package init(version: String, url: String? = nil) {
-        self.version = version
-        self.url = url
-    }
-
-    package struct Output: Codable, Sendable {
+    struct Output: Codable, Sendable {
         /// Folder on the host with the files as they were.
-        package let kept: String
+        let kept: String
     }
 
-    private var wanted: KubernetesVersion {
-        get throws {
-            guard let wanted = KubernetesVersion(version) else {
-                throw OperatorMessage(
-                    .usage,
-                    at: "version",
-                    "'\(version)' is not a valid Kubernetes version; expected for example 1.32.4"
-                )
-            }
-            return wanted
-        }
+    private func fact() throws -> KubernetesRepository { KubernetesRepository(for: version) }
+
+    func facts(on target: StepTarget) -> [FactRequest] {
+        [FactRequest(KubernetesRepository(for: version), on: target.name)]
     }
 
-    private func fact() throws -> KubernetesRepository { KubernetesRepository(for: try wanted) }
-
-    package func facts(on target: StepTarget) -> [FactRequest] {
-        [FactRequest(KubernetesRepository(for: KubernetesVersion(version)), on: target.name)]
-    }
-
-    package func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        let wanted = try wanted
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let found = try await facts.read(fact(), on: target.name)
         guard let manager = found.manager else {
             return .blocked(OperatorMessage(.refused, "no supported package manager found (apt-get, dnf or zypper)"))
@@ -65,9 +34,9 @@ package struct ConfigureRepository: Step {
         if let given = given, !given.contains("://") {
             throw OperatorMessage(.usage, at: "url", "'\(given)' is not a valid address of a repository")
         }
-        if isDone(found, wanted) { return .noop("kubeadm \(wanted) is on offer already") }
-        let entry = found.entry(toward: wanted.minor)
-        let new = address(of: entry, manager, wanted)
+        if isDone(found, version) { return .noop("kubeadm \(version) is on offer already") }
+        let entry = found.entry(toward: version.minor)
+        let new = address(of: entry, manager, version)
         if manager != .apt, let key = entry?.key ?? (entry == nil ? new : nil), key.hasPrefix("http:") {
             return .blocked(
                 OperatorMessage(
@@ -87,7 +56,7 @@ package struct ConfigureRepository: Step {
         guard let entry else {
             return .change([
                 PlannedChange(
-                    "configure the package repository of \(wanted.minorText): none is",
+                    "configure the package repository of \(version.release): none is",
                     diff: ["+ \(new)"],
                     commands: [update]
                 )
@@ -97,8 +66,8 @@ package struct ConfigureRepository: Step {
         return .change([
             PlannedChange(
                 isSame
-                    ? "read the package repository again: kubeadm \(wanted) is not among what the host knows of it"
-                    : "take packages from the repository of \(wanted.minorText)",
+                    ? "read the package repository again: kubeadm \(version) is not among what the host knows of it"
+                    : "take packages from the repository of \(version.release)",
                 diff: isSame ? [] : ["  \(entry.file)", "- \(entry.url)", "+ \(new)"],
                 commands: [update]
             )
@@ -107,21 +76,21 @@ package struct ConfigureRepository: Step {
 
     private var given: String? { url.flatMap { $0.isEmpty ? nil : $0 } }
 
-    private func isDone(_ found: KubernetesRepository.Value, _ wanted: KubernetesVersion) -> Bool {
-        guard found.offered.contains(wanted) else { return false }
-        return given.map { given in found.entries.contains { $0.url == Self.address(given, minor: wanted.minor) } }
+    private func isDone(_ found: KubernetesRepository.Value, _ version: KubernetesVersion) -> Bool {
+        guard found.offered.contains(version) else { return false }
+        return given.map { given in found.entries.contains { $0.url == Self.address(given, minor: version.minor) } }
             ?? true
     }
 
     private func address(
         of entry: KubernetesRepository.Entry?,
-        _ manager: KubernetesPackages.Manager,
-        _ wanted: KubernetesVersion
+        _ manager: PackageTool,
+        _ version: KubernetesVersion
     ) -> String {
-        Self.address(given ?? entry?.url ?? Self.official(manager), minor: wanted.minor)
+        Self.address(given ?? entry?.url ?? Self.official(manager), minor: version.minor)
     }
 
-    private static func official(_ manager: KubernetesPackages.Manager) -> String {
+    private static func official(_ manager: PackageTool) -> String {
         "https://pkgs.k8s.io/core:/stable:/v1.0/\(manager == .apt ? "deb" : "rpm")/"
     }
 
@@ -133,26 +102,15 @@ package struct ConfigureRepository: Step {
         }.joined(separator: "/")
     }
 
-    package func perform(_ context: StepContext) async throws -> Output {
-        let wanted = try wanted
+    func perform(_ context: StepContext) async throws -> Output {
         let command = RemoteCommand(
+            Script.configureRepository,
             [
-                PackageManager.functions, RepositoryEntries.functions, RepositoryScript.functions,
-                RepositoryScript.configure,
-            ],
-            [
-                context.run.text, String(wanted.minor), wanted.description,
-                given.map { Self.address($0, minor: wanted.minor) } ?? "",
+                context.run.text, String(version.minor), version.description,
+                given.map { Self.address($0, minor: version.minor) } ?? "",
             ]
         )
-        let outcome = try await context.guarded(command, deadline: PackageManager.patience)
-        guard outcome.exitCode == 0 else {
-            throw OperatorMessage(
-                .stepFailed,
-                outcome.errorText.split(separator: "\n").last.map(String.init) ?? "it ended with \(outcome.exitCode)",
-                state: "Its files are as they were"
-            )
-        }
+        try await context.guarded(command, deadline: PackageManager.patience, state: "Its files are as they were")
         return output(of: context)
     }
 
@@ -160,24 +118,18 @@ package struct ConfigureRepository: Step {
         Output(kept: "/var/lib/rollbook-host/repository/\(context.run.text)")
     }
 
-    package func probe(_ context: StepContext) async throws -> Probe {
+    func probe(_ context: StepContext) async throws -> Probe<Output> {
         let found = try await context.lookAgain().read(fact(), on: context.target.name)
-        guard isDone(found, try wanted) else { return .notDone(detail: "kubeadm \(version) is not on offer") }
-        return .done(output: try JSONValue(encoding: output(of: context)), detail: "kubeadm \(version) is on offer")
+        guard isDone(found, version) else { return .notDone(detail: "kubeadm \(version) is not on offer") }
+        return .done(output: output(of: context), detail: "kubeadm \(version) is on offer")
     }
 
     /// Puts back the files that are still as this run wrote them, and reads the lists of what they name.
-    package func undo(_ output: Output, _ context: StepContext) async throws {
+    func undo(_ output: Output, _ context: StepContext) async throws {
         let command = RemoteCommand(
-            [PackageManager.functions, RepositoryEntries.functions, RepositoryScript.functions, RepositoryScript.undo],
+            Script.configureRepositoryUndo,
             [context.run.text]
         )
-        let outcome = try await context.guarded(command, deadline: .seconds(300))
-        guard outcome.exitCode == 0 else {
-            throw OperatorMessage(
-                .stepFailed,
-                outcome.errorText.split(separator: "\n").last.map(String.init) ?? "it ended with \(outcome.exitCode)"
-            )
-        }
+        try await context.guarded(command, deadline: .seconds(300))
     }
 }

@@ -1,10 +1,10 @@
-package import ClusterModel
+import ClusterModel
 
 /// Where a host stands on its way to a version of the control plane, and what that calls for: the resume map.
 ///
 /// Source of the states: `kubeadm upgrade` killed at each of them on a real cluster. kubeadm is the way out of every one, with the
 /// same command; they differ in what has to be put in order before.
-package enum KubeadmSituation: Sendable, Hashable {
+enum KubeadmSituation: Sendable, Hashable {
     /// The package is to be installed; nothing of the version was begun.
     case packageIsOld
     /// kubeadm is there, every manifest is as before: not begun, or rolled back by kubeadm itself.
@@ -18,7 +18,7 @@ package enum KubeadmSituation: Sendable, Hashable {
     case hopeless(String)
 
     /// Judges a host; `hasEtcd` says whether etcd is one of its static pods.
-    package static func of(
+    static func of(
         _ state: KubeadmState.Value,
         kubeadm: KubernetesVersion?,
         wanted: KubernetesVersion,
@@ -63,7 +63,7 @@ package enum KubeadmSituation: Sendable, Hashable {
     }
 
     /// What is said of it in a plan, before what is going to be done; nil where there is nothing to say.
-    package var remark: String? {
+    var remark: String? {
         switch self {
         case .cutOff(let new) where new.isEmpty: "an earlier upgrade was cut off"
         case .cutOff(let new): "an earlier upgrade was cut off: new are \(new.joined(separator: ", "))"

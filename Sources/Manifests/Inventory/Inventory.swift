@@ -29,6 +29,8 @@ package struct Inventory: Sendable, Hashable {
 
 /// What an inventory takes from its surroundings; given by the caller, so that loading is a pure function.
 package struct InventoryContext: Sendable {
+    /// The names of the checks that `preflight:` may name; nil accepts any.
+    let checks: [String]?
     /// What `~` stands for, absolute.
     package var homeDirectory: String
     /// The login name used when neither the inventory nor `~/.ssh/config` names one, as OpenSSH does.
@@ -40,12 +42,14 @@ package struct InventoryContext: Sendable {
     package var sshDefaults: any SSHDefaults
 
     package init(
+        checks: [String]? = nil,
         homeDirectory: String,
         user: String,
         workingDirectory: String,
         defaultIdentityFiles: [String] = [],
         sshDefaults: any SSHDefaults = NoSSHDefaults()
     ) {
+        self.checks = checks
         self.homeDirectory = homeDirectory
         self.user = user
         self.workingDirectory = workingDirectory

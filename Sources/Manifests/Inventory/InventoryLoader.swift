@@ -37,7 +37,7 @@ package enum InventoryLoader {
         let groups = HostGroups(top, paths: paths)
         let clusterPaths = readClusterPaths(top)
         var (backup, copies) = BackupReader(log: log, paths: paths).read(top)
-        let preflight = readChecks(top)
+        let preflight = readChecks(top, known: context.checks)
         let notify = NotifyReader(log: log, paths: paths).read(top, besides: backup)
         top.finish()
 
@@ -64,11 +64,11 @@ package enum InventoryLoader {
         return (cluster, notify)
     }
 
-    private static func readChecks(_ top: Section) -> [CheckName: CheckPolicy]? {
+    private static func readChecks(_ top: Section, known: [String]?) -> [String: CheckPolicy]? {
         guard let section = top.section("preflight") else { return nil }
-        var policies: [CheckName: CheckPolicy] = [:]
-        for check in CheckName.allCases {
-            guard let wanted = section.section(check.rawValue) else { continue }
+        var policies: [String: CheckPolicy] = [:]
+        for check in known ?? section.allEntries().map(\.key) {
+            guard let wanted = section.section(check) else { continue }
             var policy = CheckPolicy()
             policy.severity = wanted.choice("severity", CheckPolicy.Severity.self)?.value ?? .fail
             policy.fix = wanted.boolean("fix")?.value ?? true

@@ -4,6 +4,7 @@ import RunEngine
 /// Reads `{ uses: kind, with: {…} }` and compares it with the kind's signature.
 struct CallReader {
     enum Sort { case step, gate }
+    enum CheckSelection: String, CaseIterable { case all }
 
     let catalogue: any KindCatalogue
     let references: References
@@ -36,9 +37,54 @@ struct CallReader {
             reportUnknown(kind, sort: sort, own: own, other: sort == .step ? other : wanted)
             return nil
         }
+        return call(kind, signature, with: with, path: path, mark: mark)
+    }
+
+    /// Reads `checks: all`: one stage for each check, so that a failed check does not stop the others on its host.
+    ///
+    /// Each check gets those parameters of `with` that it has.
+    func stages(ofChecks section: Section) -> [RunbookStage] {
+        let (choice, with) = (section.choice("checks", CheckSelection.self), section.section("with"))
+        section.finish()
+        let all = catalogue.allChecks
+        let given = call(
+            Located(value: all.kind, mark: section.mark),
+            all,
+            with: with,
+            path: section.path,
+            mark: section.mark
+        )
+        guard choice != nil else { return [] }
+        return catalogue.checks.map { kind, stage in
+            let names = catalogue.stepSignatures[kind]?.parameters.map(\.name) ?? []
+            let step = StepCall(
+                kind: kind,
+                parameters: given.parameters.filter { names.contains($0.key) },
+                location: given.location
+            )
+            return RunbookStage(
+                name: stage,
+                selector: "all",
+                onFailure: .continue,
+                steps: [step],
+                location: given.location
+            )
+        }
+    }
+
+    private func call(
+        _ kind: Located<String>,
+        _ signature: KindSignature,
+        with: Section?,
+        path: String,
+        mark: Mark
+    ) -> StepCall {
         var parameters: [String: JSONValue] = [:]
         for entry in with?.allEntries() ?? [] {
-            guard let parameter = signature.parameters.first(where: { $0.name == entry.key }) else {
+            guard
+                let parameter = signature.parameters.first(where: { $0.name == entry.key || $0.formerName == entry.key }
+                )
+            else {
                 let names = signature.parameters.map(\.name)
                 log.error(
                     "'\(kind.value)' has no parameter '\(entry.key)'",
@@ -48,7 +94,7 @@ struct CallReader {
                 )
                 continue
             }
-            parameters[entry.key] = value(entry.value, "\(path).with.\(entry.key)", parameter.type)
+            parameters[parameter.name] = value(entry.value, "\(path).with.\(entry.key)", parameter.type)
         }
         for parameter in signature.parameters where parameter.isRequired {
             if with?.has(parameter.name) != true {

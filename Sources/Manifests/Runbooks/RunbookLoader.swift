@@ -31,14 +31,16 @@ package enum RunbookLoader {
         var firstUse: [String: Mark] = [:]
         if !top.has("stages") { top.missing("stages") }
         for (index, node) in top.list("stages").enumerated() {
-            guard let section = Section(node, path: "stages[\(index)]", log: top.log),
-                let stage = StageReader(section, calls: calls).read()
-            else { continue }
-            if let first = firstUse[stage.name] {
-                top.log.error("stage '\(stage.name)' exists twice, first at line \(first.line)", at: section.mark)
+            guard let section = Section(node, path: "stages[\(index)]", log: top.log) else { continue }
+            let found: [RunbookStage?] =
+                section.has("checks") ? calls.stages(ofChecks: section) : [StageReader(section, calls: calls).read()]
+            for case let stage? in found {
+                if let first = firstUse[stage.name] {
+                    top.log.error("stage '\(stage.name)' exists twice, first at line \(first.line)", at: section.mark)
+                }
+                firstUse[stage.name] = firstUse[stage.name] ?? section.mark
+                stages.append(stage)
             }
-            firstUse[stage.name] = firstUse[stage.name] ?? section.mark
-            stages.append(stage)
         }
         if top.has("stages"), stages.isEmpty, !top.log.hasErrors {
             top.log.error("the runbook has no stages", at: top.keyMark("stages"))

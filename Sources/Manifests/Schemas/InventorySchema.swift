@@ -2,21 +2,22 @@ import ClusterModel
 
 /// The keys of inventories; Inventory/README.md says more about each.
 enum InventorySchema {
-    static let top = [
-        SchemaField("format", .raw(["const": .integer(1)]), required: true, "The version of this format."),
-        SchemaField("cluster", .mapping(cluster), required: true, "The cluster as a whole."),
-        SchemaField("ssh", .mapping(ssh), "How to log in to every host."),
-        SchemaField("masters", .list(.mapping(host)), required: true, "Control plane hosts, at least one."),
-        SchemaField("workers", .list(.mapping(host)), "Worker nodes."),
-        SchemaField("loadBalancers", .list(listedHost), "Hosts in front of the API servers, which hold the VIP."),
-        SchemaField("etcd", .list(listedHost), "All etcd members, if etcd does not run on exactly the masters."),
-        SchemaField("paths", .mapping(paths), "Where files are on the hosts."),
-        SchemaField("backup", .mapping(backup), "What the nightly backup saves, keeps and reports."),
-        SchemaField("notify", .mapping(notify), "Where to send notifications about runs."),
-        SchemaField("preflight", .mapping(checks), "Exceptions for preflight checks, by name."),
-    ]
-
-    static let checks = CheckName.allCases.map { SchemaField($0.rawValue, .mapping(check), "One check.") }
+    static func top(checks names: [String]) -> [SchemaField] {
+        let checks = names.map { SchemaField($0, .mapping(check), "One check.") }
+        return [
+            SchemaField("format", .raw(["const": .integer(1)]), required: true, "The version of this format."),
+            SchemaField("cluster", .mapping(cluster), required: true, "The cluster as a whole."),
+            SchemaField("ssh", .mapping(ssh), "How to log in to every host."),
+            SchemaField("masters", .list(.mapping(host)), required: true, "Control plane hosts, at least one."),
+            SchemaField("workers", .list(.mapping(host)), "Worker nodes."),
+            SchemaField("loadBalancers", .list(listedHost), "Hosts in front of the API servers, which hold the VIP."),
+            SchemaField("etcd", .list(listedHost), "All etcd members, if etcd does not run on exactly the masters."),
+            SchemaField("paths", .mapping(paths), "Where files are on the hosts."),
+            SchemaField("backup", .mapping(backup), "What the nightly backup saves, keeps and reports."),
+            SchemaField("notify", .mapping(notify), "Where to send notifications about runs."),
+            SchemaField("preflight", .mapping(checks), "Exceptions for preflight checks, by name."),
+        ]
+    }
 
     static let check = [
         SchemaField("severity", words(CheckPolicy.Severity.self), "How severe its findings are, by default fail."),

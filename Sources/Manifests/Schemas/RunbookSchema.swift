@@ -16,7 +16,7 @@ enum RunbookSchema {
             SchemaField("inputs", .entries(.mapping(input)), "The values that can be set with --set name=value."),
             SchemaField(
                 "stages",
-                .list(.mapping(stage(catalogue: catalogue))),
+                .list(.either([.mapping(stage(catalogue: catalogue)), .mapping(checks(catalogue.allChecks))])),
                 required: true,
                 "In the order in which they run."
             ),
@@ -67,6 +67,10 @@ enum RunbookSchema {
                 "Run in order on each host."
             ),
         ]
+    }
+
+    private static func checks(_ signature: KindSignature) -> [SchemaField] {
+        [SchemaField("checks", .words(["all"]), required: true, signature.summary)] + call(signature).dropFirst()
     }
 
     private static func calls(_ signatures: [String: KindSignature], mayBeBare: Bool) -> SchemaShape {

@@ -78,7 +78,10 @@ indirect enum SchemaShape: Sendable {
 ///
 /// They say less than the loaders: what ties keys to each other is checked by `rollbook` only.
 package enum ManifestSchemas {
-    package static let inventory = document("Rollbook inventory, format 1", InventorySchema.top)
+    /// With the names of preflight's checks.
+    package static func inventory(checks: [String]) -> JSONValue {
+        document("Rollbook inventory, format 1", InventorySchema.top(checks: checks))
+    }
 
     /// With the kinds of the catalogue and their parameters.
     package static func runbook(catalogue: any KindCatalogue) -> JSONValue {

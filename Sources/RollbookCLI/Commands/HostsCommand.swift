@@ -29,7 +29,7 @@ struct HostsScanCommand: AsyncParsableCommand {
         var table = Table(("HOST", .left), ("KEY TYPE", .left), ("FINGERPRINT", .left), ("KNOWN HOSTS SAYS", .left))
         var entries: [JSONValue] = []
         var codes: [ExitCode] = []
-        var words: Set<String> = []
+        var verdicts: [HostKeyVerdict] = []
         for host in hosts {
             do {
                 for offered in try await context.connections.scan(host) {
@@ -41,7 +41,7 @@ struct HostsScanCommand: AsyncParsableCommand {
                     )
                     let print = HostKeyFingerprint(ofKey: offered.key).description
                     let word = Self.word(for: verdict)
-                    words.insert(word)
+                    verdicts.append(verdict)
                     table.add(host.name.text, offered.type, print, word)
                     entries.append(
                         .object([
@@ -61,7 +61,7 @@ struct HostsScanCommand: AsyncParsableCommand {
             try JSONAnswer.print(.object(["v": .integer(1), "keys": .array(entries)]))
         } else {
             Terminal.answer(table.text)
-            if let advice = Self.advice(for: words) { Terminal.answer("\n" + advice) }
+            if let advice = Self.advice(for: verdicts) { Terminal.answer("\n" + advice) }
         }
         if !codes.isEmpty {
             throw CommandEnding(
@@ -80,11 +80,15 @@ struct HostsScanCommand: AsyncParsableCommand {
     }
 
     /// What to do about keys that are not all trusted.
-    private static func advice(for words: Set<String>) -> String? {
-        if words.contains("CHANGED") || words.contains("REVOKED") {
-            return "A host answers with another key than the known one: find out why before anything else."
+    private static func advice(for verdicts: [HostKeyVerdict]) -> String? {
+        for verdict in verdicts {
+            switch verdict {
+            case .trusted, .unknown: continue
+            case .changed, .revoked:
+                return "A host answers with another key than the known one: find out why before anything else."
+            }
         }
-        guard words.contains("not known") else { return nil }
+        guard verdicts.contains(where: { $0 != .trusted }) else { return nil }
         return """
             Compare a fingerprint with one you got another way, then: rollbook hosts trust HOST --fingerprint SHA256:…
             With a list of them: rollbook hosts trust --fingerprints FILE

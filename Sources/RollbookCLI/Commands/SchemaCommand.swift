@@ -17,7 +17,7 @@ struct SchemaCommand: ParsableCommand {
 
     func run() throws {
         switch subject {
-        case .inventory: try JSONAnswer.print(ManifestSchemas.inventory)
+        case .inventory: try JSONAnswer.print(ManifestSchemas.inventory(checks: StepCatalogue.checkNames))
         case .runbook: try JSONAnswer.print(ManifestSchemas.runbook(catalogue: StepRegistry.shipped))
         }
     }

@@ -1,3 +1,4 @@
+import ClusterSteps
 import ClusterModel
 import FoundationEssentials
 import Logging
@@ -66,6 +67,7 @@ struct ClusterContext: Sendable {
     ) throws -> (context: InventoryContext, diagnostics: [Diagnostic]) {
         let configuration = try SSHConfigurationLoader(home: surroundings.home).load()
         let context = InventoryContext(
+            checks: StepCatalogue.checkNames,
             homeDirectory: surroundings.home,
             user: surroundings.user,
             workingDirectory: surroundings.workingDirectory,

@@ -49,7 +49,7 @@ struct PersonAtTerminal: Attendance {
     /// - Throws: `OperatorMessage` with code `refused`.
     func check(_ plan: Plan, _ state: RunState? = nil) throws {
         guard let absence else { return }
-        for step in plan.steps where step.kind == Confirm.signature.kind && state?[step.id]?.isSatisfied != true {
+        for step in plan.steps where step.kind == Confirm.kind && state?[step.id]?.isSatisfied != true {
             let question = try JSONValue.object(step.parameters).decode(Confirm.self)
             if question.answeredBy == nil { throw question.unattended(absence).completed(place: step.id.text) }
         }
@@ -57,7 +57,7 @@ struct PersonAtTerminal: Attendance {
 
     /// Refuses an answer to a question that the plan does not ask.
     func check(answersAreAskedIn plan: Plan) throws(OperatorMessage) {
-        let names = plan.steps.filter { $0.kind == Confirm.signature.kind }.compactMap {
+        let names = plan.steps.filter { $0.kind == Confirm.kind }.compactMap {
             $0.parameters["name"]?.stringValue
         }
         for name in answers.keys.sorted() where !names.contains(name) {

@@ -42,7 +42,11 @@ struct JUnitReport {
             ]
         }
         switch step.decision {
-        case .noop(let reason), .warning(let reason):
+        case .warning(let reason, let next):
+            return [
+                head + ">", "      <system-out>\(escaped(reason.followed(by: next)))</system-out>", "    </testcase>",
+            ]
+        case .noop(let reason):
             return [head + ">", "      <system-out>\(escaped(reason))</system-out>", "    </testcase>"]
         case .change, .unknown, .blocked: return [head + "/>"]
         }

@@ -160,7 +160,7 @@ struct PlanView {
     private func describe(_ step: PlannedStep) -> [String] {
         switch step.decision {
         case .noop(let reason): return ["nothing to do: \(reason)"]
-        case .warning(let reason): return ["WARNING: \(reason)"]
+        case .warning(let reason, let next): return ["WARNING: \(reason.followed(by: next))"]
         case .unknown(let until): return ["known only after \(until)"]
         case .blocked(let message): return ["BLOCKED: \(message.event)"]
         case .change(let changes):

@@ -25,7 +25,7 @@ struct RunDetails {
         if let duration = recorded.duration {
             lines.append("  took      \(RunTime(took: duration, sessions: state.sessions).text)")
         }
-        for step in plan.steps where step.kind == ReportAvailability.signature.kind {
+        for step in plan.steps where step.kind == ReportAvailability.kind {
             let counted = try? state[step.id]?.output?.decode(ReportAvailability.Output.self)
             if let counted { lines.append("  clients   \(counted.text)") }
         }

@@ -47,7 +47,7 @@ struct InputValues: Sendable {
             let type = signature?.parameters.first { $0.name == name }?.type
             result[name] = type == .script ? value : try substitute(value, for: target, as: type)
         }
-        return result
+        return signature?.addingDefaults(to: result) ?? result
     }
 
     private func substitute(

@@ -155,7 +155,7 @@ package struct Planner: Sendable {
         let outlook: PlannedStep.Outlook =
             switch decision {
             case .noop(let reason): .noop(reason: reason)
-            case .warning(let reason): .warning(reason: reason)
+            case .warning(let reason, let next): .warning(reason: reason, next: next)
             case .change(let changes): .change(changes)
             case .unknown(let step): .unknown(until: step)
             case .blockedUntil(let kind, _) where mended.contains(kind): .unknown(until: kind)
@@ -170,7 +170,7 @@ package struct Planner: Sendable {
             parameters: draft.parameters,
             stepClass: traits.stepClass,
             reversal: traits.reversal,
-            takesHostAway: traits.takesHostAway ? true : nil,
+            takesHostAway: traits.isDisruptive ? true : nil,
             outage: traits.isOutage ? true : nil,
             decision: outlook,
             preconditions: outlook.isDecidedLater ? [] : reader.preconditions

@@ -97,8 +97,11 @@ struct StepTurn {
             let complete = message.completed(place: place)
             if state == nil { try record(.refused, complete.event, attempt: attempt) }
             return complete
-        case .noop(let reason), .warning(let reason):
+        case .noop(let reason):
             try record(.skipped, reason, attempt: attempt)
+            return nil
+        case .warning(let reason, let next):
+            try record(.skipped, reason.followed(by: next), attempt: attempt)
             return nil
         case .change, .unknown: break
         }
@@ -118,7 +121,7 @@ struct StepTurn {
             }
             // An earlier attempt of this very step may be what changed it: what there is to do now decides.
             switch stale.decision {
-            case .noop(let reason), .warning(let reason):
+            case .noop(let reason), .warning(let reason, _):
                 try record(.skipped, reason, attempt: attempt)
                 return nil
             case .blocked, .blockedUntil: return stale.message
@@ -127,7 +130,7 @@ struct StepTurn {
         }
         if case .unknown = planned.decision {
             switch await decideNow().decision {
-            case .noop(let reason), .warning(let reason):
+            case .noop(let reason), .warning(let reason, _):
                 try record(.skipped, reason, attempt: attempt)
                 return nil
             case .blocked(let message), .blockedUntil(_, let message):

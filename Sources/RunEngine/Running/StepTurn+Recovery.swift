@@ -52,11 +52,19 @@ extension StepTurn {
         }
     }
 
+    private static func probe(_ step: some Step, _ context: StepContext) async throws -> Probe<JSONValue> {
+        switch try await step.probe(context) {
+        case .done(let output, let detail): .done(output: try JSONValue(encoding: output), detail: detail)
+        case .notDone(let detail): .notDone(detail: detail)
+        case .cannotTell(let detail): .cannotTell(detail: detail)
+        }
+    }
+
     /// Asks the step itself whether its effect is there.
     private func probe(attempt: Int) async throws -> Recovery {
-        let finding: Probe
+        let finding: Probe<JSONValue>
         do {
-            finding = try await typed.probe(context(attempt: attempt, OperationLedger(attaches: true)))
+            finding = try await Self.probe(typed, context(attempt: attempt, OperationLedger(attaches: true)))
         } catch {
             try Task.checkCancellation()
             let message = StepFailure(error, place: place).message

@@ -12,11 +12,35 @@ package struct OperationOutcome: Sendable, Hashable {
 
     package var text: String { String(decoding: output, as: UTF8.self) }
     package var errorText: String { String(decoding: errorOutput, as: UTF8.self) }
+
+    /// Why it failed: its last line on standard error, except the one that `crictl exec` adds.
+    package var reason: String {
+        let line = errorText.split(separator: "\n").last { !$0.contains("command terminated with exit code") }
+        return line.map(String.init) ?? "the script ended with \(exitCode)"
+    }
 }
 
 extension StepContext {
     /// Seconds between two answers of a host about what it runs.
     private static var look: Int64 { 10 }
+
+    /// Runs `command` at most once on the step's host, like `guardedOutcome`, and expects it to succeed.
+    ///
+    /// - Throws: also `OperatorMessage` with code `stepFailed`: the reason that the command printed, with `state` and `next`.
+    @discardableResult
+    package func guarded(
+        _ command: RemoteCommand,
+        part: String = "main",
+        deadline: Duration,
+        state: String? = nil,
+        next: String? = nil
+    ) async throws -> OperationOutcome {
+        let outcome = try await guardedOutcome(command, part: part, deadline: deadline)
+        guard outcome.exitCode == 0 else {
+            throw OperatorMessage(.stepFailed, outcome.reason, state: state, next: next)
+        }
+        return outcome
+    }
 
     /// Runs `command` at most once on the step's host and waits for its end, through lost links.
     ///
@@ -30,7 +54,7 @@ extension StepContext {
     /// - Returns: its exit code and what it printed.
     /// - Throws: `OperatorMessage` with code `outcomeUnknown` when the host was restarted, the process vanished, or it
     ///   still runs at the deadline. `TransportError` with `commandMayHaveStarted` when the link stays lost.
-    package func guarded(
+    package func guardedOutcome(
         _ command: RemoteCommand,
         part: String = "main",
         deadline: Duration,

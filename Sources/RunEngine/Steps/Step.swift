@@ -1,23 +1,12 @@
 package import ClusterModel
-package import Journal
-import RemoteShell
-
-/// What can be taken back of a step.
-package enum Reversal: Sendable, Hashable {
-    case undoable
-    case nothingToUndo
-    case irreversible(reason: String)
-}
+// Steps and facts are written with commands, so whoever imports the engine has them.
+@_exported public import RemoteShell
 
 /// A typed action.
 ///
-/// Its stored properties are its parameters, as runbooks give them under `with:`.
-///
 /// A step file reads top to bottom: parameters, facts, decide, perform, probe, undo.
-package protocol Step: Codable, Sendable {
+package protocol Step: RunbookKind {
     associatedtype Output: Codable & Sendable
-    /// The permanent kind and the parameters it takes: journals and plans refer to it.
-    static var signature: KindSignature { get }
     static var stepClass: StepClass { get }
     static var reversal: Reversal { get }
     /// What the engine has to know of this step; by default what its kind says.
@@ -42,7 +31,7 @@ package protocol Step: Codable, Sendable {
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision
     func perform(_ context: StepContext) async throws -> Output
     /// Answers for an attempt whose outcome is not known.
-    func probe(_ context: StepContext) async throws -> Probe
+    func probe(_ context: StepContext) async throws -> Probe<Output>
     func undo(_ output: Output, _ context: StepContext) async throws
 }
 
@@ -87,7 +76,7 @@ package struct StepTraits: Sendable, Hashable {
     /// Whether it changes what runs on its host, or what will: then the run must own the host (the fence).
     package var changesHost: Bool
     /// Whether its host serves less while it runs: then quorum and the load balancer pair are minded.
-    package var takesHostAway: Bool
+    package var isDisruptive: Bool
     /// Whether it is part of stopping the whole cluster on purpose: then all may be away, and the plan says so.
     package var isOutage: Bool
     /// Nil for a step that is done for its own sake.
@@ -97,14 +86,14 @@ package struct StepTraits: Sendable, Hashable {
         _ stepClass: StepClass,
         _ reversal: Reversal = .nothingToUndo,
         changesHost: Bool? = nil,
-        takesHostAway: Bool = false,
+        isDisruptive: Bool = false,
         isOutage: Bool = false,
         purpose: StepPurpose? = nil
     ) {
         self.stepClass = stepClass
         self.reversal = reversal
         self.changesHost = changesHost ?? (stepClass != .read)
-        self.takesHostAway = takesHostAway
+        self.isDisruptive = isDisruptive
         self.isOutage = isOutage
         self.purpose = purpose
     }
@@ -137,7 +126,7 @@ package enum Decision: Sendable, Hashable {
     /// Nothing to do, and why not.
     case noop(String)
     /// Something is not as it should be, and policy lets it pass: nothing is done about it.
-    case warning(String)
+    case warning(String, next: String? = nil)
     case change([PlannedChange])
     /// It cannot be known before the named step ran.
     case unknown(until: String)
@@ -146,87 +135,10 @@ package enum Decision: Sendable, Hashable {
     case blockedUntil(kind: String, OperatorMessage)
 }
 
-/// One thing a step will do, as a person reads it in the plan.
-package struct PlannedChange: Sendable, Hashable, Codable {
-    package let summary: String
-    /// Lines that begin with `+`, `-` or a space.
-    package let diff: [String]
-    /// The commands it will send, secrets never in them.
-    package let commands: [String]
-
-    package init(_ summary: String, diff: [String] = [], commands: [String] = []) {
-        self.summary = summary
-        self.diff = diff
-        self.commands = commands
-    }
-}
-
 /// The answer to "was it done?" after an outcome was lost.
-package enum Probe: Sendable {
+package enum Probe<Output: Sendable>: Sendable {
     /// It was done; the output is what `perform` would have returned.
-    case done(output: JSONValue, detail: String)
+    case done(output: Output, detail: String)
     case notDone(detail: String)
     case cannotTell(detail: String)
-}
-
-/// A condition on facts.
-package protocol Gate: Codable, Sendable {
-    static var signature: KindSignature { get }
-    func facts(in cluster: Cluster) -> [FactRequest]
-    func evaluate(_ facts: any FactReader) async throws -> GateVerdict
-    /// The verdict where it matters what the plan is about and what the run did: a condition on the hosts just changed (a node is Ready
-    /// at its new version), say.
-    ///
-    /// By default the same as anywhere else.
-    func evaluate(_ facts: any FactReader, on occasion: GateOccasion) async throws -> GateVerdict
-}
-
-extension Gate {
-    package func evaluate(_ facts: any FactReader, on occasion: GateOccasion) async throws -> GateVerdict {
-        try await evaluate(facts)
-    }
-}
-
-/// What a gate may know besides facts.
-package struct GateOccasion: Sendable {
-    /// Hosts of the batch that has just ended, in the order of the inventory; nil when a plan is made or a stage is about to begin.
-    package let batch: [HostName]?
-    /// Hosts that a person left out of the plan (`--without`).
-    package let without: [HostName]
-    /// Hosts that the plan has steps on; nil where it has none on any, and so is about the whole cluster.
-    package let planned: Set<HostName>?
-    /// Nil while a plan is made.
-    let history: RunHistory?
-
-    package init(after batch: [HostName]? = nil, without: [HostName] = [], planned: Set<HostName> = []) {
-        self.init(after: batch, without: without, planned: planned, history: nil)
-    }
-
-    init(after batch: [HostName]?, without: [HostName], planned: Set<HostName>, history: RunHistory?) {
-        self.batch = batch
-        self.without = without
-        self.planned = planned.isEmpty ? nil : planned
-        self.history = history
-    }
-
-    /// What is known of the run's steps of these kinds so far, in plan order.
-    ///
-    /// - Throws: when a recorded output cannot be read back.
-    package func results(of kinds: String...) throws -> [StepResult] {
-        try history?.results(ofKinds: Set(kinds), before: nil, through: .max) ?? []
-    }
-}
-
-package enum GateVerdict: Sendable, Hashable {
-    /// The condition holds; remarks are what a person should know all the same.
-    case open(detail: String, remarks: [String])
-    /// It does not hold; the message names what it waits for.
-    case closed(OperatorMessage)
-    /// It does not hold, and no waiting changes that: a wrong version, a missing file.
-    case refused(OperatorMessage)
-
-    /// Closed, or refused where somebody has to do something first.
-    package static func closed(_ message: OperatorMessage, isFinal: Bool) -> GateVerdict {
-        isFinal ? .refused(message) : .closed(message)
-    }
 }

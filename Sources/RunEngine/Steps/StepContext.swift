@@ -1,5 +1,5 @@
 package import ClusterModel
-package import Journal
+import Journal
 package import RemoteShell
 
 /// What a step may use while it acts.
@@ -114,44 +114,4 @@ package struct PlanSummary: Sendable, Hashable {
     package let program: String
     /// Conditions the run began under.
     package let gates: [PlannedGate]
-}
-
-/// A mistake in the program or in how a step is used; ends with exit code 1.
-package struct StepFault: Error, Sendable, Hashable, CustomStringConvertible {
-    package let description: String
-
-    package init(_ description: String) { self.description = description }
-}
-
-/// Things of the controller that steps need (a backup store, say), handed in by the composition root.
-package struct StepServices: Sendable {
-    private var entries: [ObjectIdentifier: any Sendable] = [:]
-
-    package init() {}
-
-    package mutating func add<Service: Sendable>(_ service: Service) {
-        entries[ObjectIdentifier(Service.self)] = service
-    }
-
-    package func get<Service>(_ type: Service.Type) throws -> Service {
-        guard let service = entries[ObjectIdentifier(type)] as? Service else {
-            throw StepFault("no \(type) was provided to the steps of this run")
-        }
-        return service
-    }
-}
-
-/// Gives each host's one connection.
-package protocol HostConnections: Sendable {
-    func connection(to host: Host) async throws(TransportError) -> any HostConnection
-
-    /// Forgets a connection whose link was lost: the next one is made anew.
-    func drop(_ host: HostName) async
-
-    /// Where tasks run best that only pass bytes between many hosts and memory; nil for anywhere.
-    var executor: (any TaskExecutor)? { get }
-}
-
-extension HostConnections {
-    package var executor: (any TaskExecutor)? { nil }
 }

@@ -5,20 +5,23 @@ package struct StepRegistry: KindCatalogue {
     private var steps: [String: any Step.Type] = [:]
     private var gates: [String: any Gate.Type] = [:]
 
+    package private(set) var stepSignatures: [String: KindSignature] = [:]
+    package private(set) var gateSignatures: [String: KindSignature] = [:]
+    package var checks: [(kind: String, stage: String)] = []
+
     package init() {}
 
     /// - Precondition: no kind is registered twice.
     package mutating func register(_ type: any Step.Type) {
-        precondition(steps.updateValue(type, forKey: type.signature.kind) == nil, "a kind has one implementation")
+        precondition(steps.updateValue(type, forKey: type.kind) == nil, "a kind has one implementation")
+        stepSignatures[type.kind] = type.signature
     }
 
     /// - Precondition: no kind is registered twice.
     package mutating func register(_ type: any Gate.Type) {
-        precondition(gates.updateValue(type, forKey: type.signature.kind) == nil, "a kind has one implementation")
+        precondition(gates.updateValue(type, forKey: type.kind) == nil, "a kind has one implementation")
+        gateSignatures[type.kind] = type.signature
     }
-
-    package var stepSignatures: [String: KindSignature] { steps.mapValues { $0.signature } }
-    package var gateSignatures: [String: KindSignature] { gates.mapValues { $0.signature } }
 
     package func stepType(_ kind: String) throws -> any Step.Type {
         guard let type = steps[kind] else {
@@ -28,25 +31,15 @@ package struct StepRegistry: KindCatalogue {
     }
 
     package func step(_ kind: String, _ parameters: [String: JSONValue]) throws -> any Step {
-        try decode(try stepType(kind), parameters, kind)
+        let type = try stepType(kind)
+        return try type.init(parameters: parameters, signature: stepSignatures[kind] ?? type.signature)
     }
 
     package func gate(_ kind: String, _ parameters: [String: JSONValue]) throws -> any Gate {
         guard let type = gates[kind] else {
             throw OperatorMessage(.stale, at: kind, "this program has no gate of that kind")
         }
-        return try decode(type, parameters, kind)
+        return try type.init(parameters: parameters, signature: gateSignatures[kind] ?? type.signature)
     }
 
-    private func decode<Value: Decodable>(
-        _ type: Value.Type,
-        _ parameters: [String: JSONValue],
-        _ kind: String
-    ) throws
-        -> Value
-    {
-        do { return try JSONValue.object(parameters).decode(type) } catch {
-            throw OperatorMessage(.invalidInput, at: kind, "its parameters do not fit: \(error)")
-        }
-    }
 }

@@ -1,0 +1,30 @@
+import ClusterModel
+import RunEngine
+
+/// The fingerprint of the cluster's CA: which cluster a host belongs to, whatever it is called.
+struct CertificateAuthority: Fact {
+    static let name = "kubernetes.ca"
+    let pki: String
+
+    init(pki: String) { self.pki = pki }
+
+    struct Value: Codable, Sendable, Hashable {
+        /// SHA-256 (hex) of the public key (SPKI, DER), as kubeadm's discovery hash; nil when there is no CA file.
+        let fingerprint: String?
+    }
+
+    var command: RemoteCommand {
+        RemoteCommand(
+            Script.certificateAuthority,
+            [pki]
+        )
+    }
+
+    func parse(_ answer: ProbeBatch.Answer) throws -> Value {
+        let word = answer.text.split(whereSeparator: { $0 == " " || $0 == "\n" }).first.map(String.init) ?? ""
+        let ofNothing = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
+        return Value(fingerprint: word.count == 64 && word != ofNothing ? word : nil)
+    }
+
+    func bound(_ value: Value) throws -> JSONValue? { value.fingerprint.map { .string($0) } }
+}

@@ -1,0 +1,13 @@
+# Lists the files to back up on a master.
+. Backup/collectable-files-common.sh
+
+roots() {
+    printf 't %s\n' "$kube" /var/lib/kubelet/pki /var/lib/kubelet/instance-config.yaml /etc/containerd/conf.d \
+        /etc/containerd/certs.d /etc/crio /etc/crictl.yaml /etc/cni/net.d \
+        /etc/modules-load.d/k8s.conf /etc/sysctl.d/k8s.conf
+    printf 'c %s\n' "$kube/manifests/*.y*ml" /etc/containerd/config.toml /var/lib/kubelet/config.yaml \
+        /var/lib/kubelet/kubeadm-flags.env
+    units kubelet containerd crio; etcd
+}
+required="$kube/manifests $pki/ca.crt $kube/admin.conf"
+. Backup/collectable-files-epilogue.sh

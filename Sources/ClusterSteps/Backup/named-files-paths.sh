@@ -1,0 +1,31 @@
+# `usable PATH`, `small PATH MIB`, and `follow PATH`: the links on the way of a path, and where it really is.
+# shellcheck disable=SC2154 # uses variables of the script that includes it
+# shellcheck disable=SC2221,SC2222 # every line of patterns starts with the empty one, so that tests do not relocate its paths
+usable() {
+    case $1/ in "$data"/*) return 1 ;; esac
+    case $1 in
+        '' |/proc/*|/sys/*|/dev/*|/run/*|/var/run|/var/run/*|/var/lock|/var/log|/var/log/*) return 1 ;;
+        '' |/var/lib/containerd|/var/lib/containerd/*|/var/lib/docker|/var/lib/docker/*) return 1 ;;
+        '' |/etc/ssl/certs|/etc/pki|/etc/ca-certificates|/usr/share/ca-certificates) return 1 ;;
+        '' |/usr/libexec/kubernetes/*) return 1 ;;
+        '' |/etc/hosts|/etc/resolv.conf|/etc/localtime) return 1 ;;
+        '' |/usr/lib/systemd/*) ;; '' |/usr/lib/*|/usr/lib64/*) return 1 ;;
+        /*/*) ;; /bin|/sbin|/lib*) return 1 ;; *) [ -L "$1" ] ;;
+    esac
+}
+small() {
+    find "$1" -xdev -printf '%s\n' 2>/dev/null \
+        | awk -v most="$2" '{ bytes += $1 } NR > 5000 || bytes > most * 1048576 { exit 1 }'
+}
+follow() {
+    rest=$1; at=; hops=0
+    while [ -n "$rest" ] && [ "$hops" -lt 40 ]; do
+        rest=${rest#/}; part=${rest%%/*}; rest=${rest#"$part"}
+        case $part in '' | .) continue ;; ..) at=${at%/*}; continue ;; esac
+        at=$at/$part; [ -L "$at" ] || continue
+        printf '%s\n' "$at"; hops=$((hops + 1)); target=$(readlink "$at"); at=${at%/*}
+        case $target in /*) at= ;; esac
+        rest=$target$rest
+    done
+    printf '%s\n' "$at"
+}

@@ -1,0 +1,155 @@
+package import ClusterModel
+package import RunEngine
+
+/// Every certificate of a host that Kubernetes or etcd uses, as it lies in files and as it is served.
+package struct HostCertificates: Fact {
+    package static let name = "host.certificates"
+
+    /// Folder of certificates, and the one of kubeconfigs and manifests.
+    package let pki: String
+    package let kubernetes: String
+    /// Where etcd listens for its peers.
+    package let address: String
+
+    package init(paths: ClusterPaths, address: String) {
+        pki = paths.pki
+        kubernetes = paths.kubernetes
+        self.address = address
+    }
+
+    package struct Certificate: Codable, Sendable, Hashable {
+        package enum Place: String, Codable, Sendable, Hashable {
+            /// A file of its own.
+            case file
+            /// Within a kubeconfig.
+            case kubeconfig
+            /// What a process answers with.
+            case served
+        }
+
+        package let place: Place
+        /// The file; of a served one, the file it should be.
+        package let path: String
+        /// Of a served one only.
+        package let port: Int?
+        /// nil together when there is something that cannot be read as a certificate.
+        package let notBefore: UTCMoment?
+        package let notAfter: UTCMoment?
+        package let fingerprint: String
+        package let issuer: String
+    }
+
+    /// A process that keeps in memory what was in its kubeconfig when it began.
+    package struct Client: Codable, Sendable, Hashable {
+        package let process: String
+        package let kubeconfig: String
+        /// Seconds by which the file is newer than the process; negative when it is older.
+        package let newerBy: Int64
+    }
+
+    package struct Value: Codable, Sendable, Hashable {
+        package let hasOpenSSL: Bool
+        /// The host's own clock: what its processes judge by.
+        package let now: UTCMoment
+        package let certificates: [Certificate]
+        /// Files that a kubeconfig or a manifest names and that do not exist, with what names them.
+        package let missing: [String: String]
+        package let clients: [Client]
+        /// Names of the authorities whose key is here, such as `ca` and `etcd/ca`: without it nothing is renewed here.
+        package let authorities: [String]
+        /// A renewal was begun here and its end not seen: something may still run with the old ones; nil for none.
+        package var unfinished: String?
+        /// Kubeconfigs of people that are copies of admin.conf, with the same certificate; nil for none.
+        package var copies: [String]?
+    }
+
+    /// Servers are asked all at once and for 4 s at most; each answer is printed in one piece.
+    package var command: RemoteCommand {
+        RemoteCommand(
+            Script.hostCertificates,
+            [pki, kubernetes, address],
+            as: .root
+        )
+    }
+
+    package func parse(_ answer: ProbeBatch.Answer) throws -> Value {
+        let output = try SectionedOutput(complete: answer)
+        guard let now = Int64(try output.line("now")) else { throw IncompleteAnswer(section: "now") }
+        let served = Self.certificates(try output.lines("served")).sorted { ($0.port ?? 0) < ($1.port ?? 0) }
+        // Earlier programs recorded neither part.
+        let copies = (try? output.lines("copies")) ?? []
+        let missing = try output.rows("missing").filter { $0.count == 2 }.map { ($0[0], $0[1]) }
+        return Value(
+            hasOpenSSL: try !output.lines("openssl").isEmpty,
+            now: UTCMoment(seconds: now),
+            certificates: Self.certificates(try output.lines("files")) + served,
+            missing: Dictionary(missing) { first, _ in first },
+            clients: Self.clients(try output.rows("clients")),
+            authorities: try output.lines("keys").map { key in
+                String((key.hasPrefix(pki + "/") ? key.dropFirst(pki.count + 1) : key[...]).dropLast(".key".count))
+            },
+            unfinished: (try? output.lines("unfinished"))?.first,
+            copies: copies.isEmpty ? nil : copies
+        )
+    }
+
+    /// Each process once, and the one that began last: a container that is being replaced may still be there.
+    private static func clients(_ rows: [[String]]) -> [Client] {
+        var found: [String: Client] = [:]
+        for row in rows {
+            guard row.count == 3, let newer = Int64(row[2]), newer < found[row[0]]?.newerBy ?? .max else { continue }
+            found[row[0]] = Client(process: row[0], kubeconfig: row[1], newerBy: newer)
+        }
+        return found.values.sorted { $0.process < $1.process }
+    }
+
+    /// Heads (`file PATH`, `kubeconfig PATH`, `served PORT PATH`), each followed by what openssl said, or by nothing.
+    private static func certificates(_ lines: [String]) -> [Certificate] {
+        var found: [Certificate] = []
+        var head: (place: Certificate.Place, path: String, port: Int?)?
+        var said: [Substring: String] = [:]
+        func close() {
+            guard let head else { return }
+            found.append(
+                Certificate(
+                    place: head.place,
+                    path: head.path,
+                    port: head.port,
+                    notBefore: said["notBefore"].flatMap(moment),
+                    notAfter: said["notAfter"].flatMap(moment),
+                    fingerprint: said.first { $0.key.hasSuffix("ingerprint") }?.value ?? "",
+                    issuer: said["issuer"] ?? ""
+                )
+            )
+        }
+        for line in lines {
+            let words = line.split(separator: " ", maxSplits: 1)
+            if words.count == 2, let place = Certificate.Place(rawValue: String(words[0])) {
+                close()
+                said = [:]
+                let rest = words[1].split(separator: " ", maxSplits: 1)
+                head =
+                    place == .served && rest.count == 2
+                    ? (place, String(rest[1]), Int(rest[0])) : (place, String(words[1]), nil)
+            } else if let equals = line.firstIndex(of: "=") {
+                said[line[..<equals]] = String(line[line.index(after: equals)...])
+            }
+        }
+        close()
+        return found
+    }
+
+    /// OpenSSL's form of a time: `Nov 21 06:55:16 2027 GMT`, the day with a space in front when it has one digit.
+    static func moment(_ text: String) -> UTCMoment? {
+        let months = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"]
+        let words = text.split(separator: " ")
+        guard words.count == 5, words[4] == "GMT", let month = months.firstIndex(of: String(words[0])) else {
+            return nil
+        }
+        func padded(_ text: Substring) -> String { text.count < 2 ? "0\(text)" : String(text) }
+        return UTCMoment("\(words[3])-\(padded("\(month + 1)"))-\(padded(words[1]))T\(words[2])Z")
+    }
+
+    /// Nothing is ever changed because of it, and its clock is another at every reading.
+    package func bound(_ value: Value) throws -> JSONValue? { nil }
+}

@@ -1,0 +1,62 @@
+# Read-only: the fact `host.certificates`, parsed by HostCertificates.
+# shellcheck disable=SC2086 # lists are split into words on purpose
+pki=$1 etc=$2 address=$3
+look() { openssl x509 -noout -startdate -enddate -fingerprint -sha256 -issuer 2>/dev/null; }
+option() { sed -n "s/^ *- --$2=//p" "$etc/manifests/$1.yaml" 2>/dev/null | tr -d '"' | head -n 1; }
+setting() { sed -n "s/^ *$2: *//p" "$1" 2>/dev/null | tr -d "\"'" | head -n 1; }
+current=/var/lib/kubelet/pki/kubelet-client-current.pem
+apiserver=$(option kube-apiserver tls-cert-file); port=$(option kube-apiserver secure-port)
+server=$(option etcd cert-file); peer=$(option etcd peer-cert-file)
+echo '[openssl]'; command -v openssl
+echo '[now]'; date +%s
+echo '[files]'
+for file in "$pki"/*.crt "$pki"/etcd/*.crt "$current"; do
+    [ -e "$file" ] && { echo "file $file"; look <"$file"; }
+done
+for file in admin super-admin controller-manager scheduler kubelet; do
+    file=$etc/$file.conf
+    data=$(setting "$file" client-certificate-data)
+    [ -n "$data" ] && { echo "kubeconfig $file"; printf %s "$data" | base64 -d 2>/dev/null | look; }
+done
+echo '[missing]'
+for file in admin super-admin controller-manager scheduler kubelet; do
+    named=$(setting "$etc/$file.conf" client-certificate)
+    [ -n "$named" ] && [ ! -e "$named" ] && echo "$named $etc/$file.conf"
+done
+[ -n "$apiserver" ] && [ ! -e "$apiserver" ] && echo "$apiserver $etc/manifests/kube-apiserver.yaml"
+for file in $server $peer; do [ -e "$file" ] || echo "$file $etc/manifests/etcd.yaml"; done
+echo '[keys]'
+for key in "$pki"/ca.key "$pki"/front-proxy-ca.key "$pki"/etcd/ca.key; do [ -e "$key" ] && echo "$key"; done
+echo '[unfinished]'; cat /var/lib/rollbook-host/certificates/unfinished 2>/dev/null
+echo '[copies]'
+for file in /root/.kube/config /home/*/.kube/config; do
+    [ ! -L "$file" ] && cmp -s "$etc/admin.conf" "$file" && echo "$file"
+done
+echo '[clients]'
+uptime=$(cut -d. -f1 /proc/uptime); now=$(date +%s); ticks=$(getconf CLK_TCK 2>/dev/null || echo 100)
+for folder in /proc/[0-9]*; do
+    { read -r name <"$folder/comm"; } 2>/dev/null || continue
+    case $name in kube-controller) file=controller-manager ;; kube-scheduler) file=scheduler ;; *) continue ;; esac
+    { read -r stat <"$folder/stat"; } 2>/dev/null || continue
+    [ -e "$etc/$file.conf" ] || continue
+    set -- ${stat##*) }
+    shift 19
+    echo "kube-$file $etc/$file.conf $(($(stat -c %Y "$etc/$file.conf") - (now - uptime + $1 / ticks)))"
+done
+echo '[served]'
+ask() {
+    said=$(timeout 4 openssl s_client -connect "$1" </dev/null 2>/dev/null | look)
+    [ -n "$said" ] && printf 'served %s %s\n%s\n' "${1##*:}" "$2" "$said"
+}
+if command -v openssl >/dev/null && command -v timeout >/dev/null; then
+    kubelet=/var/lib/kubelet/pki/kubelet-server-current.pem
+    [ -e "$kubelet" ] || kubelet=/var/lib/kubelet/pki/kubelet.crt
+    apiserver=${apiserver:-$pki/apiserver.crt}; server=${server:-$pki/etcd/server.crt}; peer=${peer:-$pki/etcd/peer.crt}
+    case $address in *:*) address="[$address]" ;; esac
+    [ -e "$apiserver" ] && ask "127.0.0.1:${port:-6443}" "$apiserver" &
+    [ -d /var/lib/kubelet ] && ask 127.0.0.1:10250 "$kubelet" &
+    [ -e "$server" ] && ask 127.0.0.1:2379 "$server" &
+    [ -e "$peer" ] && ask "$address:2380" "$peer" &
+    wait
+fi
+echo '[end]'

@@ -1,0 +1,25 @@
+# Stops etcd, and keeps the kubelet or systemd from starting it again.
+. Etcd/installed-etcd.sh
+
+[ "$form" != none ] || { echo 'there is neither a manifest nor a unit of etcd' >&2; exit 1; }
+! running || echo 'was running'
+umask 077; mkdir -p "${parked%/*}"
+case $form in
+static-pod)
+    if [ "$source" != "$parked" ]; then
+        for f in "${source%/*}"/*; do
+            if [ "$f" != "$source" ] && grep -qs '^  name: "*etcd"* *$' "$f"; then
+                echo "the kubelet would start etcd again from $f: move that file out of the folder first" >&2; exit 1
+            fi
+        done
+        cp -p -- "$source" "$parked.new" && sync "$parked.new" && mv -T -- "$parked.new" "$parked" \
+            && rm -f -- "$source" && sync "${source%/*}" || exit 1
+    fi ;;
+unit)
+    if systemctl is-enabled -q etcd 2>/dev/null; then : >"${parked%/*}/etcd.was-enabled"; fi
+    systemctl disable -q etcd && systemctl stop etcd || exit 1 ;;
+esac
+i=0; while running; do
+    i=$((i + 1)); [ "$i" -lt 900 ] || { echo 'etcd still runs 90 s after it was told to stop' >&2; exit 1; }
+    sleep 0.1
+done

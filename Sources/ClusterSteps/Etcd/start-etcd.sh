@@ -1,0 +1,22 @@
+# The manifest appears in the kubelet's folder by a rename from a dot file, which the kubelet does not look at.
+. Etcd/installed-etcd.sh
+
+case $form in
+static-pod)
+    if [ "$source" = "$parked" ]; then
+        new=$kubernetes/manifests/.rollbook-etcd.yaml
+        cp -p -- "$parked" "$new" && sync "$new" && mv -T -- "$new" "$kubernetes/manifests/etcd.yaml" \
+            && sync "$kubernetes/manifests" || exit 1
+    fi
+    rm -f -- "$parked" ;;
+unit)
+    if [ -e "${parked%/*}/etcd.was-enabled" ]; then
+        systemctl enable -q etcd && rm -f "${parked%/*}/etcd.was-enabled" || exit 1
+    fi
+    systemctl start --no-block etcd || exit 1 ;;
+*) echo 'there is neither a manifest nor a unit of etcd' >&2; exit 1 ;;
+esac
+i=0; until running; do
+    i=$((i + 1)); [ "$i" -lt 900 ] || { echo 'etcd was not started within 90 s' >&2; exit 1; }
+    sleep 0.1
+done

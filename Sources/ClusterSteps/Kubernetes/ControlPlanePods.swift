@@ -1,0 +1,53 @@
+import ClusterModel
+import RunEngine
+
+/// The three static pods of a master besides etcd: where their manifests are, and whether they run.
+struct ControlPlanePods: Fact {
+    static let name = "controlplane.pods"
+    let kubernetes: String
+
+    init(paths: ClusterPaths) { kubernetes = paths.kubernetes }
+
+    struct Value: Codable, Sendable, Hashable {
+        /// Manifests in the kubelet's folder.
+        let placed: [String]
+        /// Manifests that Rollbook keeps aside.
+        let parked: [String]
+        /// Pods with a process.
+        let running: [String]
+        let kubeletRuns: Bool
+        /// Files that the kubelet would run once the manifests leave; nil when there are none.
+        var copies: [ManifestCopy]?
+
+        var all: [String] { Array(Set(placed + parked)).sorted() }
+
+        /// Why nothing would come of changing or moving a manifest; nil when its kubelet goes by them.
+        func obstacle(in paths: ClusterPaths) -> OperatorMessage? {
+            let (event, next) =
+                if !kubeletRuns {
+                    ("its kubelet does not run, so a manifest that leaves stops nothing", "systemctl start kubelet")
+                } else if let finding = ManifestCopy.finding(copies) {
+                    (finding, ManifestCopy.remedy(copies, in: paths.kubernetes))
+                } else {
+                    ("", "")
+                }
+            return event.isEmpty ? nil : OperatorMessage(.refused, event, state: "Nothing was changed", next: next)
+        }
+    }
+
+    var command: RemoteCommand { RemoteCommand(Script.controlPlanePods, [kubernetes]) }
+
+    func parse(_ answer: ProbeBatch.Answer) throws -> Value {
+        let output = try SectionedOutput(complete: answer)
+        return Value(
+            placed: try output.lines("placed"),
+            parked: try output.lines("parked"),
+            running: try output.lines("running"),
+            kubeletRuns: try !output.lines("kubelet").isEmpty,
+            copies: ManifestCopy.copies(in: output)
+        )
+    }
+
+    /// Which there are; where they are changes with the run's own steps.
+    func bound(_ value: Value) throws -> JSONValue? { .array(value.all.map { .string($0) }) }
+}

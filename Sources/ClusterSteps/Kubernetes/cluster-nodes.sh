@@ -1,0 +1,21 @@
+# Read-only: the fact `kubernetes.nodes`, parsed by ClusterNodes.
+. Kubernetes/kubernetes-list.sh
+
+list /api/v1/nodes 'metadata.annotations spec.taints status.nodeInfo status.conditions status.addresses' '
+    function ended(at) {
+        if (at == "status.conditions" && seen[at ".type"] == "Ready") ready = seen[at ".status"] " " seen[at ".reason"]
+        if (at == "spec.taints") {
+            value = seen[at ".value"]; taints = taints seen[at ".key"] (value == "" ? "" : "=" value) ":" seen[at ".effect"] " "
+        }
+        if (at == "status.addresses") addresses = addresses seen[at ".address"] " "
+        if (at != "") return
+        print "node", seen["metadata.name"], seen["status.nodeInfo.kubeletVersion"], ready,
+            (seen["spec.unschedulable"] == "true" ? "cordoned" : ""), seen["metadata.annotations.rollbook.io/cordoned-by"],
+            taints, addresses
+        ready = taints = addresses = ""
+    }' || exit
+list /apis/coordination.k8s.io/v1/leases 'metadata spec' '
+    function ended(at) {
+        if (at == "") print "lease", seen["metadata.namespace"], seen["metadata.name"], seen["spec.renewTime"]
+    }' || exit
+printf 'clock\t%s\n' "$(date -u +%s)"; echo end

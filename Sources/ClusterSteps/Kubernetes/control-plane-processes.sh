@@ -1,0 +1,17 @@
+# Which processes of a master are its own control plane's.
+#
+# The kernel keeps 15 characters of a name, and `kube-controller` is also how Calico's `kube-controllers` begins. A static pod of the
+# control plane uses its host's network; the API server of another cluster that runs in pods here (vcluster, Kamaji) does not.
+#
+# Defines `is_component DIR`: whether the process of that folder of /proc is one; `component` is then which.
+is_component() {
+    { read -r component <"$1/comm"; } 2>/dev/null || return 1
+    case $component in
+    kube-apiserver | kube-scheduler) ;;
+    kube-controller)
+        component=kube-controller-manager
+        { tr '\0' '\n' <"$1/cmdline"; } 2>/dev/null | grep -Eq "(^|/)$component\$" || return 1 ;;
+    *) return 1 ;;
+    esac
+    [ ! -e "$1/ns/net" ] || [ "$1/ns/net" -ef /proc/self/ns/net ]
+}

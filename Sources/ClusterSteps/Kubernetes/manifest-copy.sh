@@ -1,0 +1,19 @@
+# Defines `manifests FOLDER`: a line for each pod that the kubelet reads there, as `manifest FILE POD PROGRAM` between tabs.
+#
+# Of etcd the data belongs to the program: one for events only is another one.
+manifests() {
+    for f in "$1"/*; do
+        [ -f "$f" ] && [ -r "$f" ] && awk -v file="${f##*/}" '
+            { sub(/\r$/, ""); gsub(/["\047]/, "") }
+            /^ *(#|$)/ { next }
+            /^[^ ]/ { inside = /^metadata:/; deep = 0 }
+            /^kind: *Pod *$/ { known = 1 }
+            inside && match($0, /^ +/) {
+                if (!deep) deep = RLENGTH
+                if (RLENGTH == deep && $1 == "name:") pod = $2
+            }
+            program == "" && /^ *- *(kube-apiserver|kube-controller-manager|kube-scheduler|etcd) *$/ { program = $NF }
+            program == "etcd" && sub(/^ *- *--data-dir=/, "") { program = program " " $0 }
+            END { if (known && pod != "") printf "manifest\t%s\t%s\t%s\n", file, pod, program }' "$f"
+    done
+}

@@ -1,0 +1,61 @@
+import ClusterModel
+import RunEngine
+
+/// `kubernetes.workloads`: what this run evicted runs again elsewhere.
+///
+/// Meant for after a batch. What was broken before, what other people roll out, and what quotas or admission hold back of it is
+/// nothing that waiting for this run would mend: a remark.
+struct WorkloadsGate: Gate {
+    static let kind = "kubernetes.workloads"
+    static let summary = "Workloads that lost pods to this run have as many ready replicas as before"
+
+    func facts(in cluster: Cluster) -> [FactRequest] { KubernetesAPI.facts(in: cluster) }
+
+    func evaluate(_ facts: any FactReader) async throws -> GateVerdict {
+        try await evaluate(facts, on: GateOccasion())
+    }
+
+    func evaluate(_ facts: any FactReader, on occasion: GateOccasion) async throws -> GateVerdict {
+        let evicted = try EvictedWorkloads(
+            try occasion.results(of: CordonNode.kind, DrainNode.kind)
+        )
+        let api = try await KubernetesAPI.chosen(facts)
+        let now = try await facts.read(ClusterWorkloads(api), on: api.master.name).workloads
+        let lacking = evicted.lacking(now)
+        guard lacking.isEmpty else {
+            let pods = try await facts.read(ClusterPods(api), on: api.master.name).pods
+            return .closed(
+                OperatorMessage(
+                    .refused,
+                    Self.list(lacking.map { "\($0.entry) \(Self.reason($0.entry, pods))" }),
+                    next: "kubectl get pods -A --field-selector status.phase=Pending"
+                )
+            )
+        }
+        let others = now.filter { $0.ready < $0.desired }.sorted { $0.workload < $1.workload }
+        return .open(
+            detail: "all \(evicted.count) workloads that lost pods to this run have them again",
+            remarks: others.isEmpty
+                ? [] : ["short of replicas, but not by this run: \(Self.list(others.map(\.description)))"]
+        )
+    }
+
+    /// What its first pod that is not ready waits for.
+    private static func reason(_ entry: WorkloadEntry, _ pods: [PodEntry]) -> String {
+        guard let pod = pods.first(where: { $0.owner == entry.workload && !$0.isReady && !$0.isFinished }) else {
+            return "(no pod is made: kubectl -n \(entry.workload.namespace) get events)"
+        }
+        let state = pod.waiting.isEmpty ? pod.phase : pod.waiting
+        return "(\(pod.name) \(state)\(pod.node.isEmpty ? ", on no node" : ""))"
+    }
+
+    /// Five of them.
+    static func list(_ texts: [String]) -> String {
+        texts.prefix(5).joined(separator: "; ") + (texts.count > 5 ? " and \(texts.count - 5) more" : "")
+    }
+}
+
+extension WorkloadEntry: CustomStringConvertible {
+    /// `ReplicaSet demo/web has 1 of 2 replicas ready`.
+    var description: String { "\(workload) has \(ready) of \(desired) replicas ready" }
+}

@@ -1,0 +1,25 @@
+# Read-only: sets `pm` to the host's package manager, or to nothing. Defines `installed NAME`, which prints its version, and the tests
+# `is_known NAME`, `is_at NAME VERSION` and `is_held NAME`.
+pm=; for p in apt-get dnf zypper; do if command -v "$p" >/dev/null 2>&1; then pm=$p; break; fi; done
+installed() {
+    case $pm in
+    apt-get) dpkg-query -W -f '${db:Status-Status} ${Version}\n' "$1" 2>/dev/null | sed -n 's/^installed //p' ;;
+    *) rpm -q --qf '%{VERSION}-%{RELEASE}\n' "$1" 2>/dev/null | grep '^[0-9]' ;;
+    esac
+}
+is_known() {
+    case $pm in
+    apt-get) case $(dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null) in '' | not-installed | config-files) return 1 ;; esac ;;
+    *) rpm -q "$1" >/dev/null 2>&1 ;;
+    esac
+}
+is_at() { case $(installed "$1") in "$2" | "$2"-*) return 0 ;; esac; return 1; }
+is_held() {
+    case $pm in
+    apt-get) dpkg-query -W -f '${db:Status-Want}\n' "$1" 2>/dev/null | grep -qx hold ;;
+    dnf) { grep -hv '^ *[#!]' "/etc/dnf/plugins/versionlock.list"
+        sed -n 's/^name *= *"\(.*\)"/\1/p' "/etc/dnf/versionlock.toml"; } 2>/dev/null | sed 's/^[0-9]*://' |
+        grep -Eq "^$1(-[0-9].*)?\$" ;;
+    zypper) sed -n 's/^solvable_name:[[:space:]]*//p' "/etc/zypp/locks" 2>/dev/null | grep -qx "$1" ;;
+    esac
+}

@@ -1,0 +1,34 @@
+# Read-only: the fact `host.runtime`, parsed by ContainerRuntime.
+# shellcheck disable=SC2086 # lists are split into words on purpose
+# shellcheck disable=SC2020 # several characters become the same one
+echo '[kubelet]'; command -v kubelet >/dev/null && { echo installed; timeout 1 kubelet --version 2>/dev/null; }
+echo '[configuration]'; [ -e /var/lib/kubelet/config.yaml ] && echo present
+grep -E '^(containerRuntimeEndpoint|cgroupDriver):' /var/lib/kubelet/config.yaml 2>/dev/null
+echo '[flags]'
+cat /var/lib/kubelet/kubeadm-flags.env /etc/default/kubelet /etc/sysconfig/kubelet 2>/dev/null | grep -v '^[[:space:]]*#' |
+    tr " '\"" '\n\n\n' | grep -E '^--(container-runtime-endpoint|cgroup-driver)='
+sockets=
+for s in /run/containerd/containerd.sock /run/crio/crio.sock /run/cri-dockerd.sock; do
+    [ -S "$s" ] && sockets="$sockets $s"
+done
+echo '[sockets]'; for s in $sockets; do echo "$s"; done
+echo '[crictl]'
+set -- $sockets
+[ $# -le 2 ] && command -v crictl >/dev/null && for s in $sockets; do
+    if said=$(timeout 2 crictl --runtime-endpoint "unix://$s" --timeout 2s version 2>&1); then
+        echo "$s answers $(echo "$said" | sed -n 's/^RuntimeVersion:[[:space:]]*//p')"
+    else
+        echo "$s silent $(echo "$said" | tail -n 1)"
+    fi
+done
+echo '[units]'
+timeout 1 systemctl show kubelet.service containerd.service crio.service cri-docker.service \
+    -p Id,LoadState,ActiveState,UnitFileState 2>/dev/null | awk 'BEGIN { RS = "" } { gsub(/\n/, " "); print }'
+echo '[containerd]'
+command -v containerd >/dev/null && { timeout 1 containerd --version; timeout 1 containerd config dump |
+    grep -E 'runtimes\.[^.]*\.options\]|SystemdCgroup|default_runtime_name' | sed 's/^/: /'; } 2>/dev/null
+echo '[crio]'
+command -v crio >/dev/null && { timeout 1 crio --version | sed -n 1,3p
+    cat /etc/crio/crio.conf /etc/crio/crio.conf.d/* | grep -E '^[[:space:]]*cgroup_manager[[:space:]]*='; } 2>/dev/null
+echo '[docker]'; command -v docker >/dev/null && timeout 1 docker info -f '{{.CgroupDriver}}' 2>/dev/null
+echo '[end]'

@@ -1,0 +1,51 @@
+# Read-only: the fact `host.security`, parsed by HostSecurity.
+# shellcheck disable=SC2046,SC2086 # lists are split into words on purpose
+echo '[interface]'; ip -o address show 2>/dev/null | awk -v a="$1" '{ sub("/.*", "", $4); if ($4 == a) print $2 }'
+echo '[firewalld]'
+default=
+if [ "$(firewall-cmd --state 2>/dev/null)" = running ]; then
+    echo running
+    default=$(firewall-cmd --get-default-zone)
+    zones=$(for zone in $(firewall-cmd --get-active-zones | awk '/^[^ ]/ { print $1 }') "$default"; do
+        echo "$zone"; done | sort -u | while read -r zone; do firewall-cmd --zone="$zone" --list-all; done)
+    printf '%s\n' "$zones"
+fi
+echo '[default]'; echo "$default"
+echo '[policies]'
+[ -z "$default" ] || policies=$(firewall-cmd --list-all-policies 2>/dev/null) && printf '%s\n' "$policies"
+echo '[services]'
+asked=' '
+services() {
+    for service; do
+        case $asked in *" $service "*) continue ;; esac
+        asked="$asked$service "
+        told=$(firewall-cmd --info-service="$service" 2>/dev/null)
+        printf '%s\n' "$told"
+        services $(printf '%s\n' "$told" | sed -n 's/^ *includes://p')
+    done
+}
+used=$(printf '%s\n' "$zones" "$policies" | sed -n -e 's/^ *services://p' -e 's/.*service name="\([^"]*\)".*/\1/p')
+services $(printf '%s\n' $used | grep -vxE 'ssh|cockpit|dhcpv6-client|mdns|samba-client|dns|dhcp|http|https|ntp')
+echo '[sets]'
+for set in $(printf '%s\n' "$zones" "$policies" | grep -oE 'ipset(:|=")[^ "]+' | sed 's/^ipset[:="]*//' | sort -u); do
+    firewall-cmd --info-ipset="$set" 2>/dev/null
+done
+echo '[ufw]'
+if grep -qi '^ENABLED=yes' /etc/ufw/ufw.conf 2>/dev/null && systemctl is-active --quiet ufw 2>/dev/null; then
+    echo running
+    grep -h '^DEFAULT_INPUT_POLICY=' /etc/default/ufw
+    sed -n 's/^### tuple ### //p' /etc/ufw/user.rules /etc/ufw/user6.rules 2>/dev/null
+fi
+echo '[nftables]'
+if grep -q '^nf_tables ' /proc/modules 2>/dev/null || [ ! -e /proc/modules ]; then nft list chains 2>/dev/null; fi
+echo '[iptables]'
+if grep -qx filter /proc/net/ip_tables_names 2>/dev/null; then
+    { iptables-legacy -S INPUT || iptables -S INPUT; } 2>/dev/null | grep '^-P'
+fi
+echo '[selinux]'; cat /sys/fs/selinux/enforce 2>/dev/null && echo
+echo '[boot]'; sed -n 's/^SELINUX=//p' /etc/selinux/config 2>/dev/null
+echo '[policy]'; [ -d /sys/fs/selinux/booleans ] && rpm -q container-selinux 2>/dev/null | grep '^container-selinux'
+echo '[haproxy]'; cut -d' ' -f1 /sys/fs/selinux/booleans/haproxy_connect_any 2>/dev/null && echo
+echo '[apparmor]'; cat /sys/module/apparmor/parameters/enabled 2>/dev/null
+echo '[parser]'; command -v apparmor_parser
+echo '[end]'

@@ -1,0 +1,19 @@
+# Read-only: the fact `host.kernel-modules`, parsed by KernelModules.
+# shellcheck disable=SC2010 # these file names have no special characters
+echo '[release]'; uname -r
+echo '[loaded]'; [ -r /proc/modules ] && cut -d' ' -f1 /proc/modules
+echo '[features]'
+grep -qw overlay /proc/filesystems && echo overlay
+[ -d /proc/sys/net/bridge ] && echo br_netfilter
+echo '[builtin]'; sed -n 's#.*/\([^/]*\)\.ko.*#\1#p' "/lib/modules/$(uname -r)/modules.builtin" 2>/dev/null
+echo '[loadable]'
+for m in overlay br_netfilter; do modinfo -n "$m" >/dev/null 2>&1 && echo "$m"; done
+echo '[boot]'
+for f in $(ls /etc/modules-load.d /run/modules-load.d /usr/local/lib/modules-load.d /usr/lib/modules-load.d 2>/dev/null |
+    grep '\.conf$' | sort -u); do
+    for d in /etc /run /usr/local/lib /usr/lib; do
+        [ -e "$d/modules-load.d/$f" ] && { grep -v '^[[:space:]]*[#;]' "$d/modules-load.d/$f"; break; }
+    done
+done
+[ -r /etc/modules ] && grep -v "^[[:space:]]*#" /etc/modules
+echo '[end]'

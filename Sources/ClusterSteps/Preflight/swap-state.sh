@@ -1,0 +1,51 @@
+# Read-only: the fact `host.swap`, parsed by SwapState.
+# shellcheck disable=SC2086 # lists are split into words on purpose
+echo '[active]'; tail -n +2 /proc/swaps 2>/dev/null | awk '{ print $1 }'
+echo '[target]'; systemctl is-enabled swap.target 2>/dev/null
+echo '[fstab]'; awk '$1 !~ /^#/ && $3 == "swap" && $4 !~ /(^|,)noauto(,|$)/' /etc/fstab 2>/dev/null
+echo '[units]'
+origin() { if [ -e "/etc/systemd/system/$1" ]; then printf '%s own\n' "$1"; else printf '%s %s\n' "$1" "$2"; fi; }
+systemctl list-unit-files --type=swap --no-legend --plain 2>/dev/null | while read -r unit state rest; do
+    case $state in
+    masked) ;;
+    enabled | masked-runtime) origin "$unit" installed ;;
+    generated)
+        case $(systemctl show -p SourcePath "$unit" 2>/dev/null) in *fstab) ;; *) printf '%s generated\n' "$unit" ;; esac ;;
+    *)
+        systemctl show -p WantedBy -p RequiredBy "$unit" 2>/dev/null | grep -q '=.' && origin "$unit" installed ;;
+    esac
+done
+makers=$(printf '%s.service\n' zramswap zram-swap zram-config armbian-zram-config dphys-swapfile systemd-swap swapspace)
+printf '%s\n' "$makers" | while read -r unit; do
+    systemctl is-enabled --quiet "$unit" 2>/dev/null && origin "$unit" installed
+done
+grep -lsE '^ExecStart(Pre|Post)?=.*swapon' /etc/systemd/system/*.service /usr/lib/systemd/system/*.service |
+    sed 's#.*/##' | sort -u | grep -vxF "$makers" | while read -r unit; do
+    systemctl is-enabled --quiet "$unit" 2>/dev/null && printf '%s caller\n' "$unit"
+done
+echo '[masked]'
+systemctl list-unit-files --type=swap --no-legend --plain 2>/dev/null | awk '$2 == "masked" { print $1 }'
+echo '[zram]'
+for file in /etc/systemd/zram-generator.conf /usr/local/lib/systemd/zram-generator.conf \
+    /usr/lib/systemd/zram-generator.conf /run/systemd/zram-generator.conf /etc/systemd/zram-generator.conf.d/*.conf \
+    /usr/local/lib/systemd/zram-generator.conf.d/*.conf /usr/lib/systemd/zram-generator.conf.d/*.conf \
+    /run/systemd/zram-generator.conf.d/*.conf; do
+    [ ! -e "$file" ] || { echo "file $file"; sed 's/^/line /' "$file"; }
+done
+echo '[agent]'; grep -ls '^ResourceDisk.EnableSwap=y' /etc/waagent.conf
+echo '[kubelet]'
+units=$(cat /usr/lib/systemd/system/kubelet.service /usr/lib/systemd/system/kubelet.service.d/*.conf \
+    /etc/systemd/system/kubelet.service /etc/systemd/system/kubelet.service.d/*.conf 2>/dev/null | grep -v '^[[:space:]]*#')
+files=$(printf '%s\n' "$units" | sed -n 's/^EnvironmentFile=-\{0,1\}//p')
+said=$(printf '%s\n' "$units"
+    cat $files /var/lib/kubelet/kubeadm-flags.env /etc/default/kubelet /etc/sysconfig/kubelet 2>/dev/null |
+        grep -v '^[[:space:]]*#')
+flag() { printf '%s\n' "$said" | grep -oE -- "--$1[= ][^[:space:]\"'\\\\]+" | tail -n 1 | sed 's/^[^= ]*.//'; }
+folder=$(flag config-dir)
+for config in "$(flag config)" /var/lib/kubelet/config.yaml; do [ ! -r "$config" ] || break; done
+cat "$config" "${folder:-/nowhere}"/*.conf 2>/dev/null | grep -v '^[[:space:]]*#' |
+    grep -oE 'failSwapOn"?:[[:space:]]*"?(true|false)' | tail -n 1
+printf '%s\n' "$said" | grep -oE -- '--fail-swap-on(=[A-Za-z0-9]+)?' | tail -n 1
+echo '[memory]'; awk '$1 == "SwapTotal:" { t = $2 } $1 == "SwapFree:" { f = $2 } $1 == "MemAvailable:" { print $2 }
+    END { print t - f }' /proc/meminfo 2>/dev/null
+echo '[end]'

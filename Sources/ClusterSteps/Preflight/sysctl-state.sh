@@ -1,0 +1,28 @@
+# Read-only: the fact `host.sysctl`, parsed by SysctlState.
+# shellcheck disable=SC2010 # these file names have no special characters
+echo '[live]'
+for key in "$@"; do
+    file=/proc/sys/$(printf %s "$key" | tr . /)
+    [ -r "$file" ] && printf '%s %s\n' "$key" "$(cat "$file")"
+done
+echo '[files]'
+for f in $(ls /etc/sysctl.d /run/sysctl.d /usr/local/lib/sysctl.d /usr/lib/sysctl.d 2>/dev/null | grep '\.conf$' |
+    LC_ALL=C sort -u); do
+    for d in /etc /run /usr/local/lib /usr/lib; do
+        [ -e "$d/sysctl.d/$f" ] && { sed "s#^#$d/sysctl.d/$f #" "$d/sysctl.d/$f"; break; }
+    done
+done
+if systemctl is-enabled --quiet ufw 2>/dev/null && [ -r /etc/ufw/sysctl.conf ]; then
+    sed "s#^#/etc/ufw/sysctl.conf #" /etc/ufw/sysctl.conf
+fi
+if systemctl is-enabled --quiet systemd-networkd 2>/dev/null; then
+    for f in /usr/lib/systemd/networkd.conf.d/*.conf /etc/systemd/networkd.conf /etc/systemd/networkd.conf.d/*.conf; do
+        [ ! -r "$f" ] || sed -n "s#^IPv\([46]\)Forwarding=#$f net.ipv\1.conf.all.forwarding = #p" "$f" |
+            sed -e 's/= \(yes\|true\|on\)$/= 1/' -e 's/= \(no\|false\|off\)$/= 0/'
+    done
+fi
+echo '[advertised]'
+ip -6 route show default proto ra 2>/dev/null | sed -n 's/.* dev \([^ ]*\).*/\1/p' | sort -u | while read -r link; do
+    [ "$(cat "/proc/sys/net/ipv6/conf/$link/accept_ra" 2>/dev/null)" = 2 ] || echo "$link"
+done
+echo '[end]'

@@ -1,0 +1,15 @@
+# $1 run, $2 attempt, $3 SHA-256 of the database.
+# shellcheck disable=SC2174 # only the last folder can be missing
+. Restore/restored-data.sh
+
+umask 077; beside "$1"; part=$new.part-$2; db=$part/member/snap/db
+[ "$(sha256sum "$db" | cut -d' ' -f1)" = "$3" ] || { echo 'the database is not what was sent' >&2; exit 1; }
+if [ -n "$log" ]; then
+    mkdir -p -m 0700 -- "$log" && cp -- "$part"/member/wal/* "$log" && rm -rf -- "$part/member/wal" || exit 1
+    : >"$log/$logmark"; chmod -R go= "$log"
+    [ ! -e "$data" ] || chown -R --reference="$data" "$log" || exit 1
+    sync -f "$log"
+fi
+printf '%s %s\n' "$(stat -c %s "$db")" "$3" >"$part/member/$mark"; chmod -R go= "$part"
+[ ! -e "$data" ] || chown -R --reference="$data" "$part" || exit 1
+sync -f "$part" && mv -T -- "$part" "$new" && sync -f "$new/.."

@@ -1,0 +1,212 @@
+import ClusterModel
+import RunEngine
+
+/// `upgrade.ready`: the cluster, as it runs now, may go to a version, and nothing in it is bound to stop that half-way.
+struct UpgradeReadyGate: Gate {
+    static let kind = "upgrade.ready"
+    static let summary =
+        "The running cluster may go to this version, and nothing in it is bound to stop the upgrade half-way"
+
+    @Parameter("where to") var version: KubernetesVersion
+    @Parameter("as node.drain will be told") var deleteLocalData = false
+    @Parameter("as node.drain will be told") var allowUnmanaged = false
+
+    func facts(in cluster: Cluster) -> [FactRequest] {
+        KubernetesAPI.facts(in: cluster)
+            + cluster.hosts(in: .master).map { FactRequest(ControlPlaneState(of: $0, in: cluster), on: $0.name) }
+            + cluster.etcdHosts.map { FactRequest(EtcdStatus(pki: cluster.paths.pki), on: $0.name) }
+    }
+
+    func evaluate(_ facts: any FactReader) async throws -> GateVerdict {
+        try await evaluate(facts, on: GateOccasion())
+    }
+
+    func evaluate(_ facts: any FactReader, on occasion: GateOccasion) async throws -> GateVerdict {
+        let target = version
+        let cluster = facts.cluster
+        let api = try await KubernetesAPI.chosen(facts)
+        let nodes = try await facts.read(ClusterNodes(api), on: api.master.name)
+        let configured = try await facts.read(ClusterConfiguration(api), on: api.master.name)
+        var findings = Findings()
+        let servers = await findings.judgeMasters(facts)
+        let kubelets = nodes.nodes.compactMap { node in node.version.map { SkewRules.Component(node.name, $0) } }
+        for node in nodes.nodes where node.version == nil {
+            findings.refuse("the kubelet of \(node.name) has a version that cannot be read: \(node.kubelet)")
+        }
+        let skew = SkewRules(
+            apiServers: servers,
+            kubelets: kubelets,
+            configured: configured.version,
+            etcd: cluster.topology == .stacked ? await Self.etcd(facts) : []
+        )
+        for refusal in skew.refusals(to: target) { findings.refuse(refusal, isFinal: true) }
+        if let tag = configured.etcdImageTag {
+            findings.remark("kubeadm-config pins etcd's image to \(tag), so etcd is not upgraded")
+        }
+        let hosts = cluster.hosts.filter { !occasion.spares($0) }
+        findings.judgeNodes(nodes, of: hosts)
+        try await judgePods(of: hosts, facts, api, nodes, upgrading: target, &findings)
+        await findings.judgeWebhooks(facts, api)
+        guard let first = findings.refusals.first else {
+            return .open(
+                detail: "from \(configured.kubernetesVersion) to \(target.tag): \(servers.count) API servers, "
+                    + "\(kubelets.count) kubelets",
+                remarks: findings.remarks
+            )
+        }
+        return .closed(
+            OperatorMessage(
+                .refused,
+                ([first.text] + findings.refusals.dropFirst().map(\.text)).joined(separator: "; "),
+                state: "Nothing was changed",
+                next: findings.refusals.lazy.compactMap(\.next).first ?? "rollbook health"
+            ),
+            isFinal: findings.isFinal
+        )
+    }
+
+    private static func etcd(_ facts: any FactReader) async -> [SkewRules.Member] {
+        await EtcdHealth.read(facts).statuses.map { SkewRules.Member($0.host.text, $0.status.version) }
+    }
+
+    /// What draining the nodes that are still to be upgraded would meet.
+    private func judgePods(
+        of hosts: [Host],
+        _ facts: any FactReader,
+        _ api: KubernetesAPI,
+        _ nodes: ClusterNodes.Value,
+        upgrading target: KubernetesVersion,
+        _ findings: inout Findings
+    ) async throws {
+        let pods = try await facts.read(ClusterPods(api), on: api.master.name)
+        let workloads = try await facts.read(ClusterWorkloads(api), on: api.master.name)
+        let short = workloads.workloads.filter { $0.ready < $0.desired }.map(\.description).sorted()
+        if !short.isEmpty { findings.remark("short of replicas already: \(WorkloadsGate.list(short))") }
+        for host in hosts {
+            guard let node = nodes.node(of: host), node.version != target else { continue }
+            let outlook = DrainOutlook(pods.pods(on: node.name), workloads)
+            if let obstacle = outlook.obstacle(
+                deleteLocalData: deleteLocalData,
+                allowUnmanaged: allowUnmanaged
+            ) {
+                findings.refuse("\(host.name): \(obstacle.event)", next: obstacle.next, isFinal: true)
+            } else {
+                for (budget, pods) in outlook.held {
+                    findings.remark(
+                        "\(host.name): \(DrainOutlook.list(pods)) would have to wait: the budget \(budget.words)"
+                    )
+                }
+                if !outlook.unmanaged.isEmpty {
+                    findings.remark("\(host.name): not recreated: \(DrainOutlook.list(outlook.unmanaged))")
+                }
+                if !outlook.local.isEmpty {
+                    findings.remark("\(host.name): local data will be lost of: \(DrainOutlook.list(outlook.local))")
+                }
+            }
+        }
+    }
+
+    /// What was found, refusals with the next command where there is one.
+    private struct Findings {
+        private(set) var refusals: [(text: String, next: String?)] = []
+        private(set) var remarks: [String] = []
+        /// One of the refusals stays what it is until somebody does something.
+        private(set) var isFinal = false
+
+        mutating func refuse(_ text: String, next: String? = nil, isFinal: Bool = false) {
+            refusals.append((text, next))
+            self.isFinal = self.isFinal || isFinal
+        }
+        mutating func remark(_ text: String) { remarks.append(text) }
+
+        /// The versions of the API servers; every one has to answer and to be ready.
+        mutating func judgeMasters(_ facts: any FactReader) async -> [SkewRules.Component] {
+            var servers: [SkewRules.Component] = []
+            var answers: [(HostName, APIServerReadiness.Value)] = []
+            for master in facts.cluster.hosts(in: .master) {
+                do {
+                    let server = try await facts.read(
+                        APIServerReadiness(of: master, in: facts.cluster),
+                        on: master.name
+                    )
+                    let state = try await facts.read(ControlPlaneState(of: master, in: facts.cluster), on: master.name)
+                    answers.append((master.name, server))
+                    judge(state.copies, on: master, facts.cluster.paths)
+                    guard let version = KubernetesVersion(state.version) else { continue }
+                    servers.append(SkewRules.Component(master.name.text, version))
+                    if let problem = state.livez, server.isReady { refuse("\(master.name): \(problem)") }
+                    if let problem = state.vip { refuse("\(master.name): through the VIP: \(problem)") }
+                } catch {
+                    refuse("\(master.name): \(error.message.event)", next: error.message.next)
+                }
+            }
+            let served = ServedCluster(by: answers.map(\.1))
+            for (master, answer) in answers {
+                if let problem = served.problem(of: answer) { refuse("\(master): API server: \(problem)") }
+            }
+            return servers
+        }
+
+        /// kubeadm writes its own manifest, waits for that pod, and takes the old one for it where the kubelet runs a copy.
+        private mutating func judge(_ copies: [ManifestCopy]?, on master: Host, _ paths: ClusterPaths) {
+            guard let finding = ManifestCopy.finding(copies) else { return }
+            let remedy = ManifestCopy.remedy(copies, in: paths.kubernetes)
+            if copies?.contains(where: \.isHarmful) == true {
+                refuse("\(master.name): \(finding)", next: "on \(master.name): \(remedy)", isFinal: true)
+            } else {
+                remark("\(master.name): \(finding): \(remedy)")
+            }
+        }
+
+        /// `hosts` are those that are to be upgraded; another node keeps nobody from that.
+        mutating func judgeNodes(_ nodes: ClusterNodes.Value, of hosts: [Host]) {
+            let hosts = hosts.filter { $0.role == .master || $0.role == .worker }
+            for host in hosts where nodes.node(of: host) == nil { refuse("\(host.name) is not a node of the cluster") }
+            let known = hosts.reduce(into: [:]) { $0[nodes.node(of: $1)?.name ?? ""] = $1 }
+            let strangers = nodes.nodes.filter { known[$0.name] == nil }
+            let areMany = strangers.count > 10
+            if areMany {
+                let away = strangers.count { !$0.isReady }
+                let state = away == 0 ? "" : "; \(away) of them are not Ready"
+                remark("\(strangers.count) nodes are not in the plan, and are not upgraded\(state)")
+            }
+            for node in nodes.nodes {
+                let state = node.isReady ? nil : "is not Ready (\(node.reason))"
+                if let host = known[node.name] {
+                    let leaving = host.role == .worker ? "; or leave it out: --without \(host.name)" : ""
+                    if let state {
+                        refuse("\(node.name) \(state)", next: "kubectl describe node \(node.name)\(leaving)")
+                    }
+                } else if !areMany {
+                    remark("\(node.name) is not in the plan, and is not upgraded\(state.map { "; it \($0)" } ?? "")")
+                }
+                switch (node.isCordoned, node.cordonedBy) {
+                case (true, nil): remark("\(node.name) was cordoned by an operator, and stays cordoned")
+                case (true, let run?): remark("\(node.name) is still cordoned by run \(run)")
+                case (false, let run?): remark("\(node.name) bears the mark of run \(run), but is not cordoned")
+                case (false, nil): break
+                }
+            }
+        }
+
+        mutating func judgeWebhooks(_ facts: any FactReader, _ api: KubernetesAPI) async {
+            do {
+                for webhook in try await facts.read(ClusterWebhooks(api), on: api.master.name).failing
+                where webhook.endpoints < 2 {
+                    if webhook.endpoints == 0, webhook.judgesEvictions == true {
+                        refuse(
+                            "no pod can be evicted: nothing answers the webhook \(webhook.name) (\(webhook.service))",
+                            next:
+                                "bring \(webhook.service) back, or delete the webhook configuration \(webhook.configuration)"
+                        )
+                        continue
+                    }
+                    let count = webhook.endpoints == 0 ? "nothing" : "one pod"
+                    remark(
+                        "\(count) answers the webhook \(webhook.name) (\(webhook.service)), and requests fail while nothing does"
+                    )
+                }
+            } catch { remark("webhooks were not looked at: \(error.message.event)") }
+        }
+    }
+}

@@ -1,0 +1,15 @@
+# $1 kubeadm's folder; taken off the arguments where a script has its own.
+# shellcheck disable=SC2034 # sets variables for the scripts that include it
+kubernetes=$1; manifests=$kubernetes/manifests; tmp=$kubernetes/tmp; begun="/var/lib/rollbook-host/kubeadm/begun"
+components='etcd kube-apiserver kube-controller-manager kube-scheduler'
+backup_of() {
+    old=; for f in "$tmp"/kubeadm-backup-manifests-*/"$1.yaml"; do if [ -f "$f" ]; then old=$f; fi; done; echo "$old"
+}
+upgrading() {
+    for d in "/proc/"[0-9]*; do
+        if read -r c 2>/dev/null <"$d/comm" && [ "$c" = kubeadm ] && tr '\0' ' ' <"$d/cmdline" 2>/dev/null | grep -q ' upgrade '; then
+            echo "${d##*/}"; return 0
+        fi
+    done
+    return 1
+}

@@ -1,0 +1,72 @@
+import ArgumentParser
+import BackupStore
+import ClusterModel
+import ClusterSteps
+import Journal
+import Manifests
+import RunEngine
+import SystemPackage
+
+/// What every `backups` command needs: the inventory's policy and the store of its cluster.
+struct Backups {
+    let surroundings: Surroundings
+    let cluster: Cluster
+    private let local: LocalBackups
+    private let state: String
+
+    init(_ options: ClusterOptions) throws {
+        surroundings = try Surroundings.current()
+        let path = try InventoryFinder(surroundings).find(options.inventory)
+        cluster = try ClusterContext.loadInventory(path, surroundings).cluster
+        state = surroundings.stateDirectory(options.state.stateDir)
+        local = LocalBackups(state: state, cluster: cluster, time: surroundings.time)
+    }
+
+    var existing: BackupStore? {
+        get throws { try local.existing() }
+    }
+
+    /// The places that had each set when they were last looked at, in the order of the inventory.
+    func copies() throws -> [BackupID: [String]] {
+        var places: [BackupID: [String]] = [:]
+        for copy in cluster.backup.copies {
+            for id in try existing?.copies(at: copy.name)?.sets ?? [] { places[id, default: []].append(copy.name.text) }
+        }
+        return places
+    }
+
+    /// Keeps runs, which make and remove backups, away until it is released.
+    func lock(for command: String) throws -> RunLock {
+        let run = RunID(moment: surroundings.time.now, random: UInt32.random(in: .min ... .max))
+        return try StateDirectory.prepare(at: FilePath(state))
+            .takeLock(of: cluster.id, for: run, runbook: command, surroundings)
+    }
+
+    func inUse() throws -> Set<BackupID> { try local.inUse() }
+
+    /// The store, or the message that there is none.
+    func store() throws -> BackupStore {
+        guard let store = try existing else {
+            throw OperatorMessage(
+                .refused,
+                at: cluster.id.text,
+                "there is no backup of this cluster in \(local.root)",
+                next: "rollbook run nightly-backup"
+            )
+        }
+        return store
+    }
+
+    func identify(_ text: String?, in store: BackupStore) throws -> BackupID {
+        guard let text else {
+            guard let newest = try store.catalogue().sets.first else {
+                throw OperatorMessage(.refused, at: cluster.id.text, "there is no published backup")
+            }
+            return newest.id
+        }
+        guard let id = BackupID(text) else {
+            throw OperatorMessage(.usage, at: text, "is not a valid backup id", next: "rollbook backups list")
+        }
+        return id
+    }
+}

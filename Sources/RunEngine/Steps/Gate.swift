@@ -1,0 +1,62 @@
+package import ClusterModel
+
+/// A condition on facts.
+package protocol Gate: RunbookKind {
+    func facts(in cluster: Cluster) -> [FactRequest]
+    func evaluate(_ facts: any FactReader) async throws -> GateVerdict
+    /// The verdict where it matters what the plan is about and what the run did: a condition on the hosts just changed (a node is Ready
+    /// at its new version), say.
+    ///
+    /// By default the same as anywhere else.
+    func evaluate(_ facts: any FactReader, on occasion: GateOccasion) async throws -> GateVerdict
+}
+
+extension Gate {
+    package func evaluate(_ facts: any FactReader, on occasion: GateOccasion) async throws -> GateVerdict {
+        try await evaluate(facts)
+    }
+}
+
+/// What a gate may know besides facts.
+package struct GateOccasion: Sendable {
+    /// Hosts of the batch that has just ended, in the order of the inventory; nil when a plan is made or a stage is about to begin.
+    package let batch: [HostName]?
+    /// Hosts that a person left out of the plan (`--without`).
+    package let without: [HostName]
+    /// Hosts that the plan has steps on; nil where it has none on any, and so is about the whole cluster.
+    package let planned: Set<HostName>?
+    /// Nil while a plan is made.
+    let history: RunHistory?
+
+    package init(after batch: [HostName]? = nil, without: [HostName] = [], planned: Set<HostName> = []) {
+        self.init(after: batch, without: without, planned: planned, history: nil)
+    }
+
+    init(after batch: [HostName]?, without: [HostName], planned: Set<HostName>, history: RunHistory?) {
+        self.batch = batch
+        self.without = without
+        self.planned = planned.isEmpty ? nil : planned
+        self.history = history
+    }
+
+    /// What is known of the run's steps of these kinds so far, in plan order.
+    ///
+    /// - Throws: when a recorded output cannot be read back.
+    package func results(of kinds: String...) throws -> [StepResult] {
+        try history?.results(ofKinds: Set(kinds), before: nil, through: .max) ?? []
+    }
+}
+
+package enum GateVerdict: Sendable, Hashable {
+    /// The condition holds; remarks are what a person should know all the same.
+    case open(detail: String, remarks: [String])
+    /// It does not hold; the message names what it waits for.
+    case closed(OperatorMessage)
+    /// It does not hold, and no waiting changes that: a wrong version, a missing file.
+    case refused(OperatorMessage)
+
+    /// Closed, or refused where somebody has to do something first.
+    package static func closed(_ message: OperatorMessage, isFinal: Bool) -> GateVerdict {
+        isFinal ? .refused(message) : .closed(message)
+    }
+}

@@ -89,7 +89,8 @@ let package = Package(
         library(
             "RollbookCLI",
             [
-                "BackupStore", "ClusterModel", "ClusterSteps", "EtcdSnapshot", "HTMLReport", "Journal", "Manifests",
+                "BackupStore", "ClusterModel", "ClusterSteps", "EtcdSnapshot", "HTMLReport", "Journal", "LocalFiles",
+                "Manifests",
                 "RemoteShell", "RunEngine", "SSHTransport", "ShippedRunbooks", argumentParser, logging, crypto, system,
                 subprocess,
             ]
@@ -108,7 +109,7 @@ let package = Package(
         ),
 
         // Operations
-        library("BackupStore", ["ClusterModel", "EtcdSnapshot", crypto, system, subprocess]),
+        library("BackupStore", ["ClusterModel", "EtcdSnapshot", "LocalFiles", crypto, system, subprocess]),
         .target(
             name: "ClusterSteps",
             dependencies: ["BackupStore", "ClusterModel", "EtcdSnapshot", "RemoteShell", "RunEngine"],
@@ -119,12 +120,13 @@ let package = Package(
         library("EtcdSnapshot", [crypto]),
         library(
             "Manifests",
-            ["ClusterModel", "RunEngine", crypto, system, .product(name: "Yams", package: "Yams")]
+            ["ClusterModel", "LocalFiles", "RunEngine", crypto, system, .product(name: "Yams", package: "Yams")]
         ),
 
         // Engine
         library("ClusterModel"),
-        library("Journal", ["ClusterModel", crypto, system]),
+        library("LocalFiles", [system]),
+        library("Journal", ["ClusterModel", "LocalFiles", crypto, system]),
         library("RemoteShell", ["ClusterModel"]),
         library("RunEngine", ["ClusterModel", "Journal", "RemoteShell", crypto, logging]),
 
@@ -132,7 +134,10 @@ let package = Package(
         .systemLibrary(name: "CLibSSH2", pkgConfig: "libssh2", providers: [.apt(["libssh2-1-dev"])]),
         library(
             "SSHTransport",
-            ["CLibSSH2", "ClusterModel", "RemoteShell", crypto, cryptoExtras, logging, nioCore, nioPosix, system]
+            [
+                "CLibSSH2", "ClusterModel", "LocalFiles", "RemoteShell", crypto, cryptoExtras, logging, nioCore,
+                nioPosix, system,
+            ]
         ),
 
         // Measurements (Docs/Performance.md)

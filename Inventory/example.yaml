@@ -86,8 +86,6 @@ backup:
     weekly: 5
     monthly: 12
     minGood: 3
-  # metricsFile: /var/lib/prometheus/node-exporter/rollbook.prom
-  # ping: { url: "https://hc-ping.com/your-check" }
 
 # Where to send notifications when runs start, succeed or fail (Docs/Notifications.md).
 # notify:

@@ -1,3 +1,4 @@
+import LocalFiles
 package import ClusterModel
 import Glibc
 import SystemPackage
@@ -96,7 +97,7 @@ package struct AgeEncryption: Sendable {
     /// Syncs and drops the cached pages, so that what is hashed afterwards comes from the disk.
     private static func makeDurable(_ file: FileDescriptor, _ folder: Directory, _ name: String) throws(BackupError) {
         do throws(Errno) {
-            try file.synchronize()
+            try file.sync()
         } catch {
             throw folder.failure(error.rawValue, "sync", name)
         }

@@ -1,3 +1,4 @@
+import LocalFiles
 import Glibc
 
 /// What `stat` says of a name, as far as safety needs it.
@@ -23,10 +24,7 @@ struct FileAttributes: Sendable, Hashable {
         bytes = Int64(status.st_size)
     }
 
-    var octalMode: String {
-        let digits = String(permissions, radix: 8)
-        return String(repeating: "0", count: max(0, 4 - digits.count)) + digits
-    }
+    var octalMode: String { octal(mode: permissions) }
 }
 
 extension Directory {
@@ -52,10 +50,10 @@ extension Directory {
     /// Refuses a directory that is not ours alone.
     func requirePrivate() throws(BackupError) {
         let found = try attributes(of: descriptor, ".")
-        guard found.owner == geteuid() else {
+        guard AccessRule.own.allows(owner: found.owner) else {
             throw .unsafePath(path, why: "belongs to user \(found.owner), not to \(geteuid())")
         }
-        guard found.permissions & 0o077 == 0 else {
+        guard AccessRule.own.allows(mode: found.permissions) else {
             throw .unsafePath(path, why: "has mode \(found.octalMode), want 0700")
         }
     }
@@ -64,10 +62,10 @@ extension Directory {
     func requirePrivate(file found: FileAttributes, _ name: String) throws(BackupError) {
         let place = path(of: name)
         guard found.kind == .file else { throw .unsafePath(place, why: "is not a regular file") }
-        guard found.owner == geteuid() else {
+        guard AccessRule.own.allows(owner: found.owner) else {
             throw .unsafePath(place, why: "belongs to user \(found.owner), not to \(geteuid())")
         }
-        guard found.permissions & 0o077 == 0 else {
+        guard AccessRule.own.allows(mode: found.permissions) else {
             throw .unsafePath(place, why: "has mode \(found.octalMode), want 0600")
         }
         guard found.links <= 1 else { throw .unsafePath(place, why: "has \(found.links) hard links, want 1") }
@@ -75,10 +73,10 @@ extension Directory {
 
     private func requireSafeAncestor() throws(BackupError) {
         let found = try attributes(of: descriptor, ".")
-        guard found.owner == 0 || found.owner == geteuid() else {
+        guard AccessRule.ancestor.allows(owner: found.owner) else {
             throw .unsafePath(path, why: "belongs to user \(found.owner), who could replace what is below it")
         }
-        guard found.permissions & 0o022 == 0 || found.permissions & 0o1000 != 0 else {
+        guard AccessRule.ancestor.allows(mode: found.permissions) else {
             throw .unsafePath(path, why: "has mode \(found.octalMode): others could replace what is below it")
         }
     }

@@ -1,3 +1,4 @@
+import LocalFiles
 import Crypto
 import Glibc
 import SystemPackage
@@ -58,15 +59,6 @@ extension FileDescriptor {
         }
     }
 
-    /// Makes the file's content and length durable.
-    func synchronize() throws(Errno) {
-        guard fsync(rawValue) == 0 else { throw Errno(rawValue: errno) }
-    }
-
-    /// Sets the permission bits whatever the umask was.
-    func setMode(_ mode: UInt32) throws(Errno) {
-        guard fchmod(rawValue, mode_t(mode)) == 0 else { throw Errno(rawValue: errno) }
-    }
 }
 
 extension SHA256 {
@@ -122,7 +114,7 @@ extension Directory {
         defer { try? file.close() }
         do throws(Errno) {
             try file.writeCompletely(bytes)
-            try file.synchronize()
+            try file.sync()
         } catch {
             throw failure(error.rawValue, "write", temporary)
         }

@@ -1,3 +1,4 @@
+import ClusterModel
 package import Crypto
 
 /// Length in bytes and SHA-256 of a file.
@@ -15,7 +16,7 @@ package struct FileDigest: Sendable, Hashable, Codable {
 
     package init(bytes: Int64, sha256: SHA256.Digest) {
         self.bytes = bytes
-        self.sha256 = hexadecimal(sha256)
+        self.sha256 = sha256.hexadecimal
     }
 
     /// The digest of bytes in memory.
@@ -37,14 +38,4 @@ package struct FileDigest: Sendable, Hashable, Codable {
 
 func isHexDigest(_ text: String) -> Bool {
     text.utf8.count == 64 && text.utf8.allSatisfy { (0x30...0x39).contains($0) || (0x61...0x66).contains($0) }
-}
-
-func hexadecimal(_ bytes: some Sequence<UInt8>) -> String {
-    let digits = Array("0123456789abcdef".utf8)
-    var text: [UInt8] = []
-    for byte in bytes {
-        text.append(digits[Int(byte >> 4)])
-        text.append(digits[Int(byte & 15)])
-    }
-    return String(decoding: text, as: UTF8.self)
 }

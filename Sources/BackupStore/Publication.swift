@@ -25,7 +25,7 @@ extension StagedBackup {
         try store.hook(.foldersSynced)
         let bytes: [UInt8]
         do {
-            bytes = try CanonicalJSON.bytes(of: manifest)
+            bytes = try JSONFile.bytes(of: manifest)
         } catch {
             throw .unpublishable(id.text, why: "its manifest cannot be written as JSON")
         }

@@ -159,7 +159,7 @@ struct RestoreTest {
         )
         let result = try await child.run(time: time)
         guard result.exitCode == 0 else { throw BackupError.toolFailed("etcdctl", why: result.complaint) }
-        return try CanonicalJSON.value(Answer.self, from: Array(result.output.utf8))
+        return try JSONFile.value(Answer.self, from: Array(result.output.utf8))
     }
 }
 

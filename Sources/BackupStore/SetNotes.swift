@@ -17,7 +17,7 @@ struct VerificationLog: Sendable, Hashable, Codable {
     static func read(_ directory: Directory) throws(BackupError) -> VerificationLog {
         do throws(BackupError) {
             let bytes = try directory.contents(of: fileName, limit: 1 << 16)
-            let log = try? CanonicalJSON.value(VerificationLog.self, from: bytes)
+            let log = try? JSONFile.value(VerificationLog.self, from: bytes)
             return log.map { $0.format == 1 ? $0 : VerificationLog() } ?? VerificationLog()
         } catch .notFound {
             return VerificationLog()
@@ -51,7 +51,7 @@ extension Directory {
     func writeNote(_ name: String, _ value: some Encodable) throws(BackupError) {
         let bytes: [UInt8]
         do {
-            bytes = try CanonicalJSON.bytes(of: value)
+            bytes = try JSONFile.bytes(of: value)
         } catch {
             throw .unpublishable(path(of: name), why: "cannot be written as JSON")
         }

@@ -28,15 +28,15 @@ struct SetReader {
             throw fault("has no manifest.json")
         }
         do {
-            let format = try CanonicalJSON.value(FormatMark.self, from: bytes).format
+            let format = try JSONFile.value(FormatMark.self, from: bytes).format
             guard format == Manifest.currentFormat else { throw BackupError.newerFormat(id.text, format: format) }
-            let manifest = try CanonicalJSON.value(Manifest.self, from: bytes)
+            let manifest = try JSONFile.value(Manifest.self, from: bytes)
             if let problem = problem(of: manifest) { throw fault("manifest.json \(problem)") }
             return (manifest, FileDigest(of: bytes))
         } catch let error as BackupError {
             throw error
         } catch {
-            throw fault("manifest.json \(CanonicalJSON.explanation(of: error))")
+            throw fault("manifest.json \(JSONFile.explanation(of: error))")
         }
     }
 

@@ -1,3 +1,4 @@
+import LocalFiles
 import Crypto
 import Synchronization
 import SystemPackage
@@ -82,7 +83,7 @@ package final class StagedFile: Sendable {
         }
         try hook(.fileWritten)
         do throws(Errno) {
-            try descriptor.synchronize()
+            try descriptor.sync()
         } catch {
             throw folder.failure(error.rawValue, "sync", name.leaf + ".part")
         }

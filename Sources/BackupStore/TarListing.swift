@@ -1,3 +1,4 @@
+import ClusterModel
 import Crypto
 package import SystemPackage
 
@@ -147,7 +148,7 @@ package struct TarReader {
             rest -= Int64(chunk.count)
         }
         offset += padded(size)
-        return hexadecimal(hash.finalize())
+        return hash.finalize().hexadecimal
     }
 
     private func padded(_ size: Int64) -> Int64 { (size + 511) / 512 * 512 }

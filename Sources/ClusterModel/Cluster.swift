@@ -30,10 +30,9 @@ package struct BackupPolicy: Sendable, Hashable {
     package var retention = RetentionPolicy()
     /// Further places that keep copies, in the order of the inventory.
     package var copies: [BackupCopy] = []
-    /// File for node_exporter's textfile collector on the controller, or nil.
-    package var metricsFile: String?
-    /// Dead-man URL told of start, success and failure, or nil.
-    package var pingURL: String?
+    /// Without effect: older plans have these two, and a plan is written again exactly as it was read.
+    var metricsFile: String?
+    var pingURL: String?
     /// How often backups are expected, used to doubt the clock and by `backups status`.
     package var interval: Duration = .seconds(86400)
 
@@ -137,12 +136,6 @@ package struct Cluster: Sendable, Hashable, Codable {
 
     package func host(named name: HostName) -> Host? { hosts.first { $0.name == name } }
 
-    /// The cluster as a plan holds it: without the ping URL, which is a capability; whoever resumes a run has the inventory.
-    package var asPlanned: Cluster {
-        var cluster = self
-        cluster.backup.pingURL = nil
-        return cluster
-    }
 }
 
 extension Host {

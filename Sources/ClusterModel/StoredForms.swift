@@ -126,7 +126,7 @@ extension Host: Codable {
     }
 }
 
-/// Plans of today hold no ping URL (``Cluster/asPlanned``); those of earlier programs may, and are written again as read.
+/// Plans of today hold no ping URL; those of earlier programs may, and are written again as read.
 extension BackupPolicy: Codable {
     private enum Field: String, CodingKey {
         case snapshotFrom, encryption, recipients, recipientsFile, whenDegraded, retention, metricsFile

@@ -1,3 +1,4 @@
+import ClusterModel
 package import Crypto
 package import FoundationEssentials
 
@@ -22,13 +23,7 @@ package struct ContentHash: Sendable, Hashable, Codable, CustomStringConvertible
 
     /// The result of a hash that was taken piece by piece.
     package init(_ digest: SHA256Digest) {
-        var text: [UInt8] = Array("sha256:".utf8)
-        text.reserveCapacity(ContentHash.length)
-        for byte in digest {
-            text.append(hexDigits[Int(byte >> 4)])
-            text.append(hexDigits[Int(byte & 15)])
-        }
-        self.text = String(decoding: text, as: UTF8.self)
+        text = "sha256:" + digest.hexadecimal
     }
 
     package var description: String { text }
@@ -49,5 +44,3 @@ package struct ContentHash: Sendable, Hashable, Codable, CustomStringConvertible
     /// Bytes of the written form.
     static let length = 71
 }
-
-let hexDigits = Array("0123456789abcdef".utf8)

@@ -1,3 +1,4 @@
+import LocalFiles
 import SystemPackage
 
 // Who may change what lies on a path: the rule of OpenSSH's safe_path, with one word more against symbolic links.
@@ -37,14 +38,14 @@ func ensurePrivateFolder(_ path: FilePath) throws(JournalError) {
 /// Checks a folder that must be this user's alone.
 func checkPrivate(_ path: FilePath) throws(JournalError) {
     let status = try folderStatus(path)
-    guard status.userID == effectiveUser else {
+    guard AccessRule.own.allows(owner: status.userID.rawValue) else {
         throw .security(
             path: path.string,
             reason: "belongs to user \(status.userID.rawValue), not to the user Rollbook runs as",
             remedy: "use a state folder of your own (--state-dir), or chown it"
         )
     }
-    guard status.permissions.isDisjoint(with: [.groupReadWriteExecute, .otherReadWriteExecute]) else {
+    guard AccessRule.own.allows(mode: status.permissions.rawValue) else {
         throw .security(
             path: path.string,
             reason: "has mode \(octal(status)), others may look into it or change it",
@@ -55,7 +56,7 @@ func checkPrivate(_ path: FilePath) throws(JournalError) {
 
 private func checkShared(_ path: FilePath) throws(JournalError) {
     let status = try folderStatus(path)
-    guard status.userID == effectiveUser || status.userID == UserID(rawValue: 0) else {
+    guard AccessRule.ancestor.allows(owner: status.userID.rawValue) else {
         throw .security(
             path: path.string,
             reason: "belongs to user \(status.userID.rawValue), who could exchange what lies below",
@@ -63,7 +64,7 @@ private func checkShared(_ path: FilePath) throws(JournalError) {
         )
     }
     guard
-        status.permissions.isDisjoint(with: [.groupWrite, .otherWrite]) || status.permissions.contains(.saveText)
+        AccessRule.ancestor.allows(mode: status.permissions.rawValue)
     else {
         throw .security(
             path: path.string,

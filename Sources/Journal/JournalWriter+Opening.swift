@@ -1,3 +1,4 @@
+import LocalFiles
 import SystemPackage
 
 // The two ways to a writer: a new run, and a run that goes on.

@@ -1,3 +1,4 @@
+import LocalFiles
 package import ClusterModel
 import Crypto
 import FoundationEssentials
@@ -106,4 +107,9 @@ package final class OutputFile: Sendable {
             )
         }
     }
+}
+
+extension OutputFile {
+    /// Stores the bytes of a transfer.
+    package func append(_ bytes: RawSpan) { unsafe bytes.withUnsafeBytes { unsafe append($0) } }
 }

@@ -1,3 +1,4 @@
+import LocalFiles
 import SystemPackage
 
 /// A process as nothing else can be mistaken for: number, start, and the boot they belong to.

@@ -1,3 +1,4 @@
+import LocalFiles
 import SystemPackage
 
 /// A run as its folder tells it, after everything was verified.

@@ -1,3 +1,4 @@
+import LocalFiles
 package import ClusterModel
 import Synchronization
 package import SystemPackage

@@ -1,3 +1,4 @@
+import LocalFiles
 package import ClusterModel
 import FoundationEssentials
 package import SystemPackage

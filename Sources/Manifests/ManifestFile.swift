@@ -1,3 +1,4 @@
+import LocalFiles
 package import ClusterModel
 import SystemPackage
 
@@ -63,21 +64,8 @@ package enum ManifestFile {
                     state: "Nothing was contacted"
                 )
             }
-            return try contents(of: file, limit: SourceText.sizeLimit + 1)
+            return try file.readAll(limit: SourceText.sizeLimit)
         }
-    }
-
-    /// At most `limit` bytes: a file that grows meanwhile is then refused by its size like any other.
-    private static func contents(of file: FileDescriptor, limit: Int) throws -> [UInt8] {
-        var bytes: [UInt8] = []
-        while bytes.count < limit {
-            let chunk = unsafe try [UInt8](unsafeUninitializedCapacity: 1 << 16) { buffer, count in
-                count = unsafe try file.read(into: UnsafeMutableRawBufferPointer(buffer))
-            }
-            if chunk.isEmpty { break }
-            bytes += chunk
-        }
-        return bytes
     }
 
     private static func word(_ type: FileType) -> String {

@@ -9,7 +9,7 @@ enum KeyFile {
         if let line = text(of: path), PrivateKeyFile(line) == nil, PrivateKeyFile.publicKey(inLine: line) != nil {
             throw LinkFault(.authenticationFailed, "\(path) is not a private key", next: "name the file without .pub")
         }
-        let bytes = try SecretFile.read(path)
+        let bytes = try readSecret(path)
         guard let file = PrivateKeyFile(bytes) else {
             throw LinkFault(
                 .authenticationFailed,
@@ -75,7 +75,7 @@ enum KeyFile {
 
     /// The first line of the file; a passphrase has no line break.
     private static func passphrase(in path: String) throws(LinkFault) -> String {
-        let line = try SecretFile.read(path).prefix { $0 != UInt8(ascii: "\n") && $0 != 0 }
+        let line = try readSecret(path).prefix { $0 != UInt8(ascii: "\n") && $0 != 0 }
         return String(decoding: line, as: UTF8.self)
     }
 }

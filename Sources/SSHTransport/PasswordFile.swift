@@ -1,3 +1,4 @@
+import LocalFiles
 package import ClusterModel
 package import RemoteShell
 
@@ -6,11 +7,16 @@ package enum PasswordFile {
     /// Reads the password: the file's first line, from a file that group and others cannot read.
     package static func read(_ path: String, for host: HostName) throws(TransportError) -> Secret {
         let bytes: [UInt8]
-        do { bytes = try SecretFile.read(path) } catch { throw error.error(for: host) }
+        do { bytes = try readSecret(path) } catch { throw error.error(for: host) }
         let line = bytes.prefix { $0 != UInt8(ascii: "\n") }
         guard !line.isEmpty, !line.contains(0) else {
             throw TransportError(.localFile, host: host, "\(path): its first line is no password")
         }
         return Secret(line)
     }
+}
+
+/// `SecretFile.read`, with the errors of this module.
+func readSecret(_ path: String) throws(LinkFault) -> [UInt8] {
+    do { return try SecretFile.read(path) } catch { throw LinkFault(.localFile, error.event, next: error.next) }
 }

@@ -1,3 +1,4 @@
+import ClusterModel
 import Crypto
 
 /// The values of the `%` tokens of the client configuration (ssh_config(5) "TOKENS"), and of `~` and `${NAME}`.
@@ -65,7 +66,7 @@ package struct SSHConfigurationTokens: Sendable {
     }
 
     private func hexadecimalDigest(of text: String) -> String {
-        Insecure.SHA1.hash(data: Array(text.utf8)).map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+        Insecure.SHA1.hash(data: Array(text.utf8)).hexadecimal
     }
 
     /// The value of a HostName, in which only `%h`, the alias, and `%%` are allowed; with others it stays as it is.

@@ -43,7 +43,7 @@ struct SourceRules {
     static let unsafeModules: Set<String> = ["SSHTransport"]
     static let unsafeFiles: Set<String> = [
         "BackupStore", "ClusterModel/Secret.swift", "EtcdSnapshot/ByteLoads.swift", "EtcdSnapshot/SnapshotFile.swift",
-        "Journal/SystemCalls.swift", "Manifests/ManifestFile.swift", "Manifests/YAML/YAMLEvents.swift", "RemoteShell",
+        "Journal/OutputFile.swift", "LocalFiles/SystemCalls.swift", "Manifests/YAML/YAMLEvents.swift", "RemoteShell",
         "RollbookCLI", "RunEngine/Facts/FactCache.swift", "TestSupport",
     ]
 

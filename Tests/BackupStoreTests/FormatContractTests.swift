@@ -61,7 +61,7 @@ struct FormatContractTests {
     @Test("a manifest written again is the same bytes", arguments: [plain, encrypted])
     func canonical(_ id: BackupID) throws {
         let manifest = try store.manifest(of: id).manifest
-        #expect(try CanonicalJSON.bytes(of: manifest) == sandbox.read("\(id)/manifest.json"))
+        #expect(try JSONFile.bytes(of: manifest) == sandbox.read("\(id)/manifest.json"))
         #expect(manifest.archives[0].entries.map(\.path).last == "etc/haproxy/haproxy.cfg")
         #expect(manifest.archives[0].checks[0].verdict == .ok && manifest.missing[0].what == "/etc/keepalived")
     }

@@ -179,8 +179,8 @@ struct LocalCanaryTests {
           haproxy: \(folder)/haproxy/haproxy.cfg
           keepalived: \(folder)/keepalived/keepalived.cfg
           nginx: \(folder)/nginx/nginx.cfg
-        backup:
-          ping: {url: "http://127.0.0.1:9/\(ping)"}
+        notify:
+          pings: [{url: "http://127.0.0.1:9/\(ping)"}]
 
         """
     }

@@ -1,3 +1,4 @@
+import LocalFiles
 import ClusterModel
 import SystemPackage
 import Testing

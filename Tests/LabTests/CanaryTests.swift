@@ -19,7 +19,8 @@ extension LabSuite {
                 try secretFile(folder.path + "/" + name, text)
             }
             let controller = try Controller(backup: [
-                "encryption: required", "recipients: [\(recipient)]", "ping: {url: \"http://127.0.0.1:9/\(ping)\"}",
+                "encryption: required", "recipients: [\(recipient)]",
+                "interval: 1d\nnotify: {pings: [{url: \"http://127.0.0.1:9/\(ping)\"}]}",
             ])
             try edit(controller.inventory, folder, passphrase: "passphrase")
             let locked = folder.path + "/locked.yaml"

@@ -64,7 +64,7 @@ func describe(runbook bytes: [UInt8], path: String) -> String {
 }
 
 private func describe(_ runbook: Runbook) -> [String] {
-    var lines = ["runbook \(runbook.name) report \(runbook.report.rawValue): \(runbook.summary)"]
+    var lines = ["runbook \(runbook.name): \(runbook.summary)"]
     for input in runbook.inputs {
         let need = input.isRequired ? "required" : "default \(input.defaultValue ?? "-")"
         lines.append("input \(input.name) \(input.type.word) \(need) \(input.summary ?? "-")")

@@ -56,8 +56,7 @@ private func describe(_ cluster: Cluster) -> [String] {
         "networks \(networks.joined(separator: " "))",
         "paths \(cluster.paths.etcdData) \(cluster.paths.pki) \(cluster.paths.haproxy)",
         "backup \(backup.snapshotFrom.rawValue) \(backup.encryption.rawValue) \(backup.recipients)"
-            + " \(backup.whenDegraded.rawValue) every \(backup.interval.brief)"
-            + " metrics \(backup.metricsFile ?? "-") ping \(backup.pingURL ?? "-")",
+            + " \(backup.whenDegraded.rawValue) every \(backup.interval.brief)",
         "keep last \(keep.last) daily \(keep.daily) weekly \(keep.weekly) monthly \(keep.monthly) good \(keep.minGood)",
     ]
         + backup.copies.flatMap { copy in

@@ -230,23 +230,11 @@ final class NotifierTests {
     func declined() async throws {
         let server = try WebhookServer()
         let metrics = folder.appending(path: "backup.prom").path
-        var (policy, backup) = (NotifyPolicy(), BackupPolicy())
+        var policy = NotifyPolicy()
         policy.webhooks = [try webhook(server.url("/hook"))]
-        backup.pingURL = server.url("/backup")
-        backup.metricsFile = metrics
-        let notifier = try notifier(policy)
-        let reporting = RunReporting(
-            backup: BackupReport(
-                policy: backup,
-                cluster: notifier.cluster,
-                run: notifier.run,
-                local: LocalBackups(state: folder.path, cluster: .sample(), time: SystemTime()),
-                time: SystemTime()
-            ),
-            notifier: notifier,
-            disconnect: {},
-            time: SystemTime()
-        )
+        policy.pings = [.init(address: .url(try #require(WebAddress(server.url("/backup")))))]
+        policy.metricsFile = metrics
+        let reporting = try notifier(policy)
         await #expect(throws: RunOutcome.notConfirmed) {
             try await reporting.follow(since: .zero) { throw RunOutcome.notConfirmed }
         }
@@ -284,14 +272,8 @@ final class NotifierTests {
         let path = folder.appending(path: "runs.prom").path
         var policy = NotifyPolicy()
         policy.metricsFile = path
-        let other = RunMetrics(
-            cluster: try #require(ClusterID("a")),
-            runbook: "preflight",
-            ended: UTCMoment(seconds: 500),
-            code: .done,
-            took: .seconds(7)
-        )
-        try Data(("strange{x=\"y\"} 1\nnonsense\n" + other.added(to: "")).utf8).write(to: URL(filePath: path))
+        let other = "rollbook_run_last_success_timestamp_seconds{cluster=\"a\",runbook=\"preflight\"} 500\n"
+        try Data(("strange{x=\"y\"} 1\nnonsense\n" + other).utf8).write(to: URL(filePath: path))
         let notifier = try notifier(policy)
         await notifier.ended(RunOutcome(.done, "done"), took: .seconds(12))
         let first = try String(contentsOfFile: path, encoding: .utf8)
@@ -318,6 +300,26 @@ final class NotifierTests {
         policy.metricsFile = "/nonexistent/x.prom"
         try await self.notifier(policy).ended(failure, took: .seconds(1))
         #expect(warnings.all.count == 1)
+    }
+
+    @Test("skipped runs are counted, a restore test outlives later runs, and a link is replaced, not written through")
+    func metricsOverTime() async throws {
+        let (path, canary) = (folder.appending(path: "runs.prom").path, folder.appending(path: "canary"))
+        try Data("canary".utf8).write(to: canary)
+        try FileManager.default.createSymbolicLink(atPath: path, withDestinationPath: canary.path)
+        var policy = NotifyPolicy()
+        policy.metricsFile = path
+        let notifier = try notifier(policy)
+        try Metrics.update(path, of: notifier.cluster) { $0[.restoreTest] = 1500 }
+        await notifier.skipped()
+        await notifier.ended(failure, took: .seconds(1))
+        await notifier.skipped()
+        let text = try String(contentsOfFile: path, encoding: .utf8)
+        #expect(text.contains("rollbook_run_skipped_total{cluster=\"prod\",runbook=\"nightly-backup\"} 2\n"))
+        #expect(text.contains("rollbook_backup_restore_test_success_timestamp_seconds{cluster=\"prod\"} 1500\n"))
+        #expect(!text.contains("rollbook_run_last_success"))
+        #expect(try Data(contentsOf: canary) == Data("canary".utf8))
+        #expect(try FileManager.default.contentsOfDirectory(atPath: folder.path).sorted() == ["canary", "runs.prom"])
     }
 
     @Test("a notice stays small, whatever happened")

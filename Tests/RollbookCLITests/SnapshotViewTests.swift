@@ -1,3 +1,4 @@
+import ClusterModel
 import EtcdSnapshot
 import Foundation
 import Journal

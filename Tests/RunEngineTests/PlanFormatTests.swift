@@ -1,4 +1,4 @@
-import ClusterModel
+@testable import ClusterModel
 import Foundation
 import Journal
 import RunEngine
@@ -20,7 +20,6 @@ struct PlanFormatTests {
         backup.encryption = .required
         backup.interval = .seconds(43_200)
         backup.metricsFile = "/var/lib/node-exporter/rollbook.prom"
-        backup.pingURL = "https://ping.example/a-capability-that-plans-do-not-hold"
         var networks = ClusterNetworks()
         networks.pods = "10.244.0.0/16"
         let hosts = base.hosts.enumerated().map { index, host in

@@ -18,7 +18,7 @@ extension BackupStore {
     package func copies(at place: HostName) throws(BackupError) -> CopyNote? {
         do throws(BackupError) {
             let bytes = try folder.subdirectory(CopyNote.folder).contents(of: place.text + ".json", limit: 1 << 20)
-            return try? CanonicalJSON.value(CopyNote.self, from: bytes)
+            return try? JSONFile.value(CopyNote.self, from: bytes)
         } catch .notFound {
             return nil
         }

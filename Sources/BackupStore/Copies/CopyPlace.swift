@@ -89,7 +89,7 @@ package struct CopyRecord: Sendable, Hashable, Codable {
     package static func all(of cluster: ClusterID, at place: any CopyPlace) async throws(BackupError) -> [CopyRecord] {
         try await place.contents(of: fileName, in: cluster.text)
             .split(separator: UInt8(ascii: "\n"))
-            .compactMap { try? CanonicalJSON.value(CopyRecord.self, from: Array($0)) }
+            .compactMap { try? JSONFile.value(CopyRecord.self, from: Array($0)) }
             .filter { $0.format == 1 && $0.cluster == cluster }
             .sorted { $0.id > $1.id }
     }

@@ -1,3 +1,4 @@
+import LocalFiles
 package import ClusterModel
 import SystemPackage
 
@@ -62,7 +63,7 @@ extension BackupStore {
         let folder = isBeside ? directory : try directory.makeSubdirectory(parts[0], exclusive: false)
         let target = CopiedFile(try folder.createFile(leaf), path: folder.path(of: leaf))
         try await place.receive("\(cluster)/\(record.id)/\(file.path)", into: target)
-        do throws(Errno) { try target.descriptor.synchronize() } catch {
+        do throws(Errno) { try target.descriptor.sync() } catch {
             throw folder.failure(error.rawValue, "sync", leaf)
         }
         guard try folder.digest(of: leaf) == file.stored else {

@@ -22,27 +22,12 @@ struct BackupReader {
             section.duration("interval", in: .seconds(300)...(.seconds(366 * 86400)))?.value ?? policy.interval
         policy.retention = section.section("retention").map { RetentionPolicy($0) } ?? policy.retention
         let copies = CopyReader(log: log, paths: paths).read(section)
-        if let metrics = file(section, "metricsFile") {
-            policy.metricsFile = metrics.value
-            if !metrics.value.hasSuffix(".prom") {
-                log.warning(
-                    "node_exporter reads only files that end with '.prom'",
-                    at: metrics.mark,
-                    suggestion: "name it rollbook.prom"
-                )
-            }
+        for (old, new) in [("metricsFile", "notify.metricsFile"), ("ping", "notify.pings")] {
+            section.retired(old, "use '\(new)'")
         }
-        policy.pingURL = section.section("ping").flatMap(pingURL)
         checkEncryption(section, encryption, isForSomebody: !recipients.isEmpty)
         section.finish()
         return (policy, copies)
-    }
-
-    private func file(_ section: Section, _ key: String) -> Located<String>? {
-        guard let text = section.string(key), let path = paths.resolve(text, section.name(key), log: log) else {
-            return nil
-        }
-        return Located(value: path, mark: text.mark)
     }
 
     private func checkEncryption(
@@ -72,12 +57,6 @@ struct BackupReader {
                 suggestion: "write 'encryption: required'"
             )
         }
-    }
-
-    private func pingURL(_ section: Section) -> String? {
-        let text = section.string("url", required: true)
-        section.finish()
-        return text.flatMap { webAddress($0, section.name("url"), log: log) }?.text
     }
 
     private func isRecipient(_ text: Located<String>, _ name: String) -> Bool {

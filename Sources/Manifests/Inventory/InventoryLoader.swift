@@ -38,7 +38,7 @@ package enum InventoryLoader {
         let clusterPaths = readClusterPaths(top)
         var (backup, copies) = BackupReader(log: log, paths: paths).read(top)
         let preflight = readChecks(top, known: context.checks)
-        let notify = NotifyReader(log: log, paths: paths).read(top, besides: backup)
+        let notify = NotifyReader(log: log, paths: paths).read(top)
         top.finish()
 
         checkHosts(groups.drafts, log: log)

@@ -5,7 +5,7 @@ struct NotifyReader {
     let log: ProblemLog
     let paths: ControllerPaths
 
-    func read(_ top: Section, besides backup: BackupPolicy) -> NotifyPolicy {
+    func read(_ top: Section) -> NotifyPolicy {
         var policy = NotifyPolicy()
         guard let section = top.section("notify") else { return policy }
         policy.webhooks = sections(section, "webhooks").compactMap(webhook)
@@ -17,13 +17,6 @@ struct NotifyReader {
             policy.metricsFile = path
             if !path.hasSuffix(".prom") {
                 log.error("'\(section.name("metricsFile"))' wants a name that ends with '.prom'", at: file.mark)
-            }
-            if path == backup.metricsFile {
-                log.error(
-                    "'\(section.name("metricsFile"))' is the file of 'backup.metricsFile': each would remove what the other wrote",
-                    at: file.mark,
-                    suggestion: "name it rollbook-runs.prom"
-                )
             }
         }
         section.finish()

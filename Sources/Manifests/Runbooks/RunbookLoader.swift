@@ -23,7 +23,7 @@ package enum RunbookLoader {
         let name = top.string("runbook", required: true).flatMap { runbookName($0, "runbook", log: top.log) }
         let summary = top.string("summary", required: true)
         refuseReference(in: summary?.value, "summary", at: summary?.mark ?? top.mark, log: top.log)
-        let report = top.choice("report", RunReport.self)?.value ?? .none
+        top.retired("report", "remove it; the inventory's 'notify' covers every runbook")
         let inputs = InputReader(top)
         let references = References(inputs: inputs.inputs, log: top.log)
         let calls = CallReader(catalogue: catalogue, references: references, log: top.log)
@@ -61,7 +61,6 @@ package enum RunbookLoader {
             summary: summary.value.trimmedEnd,
             inputs: inputs.inputs,
             stages: stages,
-            report: report,
             digest: digest
         )
     }

@@ -13,7 +13,7 @@ enum InventorySchema {
             SchemaField("loadBalancers", .list(listedHost), "Hosts in front of the API servers, which hold the VIP."),
             SchemaField("etcd", .list(listedHost), "All etcd members, if etcd does not run on exactly the masters."),
             SchemaField("paths", .mapping(paths), "Where files are on the hosts."),
-            SchemaField("backup", .mapping(backup), "What the nightly backup saves, keeps and reports."),
+            SchemaField("backup", .mapping(backup), "What the nightly backup saves and keeps."),
             SchemaField("notify", .mapping(notify), "Where to send notifications about runs."),
             SchemaField("preflight", .mapping(checks), "Exceptions for preflight checks, by name."),
         ]
@@ -99,12 +99,6 @@ enum InventorySchema {
         SchemaField("interval", .duration, "How often backups are expected, by default 24h."),
         SchemaField("retention", retention, "How long backups are kept."),
         SchemaField("copies", .list(.mapping(copy)), "Other places that keep encrypted copies."),
-        SchemaField("metricsFile", .text, "For node_exporter's textfile collector."),
-        SchemaField(
-            "ping",
-            .mapping([SchemaField("url", .text(pattern: "^https?://"), required: true, "The address.")]),
-            "Pinged when a backup starts, succeeds or fails."
-        ),
     ]
 
     static let retention = SchemaShape.mapping([

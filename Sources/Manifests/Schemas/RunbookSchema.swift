@@ -8,11 +8,6 @@ enum RunbookSchema {
             SchemaField("format", .raw(["const": .integer(1)]), required: true, "The version of this format."),
             SchemaField("runbook", .text(pattern: "^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$"), required: true, "The name."),
             SchemaField("summary", .text, required: true, "One sentence for the list of runbooks."),
-            SchemaField(
-                "report",
-                .words(RunReport.allCases.map(\.rawValue)),
-                "backup: each run updates the ping and metrics file of the backup policy."
-            ),
             SchemaField("inputs", .entries(.mapping(input)), "The values that can be set with --set name=value."),
             SchemaField(
                 "stages",

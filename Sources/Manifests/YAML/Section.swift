@@ -16,7 +16,7 @@ final class Section {
     let path: String
     let mark: Mark
     let log: ProblemLog
-    private let entries: [YAMLEntry]
+    private var entries: [YAMLEntry]
     private var asked: [String] = []
 
     /// Returns nil, with the problem logged, when the node is no mapping.
@@ -37,6 +37,12 @@ final class Section {
     private var place: String { path.isEmpty ? "at the top of the file" : "at \(path)" }
 
     func name(_ key: String) -> String { path.isEmpty ? key : "\(path).\(key)" }
+
+    /// Warns of a key that earlier releases had; an error would stop the nightly backup after an update.
+    func retired(_ key: String, _ suggestion: String) {
+        if has(key) { log.warning("'\(name(key))' no longer has any effect", at: keyMark(key), suggestion: suggestion) }
+        entries.removeAll { $0.key == key }
+    }
 
     func has(_ key: String) -> Bool { entries.contains { $0.key == key } }
 

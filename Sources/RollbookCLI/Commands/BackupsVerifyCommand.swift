@@ -112,11 +112,7 @@ struct BackupsVerifyCommand: AsyncParsableCommand {
     }
 
     private func noteRestoreTest(_ backups: Backups, failed: Bool) throws {
-        guard level == 3, !failed, let path = backups.cluster.backup.metricsFile else { return }
-        let writer = RunID(moment: backups.surroundings.time.now, random: .random(in: .min ... .max))
-        try MetricsFile(path: path, cluster: backups.cluster.id).noteRestoreTest(
-            at: backups.surroundings.time.now,
-            writer: writer
-        )
+        guard level == 3, !failed, let path = backups.metricsFile else { return }
+        try Metrics.update(path, of: backups.cluster.id) { $0[.restoreTest] = backups.surroundings.time.now.seconds }
     }
 }

@@ -38,7 +38,7 @@ struct RunCommand: AsyncParsableCommand {
         let person = PersonAtTerminal(surroundings, answers: try answers.answers(), mayAsk: !yes)
         let session = try RunSession(context, stateOption: cluster.state.stateDir, view: view, person: person)
         let run = session.newRunID()
-        let report = session.reporting(for: run, entry.runbook.name, entry.runbook.report, action: "run")
+        let report = session.notifier(for: run, entry.runbook.name, action: "run")
         let lock: RunLock
         do { lock = try session.lock(for: run, runbook: entry.runbook.name) } catch {
             if (error as? JournalError)?.code == .locked { await report.skipped() }
@@ -64,7 +64,7 @@ struct RunFlow: Sendable {
     let asks: Bool
     var takesOver = false
 
-    func execute(_ plan: Plan, run: RunID, since began: Duration, _ report: RunReporting) async throws -> RunOutcome {
+    func execute(_ plan: Plan, run: RunID, since began: Duration, _ report: Notifier) async throws -> RunOutcome {
         let id = ContentHash(of: try plan.bytes()).text
         try view.show(plan, id: id)
         guard plan.obstacles.isEmpty else {

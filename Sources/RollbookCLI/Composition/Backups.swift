@@ -11,13 +11,15 @@ import SystemPackage
 struct Backups {
     let surroundings: Surroundings
     let cluster: Cluster
+    let metricsFile: String?
     private let local: LocalBackups
     private let state: String
 
     init(_ options: ClusterOptions) throws {
         surroundings = try Surroundings.current()
         let path = try InventoryFinder(surroundings).find(options.inventory)
-        cluster = try ClusterContext.loadInventory(path, surroundings).cluster
+        let inventory = try ClusterContext.loadInventory(path, surroundings)
+        (cluster, metricsFile) = (inventory.cluster, inventory.notify.metricsFile)
         state = surroundings.stateDirectory(options.state.stateDir)
         local = LocalBackups(state: state, cluster: cluster, time: surroundings.time)
     }

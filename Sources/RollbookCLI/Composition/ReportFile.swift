@@ -1,5 +1,5 @@
 import ClusterModel
-import Glibc
+import LocalFiles
 import SystemPackage
 
 /// A report on its way into a file that only its owner reads, for it holds what the journal holds.
@@ -19,14 +19,15 @@ struct ReportFile {
     ///   written.
     func write(_ text: String) throws(OperatorMessage) {
         try checkName()
-        let folder = path.removingLastComponent()
-        guard let name = path.lastComponent else { throw refusal(.usage, "is not a file name") }
-        let part = folder.appending(".\(name.string).\(getpid())")
-        do throws(Errno) {
-            try store(Array(text.utf8), as: part)
-            guard unsafe rename(part.string, path.string) == 0 else { throw Errno(rawValue: errno) }
+        do {
+            try publish(
+                Array(text.utf8),
+                as: path.name,
+                in: path.folder,
+                mode: .privateFile,
+                writer: "\(processNumber)"
+            )
         } catch {
-            _ = unsafe unlink(part.string)
             throw OperatorMessage(.storage, at: shown, "cannot write it: \(error)", state: "Nothing was stored")
         }
     }
@@ -57,21 +58,4 @@ struct ReportFile {
         )
     }
 
-    private func store(_ bytes: [UInt8], as part: FilePath) throws(Errno) {
-        _ = unsafe unlink(part.string)
-        do {
-            let file = try FileDescriptor.open(
-                part,
-                .writeOnly,
-                options: [.create, .exclusiveCreate, .noFollow, .closeOnExec],
-                permissions: [.ownerReadWrite]
-            )
-            try file.closeAfter {
-                try file.writeAll(bytes)
-                guard fsync(file.rawValue) == 0 else { throw Errno(rawValue: errno) }
-            }
-        } catch {
-            throw error as? Errno ?? .ioError
-        }
-    }
 }

@@ -49,31 +49,22 @@ extension RunSession {
     }
 
     /// Who is told of a run, by the inventory as it is now.
-    func reporting(for run: RunID, _ runbook: String, _ kind: RunReport, action: String) -> RunReporting {
-        RunReporting(
-            backup: kind == .backup && action != "abandon" ? backupReport(for: run) : nil,
-            notifier: Notifier(
-                policy: context.inventory.notify,
-                cluster: context.cluster.id,
-                runbook: runbook,
-                run: run,
-                action: action,
-                controller: surroundings.hostname,
-                user: surroundings.user,
-                time: surroundings.time
-            ),
-            disconnect: { [context] in await context.connections.close() },
-            time: surroundings.time
+    func notifier(for run: RunID, _ runbook: String, action: String) -> Notifier {
+        Notifier(
+            policy: context.inventory.notify,
+            cluster: context.cluster.id,
+            runbook: runbook,
+            run: run,
+            action: action,
+            controller: surroundings.hostname,
+            user: surroundings.user,
+            time: surroundings.time,
+            backups: {
+                [local = LocalBackups(state: state.path.string, cluster: context.cluster, time: surroundings.time)] in
+                try? local.existing()?.catalogue()
+            },
+            disconnect: { [context] in await context.connections.close() }
         )
     }
 
-    private func backupReport(for run: RunID) -> BackupReport {
-        BackupReport(
-            policy: context.cluster.backup,
-            cluster: context.cluster.id,
-            run: run,
-            local: LocalBackups(state: state.path.string, cluster: context.cluster, time: surroundings.time),
-            time: surroundings.time
-        )
-    }
 }

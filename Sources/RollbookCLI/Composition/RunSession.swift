@@ -161,7 +161,7 @@ struct RunSession: Sendable {
         _ folder: RunFolder,
         _ purpose: RunResumed.Purpose,
         _ options: Reopening,
-        _ report: RunReporting
+        _ report: Notifier
     ) async throws -> Reopened {
         let known = try JournalReader.verify(folder)
         guard let bytes = known.plan else {

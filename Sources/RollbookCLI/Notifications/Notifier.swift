@@ -1,4 +1,5 @@
 import BackupStore
+import LocalFiles
 import ClusterModel
 import FoundationEssentials
 import Journal
@@ -19,6 +20,10 @@ struct Notifier: Sendable {
     let controller: String
     let user: String
     var time: any TimeSource
+    /// The cluster's backups, for the metrics.
+    var backups: @Sendable () -> Catalogue? = { nil }
+    /// Closes the connections to the hosts.
+    var disconnect: @Sendable () async -> Void = {}
     var limit = HTTPCall.limit
     /// Where warnings go.
     var warn: @Sendable (String) -> Void = { Terminal.error($0) }
@@ -26,23 +31,49 @@ struct Notifier: Sendable {
     /// Runs that are counted as runs of the runbook; giving one up is none.
     private var counts: Bool { action != "abandon" }
 
+    /// Follows a run to its end, whatever that is, and tells of it; the links to the hosts are closed first.
+    func follow(since began: Duration, _ work: () async throws -> RunOutcome) async throws {
+        do {
+            let outcome = try await work()
+            await disconnect()
+            await ended(outcome, took: time.uptime - began)
+            if outcome.code != .done { throw CommandEnding(code: outcome.code) }
+        } catch let ending as CommandEnding {
+            throw ending
+        } catch {
+            await disconnect()
+            await ended(RunOutcome(error), took: time.uptime - began)
+            throw error
+        }
+    }
+
     func started() async { await tell(notice(.start, nil, nil), ping: "/start") }
 
     /// Another run was at work: neither success nor failure.
-    func skipped() async { await deliver(pings("/log")) }
+    func skipped() async {
+        record { $0[.skipped, runbook] = ($0[.skipped, runbook] ?? 0) + 1 }
+        await deliver(pings("/log"))
+    }
+
+    private func record(_ change: (inout Metrics) -> Void) {
+        guard counts, let path = policy.metricsFile else { return }
+        do { try Metrics.update(path, of: cluster, change) } catch { warn(error.description) }
+    }
 
     func ended(_ outcome: RunOutcome, took: Duration) async {
-        if counts, let path = policy.metricsFile {
-            let metrics = RunMetrics(
-                cluster: cluster,
-                runbook: runbook,
-                ended: time.now,
-                code: outcome.code,
-                took: took
-            )
-            do { try SharedTextFile(path: path).rewrite(writer: run) { metrics.added(to: $0) } } catch {
-                warn(error.message.description)
-            }
+        // An operator who answers no at the question must not page the one on call.
+        guard !outcome.isDeclined else { return }
+        record { metrics in
+            metrics[.end, runbook] = time.now.seconds
+            metrics[.duration, runbook] = took.components.seconds
+            metrics[.exitCode, runbook] = Int64(outcome.code.rawValue)
+            metrics[.isSuccess, runbook] = outcome.code == .done ? 1 : 0
+            if outcome.code == .done { metrics[.success, runbook] = time.now.seconds }
+            guard let backups = backups() else { return }
+            metrics[.sets] = Int64(backups.sets.count)
+            metrics[.snapshotBytes] = backups.newestGood?.snapshotBytes
+            metrics[.snapshotRevision] = backups.newestGood?.revision
+            metrics[.verifiedLevel] = backups.newestGood.map { Int64($0.level) }
         }
         await tell(notice(outcome.occasion, outcome, took), ping: outcome.code == .done ? "" : "/fail")
     }
@@ -95,7 +126,7 @@ struct Notifier: Sendable {
     private func post(_ notice: RunNotice, to hook: NotifyPolicy.Webhook) async throws {
         let address = try Self.address(hook.address)
         let body = notice.body(for: hook.preset)
-        let key = try hook.secretFile.map { try SecretText.read($0) }
+        let key = try hook.secretFile.map { try Self.secret(in: $0) }
         let headers = notice.headers(signing: body, with: key)
         try await HTTPCall(address: address, headers: headers, body: body).send()
     }
@@ -104,11 +135,19 @@ struct Notifier: Sendable {
         switch address {
         case .url(let url): return url
         case .file(let path):
-            guard let url = WebAddress(String(decoding: try SecretText.read(path), as: UTF8.self)) else {
+            guard let url = WebAddress(String(decoding: try Self.secret(in: path), as: UTF8.self)) else {
                 throw HTTPCall.Failure(description: "\(path) does not hold an http:// or https:// address")
             }
             return url
         }
+    }
+
+    /// A key or an address, without white space at its end.
+    private static func secret(in path: String) throws -> [UInt8] {
+        var bytes = try SecretFile.read(path, limit: 4096)
+        while let last = bytes.last, " \t\r\n".utf8.contains(last) { bytes.removeLast() }
+        guard !bytes.isEmpty else { throw HTTPCall.Failure(description: "\(path) is empty") }
+        return bytes
     }
 
     /// How one delivery ended.

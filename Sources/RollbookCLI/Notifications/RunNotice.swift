@@ -116,7 +116,7 @@ struct RunNotice: Sendable {
                 for: Array("\(time).\(body)".utf8),
                 using: SymmetricKey(data: key)
             )
-            let digits = code.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+            let digits = code.hexadecimal
             lines.append("X-Rollbook-Signature: sha256=\(digits)")
         }
         return lines

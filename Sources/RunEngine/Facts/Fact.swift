@@ -1,5 +1,4 @@
 package import ClusterModel
-import FoundationEssentials
 package import RemoteShell
 
 /// Something read from a host: a read-only command and a pure parser of what it prints.
@@ -70,19 +69,5 @@ package struct Precondition: Sendable, Hashable, Codable {
         self.host = host
         self.fact = fact
         self.value = value
-    }
-}
-
-extension JSONValue {
-    /// The JSON tree of any encodable value.
-    package init(encoding value: some Encodable) throws {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        self = try JSONDecoder().decode(JSONValue.self, from: try encoder.encode(value))
-    }
-
-    /// Reads a value of a type out of the tree.
-    package func decode<Value: Decodable>(_ type: Value.Type) throws -> Value {
-        try JSONDecoder().decode(type, from: try JSONEncoder().encode(self))
     }
 }

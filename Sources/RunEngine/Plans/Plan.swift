@@ -13,7 +13,8 @@ package struct Plan: Sendable, Hashable, Codable {
     package let program: String
     package let createdAt: UTCMoment
     package let runbook: String
-    package let report: RunReport
+    /// Without effect; format 1 requires it.
+    let report: String
     package let inputs: [String: String]
     package let bindings: PlanBindings
     package let cluster: Cluster

@@ -8,8 +8,6 @@ package struct Runbook: Sendable, Hashable {
     package let summary: String
     package let inputs: [RunbookInput]
     package let stages: [RunbookStage]
-    /// What to tell the outside world after each run of it, whatever the outcome.
-    package let report: RunReport
     /// `sha256:…` of the file's bytes; plans bind it.
     package let digest: String
 
@@ -18,23 +16,14 @@ package struct Runbook: Sendable, Hashable {
         summary: String,
         inputs: [RunbookInput] = [],
         stages: [RunbookStage],
-        report: RunReport = .none,
         digest: String
     ) {
         self.name = name
         self.summary = summary
         self.inputs = inputs
         self.stages = stages
-        self.report = report
         self.digest = digest
     }
-}
-
-/// Which figures and pings follow a run.
-package enum RunReport: String, Sendable, Hashable, Codable, CaseIterable {
-    case none
-    /// Metrics and dead-man ping of the inventory's backup policy.
-    case backup
 }
 
 /// A value a person may give with `--set name=value`.

@@ -154,7 +154,7 @@ extension StepContext {
             hash.update(data: Array(text.utf8))
             hash.update(data: [0])
         }
-        return hash.finalize().map { byte in (byte < 16 ? "0" : "") + String(byte, radix: 16) }.joined()
+        return hash.finalize().hexadecimal
     }
 }
 

@@ -1,11 +1,10 @@
+import ClusterModel
 import FoundationEssentials
 
-/// The one JSON form of this module: keys sorted, no white space, one line feed at the end (Format.md §2).
-enum CanonicalJSON {
+/// The JSON files of a store: canonical JSON and one line feed (Format.md §2).
+enum JSONFile {
     static func bytes(of value: some Encodable) throws -> [UInt8] {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        return [UInt8](try encoder.encode(value)) + [UInt8(ascii: "\n")]
+        CanonicalJSON.bytes(of: try JSONValue(encoding: value)) + [UInt8(ascii: "\n")]
     }
 
     static func value<Value: Decodable>(_ type: Value.Type, from bytes: [UInt8]) throws -> Value {

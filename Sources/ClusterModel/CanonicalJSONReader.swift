@@ -1,5 +1,3 @@
-package import ClusterModel
-
 /// Text that is not canonical JSON, with the offset of the byte where that shows.
 package struct NotCanonical: Error, Sendable, Hashable, CustomStringConvertible {
     package let offset: Int

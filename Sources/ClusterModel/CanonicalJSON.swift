@@ -1,8 +1,6 @@
-package import ClusterModel
-
-/// The one way a JSON value is written in journals and plans, so that equal values have equal bytes.
+/// The one way a JSON value is written in journals, plans and backups, so that equal values have equal bytes.
 ///
-/// No white space, keys sorted by their UTF-8 bytes, integers only, the shortest escapes; the rules are in Format.md.
+/// No white space, keys sorted by their UTF-8 bytes, integers only, the shortest escapes; the rules are in the journal's Format.md.
 package enum CanonicalJSON {
     /// The canonical bytes of `value`.
     package static func bytes(of value: JSONValue) -> [UInt8] {
@@ -29,7 +27,7 @@ package enum CanonicalJSON {
         }
     }
 
-    static func append(_ members: [String: JSONValue], to out: inout [UInt8]) {
+    package static func append(_ members: [String: JSONValue], to out: inout [UInt8]) {
         out.append(UInt8(ascii: "{"))
         let sorted = members.sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
         for (index, member) in sorted.enumerated() {
@@ -51,10 +49,19 @@ package enum CanonicalJSON {
             case 0x0A: out += "\\n".utf8
             case 0x0C: out += "\\f".utf8
             case 0x0D: out += "\\r".utf8
-            case ..<0x20: out += Array("\\u00".utf8) + [hexDigits[Int(byte >> 4)], hexDigits[Int(byte & 15)]]
+            case ..<0x20: out += "\\u00\([byte].hexadecimal)".utf8
             default: out.append(byte)
             }
         }
         out.append(UInt8(ascii: "\""))
+    }
+}
+
+let hexDigits = Array("0123456789abcdef".utf8)
+
+extension Sequence<UInt8> {
+    /// Two lower-case digits for each byte.
+    package var hexadecimal: String {
+        String(decoding: flatMap { [hexDigits[Int($0 >> 4)], hexDigits[Int($0 & 15)]] }, as: UTF8.self)
     }
 }

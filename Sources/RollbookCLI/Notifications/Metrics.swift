@@ -1,0 +1,90 @@
+import ClusterModel
+import LocalFiles
+import SystemPackage
+
+/// The samples in the file that node_exporter's textfile collector reads.
+///
+/// A file may hold those of many runbooks and clusters; each run replaces its own. Format: Prometheus text 0.0.4, without
+/// timestamps, which the collector refuses.
+struct Metrics {
+    enum Name: String, CaseIterable {
+        case end = "rollbook_run_last_end_timestamp_seconds"
+        case success = "rollbook_run_last_success_timestamp_seconds"
+        case duration = "rollbook_run_last_duration_seconds"
+        case exitCode = "rollbook_run_last_exit_code"
+        case isSuccess = "rollbook_run_last_succeeded"
+        case skipped = "rollbook_run_skipped_total"
+        case snapshotBytes = "rollbook_backup_snapshot_bytes"
+        case snapshotRevision = "rollbook_backup_snapshot_revision"
+        case verifiedLevel = "rollbook_backup_verified_level"
+        case sets = "rollbook_backup_sets"
+        case restoreTest = "rollbook_backup_restore_test_success_timestamp_seconds"
+
+        var help: String {
+            switch self {
+            case .end: "When the last run of the runbook ended."
+            case .success: "When the last run with exit code 0 ended."
+            case .duration: "How long the last run took."
+            case .exitCode: "Exit code of the last run (13: partial)."
+            case .isSuccess: "1 if the last run had exit code 0, else 0."
+            case .skipped: "Runs that did not start because another one was active."
+            case .snapshotBytes: "Size of the newest good etcd snapshot."
+            case .snapshotRevision: "etcd revision of the newest good snapshot."
+            case .verifiedLevel: "Verification level (0 to 3) of the newest good backup."
+            case .sets: "Number of published backups."
+            case .restoreTest: "When a test restore last succeeded."
+            }
+        }
+    }
+
+    private let cluster: ClusterID
+    /// By name, then by labels.
+    private var samples: [Name: [String: Int64]] = [:]
+
+    /// Changes a cluster's samples in a file, which is always complete and has mode 0644; lines that are not Rollbook's are dropped.
+    ///
+    /// - Throws: `storage`.
+    static func update(_ path: String, of cluster: ClusterID, _ change: (inout Self) -> Void) throws(OperatorMessage) {
+        let file = FilePath(path)
+        var metrics = Self(String(decoding: (try? readFile(file, limit: 1 << 20)) ?? [], as: UTF8.self), of: cluster)
+        change(&metrics)
+        do {
+            try publish(
+                Array(metrics.text.utf8),
+                as: file.name,
+                in: file.folder,
+                mode: FilePermissions(rawValue: 0o644),
+                writer: "\(processNumber)"
+            )
+        } catch {
+            throw OperatorMessage(.storage, at: path, "cannot write the metrics: \(error)")
+        }
+    }
+
+    subscript(name: Name, runbook: String? = nil) -> Int64? {
+        get { samples[name]?[labels(runbook)] }
+        set { samples[name, default: [:]][labels(runbook)] = newValue }
+    }
+
+    private func labels(_ runbook: String?) -> String {
+        "cluster=\"\(cluster)\"" + (runbook.map { ",runbook=\"\($0)\"" } ?? "")
+    }
+
+    private init(_ text: String, of cluster: ClusterID) {
+        self.cluster = cluster
+        let sample = /([a-z_]+)\{(cluster="[a-z0-9.-]+"(?:,runbook="[^"\\]+")?)\} (-?[0-9]{1,18})/
+        for line in text.split(separator: "\n") {
+            guard let match = line.wholeMatch(of: sample), let name = Name(rawValue: String(match.1)) else { continue }
+            samples[name, default: [:]][String(match.2)] = Int64(match.3)
+        }
+    }
+
+    private var text: String {
+        Name.allCases.map { name in
+            guard let values = samples[name], !values.isEmpty else { return "" }
+            let lines = values.sorted { $0.key < $1.key }.map { "\(name.rawValue){\($0.key)} \($0.value)\n" }
+            let type = name == .skipped ? "counter" : "gauge"
+            return "# HELP \(name.rawValue) \(name.help)\n# TYPE \(name.rawValue) \(type)\n" + lines.joined()
+        }.joined()
+    }
+}

@@ -6,7 +6,7 @@
 # they began with. The old files stay on the master, in /var/lib/rollbook-host/certificates/RUN.
 format: 1
 runbook: certificates-renew
-summary: Renew certificates before they end, one master at a time, while clients go on.
+summary: Renew certificates before they expire, one master at a time, without interrupting clients.
 inputs:
   within:
     type: duration
@@ -17,7 +17,7 @@ inputs:
     default: []
     summary: "only these, as kubeadm calls them: apiserver, admin.conf and so on; none for all"
 stages:
-  # A certificate that is issued by a wrong clock is accepted by nobody else.
+  # A certificate that is issued by a wrong clock is rejected by the other hosts.
   - name: Ready
     on: controller
     require:

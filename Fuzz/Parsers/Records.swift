@@ -5,7 +5,7 @@ import Journal
 import RunEngine
 import SystemPackage
 
-/// What a plan says is what it says again after it was written anew.
+/// What a plan says is what it says again after it was written again.
 func feedPlan(_ bytes: [UInt8]) {
     guard let plan = try? Plan.read(bytes, from: "plan.json") else { return }
     guard let written = try? plan.bytes(), let again = try? Plan.read(written, from: "plan.json") else {

@@ -1,13 +1,13 @@
 import Crypto
 import EtcdSnapshot
 
-/// Verifies the bytes as they are, and once more with every checksum mended: whoever can write a file can write those too.
+/// Verifies the bytes as they are, and once more with every checksum fixed: whoever can write a file can write those too.
 ///
 /// Work is bounded by the size of the file, whatever the file says.
 func feedSnapshot(_ bytes: [UInt8]) {
     examine(bytes, acceptsMissingTrailer: true)
     guard bytes.count > 8_192 + 32 else { return }
-    examine(mended(bytes), acceptsMissingTrailer: false)
+    examine(fixed(bytes), acceptsMissingTrailer: false)
 }
 
 private func examine(_ bytes: [UInt8], acceptsMissingTrailer: Bool) {
@@ -27,7 +27,7 @@ private func examine(_ bytes: [UInt8], acceptsMissingTrailer: Bool) {
 }
 
 /// The bytes with right checksums in both meta pages (FNV-1a) and a right trailer, for pages of 4,096 bytes.
-private func mended(_ bytes: [UInt8]) -> [UInt8] {
+private func fixed(_ bytes: [UInt8]) -> [UInt8] {
     var body = Array(bytes.dropLast(32))
     for start in [16, 4_112] {
         var hash: UInt64 = 14_695_981_039_346_656_037

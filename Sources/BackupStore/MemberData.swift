@@ -73,7 +73,7 @@ package struct PackedMember: Sendable {
 extension BackupStore {
     /// How far beyond the snapshot's revision a restored cluster begins: more than the old one can have got since.
     ///
-    /// Clients that watched then see revisions that were compacted, and list anew, where they would otherwise see time go
+    /// Clients that watched then see revisions that were compacted, and list again, where they would otherwise see time go
     /// backwards. Source: Kubernetes "Operating etcd clusters", etcd "Disaster recovery" (`--bump-revision`).
     package static let revisionBump: Int64 = 1_000_000_000
 

@@ -18,7 +18,7 @@ extension StagedBackup {
     /// policy requires encryption and a file is plain; `alreadyExists`; `storage`.
     package func publish(_ manifest: Manifest) throws(BackupError) -> PublishedBackup {
         try requirePublishable(manifest)
-        // An interrupted publication has left its manifest beside the folders; it is written anew below.
+        // An interrupted publication has left its manifest beside the folders; it is written again below.
         for folder in BackupFileName.Folder.allCases {
             try directory.subdirectoryIfPresent(folder.rawValue)?.sync()
         }

@@ -13,7 +13,7 @@ package struct RecoveryPart: Sendable, Hashable {
 /// Something that is missing is no fault of the set: with an external CA there is no key on any host. It has to be known
 /// before the night when it is needed.
 enum RecoveryContents {
-    /// Of the files of kubeadm's layout, those that cannot be made anew without changing the cluster's identity.
+    /// Of the files of kubeadm's layout, those that cannot be recreated without changing the cluster's identity.
     private static let keys = [
         ("clusterCAKey", "cluster CA key", "/ca.key"),
         ("frontProxyCAKey", "front proxy CA key", "/front-proxy-ca.key"),

@@ -50,7 +50,7 @@ package struct RetentionPlan: Sendable {
     package var unreadable: [String] = []
     /// Sets that an unfinished run refers to.
     package var inUse: Set<BackupID> = []
-    /// The number of deletions a person agreed to, for more than half of the good sets at once.
+    /// The number of deletions an operator agreed to, for more than half of the good sets at once.
     package var confirmedCount: Int?
 
     package init(policy: RetentionPolicy, interval: Duration, now: UTCMoment, occasion: Occasion) {

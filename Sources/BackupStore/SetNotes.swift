@@ -106,7 +106,7 @@ extension BackupStore {
 }
 
 extension StagedBackup {
-    /// Keeps what failed verification for a person to look at, outside of everything that counts (fault K03).
+    /// Keeps what failed verification for an operator to look at, outside of everything that counts (fault K03).
     ///
     /// With `encryption`, plain files are encrypted first, and removed where that fails: what must not lie here as plain
     /// text does not lie in quarantine either.

@@ -140,7 +140,7 @@ package final class StagedBackup: Sendable {
     /// Removes everything of this set; published sets are untouched.
     package func discard() throws(BackupError) { try staging.removeTree(id.text) }
 
-    /// Every file that was begun is sealed; nil when one is not.
+    /// Every file that was started is sealed; nil when one is not.
     var sealedFiles: [StoredFile]? {
         let all = files.withLock { Array($0.values) }
         var sealed: [StoredFile] = []

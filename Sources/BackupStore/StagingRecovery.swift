@@ -2,7 +2,7 @@ extension BackupStore {
     /// Opens a staging folder that an interrupted run left, keeping exactly the files that the run recorded as sealed.
     ///
     /// Everything else in it (parts, plain files that were never sealed) is removed, and every kept file is read again:
-    /// one that is missing or has other bytes than recorded is an `integrity` error. A folder that is gone begins anew
+    /// one that is missing or has other bytes than recorded is an `integrity` error. A folder that is gone begins again
     /// when nothing was sealed. Errors: `busy` when another process works on it.
     package func resumeStaging(_ id: BackupID, sealed: [StoredFile]) throws(BackupError) -> StagedBackup {
         let staging = try side(.staging)

@@ -3,7 +3,7 @@ package struct CIDR: Sendable, Hashable, CustomStringConvertible {
     package let first: IPAddress
     package let prefixLength: Int
 
-    /// Why a text is no range of addresses.
+    /// Why a text is not a valid range of addresses.
     package enum Problem: Error, Hashable {
         /// There is no `/`, or more than one.
         case noPrefix

@@ -1,7 +1,7 @@
-/// What a person wants of one check.
+/// What an operator wants of one check.
 package struct CheckPolicy: Sendable, Hashable, Codable {
     package enum Severity: String, Sendable, Hashable, Codable, CaseIterable {
-        /// What it finds must be mended.
+        /// What it finds must be fixed.
         case fail
         /// What it finds is said, and nothing more.
         case warn

@@ -44,7 +44,7 @@ package enum ExitCode: Int32, Sendable, Codable, CaseIterable {
         }
     }
 
-    /// Of several that apply, the one a person must see: 6, 9, 11, 12, 5, 14, 13, 10, then the rest by number.
+    /// Of several that apply, the one an operator must see: 6, 9, 11, 12, 5, 14, 13, 10, then the rest by number.
     package static func mostSevere(_ codes: some Sequence<ExitCode>) -> ExitCode {
         let order: [ExitCode] = [
             .outcomeUnknown, .integrity, .security, .storage, .stepFailed, .deadline, .partial, .unreachable,

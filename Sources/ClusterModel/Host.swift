@@ -168,7 +168,7 @@ package struct Host: Sendable, Hashable {
 
     package func has(_ role: Role) -> Bool { self.role == role || otherRoles.contains(role) }
 
-    /// Whether a person means this host by a name; capitals make no difference, as in DNS.
+    /// Whether an operator means this host by a name; capitals make no difference, as in DNS.
     package func isCalled(_ text: String) -> Bool {
         let name = text.lowercased()
         return self.name.text == name || otherNames.contains { $0.text == name }

@@ -5,7 +5,7 @@ extension SkewRules {
 
     /// etcd releases that may lose data silently after a crash.
     ///
-    /// Source: etcd's announcement of 2022-03-31, "v3.5.[0-2] not recommended for production"; mended in 3.5.3.
+    /// Source: etcd's announcement of 2022-03-31, "v3.5.[0-2] not recommended for production"; fixed in 3.5.3.
     package static let corruptingEtcd = ProgramVersion(3, 5, 0)..<ProgramVersion(3, 5, 3)
     /// etcd 3.6 after an older 3.5 may bring removed members back.
     ///

@@ -43,10 +43,10 @@ package struct SkewRules: Sendable, Hashable {
         self.etcd = etcd
     }
 
-    /// Why the cluster may not go to `target` now, each as a clause; empty when it may, or is there already.
+    /// Why the cluster may not go to `target` now, each as a clause; empty when it may, or already exists.
     package func refusals(to target: KubernetesVersion) -> [String] {
         guard let newest = apiServers.map(\.version).max(), let oldest = apiServers.map(\.version).min() else {
-            return ["no API server tells its version"]
+            return ["no API server reports its version"]
         }
         guard Set((apiServers + kubelets).map(\.version.major) + [target.major]).count == 1 else {
             return ["\(target) is of another major release than what runs"]

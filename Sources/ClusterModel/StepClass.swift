@@ -6,6 +6,6 @@ package enum StepClass: String, Sendable, Hashable, Codable, CaseIterable {
     case idempotent
     /// Runs under an operation record on the host, which makes the same operation id run at most once.
     case guarded
-    /// Never repeated by the program: a person is asked.
+    /// Never repeated by the program: an operator is asked.
     case manual
 }

@@ -1,7 +1,7 @@
 package import ClusterModel
 package import RunEngine
 
-/// All facts that a person may ask for by name, each for the hosts it applies to.
+/// All facts that an operator may ask for by name, each for the hosts it applies to.
 package struct FactReadings: Sendable {
     /// One fact of one host.
     package struct Reading: Sendable {

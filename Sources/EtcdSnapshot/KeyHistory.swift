@@ -9,7 +9,7 @@ package struct KeyHistory: Sendable, Hashable {
     package fileprivate(set) var kept: [Int64] = []
     /// Stored changes of the key.
     package fileprivate(set) var changes = 0
-    /// Other keys that begin with the one asked for, as a help for a person; at most eight.
+    /// Other keys that begin with the one asked for, as a help for an operator; at most eight.
     package fileprivate(set) var longerKeys: [[UInt8]] = []
 }
 

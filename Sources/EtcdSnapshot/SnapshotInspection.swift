@@ -1,4 +1,4 @@
-/// What a verified snapshot holds, for a person who wants to know what is in it; no value is part of it.
+/// What a verified snapshot holds, for an operator who wants to know what is in it; no value is part of it.
 ///
 /// Design: etcd stores changes by revision, not by key, so which keys live is only known from all of them. One walk from the newest
 /// revision to the oldest meets the deciding change of each key first; a bounded set of 64-bit keyed hashes remembers the keys met

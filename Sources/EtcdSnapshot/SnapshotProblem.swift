@@ -25,7 +25,7 @@ package struct SnapshotProblem: Error, Sendable, Hashable {
 }
 
 extension SnapshotProblem: CustomStringConvertible {
-    /// One sentence for a person, without the name of the file; a bucket's name is quoted as it stands in the file.
+    /// One sentence for an operator, without the name of the file; a bucket's name is quoted as it stands in the file.
     package var description: String {
         var place = page.map { "page \($0)" } ?? ""
         if let bucket { place += "\(place.isEmpty ? "" : " of ")bucket \"\(bucket)\"" }
@@ -59,7 +59,7 @@ extension SnapshotFault {
         case .truncated(let expected, let actual):
             "the database is cut: it needs \(expected) bytes, \(actual) are there"
         case .trailingBytes(let expected, let actual):
-            "the database is \(expected) bytes long, yet \(actual) bytes stand before the trailer"
+            "the database is \(expected) bytes long, yet \(actual) bytes come before the trailer"
         default: structuralSentence
         }
     }

@@ -2,7 +2,7 @@ import ClusterModel
 import Journal
 import RunEngine
 
-/// What a person has to see first: what went wrong, is not known, is blocked, or was warned of.
+/// What an operator has to see first: what went wrong, is not known, is blocked, or was warned of.
 struct Attention {
     private struct Item: Hashable {
         let word: String
@@ -105,7 +105,7 @@ struct Attention {
     /// Phases that nobody may overlook.
     static func trouble(_ phase: StepState.Phase) -> (String, Tone)? {
         switch phase {
-        case .failed, .refused, .unknown, .started, .notDone: Optional(phase).spoken
+        case .failed, .refused, .unknown, .started, .notDone: Optional(phase).displayName
         case .ok, .skipped: nil
         }
     }
@@ -126,7 +126,7 @@ struct Attention {
             word: word,
             tone: tone,
             what: step.kind,
-            event: event ?? (isOpen ? "it was begun, and no outcome is recorded" : "no reason is recorded"),
+            event: event ?? (isOpen ? "it was started, and no outcome is recorded" : "no reason is recorded"),
             state: problem?.state ?? blocked?.state,
             next: problem?.next ?? blocked?.next
         )

@@ -24,7 +24,7 @@ struct History {
         let rows = all.enumerated().map { index, run -> Fields in
             let share = (run.duration?.milliseconds ?? 0) * 1000 / longest
             return [
-                "run": run.run.text, "started": run.started?.spoken ?? "", "took": run.duration?.brief ?? "",
+                "run": run.run.text, "started": run.started?.displayName ?? "", "took": run.duration?.brief ?? "",
                 "word": run.verdict.word, "tone": run.verdict.tone.rawValue, "sign": run.verdict.tone.sign,
                 "exit": run.verdict.exitCode.map { "\($0)" } ?? "", "isThis": index == 0,
                 "share": "\(share / 10).\(share % 10)",

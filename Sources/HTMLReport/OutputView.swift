@@ -2,7 +2,7 @@ import ClusterModel
 import FoundationEssentials
 import Journal
 
-/// A value as a person reads it: short members beside their names, long ones below, and nothing longer than the page can bear.
+/// A value as an operator reads it: short members beside their names, long ones below, and nothing longer than the page can bear.
 struct OutputView {
     /// Most bytes of one long text.
     static let longest = 8 * 1024

@@ -46,7 +46,7 @@ struct PreflightTable {
         }
         let counts = cells.values.flatMap(\.values).reduce(into: [String: Int]()) { $0[$1.word, default: 0] += 1 }
         let words = [
-            ("in order", "in order"), ("mended", "mended"), ("warning", "with a warning"), ("fixable", "fixable"),
+            ("in order", "in order"), ("fixed", "fixed"), ("warning", "with a warning"), ("fixable", "fixable"),
             ("not known", "not known"), ("failed", "failed"),
         ]
         let told = words.compactMap { word, spoken in counts[word].map { "\($0) \(spoken)" } }
@@ -95,7 +95,7 @@ struct PreflightTable {
         switch known?.phase {
         case .ok?:
             let proof = known?.output?["finding"]?.stringValue ?? said ?? "the fix was done and proven"
-            return Cell(sign: "+", tone: .good, word: "mended", finding: proof, fix: nil)
+            return Cell(sign: "+", tone: .good, word: "fixed", finding: proof, fix: nil)
         case .failed?:
             let next = reported.problems.first { $0.place == "\(step.host)/\(step.kind)" }?.next
             return Cell(sign: "!", tone: .bad, word: "failed", finding: said ?? "it failed", fix: next)

@@ -77,7 +77,7 @@ package struct Verdict: Sendable, Hashable {
     package init(_ state: RunState) {
         exitCode = state.end?.exitCode.rawValue
         switch state.status {
-        case .notBegun: (word, tone) = ("not begun", .plain)
+        case .notBegun: (word, tone) = ("not started", .plain)
         case .open: (word, tone) = ("open", .unknown)
         case .done: (word, tone) = ("done", .good)
         case .partial: (word, tone) = ("partial", .warning)
@@ -118,9 +118,9 @@ enum Tone: String, Sendable, Hashable {
 
 extension Optional where Wrapped == StepState.Phase {
     /// The word for it, and how to take it.
-    var spoken: (word: String, tone: Tone) {
+    var displayName: (word: String, tone: Tone) {
         switch self {
-        case nil: ("not begun", .plain)
+        case nil: ("not started", .plain)
         case .started: ("started", .unknown)
         case .unknown: ("unknown", .unknown)
         case .notDone: ("not done", .warning)
@@ -138,5 +138,5 @@ extension UTCMoment {
     /// `22:19:40.123`.
     var clock: String { String(description.dropFirst(11).dropLast()) }
     /// `2026-11-20 22:19:40 UTC`.
-    var spoken: String { "\(day) \(clock.prefix(8)) UTC" }
+    var displayName: String { "\(day) \(clock.prefix(8)) UTC" }
 }

@@ -66,8 +66,10 @@ package struct RunPage {
     private var head: [Fields] {
         let plan = reported.plan
         var rows: [(String, String)] = [("run", reported.run.text)]
-        if let first = reported.records.first { rows.append(("started", first.time.spoken)) }
-        if let last = reported.records.last, reported.state.status != .open { rows.append(("ended", last.time.spoken)) }
+        if let first = reported.records.first { rows.append(("started", first.time.displayName)) }
+        if let last = reported.records.last, reported.state.status != .open {
+            rows.append(("ended", last.time.displayName))
+        }
         if let duration = reported.duration {
             let sessions = reported.state.sessions > 1 ? " in \(reported.state.sessions) sessions" : ""
             rows.append(("took", duration.brief + sessions))

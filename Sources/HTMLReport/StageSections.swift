@@ -59,16 +59,16 @@ struct StageSections {
         return "\(quiet.count) steps \(hadNothingToDo ? "had nothing to do" : "went as planned")"
     }
 
-    /// Whether a person may pass over it.
+    /// Whether an operator may pass over it.
     private func isQuiet(_ step: PlannedStep) -> Bool {
         if case .warning = step.decision { return false }
         return reported.state[step.id]?.isSatisfied ?? false
     }
 
-    private func spoken(_ step: PlannedStep) -> (word: String, tone: Tone) {
+    private func displayName(_ step: PlannedStep) -> (word: String, tone: Tone) {
         let phase = reported.state[step.id]?.phase
         if case .warning = step.decision, phase == nil || phase == .skipped { return ("warning", .warning) }
-        return phase.spoken
+        return phase.displayName
     }
 
     /// What an abandoned run took back.
@@ -82,7 +82,7 @@ struct StageSections {
         let none: [Fields] = []
         return [
             [
-                "anchor": "taken-back", "number": "", "tint": 0, "name": "Taken back", "pace": "", "counts": none,
+                "anchor": "taken-back", "number": "", "tint": 0, "name": "Rolled back", "pace": "", "counts": none,
                 "gates": none, "steps": rows, "hasSteps": true, "isFirst": false, "hasGates": false,
                 "quiet": false,
             ]
@@ -100,7 +100,7 @@ struct StageSections {
             words.append("\(hosts) hosts at once")
         }
         if let order = stage.order { words.append(order) }
-        if stage.onFailure == .continue { words.append("goes on after failures") }
+        if stage.onFailure == .continue { words.append("continues after failures") }
         if let budget = stage.maxFailures { words.append("\(budget) may fail") }
         return words.joined(separator: "; ")
     }
@@ -109,7 +109,7 @@ struct StageSections {
         var order: [String] = []
         var counts: [String: (Int, Tone)] = [:]
         for step in steps {
-            let (word, tone) = spoken(step)
+            let (word, tone) = displayName(step)
             if counts[word] == nil { order.append(word) }
             counts[word] = ((counts[word]?.0 ?? 0) + 1, tone)
         }
@@ -181,7 +181,7 @@ struct StageSections {
         var fields = base(step.id, host: step.host.text, kind: step.kind, known: known)
         let planned = Planned(step)
         if known?.outcome?.message == nil { fields["what"] = planned.headline }
-        let (word, tone) = spoken(step)
+        let (word, tone) = displayName(step)
         fields.merge(["tone": tone.rawValue, "sign": tone.sign, "word": word]) { $1 }
         fields["planned"] = planned.fields
         fields["evidence"] = evidence(of: step)
@@ -192,7 +192,7 @@ struct StageSections {
 
     /// What every row has, of a step or of its undo.
     private func base(_ id: StepID, host: String, kind: String, known: StepState?) -> Fields {
-        let (word, tone) = (known?.phase).spoken
+        let (word, tone) = (known?.phase).displayName
         let none: [Fields] = []
         return [
             "id": id.text, "host": host, "kind": kind, "word": word, "tone": tone.rawValue, "sign": tone.sign,

@@ -118,7 +118,7 @@ struct TimelineAxis {
             }
         let by = "\(resumed.by.user)@\(resumed.by.host), pid \(resumed.by.pid)"
         return (
-            "\(before.time.spoken): \(end). \(wall.brief) later\(restart): \(word) at \(record.time.spoken) by \(by)",
+            "\(before.time.displayName): \(end). \(wall.brief) later\(restart): \(word) at \(record.time.displayName) by \(by)",
             isDeath
         )
     }

@@ -52,7 +52,7 @@ struct TimelineGatherer {
         last = place
     }
 
-    /// What was begun and never ended, ends where the journal does.
+    /// What was started and never ended, ends where the journal does.
     mutating func end() {
         finishWait()
         cut()

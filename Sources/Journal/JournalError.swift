@@ -12,7 +12,7 @@ package enum JournalError: Error, Sendable, Hashable {
     case locked(what: String, holder: String?)
     /// Written by another version of the format.
     case otherVersion(path: String, version: Int)
-    /// The run is done or abandoned, so there is nothing to go on with.
+    /// The run is done or abandoned, so there is nothing to resume.
     case ended(RunID, RunState.Status)
     /// The caller asked to record what cannot follow; nothing was written.
     case illegal(IllegalTransition)
@@ -30,7 +30,7 @@ package enum JournalError: Error, Sendable, Hashable {
                 at: path,
                 "cannot \(task) (\(cause))",
                 state: state,
-                next: "make room or mend the disk of \(path), then start again"
+                next: "make room or fix the disk of \(path), then start again"
             )
         case .integrity(let path, let reason):
             OperatorMessage(
@@ -62,7 +62,7 @@ package enum JournalError: Error, Sendable, Hashable {
                 .stale,
                 at: run.text,
                 "the run is \(status.rawValue)",
-                state: "There is nothing to go on with",
+                state: "There is nothing to resume",
                 next: "rollbook show \(run)"
             )
         case .illegal(let transition):

@@ -42,7 +42,7 @@ package enum JournalEvent: Sendable, Hashable {
     }
 
     /// What messages call the recording of this event: `the intent of 2.master1.etcd.snapshot`.
-    var spoken: String {
+    var displayName: String {
         switch self {
         case .stepIntent(let intent): "the intent of \(intent.step)"
         case .stepOutcome(let outcome): "the outcome of \(outcome.step)"

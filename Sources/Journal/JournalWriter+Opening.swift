@@ -63,7 +63,7 @@ extension JournalWriter {
         guard let begin = recorded.state.begin, let scan = try? JournalScan(bytes) else {
             throw .integrity(
                 path: folder.journal.string,
-                reason: "it holds no record: the run stopped before it was begun, or the journal was emptied"
+                reason: "it holds no record: the run stopped before it was started, or the journal was emptied"
             )
         }
         if [.done, .partial, .abandoned].contains(recorded.state.status) {

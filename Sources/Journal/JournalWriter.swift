@@ -103,7 +103,9 @@ package final class JournalWriter: RunJournal {
             boot: clock.boot,
             after: core.chain.head ?? plan
         )
-        guard line.count <= RecordFrame.maximumLength else { throw .tooLarge(event: event.spoken, bytes: line.count) }
+        guard line.count <= RecordFrame.maximumLength else {
+            throw .tooLarge(event: event.displayName, bytes: line.count)
+        }
         do throws(Errno) {
             guard try file.append(line) == line.count else { throw .noSpace }
         } catch {
@@ -126,7 +128,7 @@ package final class JournalWriter: RunJournal {
         if case .stepIntent = event { state = "Nothing was sent for it" }
         let failure = JournalError.storage(
             path: folder.journal.string,
-            task: "record \(event.spoken)",
+            task: "record \(event.displayName)",
             cause: "\(error)",
             state: state
         )
@@ -142,11 +144,11 @@ package final class JournalWriter: RunJournal {
         else {
             return .integrity(
                 path: path,
-                reason: "the journal was removed, renamed or replaced while the run was at work"
+                reason: "the journal was removed, renamed or replaced while the run was active"
             )
         }
         guard open.size == core.offset else {
-            return .integrity(path: path, reason: "the journal was changed by someone else while the run was at work")
+            return .integrity(path: path, reason: "the journal was changed by someone else while the run was active")
         }
         return nil
     }

@@ -4,7 +4,7 @@ import SystemPackage
 /// A run as its folder tells it, after everything was verified.
 package struct RecordedRun: Sendable {
     package let folder: RunFolder
-    /// The bytes of plan.json, whose hash is the plan id of the journal; nil when the run stopped before it was begun.
+    /// The bytes of plan.json, whose hash is the plan id of the journal; nil when the run stopped before it was started.
     package let plan: [UInt8]?
     /// Empty when the process died before the first record was durable.
     package let records: [JournalRecord]
@@ -142,7 +142,7 @@ package enum JournalReader {
         guard let id else { return plan }
         guard let plan else { throw .integrity(path: folder.plan.string, reason: "the plan of this run is missing") }
         guard ContentHash(of: plan) == id else {
-            throw .integrity(path: folder.plan.string, reason: "the plan is not the one this run was begun with")
+            throw .integrity(path: folder.plan.string, reason: "the plan is not the one this run was started with")
         }
         return plan
     }

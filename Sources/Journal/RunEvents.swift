@@ -114,7 +114,7 @@ package struct RunEnd: Sendable, Hashable {
         case partial
         /// Something failed, is unknown or was left for later; the run can be resumed.
         case held
-        /// A person gave the run up; nothing may follow.
+        /// An operator gave the run up; nothing may follow.
         case abandoned
     }
 

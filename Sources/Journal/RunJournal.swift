@@ -71,11 +71,15 @@ package final class InMemoryJournal: RunJournal {
             )
             do throws(IllegalTransition) { try core.chain.state.check(event) } catch { throw .illegal(error) }
             guard line.count <= RecordFrame.maximumLength else {
-                throw .tooLarge(event: event.spoken, bytes: line.count)
+                throw .tooLarge(event: event.displayName, bytes: line.count)
             }
             if let room = core.room {
                 guard room > 0 else {
-                    throw .storage(path: "memory", task: "record \(event.spoken)", cause: "No space left on device")
+                    throw .storage(
+                        path: "memory",
+                        task: "record \(event.displayName)",
+                        cause: "No space left on device"
+                    )
                 }
                 core.room = room - 1
             }

@@ -28,7 +28,7 @@ package final class RunLock: Sendable {
         }
         switch attempt {
         case .taken(let lock): return lock
-        case .busy(let holder): throw .locked(what: what, holder: holder?.spoken)
+        case .busy(let holder): throw .locked(what: what, holder: holder?.displayName)
         }
     }
 

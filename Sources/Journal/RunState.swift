@@ -50,7 +50,7 @@ package struct RunState: Sendable, Hashable {
     /// How many steps are in each phase; steps about which nothing was recorded are not counted.
     package var counts: [StepState.Phase: Int] { steps.values.reduce(into: [:]) { $0[$1.phase, default: 0] += 1 } }
 
-    /// Steps that need a probe or a person before the run can go on, by id.
+    /// Steps that need a probe or an operator before the run can go on, by id.
     package var unresolved: [StepID] { steps.filter { $0.value.needsProbe }.keys.sorted() }
 
     /// Takes the next record in.
@@ -101,9 +101,9 @@ extension RunState {
     private func checkRun(_ event: JournalEvent) throws(Refusal) {
         switch (status, event) {
         case (.notBegun, .runBegin): return
-        case (.notBegun, _): throw Refusal("the run has not begun")
+        case (.notBegun, _): throw Refusal("the run has not started")
         case (.done, _), (.partial, _), (.abandoned, _): throw Refusal("the run is \(status.rawValue)")
-        case (.open, .runBegin), (.held, .runBegin): throw Refusal("the run has begun already")
+        case (.open, .runBegin), (.held, .runBegin): throw Refusal("the run has already started")
         case (.held, .runResumed), (.open, .runResumed): return
         case (.held, _): throw Refusal("the run is held")
         case (.open, .lockTaken(let taken)):
@@ -120,7 +120,7 @@ extension RunState {
         case .done:
             guard end.exitCode == .done else { throw Refusal("a run that is done exits with 0") }
             if let open = steps.filter({ !$0.value.isSatisfied }).keys.min() {
-                throw Refusal("\(open) is \(steps[open]?.phase.spoken ?? "open")")
+                throw Refusal("\(open) is \(steps[open]?.phase.displayName ?? "open")")
             }
         case .partial:
             guard end.exitCode != .done else { throw Refusal("a run that is partial does not exit with 0") }

@@ -102,7 +102,7 @@ package struct StepProbe: Sendable, Hashable {
     }
 }
 
-/// `step.resolved`: a person's answer to an unknown outcome.
+/// `step.resolved`: an operator's answer to an unknown outcome.
 package struct StepResolved: Sendable, Hashable {
     package enum Answer: String, Sendable, Hashable, CaseIterable { case done, notDone }
 

@@ -7,7 +7,7 @@ package struct StepState: Sendable, Hashable {
         case started
         /// Started, and nobody knows what came of it: to be probed, or asked about.
         case unknown
-        /// A probe or a person found that the effect is not there.
+        /// A probe or an operator found that the effect is not there.
         case notDone
         case ok, failed, skipped, refused
     }
@@ -21,13 +21,13 @@ package struct StepState: Sendable, Hashable {
     package internal(set) var outcome: StepOutcome?
     /// The last probe of the newest attempt.
     package internal(set) var probe: StepProbe?
-    /// A person's answer about the newest attempt.
+    /// An operator's answer about the newest attempt.
     package internal(set) var resolution: StepResolved?
 
     /// Whether nothing is left to do for this step.
     package var isSatisfied: Bool { phase == .ok || phase == .skipped }
 
-    /// Whether a probe or a person has to say what came of the newest attempt.
+    /// Whether a probe or an operator has to say what came of the newest attempt.
     package var needsProbe: Bool { phase == .unknown || phase == .started }
 
     /// Whether a new attempt may begin.
@@ -58,7 +58,7 @@ extension StepState {
         guard var next = state, next.intent != nil else { throw Refusal("there was no intent") }
         guard outcome.attempt == next.attempt else { throw Refusal("the newest attempt is \(next.attempt)") }
         guard [.started, .unknown, .notDone].contains(next.phase) else {
-            throw Refusal("it is \(next.phase.spoken) already")
+            throw Refusal("it is \(next.phase.displayName) already")
         }
         next.outcome = outcome
         next.phase =
@@ -79,7 +79,7 @@ extension StepState {
         case (.started, .notDone), (.unknown, .notDone), (.notDone, .notDone), (.ok, .notDone): next.phase = .notDone
         case (.started, _), (.unknown, _), (.notDone, _): next.phase = .unknown
         case (.ok, _): break
-        case (.failed, _), (.skipped, _), (.refused, _): throw Refusal("it is \(next.phase.spoken)")
+        case (.failed, _), (.skipped, _), (.refused, _): throw Refusal("it is \(next.phase.displayName)")
         }
         next.probe = probe
         return next
@@ -88,21 +88,21 @@ extension StepState {
     static func after(_ resolved: StepResolved, from state: StepState?) throws(Refusal) -> StepState {
         guard var next = state else { throw Refusal("it was never started") }
         guard resolved.attempt == next.attempt else { throw Refusal("the newest attempt is \(next.attempt)") }
-        guard next.phase == .unknown else { throw Refusal("it is \(next.phase.spoken), not unknown") }
+        guard next.phase == .unknown else { throw Refusal("it is \(next.phase.displayName), not unknown") }
         next.phase = resolved.answer == .done ? .ok : .notDone
         next.resolution = resolved
         return next
     }
 
     private static func checkNewAttempt(_ attempt: Int, from state: StepState?) throws(Refusal) {
-        if let state, !state.allowsNewAttempt { throw Refusal("it is \(state.phase.spoken)") }
+        if let state, !state.allowsNewAttempt { throw Refusal("it is \(state.phase.displayName)") }
         let expected = (state?.attempt ?? 0) + 1
         guard attempt == expected else { throw Refusal("the next attempt is \(expected)") }
     }
 }
 
 extension StepState.Phase {
-    var spoken: String { self == .notDone ? "not done" : rawValue }
+    var displayName: String { self == .notDone ? "not done" : rawValue }
 }
 
 /// Why an event cannot follow; becomes an `IllegalTransition` together with the event.

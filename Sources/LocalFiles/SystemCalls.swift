@@ -68,7 +68,7 @@ extension FileDescriptor {
 /// `mkdir(2)` with exactly `mode`.
 package func makeFolder(_ path: FilePath, mode: FilePermissions) throws(Errno) {
     try check { unsafe path.withPlatformString { unsafe mkdir($0, mode.rawValue) } }
-    // Only the umask can differ, and nobody else may change what was just made, so the name still is that folder.
+    // Only the umask can differ, and no other address may change what was just made, so the name still is that folder.
     try check { unsafe path.withPlatformString { unsafe chmod($0, mode.rawValue) } }
 }
 

@@ -28,7 +28,7 @@ package struct OperationRecord: Sendable, Hashable {
         case done(exitCode: Int, output: [UInt8], errorOutput: [UInt8])
         /// Not ended; with the last line of what it wrote so far, which may be empty.
         case running(said: String)
-        /// The host was started anew in the middle of it.
+        /// The host was started again in the middle of it.
         case rebooted
         /// Its process is gone without an exit code.
         case vanished
@@ -37,7 +37,7 @@ package struct OperationRecord: Sendable, Hashable {
         case conflict
     }
 
-    /// Begins the operation, or attaches to it when it was begun before, and waits up to `patience` seconds for its end.
+    /// Begins the operation, or attaches to it when it was started before, and waits up to `patience` seconds for its end.
     package func start(patience: Int) -> RemoteCommand {
         RemoteCommand(
             joined: Self.prologue + Self.claim + Self.wait,

@@ -27,7 +27,7 @@ package struct RemoteCommand: Sendable, Hashable {
         self.privilege = privilege
     }
 
-    /// What a person may paste into a root shell on the host to do the same.
+    /// What an operator may paste into a root shell on the host to do the same.
     package var preview: String {
         (["sh", "-c", quotedForShell(script), "rollbook"] + arguments.map(quotedForShell)).joined(separator: " ")
     }

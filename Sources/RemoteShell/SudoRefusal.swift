@@ -1,4 +1,4 @@
-/// What a person must add to sudo's rules on a host, by what sudo said when it refused.
+/// What an operator must add to sudo's rules on a host, by what sudo said when it refused.
 ///
 /// Everything that needs root is run by one `/bin/sh`, with text that differs each time, so rules for single other commands never
 /// suffice, and a rule for `/bin/sh` is one for everything. Source: sudo(8), sudoers(5).

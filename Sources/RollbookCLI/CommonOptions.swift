@@ -121,7 +121,7 @@ struct ScopeOptions: ParsableArguments {
     }
 }
 
-/// What a person may say who knows that another controller is gone for good.
+/// What an operator may say who knows that another controller is gone for good.
 struct OwnershipOptions: ParsableArguments {
     @Flag(help: "Take over hosts still owned by a controller that is permanently gone.")
     var takeOver = false

@@ -71,7 +71,7 @@ enum Terminal {
     }
 }
 
-/// A line that a person types on standard input, read without holding up anything else.
+/// A line that an operator types on standard input, read without holding up anything else.
 struct TerminalLine {
     enum Reading { case none, end, line(String) }
 

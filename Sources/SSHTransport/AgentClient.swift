@@ -4,7 +4,7 @@ import RemoteShell
 
 /// Talks to the SSH agent over its socket without ever blocking the loop, each answer within a time limit.
 ///
-/// libssh2's own agent calls block on the agent's socket, and an agent that waits for a person would stop all hosts.
+/// libssh2's own agent calls block on the agent's socket, and an agent that waits for an operator would stop all hosts.
 /// Confined to one event loop. The connection is opened when first needed and again after it was lost.
 final class AgentClient {
     /// An agent may ask its owner to confirm (`ssh-add -c`).

@@ -2,7 +2,7 @@ import Crypto
 
 /// `bcrypt_pbkdf`, by which OpenSSH makes a key from a passphrase (OpenBSD's bcrypt_pbkdf(3)).
 ///
-/// libssh2 has it too, but does it anew for every login, in the middle of the event loop: 165 ms for each host.
+/// libssh2 has it too, but does it again for every login, in the middle of the event loop: 165 ms for each host.
 enum BcryptKeyDerivation {
     private static let blockLength = 32
 

@@ -131,7 +131,7 @@ final class ConnectionAttempt {
         }
     }
 
-    /// Waits a little, each time twice as long and not the same for two hosts, then does `work` anew.
+    /// Waits a little, each time twice as long and not the same for two hosts, then does `work` again.
     private func retry(_ work: @escaping (ConnectionAttempt) -> Void) {
         tries += 1
         session = nil

@@ -103,7 +103,7 @@ final class ConnectionPool {
         return number
     }
 
-    /// Takes a waiter back; a connection nobody waits for any more is given up.
+    /// Takes a waiter back; a connection nobody waits for any more is abandoned.
     func forget(_ number: Int, of route: Route) {
         guard let entry = entries[route], entry.waiters.removeValue(forKey: number) != nil, entry.waiters.isEmpty else {
             return

@@ -2,7 +2,7 @@ import ClusterModel
 
 /// One machine to log in to: a host or a jump host.
 struct Endpoint: Sendable, Hashable {
-    /// The name a person knows it by.
+    /// The name an operator knows it by.
     let name: String
     let address: String
     let port: Int

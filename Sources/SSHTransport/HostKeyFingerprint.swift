@@ -3,7 +3,7 @@ import Crypto
 
 /// The SHA-256 of a public key blob, in the form `ssh-keygen -l` prints: `SHA256:` and unpadded base64.
 package struct HostKeyFingerprint: Sendable, Hashable, CustomStringConvertible {
-    /// Why a text that a person typed is not a fingerprint, as a sentence without its full stop.
+    /// Why a text that an operator typed is not a fingerprint, as a sentence without its full stop.
     package struct ParseError: Error, Sendable, Hashable {
         package let text: String
         package let next: String
@@ -16,7 +16,7 @@ package struct HostKeyFingerprint: Sendable, Hashable, CustomStringConvertible {
         digest = Array(SHA256.hash(data: blob))
     }
 
-    /// Reads what a person typed or pasted: `SHA256:…`, or `ssh-ed25519 SHA256:…` as messages show it.
+    /// Reads what an operator typed or pasted: `SHA256:…`, or `ssh-ed25519 SHA256:…` as messages show it.
     ///
     /// Nothing shorter than the whole digest is accepted, and MD5 is not.
     package init(parsing typed: String) throws(ParseError) {

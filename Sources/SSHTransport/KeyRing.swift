@@ -98,7 +98,7 @@ actor KeyRing {
             cache[identity] = key
             return key
         } catch {
-            // A person's agent often has what lies encrypted on the disk, or not at all.
+            // An operator's agent often has what lies encrypted on the disk, or not at all.
             guard let wanted = KeyFile.publicKey(of: path),
                 let key = try? await keysHeld(by: agent, &held).first(where: { $0.blob?.bytes == wanted })
             else { throw error }

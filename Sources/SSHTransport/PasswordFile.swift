@@ -10,7 +10,7 @@ package enum PasswordFile {
         do { bytes = try readSecret(path) } catch { throw error.error(for: host) }
         let line = bytes.prefix { $0 != UInt8(ascii: "\n") }
         guard !line.isEmpty, !line.contains(0) else {
-            throw TransportError(.localFile, host: host, "\(path): its first line is no password")
+            throw TransportError(.localFile, host: host, "\(path): its first line is not a valid password")
         }
         return Secret(line)
     }

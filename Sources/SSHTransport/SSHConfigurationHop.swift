@@ -35,7 +35,7 @@ package struct SSHConfigurationHop: Sendable, Hashable {
             name = rest.prefix { $0 != ":" }
             rest = rest[name.endIndex...]
         }
-        // What a shell, a terminal or an option parser could take for something else is no host name.
+        // What a shell, a terminal or an option parser could take for something else is not a host name.
         let foreign = " \t/@[]'`\"$\\;&<>|(){}*?!,#"
         guard let first = name.first, first != "-", !name.contains(where: { foreign.contains($0) || $0.isNewline })
         else {

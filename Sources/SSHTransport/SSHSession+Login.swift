@@ -63,7 +63,7 @@ extension SSHSession {
                 .hostKeyUnknown,
                 isCertified
                     ? "offers \(offered), known only by its authority, and @cert-authority is not supported \(place)"
-                    : "offers \(offered) which is not in known_hosts; Rollbook never adds keys by itself \(place)",
+                    : "offers \(offered) which is not in known_hosts; Rollbook never adds keys automatically \(place)",
                 next: "rollbook hosts scan --on \(endpoint.name)"
             )
         case .changed(let known, let offered):
@@ -76,7 +76,7 @@ extension SSHSession {
             return LinkFault(
                 .hostKeyRevoked,
                 "offers \(offered) which known_hosts marks as revoked \(place)",
-                next: "do not log in; the machine, or somebody in between, uses a withdrawn key"
+                next: "do not log in; the machine, or an attacker in between, uses a withdrawn key"
             )
         }
     }

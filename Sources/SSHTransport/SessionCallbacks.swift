@@ -50,7 +50,7 @@ let disconnectCallback: rollbook_ssh2_disconnect = { _, _, message, length, _, _
 /// Signs what libssh2 wants signed, or says "not yet" and leaves the request for the session to pass on.
 ///
 /// libssh2 frees the signature with `free`, so it is made with `malloc`. Asking again after EAGAIN is part of the
-/// contract: `_libssh2_userauth_publickey` builds the same data anew each time.
+/// contract: `_libssh2_userauth_publickey` builds the same data again each time.
 let signCallback:
     @convention(c) (
         OpaquePointer?, UnsafeMutablePointer<UnsafeMutablePointer<UInt8>?>?, UnsafeMutablePointer<Int>?,

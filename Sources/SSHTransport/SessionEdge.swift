@@ -15,7 +15,7 @@ final class SessionEdge {
     private(set) var consumed = 0
     /// Bytes libssh2 may still read before other sessions get their turn.
     var allowance = 0
-    /// False once the link is given up: every call of libssh2 then fails at once instead of waiting.
+    /// False once the link is abandoned: every call of libssh2 then fails at once instead of waiting.
     var isOpen = true
     /// What the server wrote into its disconnect message.
     var disconnectText: String?

@@ -3,7 +3,7 @@ import NIOPosix
 
 /// Carries a session over a TCP connection, or over the socket that a ProxyCommand has for its input and output.
 ///
-/// Besides TCP_NODELAY, set at connect, TCP_QUICKACK is armed anew after every receive: the kernel's delayed
+/// Besides TCP_NODELAY, set at connect, TCP_QUICKACK is armed again after every receive: the kernel's delayed
 /// acknowledgement costs 40 ms at each first exchange otherwise.
 final class SocketCarrier: ChannelInboundHandler, ChannelOutboundHandler, Carrier {
     typealias InboundIn = ByteBuffer

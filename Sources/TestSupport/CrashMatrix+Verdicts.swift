@@ -80,7 +80,7 @@ extension CrashMatrix {
         return ending.exitCode == .done ? nil : "the run after it: \(ending.problems.map(\.description))"
     }
 
-    /// Dies at `blow`, is given up, dies at each of `blows` while that goes on, and has to end as `expected`, if that is given.
+    /// Dies at `blow`, is abandoned, dies at each of `blows` while that goes on, and has to end as `expected`, if that is given.
     ///
     /// Returns the end state as well.
     package func isAbandoned(

@@ -151,7 +151,7 @@ package struct ToyAddTwice: Step {
     package init() {}
 }
 
-/// `toy.turn`: class manual; sent without a record, so only a person can say what came of it.
+/// `toy.turn`: class manual; sent without a record, so only an operator can say what came of it.
 package struct ToyTurn: Step {
     package static let kind = "toy.turn"
     package static let summary = ""

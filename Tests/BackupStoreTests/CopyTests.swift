@@ -129,7 +129,7 @@ struct CopyTests {
         #expect(try await place.folders(in: "prod") == [new.text])
     }
 
-    @Test("a file that arrives damaged is found, and the next try begins anew")
+    @Test("a file that arrives damaged is found, and the next try begins again")
     func damaged() async throws {
         let place = try await CopyServer(.folder, in: sandbox.path).place()
         let id = try await publish(1)

@@ -108,7 +108,7 @@ struct DatabaseTrendTests {
         #expect(found.time(from: 10, to: 20) == nil && found.time(from: 20, to: 20) == .zero)
     }
 
-    @Test("a restore begins anew, and other members and old backups do not count")
+    @Test("a restore begins again, and other members and old backups do not count")
     func others() throws {
         let restored = Self.steady.map { night in
             var night = night

@@ -73,7 +73,7 @@ struct LocalCanaryTests {
         #expect(canaries.sightings(in: Data("canary".utf8), at: "here").isEmpty)
     }
 
-    /// What a person would type, and what goes wrong: a failing step, a wrong passphrase, a refused sudo.
+    /// What an operator would type, and what goes wrong: a failing step, a wrong passphrase, a refused sudo.
     private static let lines =
         [
             "run look.yaml --yes --verbose", "show --format json", "show --html -",

@@ -139,7 +139,7 @@ struct SkewRulesTests {
             ]
         ),
         Row(name: "another major", target: "2.0.0", refused: ["2.0.0 is of another major release than what runs"]),
-        Row(name: "nobody answers", api: [], target: "1.32.13", refused: ["no API server tells its version"]),
+        Row(name: "nobody answers", api: [], target: "1.32.13", refused: ["no API server reports its version"]),
         Row(name: "no configuration known", configured: nil, target: "1.32.13"),
     ]
 

@@ -52,16 +52,19 @@ struct CheckIdentityTests {
 
     /// `other` is master1, and shares nothing unless it is told to.
     static let rows: [Row] = [
-        Row(testDescription: "as in the inventory", verdict: "fine: worker1, as in the inventory, and nobody else"),
+        Row(
+            testDescription: "as in the inventory",
+            verdict: "fine: worker1, as in the inventory, and no other address"
+        ),
         Row(
             testDescription: "capitals, which the kubelet makes small",
             own: { $0.name = "WORKER1" },
-            verdict: "fine: WORKER1, as in the inventory, and nobody else"
+            verdict: "fine: WORKER1, as in the inventory, and no other address"
         ),
         Row(
             testDescription: "capitals in one of both places",
             own: { $0.atBoot = "Worker1" },
-            verdict: "fine: worker1, as in the inventory, and nobody else"
+            verdict: "fine: worker1, as in the inventory, and no other address"
         ),
         Row(
             testDescription: "a name that no node can have",
@@ -71,7 +74,7 @@ struct CheckIdentityTests {
         Row(
             testDescription: "such a name, and a node that is called otherwise",
             own: { ($0.name, $0.nodeName) = ("worker_1", "worker1") },
-            verdict: "fine: worker_1, as in the inventory, and nobody else"
+            verdict: "fine: worker_1, as in the inventory, and no other address"
         ),
         Row(
             testDescription: "the vendor's product_uuid on joined nodes",

@@ -37,7 +37,7 @@ struct CheckSwapShellTests {
     }
 
     @Test("own units are disabled and others masked, also a partition's that exists only once fstab has no swap")
-    func mends() async throws {
+    func fixes() async throws {
         defer { try? FileManager.default.removeItem(at: folder) }
         let fstab = "# /old none swap sw 0 0\nUUID=1 / ext4 defaults 0 1\nUUID=2\tnone\tswap\tsw\t0\t0\n"
         try put(fstab, "etc/fstab")

@@ -97,6 +97,6 @@ struct CheckVIPTests {
         }
         let verdict = try await verdict(in: trial, on: "lb1")
         #expect((verdict.noop != nil) == answers)
-        #expect((verdict.blocked?.event.hasPrefix("nobody holds the VIP 10.0.9.1") == true) != answers)
+        #expect((verdict.blocked?.event.hasPrefix("no host holds the VIP 10.0.9.1") == true) != answers)
     }
 }

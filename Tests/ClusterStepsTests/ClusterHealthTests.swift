@@ -154,7 +154,7 @@ struct ClusterHealthTests {
         #expect(Scene(api: "xxx").health.outages == ["no API server is ready"])
         expect(Scene(balancers: "xx"), .down, (0, 0, 0), .refused)
         expect(Scene(balancers: "ss"), .down, (0, 0, 0), .refused)
-        #expect(Scene(balancers: "ss").health.outages == ["nobody holds the VIP 10.0.3.100"])
+        #expect(Scene(balancers: "ss").health.outages == ["no host holds the VIP 10.0.3.100"])
     }
 
     @Test("members out of sight are no lost quorum where one answers what only quorum can")

@@ -72,7 +72,7 @@ struct ControlPlaneOutageTests {
         #expect(pods == ["running", "running", "running"])
     }
 
-    @Test("given up after the first API server was started, the others are started too, and it says what stays")
+    @Test("abandoned after the first API server was started, the others are started too, and it says what stays")
     func givenUp() async throws {
         prepare(broken: "master2")
         let plan = try await plan()
@@ -86,7 +86,7 @@ struct ControlPlaneOutageTests {
         #expect(pods == ["running", "running", "running"])
     }
 
-    @Test("one that does not stop gets its manifests back, and given up all of it runs")
+    @Test("one that does not stop gets its manifests back, and abandoned all of it runs")
     func stubborn() async throws {
         prepare(stubborn: "master2")
         let plan = try await plan()

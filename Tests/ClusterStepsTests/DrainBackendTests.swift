@@ -89,7 +89,7 @@ struct DrainBackendTests {
         #expect(plan.steps.map { $0.decision.isChange } == [false, false])
     }
 
-    @Test("a drain that a given up run left is taken over, and ends with this run")
+    @Test("a drain that a abandoned run left is taken over, and ends with this run")
     func leftOver() async throws {
         let world = World()
         world.lb1.change("master1") { ($0.admin, $0.heldBy) = (8, "another") }
@@ -99,7 +99,7 @@ struct DrainBackendTests {
     }
 
     @Test(
-        "a drain that another master's lost run left: refused with the step that mends it, or mended first and gone on"
+        "a drain that another master's lost run left: refused with the step that fixes it, or fixed first and gone on"
     )
     func leftOverOfAnother() async throws {
         let world = World()
@@ -205,7 +205,7 @@ struct DrainBackendTests {
         #expect(ending.exitCode == .stepFailed)
         #expect(
             ending.problems.first?.event
-                == "HAProxy was told to drain api/master1, but has it as UP: was it reloaded?"
+                == "HAProxy was asked to drain api/master1, but has it as UP: was it reloaded?"
         )
         #expect(world.lb2.now.servers[0].admin == 0)
     }
@@ -255,7 +255,7 @@ struct DrainBackendTests {
         ),
     ]
 
-    @Test("a master comes back only after its API server was proven; given up, it stays away", arguments: lacks)
+    @Test("a master comes back only after its API server was proven; abandoned, it stays away", arguments: lacks)
     func unproven(lack: Lack) async throws {
         let world = World()
         let plan = try await world.plan(Self.drain, World.call("enable-backend", ["timeout": .string("30s")]))
@@ -285,7 +285,7 @@ struct DrainBackendTests {
         #expect(ending.exitCode == .done, "\(ending.problems)")
     }
 
-    @Test("where they are not required, load balancers that cannot be told are passed over with a remark")
+    @Test("where they are not required, load balancers that cannot be determined are passed over with a remark")
     func passedOver() async throws {
         let world = World()
         let calls = ["drain-backend", "enable-backend"].map { World.call($0, ["required": .bool(false)]) }
@@ -370,7 +370,7 @@ struct DrainBackendTests {
         #expect(report.cases > 20)
     }
 
-    @Test("given up anywhere, no master is left without clients, and no note is left")
+    @Test("abandoned anywhere, no master is left without clients, and no note is left")
     func abandonedAnywhere() async throws {
         let matrix = try await matrix()
         let whole = try await matrix.undisturbed()
@@ -402,7 +402,7 @@ struct DrainBackendTests {
         #expect((world.lb1.now.servers + world.lb2.now.servers).allSatisfy { $0.heldBy == nil })
     }
 
-    @Test("a run that is given up puts back what it drained, and only that")
+    @Test("a run that is abandoned puts back what it drained, and only that")
     func undone() async throws {
         let world = World()
         let plan = try await world.plan(Self.drain, on: "masters")

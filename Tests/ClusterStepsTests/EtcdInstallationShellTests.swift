@@ -192,7 +192,7 @@ struct RemoveEtcdMemberShellTests {
         return (answer, asked.split(separator: "\n").map(String.init))
     }
 
-    @Test("its own alarm is taken back with it, unless another member has one, or none is raised")
+    @Test("its own alarm is rolled back with it, unless another member has one, or none is raised")
     func disarm() async throws {
         defer { host.remove() }
         let own = try await remove(

@@ -109,7 +109,7 @@ struct EtcdMemberGateTests {
         #expect(empty.closed == nil)
     }
 
-    /// Makes the host of a member anew: it answers, and has nothing of kubeadm's.
+    /// Makes the host of a member again: it answers, and has nothing of kubeadm's.
     private func bare(_ host: String, isListed: Bool) -> (EngineTrial, SimulatedEtcd) -> Void {
         { trial, etcd in
             stop(host)(trial, etcd)
@@ -118,7 +118,7 @@ struct EtcdMemberGateTests {
         }
     }
 
-    @Test("a host made anew is sent to kubeadm, and first to have its old member removed")
+    @Test("a host recreated is sent to kubeadm, and first to have its old member removed")
     func madeAnew() async throws {
         for reason in ["new-host", "dead", "bad-disk"] {
             let listed = try await replaceable(reason, bare("master2", isListed: true)).closed
@@ -134,7 +134,7 @@ struct EtcdMemberGateTests {
         #expect(removed?.next?.hasPrefix("kubeadm join ") == true && removed?.next?.contains(command) == true)
     }
 
-    @Test("the old member of a host made anew is removed although the host answers, unless an etcd runs there")
+    @Test("the old member of a host recreated is removed although the host answers, unless an etcd runs there")
     func removedAnew() async throws {
         let parameters: [String: JSONValue] = ["member": .string("master2")]
         let gate = try await gate("etcd.removable", parameters, masters: 3, bare("master2", isListed: true))
@@ -236,7 +236,7 @@ struct EtcdMemberGateTests {
         #expect(second.closed?.event.hasPrefix("another member is not healthy: master5") == true)
     }
 
-    @Test("etcd is healthy when every host votes, and nobody else is on the list")
+    @Test("etcd is healthy when every host votes, and no other address is on the list")
     func healthy() async throws {
         let whole = try await gate("etcd.healthy")
         #expect(whole.closed == nil)

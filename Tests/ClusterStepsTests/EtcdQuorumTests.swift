@@ -97,7 +97,7 @@ struct EtcdQuorumTests {
         #expect(alone.closed == nil && alone.remarks == ["while the only member of etcd is away, the cluster is"])
     }
 
-    @Test("etcd.healthy is closed by a full database, and open with a remark where that is what is to be mended")
+    @Test("etcd.healthy is closed by a full database, and open with a remark where that is what is to be fixed")
     func full() async throws {
         let cases = ["out-of-space-leader", "out-of-space-follower", "out-of-space-follower-3"]
         let closed = try await gate("etcd.healthy", cases)

@@ -63,7 +63,7 @@ struct EtcdRunbookCrashTests {
         #expect(report.cases >= 3)
     }
 
-    /// What a run that was given up may leave of the member: as before, whole and new, or taken out with its old data kept.
+    /// What a run that was abandoned may leave of the member: as before, whole and new, or taken out with its old data kept.
     private static let ends: Set<String> = [
         // Nothing was done yet, or all of that was undone.
         "etcd runs, voter, 0 aside; 3 members",
@@ -75,7 +75,7 @@ struct EtcdRunbookCrashTests {
         "etcd lost, voter, 0 aside; 3 members", "etcd lost, no member, 0 aside; 2 members",
     ]
 
-    @Test("given up at any record, a quorum is left and old data is never started", arguments: runbooks)
+    @Test("abandoned at any record, a quorum is left and old data is never started", arguments: runbooks)
     func abandoned(runbook: ShippedRunbookCase) async throws {
         let (matrix, whole) = try await runbook.prepared()
         let report = await matrix.check(sampled(Array(0..<whole.records), every: 4)) { after -> String? in
@@ -106,7 +106,7 @@ struct EtcdRunbookCrashTests {
         return try Self.fault(in: world.endState())
     }
 
-    @Test("a learner that never catches up is taken off the list again when the run is given up")
+    @Test("a learner that never catches up is taken off the list again when the run is abandoned")
     func neverCatchesUp() async throws {
         let runbook = try #require(Self.runbooks.first { $0.runbook == "etcd-member-replace" })
         let matrix = try await runbook.prepared().matrix
@@ -130,7 +130,7 @@ struct EtcdRunbookCrashTests {
     }
 
     @Test(
-        "whatever call fails, a run that is given up leaves a quorum, and old data is never started",
+        "whatever call fails, a run that is abandoned leaves a quorum, and old data is never started",
         arguments: runbooks
     )
     func failedAndAbandoned(runbook: ShippedRunbookCase) async throws {

@@ -124,7 +124,7 @@ struct KubeadmSituationTests {
             missing: ["kube-apiserver"],
             restorable: ["kube-apiserver"],
             parked: ["kube-apiserver"],
-            expected: .hopeless("kube-apiserver is parked by another run, which has to be finished or given up first"),
+            expected: .hopeless("kube-apiserver is parked by another run, which has to be finished or abandoned first"),
             testDescription: "a manifest is parked"
         ),
         Row(

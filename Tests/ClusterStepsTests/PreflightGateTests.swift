@@ -27,10 +27,10 @@ struct PreflightGateTests {
     func open() async throws {
         let plan = try await plan(kernel) { _ in }
         #expect(plan.obstacles.isEmpty)
-        #expect(plan.stages[0].require[0].detail == "2 checks on 4 hosts find nothing to mend")
+        #expect(plan.stages[0].require[0].detail == "2 checks on 4 hosts find nothing to fix")
     }
 
-    @Test("is closed by what a run of preflight would mend, naming host, check and where to see more")
+    @Test("is closed by what a run of preflight would fix, naming host, check and where to see more")
     func closed() async throws {
         let plan = try await plan(kernel) { trial in
             trial.answer(SwapState(), with: "everything-on", on: "worker2")
@@ -47,7 +47,7 @@ struct PreflightGateTests {
         let narrow = kernel.merging(["on": .string("masters")]) { $1 }
         let plan = try await plan(narrow) { $0.answer(SwapState(), with: "everything-on", on: "worker2") }
         #expect(plan.obstacles.isEmpty)
-        #expect(plan.stages[0].require[0].detail == "2 checks on 1 host find nothing to mend")
+        #expect(plan.stages[0].require[0].detail == "2 checks on 1 host find nothing to fix")
         let unknown = try await self.plan(["checks": .array([.string("swp")])]) { _ in }
         #expect(unknown.obstacles.map(\.event) == ["there is no check 'swp'"])
     }

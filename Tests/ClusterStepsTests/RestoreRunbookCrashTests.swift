@@ -18,7 +18,7 @@ struct RestoreRunbookCrashTests {
         let lines = whole.endState.filter { !$0.contains("/") }
         #expect(
             lines.filter { $0.hasPrefix("master") || $0.hasPrefix("etcd") || $0.hasPrefix("lb1: master") }
-                == Self.masters.flatMap { ["\($0): kubelet=begun anew", "\($0): pods=running"] }
+                == Self.masters.flatMap { ["\($0): kubelet=begun again", "\($0): pods=running"] }
                 + Self.masters.map { "\($0): etcd runs, voter, 1 aside" }
                 + Self.masters.map { "\($0): restored" }
                 + ["etcd: 3 members"]
@@ -45,8 +45,8 @@ struct RestoreRunbookCrashTests {
         let lines = try world.endState()
         #expect(lines.filter { $0.hasSuffix(": restored") }.count == 3)
         #expect(
-            lines.filter { $0.hasSuffix("kubelet=begun anew") }
-                == (Self.masters + ["worker1"]).map { "\($0): kubelet=begun anew" }
+            lines.filter { $0.hasSuffix("kubelet=begun again") }
+                == (Self.masters + ["worker1"]).map { "\($0): kubelet=begun again" }
         )
     }
 
@@ -86,7 +86,7 @@ struct RestoreRunbookCrashTests {
         #expect(lines.filter { $0.hasPrefix("incident") } == [])
     }
 
-    @Test("given up at any record, all run on the same data, old or restored, never both; and clients are let in")
+    @Test("abandoned at any record, all run on the same data, old or restored, never both; and clients are let in")
     func abandoned() async throws {
         let (matrix, whole) = try await Self.runbook.prepared()
         let points = Array(0..<whole.records).filter { Self.isWhole || $0 % 7 == 2 }
@@ -103,7 +103,7 @@ struct RestoreRunbookCrashTests {
         #expect(report.cases >= 3)
     }
 
-    /// What is wrong with a cluster whose restore was given up, or nil.
+    /// What is wrong with a cluster whose restore was abandoned, or nil.
     private static func fault(in endState: [String]) -> String? {
         let wrong = endState.filter { line in
             line.hasPrefix("incident") || line.contains("etcd parked") || line.contains("etcd down")

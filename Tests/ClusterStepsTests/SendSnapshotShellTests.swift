@@ -74,7 +74,7 @@ struct SendSnapshotShellTests {
 struct BackupTurnTests {
     private final class Work: Sendable { let count = Mutex((now: 0, most: 0, done: 0)) }
 
-    @Test("one works at a time, and one that fails or is given up does not hold the next")
+    @Test("one works at a time, and one that fails or is abandoned does not hold the next")
     func turns() async throws {
         let disk = try ControllerDisk()
         let workspace = BackupWorkspace(

@@ -8,7 +8,7 @@ import Testing
 
 @testable import ClusterSteps
 
-/// Steps planned, run and taken back on a host that is a folder of this machine, with its real shell.
+/// Steps planned, run and rolled back on a host that is a folder of this machine, with its real shell.
 struct ShellTrial: HostConnections {
     let tree: HostTree
     private let trial: EngineTrial

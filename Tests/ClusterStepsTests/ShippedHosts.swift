@@ -138,13 +138,13 @@ enum ShippedHosts {
     private static func kubelet(_ host: inout SimulatedHost, _ script: String, _ etcd: SimulatedEtcd) -> CommandResult?
     {
         guard script == Script.ensureService.description else { return nil }
-        host.values["kubelet"] = host.values["kubelet"] == nil ? "begun anew" : "begun anew twice"
+        host.values["kubelet"] = host.values["kubelet"] == nil ? "begun again" : "begun again twice"
         let isRestored = etcd.now.sites.allSatisfy { $0.isLost || $0.isRunning && $0.restoredBy != nil }
-        if !isRestored { etcd.change { $0.incidents.append("a kubelet began anew before etcd") } }
+        if !isRestored { etcd.change { $0.incidents.append("a kubelet began again before etcd") } }
         return CommandResult(text: "running enabled\n")
     }
 
-    /// A host with swap, without its modules and with a later file that has the last word, until each was mended.
+    /// A host with swap, without its modules and with a later file that has the last word, until each was fixed.
     private static func preflight(
         _ host: inout SimulatedHost,
         _ script: String,
@@ -156,7 +156,7 @@ enum ShippedHosts {
             "printf '%s\\n' \"$@\"; } >\"$file.new\"": "sysctl",
         ]
         if let fix = fixes.first(where: { script.contains($0.key) }) {
-            host.values[fix.value] = "mended"
+            host.values[fix.value] = "fixed"
             return CommandResult(text: "")
         }
         guard

@@ -93,7 +93,7 @@ struct ShippedRunbookCrashTests {
         #expect(report.cases > 3)
     }
 
-    @Test("given up at any record, and killed while that goes on, it ends the same", arguments: alone)
+    @Test("abandoned at any record, and killed while that goes on, it ends the same", arguments: alone)
     func abandoned(runbook: ShippedRunbookCase) async throws {
         let (matrix, whole) = try await runbook.prepared()
         let report = await matrix.check(sampled(Array(0..<whole.records), of: runbook)) { after -> String? in

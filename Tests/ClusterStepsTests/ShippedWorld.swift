@@ -98,11 +98,11 @@ final class ShippedWorld: CrashWorld {
     func processDied() { disk.cutOff() }
 
     func endState() throws -> [String] {
-        let mended = trial.cluster.hosts.flatMap { host in
+        let fixed = trial.cluster.hosts.flatMap { host in
             trial.hosts[host.name.text].values.map { "\(host.name): \($0.key)=\($0.value)" }.sorted()
         }
         let upgraded = scene?.lines(trial) ?? []
-        return try mended + etcd.lines() + upgraded + balancerLines() + leftovers() + storeLines()
+        return try fixed + etcd.lines() + upgraded + balancerLines() + leftovers() + storeLines()
     }
 
     func nextPlan(after plan: Plan, by trial: EngineTrial) async throws -> Plan {

@@ -81,7 +81,7 @@ final class SimulatedUpgrade: Sendable {
     private func install(_ host: inout SimulatedHost, _ items: [String]) -> CommandResult {
         let minor = host.values["minor"] ?? "31"
         guard items.allSatisfy({ $0.contains("=1.\(minor).") }) else {
-            return CommandResult(exitCode: 1, text: "", errorText: "it is not on offer\n")
+            return CommandResult(exitCode: 1, text: "", errorText: "it is not available\n")
         }
         for item in items { set(&host, item) }
         let said = items.map { item in

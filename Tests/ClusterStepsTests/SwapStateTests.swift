@@ -67,7 +67,7 @@ struct SwapStateTests {
     func partition() {
         let unit = SwapState.Unit(#"dev-disk-by\x2dpartuuid-5e1f\x2d0c0a.swap"#, .generated)
         #expect(unit.path == "/dev/disk/by-partuuid/5e1f-0c0a")
-        #expect(unit.spoken.contains("the partition /dev/disk/by-partuuid/5e1f-0c0a,"))
+        #expect(unit.displayName.contains("the partition /dev/disk/by-partuuid/5e1f-0c0a,"))
         #expect(SwapState.Unit("dev-a\\x.swap", .generated).path == "/dev/a\\x")
     }
 

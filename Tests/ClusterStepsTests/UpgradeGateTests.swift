@@ -444,7 +444,7 @@ struct UpgradeGateTests {
         }
     }
 
-    @Test("what only a person changes is refused at once, and what passes is waited for")
+    @Test("what only an operator changes is refused at once, and what passes is waited for")
     func final() async throws {
         let trial = KubernetesTrial()
         let skew = try await trial.gate("upgrade.ready", ["version": .string("1.33.1")])

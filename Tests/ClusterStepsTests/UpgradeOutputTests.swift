@@ -80,8 +80,8 @@ struct UpgradeOutputTests {
                 == "Held packages were changed and -y was used without --allow-change-held-packages."
         )
         #expect(
-            PackageManager.complaint(output: "", errorOutput: "kubeadm 1.32.13 is not on offer\n")
-                == "kubeadm 1.32.13 is not on offer"
+            PackageManager.complaint(output: "", errorOutput: "kubeadm 1.32.13 is not available\n")
+                == "kubeadm 1.32.13 is not available"
         )
     }
 }

@@ -113,7 +113,7 @@ struct UpgradeRunTests {
         }
     }
 
-    @Test("given up after a kubelet did not come up, kubelets go back to what they were, and the control plane stays")
+    @Test("abandoned after a kubelet did not come up, kubelets go back to what they were, and the control plane stays")
     func abandoned() async throws {
         let world = World()
         world.trial.hosts["master2"].values["broken"] = "1.32.13"
@@ -125,7 +125,7 @@ struct UpgradeRunTests {
         let end = try await world.trial.executor(for: plan, on: try world.trial.resumed(journal)).abandon()
         #expect(end.result == .abandoned && end.exitCode == .partial)
         let state = world.nodes.endState(world.trial)
-        // The one that failed is left for a person; a step that failed is not undone.
+        // The one that failed is left for an operator; a step that failed is not undone.
         #expect(state[0] == "master1 32 1.32.13 1.31.14 1.31.14 1.31.14 1.32.13")
         #expect(state[2] == "master3 32 1.32.13 - - - 1.32.13")
         // Nothing was done on the worker but to its repository.

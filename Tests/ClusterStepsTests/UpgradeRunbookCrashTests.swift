@@ -61,7 +61,7 @@ struct UpgradeRunbookCrashTests {
         #expect(report.cases == blows.count && report.cases > 3)
     }
 
-    @Test("given up anywhere, no mark of it is left, and no kubelet is newer than an API server")
+    @Test("abandoned anywhere, no mark of it is left, and no kubelet is newer than an API server")
     func abandoned() async throws {
         let (matrix, whole) = try await Self.runbook.prepared()
         // The moment a control plane is new, which there is no way back from, and its master is not in service yet.
@@ -229,7 +229,7 @@ struct UpgradeRunbookCrashTests {
         #expect(state.filter { $0.contains(": control plane ") }.allSatisfy { $0.hasSuffix(UpgradeScene.wanted) })
     }
 
-    @Test("what an earlier run left of a node that is done is taken back")
+    @Test("what an earlier run left of a node that is done is rolled back")
     func leftCordoned() async throws {
         let planned = try await plan { scene, trial in
             scene.finish(Self.names, kubelet: true, in: trial)

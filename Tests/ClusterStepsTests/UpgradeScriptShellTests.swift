@@ -11,7 +11,7 @@ import Testing
 struct UpgradePackagesShellTests {
     private static let list = "/etc/apt/sources.list.d/k8s-mirror.list"
 
-    @Test("the host's own mirror stays, only its minor changes, and the key is fetched anew")
+    @Test("the host's own mirror stays, only its minor changes, and the key is fetched again")
     func mirror() async throws {
         let host = try UpgradeHostTree()
         defer { host.remove() }
@@ -53,7 +53,7 @@ struct UpgradePackagesShellTests {
         }
     }
 
-    @Test("a repository without the version, or that is not there, is taken back at once")
+    @Test("a repository without the version, or that is not there, is rolled back at once")
     func notThere() async throws {
         let host = try UpgradeHostTree()
         defer { host.remove() }
@@ -117,7 +117,7 @@ struct UpgradePackagesShellTests {
     }
 
     @Test(
-        "an address that is given takes the place of the host's own; what somebody else changed since is not taken back"
+        "an address that is given takes the place of the host's own; what somebody else changed since is not rolled back"
     )
     func givenAddress() async throws {
         let host = try UpgradeHostTree()
@@ -223,7 +223,7 @@ struct UpgradePackagesShellTests {
                 #expect(said.contains("was kubelet 1.31.14-1.1\n"), "killed at \(number)")
                 #expect(host.text("/state/packages/kubelet") == "1.32.13-1.1\n", "killed at \(number)")
             } else {
-                // What a run does that is given up.
+                // What a run does that is abandoned.
                 try await host.do(RemoteCommand(Script.packageManagerRestore))
             }
             #expect(host.names("/state/holds") == ["kubeadm", "kubelet"], "killed at \(number)")
@@ -264,7 +264,7 @@ struct UpgradePackagesShellTests {
         #expect(host.names("/state/holds") == ["kubeadm", "kubelet"])
     }
 
-    @Test("holds that stay, whatever the package manager says, are given up, and so are those it does not put back")
+    @Test("holds that stay, whatever the package manager says, are abandoned, and so are those it does not put back")
     func stuckHolds() async throws {
         let host = try UpgradeHostTree()
         defer { host.remove() }

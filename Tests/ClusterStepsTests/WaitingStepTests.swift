@@ -97,7 +97,7 @@ struct WaitingStepTests {
         #expect(try await trial.plan(call("/data", 1)).summary().contains("and limit is"))
     }
 
-    /// A person who answers as told.
+    /// An operator who answers as told.
     final class Person: Attendance {
         let answers: [String: Bool]
         let absence: String?
@@ -126,7 +126,9 @@ struct WaitingStepTests {
         ["name": .string("drained"), "question": .string("Is traffic drained?")]
     )
 
-    @Test("a person's yes lets the run go on and is kept with name and time; no and silence are asked again by resume")
+    @Test(
+        "an operator's yes lets the run go on and is kept with name and time; no and silence are asked again by resume"
+    )
     func confirm() async throws {
         let trial = try trial(Person(replies: [false, nil, true]))
         defer { trial.remove() }

@@ -17,7 +17,7 @@ struct HostileFileTests {
         return true
     }
 
-    @Test("a flipped bit under a mended trailer", arguments: Fixture.small)
+    @Test("a flipped bit under a fixed trailer", arguments: Fixture.small)
     func flippedBits(_ fixture: Fixture) {
         var random = SplitMix64(seed: UInt64(fixture.bytes.count))
         var patient = Patient(fixture.bytes)

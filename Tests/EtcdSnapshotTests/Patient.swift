@@ -1,7 +1,7 @@
 import Crypto
 import EtcdSnapshot
 
-/// A snapshot under the knife: bytes can be changed at will and the checksums mended afterwards.
+/// A snapshot under the knife: bytes can be changed at will and the checksums fixed afterwards.
 struct Patient {
     var bytes: [UInt8]
     let pageSize: Int
@@ -35,7 +35,7 @@ struct Patient {
         }
     }
 
-    /// Changes a field of both meta pages and mends their checksums; `offset` counts from the start of the meta body.
+    /// Changes a field of both meta pages and fixes their checksums; `offset` counts from the start of the meta body.
     mutating func setMeta(_ value: UInt64, at offset: Int, width: Int) {
         for page in 0...1 { set(value, at: page * pageSize + 16 + offset, width: width) }
         sealMeta()

@@ -157,7 +157,7 @@ struct ReportTrial {
                 at: "master3/toy.add",
                 "the toy said 1",
                 state: "master3 is cordoned",
-                next: "when its cause is mended: rollbook resume RUN --retry 1.master3.toy.add"
+                next: "when its cause is fixed: rollbook resume RUN --retry 1.master3.toy.add"
             ),
             OperatorMessage(
                 .outcomeUnknown,

@@ -62,13 +62,13 @@ struct SectionTests {
         )
         #expect(try signs(trial) == [["+", "="], ["=", "w"], ["!", "w"], ["!", "?"]])
         let table = try #require(trial.page().fields["preflight"] as? Fields)
-        #expect(table["summary"] as? String == "2 in order, 1 mended, 2 with a warning, 1 not known, 2 failed")
+        #expect(table["summary"] as? String == "2 in order, 1 fixed, 2 with a warning, 1 not known, 2 failed")
         let html = try trial.page().html
-        #expect(html.contains("title=\"master1 swap: mended: no swap\""))
+        #expect(html.contains("title=\"master1 swap: fixed: no swap\""))
         #expect(html.contains("title=\"master2 sysctl: warning: it is doubtful\""))
     }
 
-    @Test("what is found alike on several hosts is explained once, the worst first, with the command that mends it")
+    @Test("what is found alike on several hosts is explained once, the worst first, with the command that fixes it")
     func findings() async throws {
         let (plan, run) = try await preflight()
         let table = try #require(try ReportTrial(plan, [], run: run).page().fields["preflight"] as? Fields)
@@ -214,7 +214,7 @@ struct SectionTests {
         #expect(told == ["a: 6 s (the last of 2 looks)", "b: r2 (the last of 2 looks)", "a: yes", "a: yes"])
     }
 
-    @Test("what a run was begun with stands in one line")
+    @Test("what a run was started with stands in one line")
     func inputs() async throws {
         let trial = EngineTrial(.sample(masters: 1, workers: 0, loadBalancers: 0))
         trial.hosts["master1"].values = ["x": "old"]

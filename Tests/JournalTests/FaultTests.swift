@@ -148,7 +148,7 @@ struct FaultTests {
             error?.message.description
                 == "rollbook: storage: /nowhere/journal.jsonl: cannot record the intent of 1.master1.etcd.snapshot "
                 + "(No space left on device). Nothing was sent for it. "
-                + "Next: make room or mend the disk of /nowhere/journal.jsonl, then start again"
+                + "Next: make room or fix the disk of /nowhere/journal.jsonl, then start again"
         )
     }
 

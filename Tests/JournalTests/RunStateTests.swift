@@ -7,7 +7,7 @@ import Testing
 struct ReferenceModel {
     typealias Row = (from: Set<String>, event: String, attempt: Int?, to: @Sendable (String) -> String)
 
-    var status = "not begun"
+    var status = "not started"
     var phases: [StepID: String] = [:]
     var attempts: [StepID: Int] = [:]
     var hasIntent: [StepID: Bool] = [:]
@@ -38,7 +38,7 @@ struct ReferenceModel {
     mutating func takes(_ event: JournalEvent) -> Bool {
         switch event {
         case .runBegin:
-            guard status == "not begun" else { return false }
+            guard status == "not started" else { return false }
             status = "open"
         case .runResumed:
             guard status == "open" || status == "held" else { return false }
@@ -148,7 +148,7 @@ struct RunStateTests {
                     return
                 }
                 if isLegal { accepted[event.type, default: 0] += 1 } else { #expect(state == before) }
-                let phases = state.steps.mapValues(\.phase.spoken)
+                let phases = state.steps.mapValues(\.phase.displayName)
                 #expect(phases == reference.phases && state.lastNumber == before.lastNumber + (isLegal ? 1 : 0))
                 if [.done, .partial, .abandoned].contains(state.status) { break }
             }

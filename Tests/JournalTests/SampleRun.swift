@@ -26,7 +26,7 @@ final class ManualTime: TimeSource {
 
     var uptime: Duration { state.withLock { .milliseconds($0.up) } }
 
-    /// Moves the wall clock alone, as a person or NTP does.
+    /// Moves the wall clock alone, as an operator or NTP does.
     func setWall(by milliseconds: Int64) { state.withLock { $0.wall += milliseconds } }
 
     func sleep(for duration: Duration) async throws {

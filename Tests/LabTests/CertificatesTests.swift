@@ -59,7 +59,7 @@ extension LabSuite {
             "three masters in turn: no request through the VIP fails, no write is lost, and nothing is due afterwards"
         )
         func renewed() async throws {
-            try await Lab.here.mend()
+            try await Lab.here.heal()
             try await Self.copyAdministrator()
             let drill = try await EtcdDrill()
             let before = try await Self.serials()
@@ -89,7 +89,7 @@ extension LabSuite {
 
         @Test("with the controller killed in between it ends the same", .enabled(if: Lab.isThorough, "make endurance"))
         func killed() async throws {
-            try await Lab.here.mend()
+            try await Lab.here.heal()
             try await Self.copyAdministrator()
             let drill = try await EtcdDrill()
             let before = try await Self.serials()

@@ -64,7 +64,7 @@ extension LabSuite {
             Refusal(
                 policy: ["encryption: required", "recipients: [nobody]"],
                 code: 3,
-                says: "'nobody' is no recipient"
+                says: "'nobody' is not a valid recipient"
             ),
         ]
 

@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 extension LabSuite {
-    /// etcd's databases, really fragmented and really full, mended while a client writes.
+    /// etcd's databases, really fragmented and really full, fixed while a client writes.
     @Suite("maintaining etcd")
     struct EtcdMaintenanceTests {
         /// Size of each member's file and what of it is in use.
@@ -153,7 +153,7 @@ extension LabSuite {
             }
             _ = try? await Self.bash("\"$LAB\" etcdctl del /lab/full; \"$LAB\" etcdctl alarm disarm")
             try await Self.setQuota(nil)
-            try await Lab.here.mend()
+            try await Lab.here.heal()
             if let failure { throw failure }
             try await drill.expectWhole()
         }

@@ -175,7 +175,7 @@ extension LabSuite {
         }
 
         @Test(
-            "given up before the API servers start, everything is as it was, with what was written after the backup",
+            "abandoned before the API servers start, everything is as it was, with what was written after the backup",
             .enabled(if: Lab.isThorough, "make endurance")
         )
         func abandoned() async throws {
@@ -196,7 +196,7 @@ extension LabSuite {
             abandon.deadline = .seconds(300)
             let answer = try await abandon.run()
             #expect(answer.code == 0, "\(answer)")
-            try await Lab.here.mend()
+            try await Lab.here.heal()
             try await expectRestored(drill, to: before)
             #expect(try await drill.memberIDs() == members, "it is the old cluster")
             _ = try await drill.etcdctl("del", "/lab/later")

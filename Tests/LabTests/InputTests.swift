@@ -36,7 +36,7 @@ extension LabSuite {
                 code: 3,
                 says: [
                     "broken.yaml:4:3: error: unknown key 'vipp'", "\n    ^", "did you mean 'vip'?",
-                    "broken.yaml:5:12: error: 'cluster.apiPort' wants a whole number, but '010' stands here",
+                    "broken.yaml:5:12: error: 'cluster.apiPort' expects a whole number, found '010'",
                 ]
             ),
             Case(line: "inventory check broken.yaml", code: 3, says: ["broken.yaml:4:3: error"]),

@@ -80,7 +80,7 @@ struct Lab: Sendable {
         try await run(["exec", host, "sh", "-ec", script, "-"] + arguments)
     }
 
-    /// Sets faults, does `body`, and mends everything in every outcome, until the cluster is well again.
+    /// Sets faults, does `body`, and fixes everything in every outcome, until the cluster is well again.
     func with(_ faults: String..., while body: () async throws -> Void) async throws {
         let failure: (any Error)?
         do {
@@ -90,12 +90,12 @@ struct Lab: Sendable {
         } catch {
             failure = error
         }
-        try await mend()
+        try await heal()
         if let failure { throw failure }
     }
 
-    /// Mends what is broken and waits until every host answers and etcd is whole.
-    func mend() async throws { try await run("up") }
+    /// Fixes what is broken and waits until every host answers and etcd is whole.
+    func heal() async throws { try await run("up") }
 }
 
 /// All tests on the practice cluster: they share it, so they run one after another.

@@ -54,7 +54,7 @@ extension LabSuite {
             #expect(!plan.output.contains("this run made no new good backup"), "\(plan)")
         }
 
-        @Test("is executed when a person says yes, however long they think, and not when they say no")
+        @Test("is executed when an operator says yes, however long they think, and not when they say no")
         func confirmed() async throws {
             let controller = try Controller()
             /// On a terminal of its own; connections made for planning are idle while the person thinks.
@@ -147,7 +147,7 @@ extension LabSuite {
         ) async throws {
             let inventory = text(of: controller.inventory)
             for (from, to, difference) in [
-                ("\n", "\n# changed\n", "its text is another, though it means the same"),
+                ("\n", "\n# changed\n", "its text has changed, though it means the same"),
                 ("10.77.0.32", "10.77.0.33", "hosts.lb2.clusterAddress was 10.77.0.32, is 10.77.0.33"),
             ] {
                 let changed = inventory.replacing(from, with: to, maxReplacements: 1)

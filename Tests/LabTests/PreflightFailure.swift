@@ -17,7 +17,7 @@ struct PreflightFailure: Sendable, CustomTestStringConvertible {
     let found: [String]
     /// Of `plan --check`: 13 for what is blocked, 15 for what a run would fix, 0 for a warning.
     let codes: [Int32]
-    /// More arguments of the plan, with which the mended host is not looked at again.
+    /// More arguments of the plan, with which the fixed host is not looked at again.
     let more: [String]
     /// A fault of the lab, in place of a script.
     let fault: String?
@@ -88,7 +88,7 @@ struct PreflightFailure: Sendable, CustomTestStringConvertible {
         for host in broken where fault == nil { try await Lab.here.shell(host, Self.prelude + script) }
     }
 
-    func mend() async throws {
+    func heal() async throws {
         if let fault {
             let words = fault.split(separator: " ").map(String.init)
             try await Lab.here.run("fault", words[0], "heal", words[2])

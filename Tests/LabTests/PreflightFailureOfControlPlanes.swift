@@ -59,7 +59,7 @@ extension PreflightFailure {
         ),
     ]
 
-    /// The apiserver's own certificate, signed anew by the cluster's authority.
+    /// The apiserver's own certificate, signed again by the cluster's authority.
     private static func certificate(
         _ name: String,
         days: Int,

@@ -7,7 +7,7 @@ extension PreflightFailure {
             "filter drop 'ct state established,related accept' 'tcp dport 22 accept'",
             finds: [
                 "worker1 preflight.firewall WARNING: nftables drops what its rules do not let in (inet broken in);"
-                    + " whether 10250/tcp get through, only dialling tells"
+                    + " whether 10250/tcp get through shows only by connecting"
             ],
             codes: [0]
         ),
@@ -68,7 +68,7 @@ extension PreflightFailure {
             "ip addr add 10.77.0.100/32 dev host0",
             undo: "ip addr del 10.77.0.100/32 dev host0",
             finds: [
-                "worker1 preflight.vip BLOCKED: it holds the VIP 10.77.0.100 on host0, and is no load balancer"
+                "worker1 preflight.vip BLOCKED: it holds the VIP 10.77.0.100 on host0, and is not a load balancer"
                     + " Next: ip addr del 10.77.0.100/32 dev host0",
                 "lb1 preflight.vip BLOCKED: the VIP 10.77.0.100 is on worker1 and on lb1 at once"
                     + " Next: on worker1: ip addr del 10.77.0.100/32 dev host0",
@@ -95,7 +95,7 @@ extension PreflightFailure {
             "systemctl stop keepalived",
             undo: "systemctl start keepalived; [ $(uname -n) != lb1 ] || until_so 'ip -br addr | grep -q 10.77.0.100'",
             finds: [
-                "lb1, lb2 preflight.vip BLOCKED: nobody holds the VIP 10.77.0.100, keepalived runs nowhere"
+                "lb1, lb2 preflight.vip BLOCKED: no host holds the VIP 10.77.0.100, keepalived runs nowhere"
                     + " Next: systemctl enable --now keepalived"
             ]
         ),

@@ -63,11 +63,11 @@ extension PreflightFailure {
             ]
         ),
         Self(
-            "a wanted version that is not on offer",
+            "a wanted version that is not available",
             "repository",
             sources("https://pkgs.k8s.io/core:/stable:/v1.31/deb/ /"),
             finds: [
-                "worker1 preflight.repository BLOCKED: kubeadm 1.32.4 is not on offer: the package lists know no kubeadm"
+                "worker1 preflight.repository BLOCKED: kubeadm 1.32.4 is not available: the package lists know no kubeadm"
                     + " Next: switch the repository to v1.32, then apt-get update"
             ],
             more: ["--set", "version=1.32.4"]

@@ -31,7 +31,7 @@ extension LabSuite {
                 try await failure.doBreak()
                 return try await Self.plan(controller, failure)
             }
-            try await failure.mend()
+            try await failure.fix()
             let found = try outcome.get()
             #expect(failure.codes.contains(found.code), "\(found)")
             for text in failure.found { #expect(Self.plain(found.output).contains(text), "\(found)") }
@@ -56,8 +56,8 @@ extension LabSuite {
             finds: []
         )
 
-        @Test("what a run mends stays mended after a restart, and a second run has nothing to do")
-        func mends() async throws {
+        @Test("what a run fixes stays fixed after a restart, and a second run has nothing to do")
+        func fixes() async throws {
             let controller = try Controller()
             let scope = [
                 "preflight", "--set", "fix=true", "--on", "worker2", "--only", "packages", "--only", "modules",
@@ -75,18 +75,18 @@ extension LabSuite {
                 }
                 let run = try await controller.process(["run", "--yes"] + scope).run()
                 #expect(run.code == 0, "\(run)")
-                let mended = try await Lab.here.shell("worker2", state)
-                #expect(mended.contains("kubelet\n") && mended.contains("\noverlay\n"), "\(mended)")
+                let fixed = try await Lab.here.shell("worker2", state)
+                #expect(fixed.contains("kubelet\n") && fixed.contains("\noverlay\n"), "\(fixed)")
                 try await Lab.here.run("fault", "power", "off", "worker2")
                 try await Lab.here.run("fault", "power", "on", "worker2")
                 let after = try await controller.process(["plan", "--check"] + scope).run()
                 #expect(after.code == 0 && after.output.contains("2 steps: 0 to do, 2 with nothing to do"), "\(after)")
                 let second = try await controller.process(["run", "--yes"] + scope).run()
                 #expect(second.code == 0, "\(second)")
-                #expect(try await Lab.here.shell("worker2", state) == mended)
+                #expect(try await Lab.here.shell("worker2", state) == fixed)
             }
-            try await Self.fixable.mend()
-            try await Lab.here.mend()
+            try await Self.fixable.fix()
+            try await Lab.here.heal()
             try outcome.get()
         }
 

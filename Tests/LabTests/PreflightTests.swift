@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 extension LabSuite {
-    /// Checks made to fail for real on a host, found with their reason, mended, and found well after a restart.
+    /// Checks made to fail for real on a host, found with their reason, fixed, and found well after a restart.
     @Suite("preflight")
     struct PreflightTests {
         /// Keeps what a test breaks, and puts it back in every outcome.
@@ -45,9 +45,9 @@ extension LabSuite {
         }
 
         @Test(
-            "swap and settings that are wrong now or would be at the next boot are found, mended, and stay mended"
+            "swap and settings that are wrong now or would be at the next boot are found, fixed, and stay fixed"
         )
-        func mends() async throws {
+        func fixes() async throws {
             let controller = try Controller()
             let broken = """
                 printf '/swapfile\\tnone\\tswap\\tsw\\t0\\t0\\n# /other none swap sw 0 0\\n' >>/etc/fstab
@@ -105,7 +105,7 @@ extension LabSuite {
                 #expect(second.code == 0, "\(second)")
                 #expect(try await Lab.here.shell("worker1", "cat /etc/fstab") == fstab)
             }
-            try await Lab.here.mend()
+            try await Lab.here.heal()
         }
 
         @Test(

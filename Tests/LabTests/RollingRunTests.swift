@@ -145,7 +145,7 @@ extension LabSuite {
                 try await Lab.here.run("fault", "power", "off", "worker2")
                 try await Lab.here.run("fault", "power", "on", "worker2")
             }
-            try await Lab.here.mend()
+            try await Lab.here.heal()
             // No exit code was left; the probe tells resume, so no question is asked of anybody.
             #expect(answer.code == 6, "\(answer)")
             let resumed = try await drill.controller.rollbook("resume", "--format", "json")
@@ -157,7 +157,7 @@ extension LabSuite {
         }
 
         @Test(
-            "where neither host nor probe can tell, a person answers; the answer is in the journal, and resume goes on"
+            "where neither host nor probe can tell, an operator answers; the answer is in the journal, and resume goes on"
         )
         func resolved() async throws {
             // Its wrapper is killed, so no exit code is left, and then its probe is blind.
@@ -220,7 +220,7 @@ extension LabSuite {
                 #expect(ContinuousClock.now - began < .seconds(46))
                 try await Lab.here.run("fault", "network", "heal", "master2")
             }
-            try await Lab.here.mend()
+            try await Lab.here.heal()
             #expect(answer.code == 0, "\(answer)")
             try await drill.expectEnd()
             try await drill.cleanUp()

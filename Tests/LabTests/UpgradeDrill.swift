@@ -28,16 +28,16 @@ enum UpgradeDrill {
     }
 
     /// Hosts that were made a moment ago, of the old version.
-    static func makeAnew() async throws {
+    static func recreate() async throws {
         _ = try? await Lab.here.run("down")
-        try await Lab.here.mend()
+        try await Lab.here.heal()
     }
 
-    /// A cluster of the old version: hosts that were upgraded are made anew.
+    /// A cluster of the old version: hosts that were upgraded are recreated.
     static func makeOld() async throws {
         let found = (try? await nodes()) ?? [:]
         if found.isEmpty || found.values.contains(where: { $0 != Node(version: "v\(old)", isCordoned: false) }) {
-            try await makeAnew()
+            try await recreate()
         }
         try await waitForMasters(outOfService: [])
     }

@@ -50,12 +50,12 @@ extension LabSuite {
             for (index, end) in ends.enumerated() {
                 #expect(end == undisturbed, "upgrade \(index + 1): \(end.difference(from: undisturbed))")
             }
-            try await UpgradeDrill.makeAnew()
+            try await UpgradeDrill.recreate()
         }
 
-        /// Upgrades a cluster made anew while the controller is killed, at most so many times, and returns how it ended.
+        /// Upgrades a cluster recreated while the controller is killed, at most so many times, and returns how it ended.
         private func upgrade(kills: Int, _ random: inout SplitMix64, _ count: inout Count) async throws -> [String] {
-            try await UpgradeDrill.makeAnew()
+            try await UpgradeDrill.recreate()
             let controller = try Controller()
             count.upgrades += 1
             let before = count.kills

@@ -30,7 +30,9 @@ extension LabSuite {
             )
         }
 
-        @Test("a budget holds a drain: it ends at its limit, names pods and budget, and given up the node is as before")
+        @Test(
+            "a budget holds a drain: it ends at its limit, names pods and budget, and abandoned the node is as before"
+        )
         func blockedDrain() async throws {
             try await UpgradeDrill.makeOld()
             let controller = try Controller()

@@ -78,7 +78,7 @@ struct SchemaTests {
         """
 
     @Test(
-        "mistakes of a person who writes a runbook are found",
+        "mistakes of an operator who writes a runbook are found",
         arguments: [
             ("format: 1", "format: 2"), ("format: 1", "format: \"1\""), ("on: workers", "on: 3"),
             ("on: workers", "no: workers"), ("uses: file.put", "uses: file.putt"), ("content: x", "contents: x"),
@@ -99,7 +99,7 @@ struct SchemaTests {
     }
 
     @Test(
-        "mistakes of a person who writes an inventory are found",
+        "mistakes of an operator who writes an inventory are found",
         arguments: [
             ("apiPort: 6443", "apiPort: 66443"), ("apiPort: 6443", "apiPort: \"6443\""), ("masters:", "master:"),
             ("address: 10.0.0.1", "adress: 10.0.0.1"), ("id: lab", "id: The Lab"), ("user: root", "user: [root]"),

@@ -121,7 +121,7 @@ struct ExtractionTests {
         #expect(try message("/nowhere").contains("What was deleted up to revision 30 is compacted away"))
         #expect(try message("/temporary").contains("it was deleted at revision"))
         #expect(try message("/registry/events/shop/e1", 3).contains("is compacted. 1 of its changes are kept"))
-        #expect(try message("/temporary", report.revision - 2).contains("it was not there yet at revision"))
+        #expect(try message("/temporary", report.revision - 2).contains("it did not exist yet at revision"))
         #expect(try message("/x", 9_999).contains("the snapshot ends at revision \(report.revision)"))
     }
 

@@ -8,7 +8,7 @@ import Testing
 
 @testable import RollbookCLI
 
-/// Everything a person is shown, fed with what a hostile host might say.
+/// Everything an operator is shown, fed with what a hostile host might say.
 @Suite("What hosts say never controls a terminal")
 struct HostileTextTests {
     /// Pieces that terminals obey or that turn text around, among plain ones, in an order of chance.

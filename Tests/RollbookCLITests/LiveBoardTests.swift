@@ -88,7 +88,7 @@ struct LiveBoardTests {
         try expectGolden(show.lines(80, 24), "resumed")
     }
 
-    @Test("hosts of a stage that goes on after failures are not held")
+    @Test("hosts of a stage that continues after failures are not held")
     func onFailure() async throws {
         var show = try await LiveShow(workers: 2)
         show.stage(1)

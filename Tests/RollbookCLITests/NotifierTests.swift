@@ -106,7 +106,7 @@ final class NotifierTests {
     }
 
     @Test(
-        "a server that never answers is given up, with one line; the others are told; no address is anywhere",
+        "a server that never answers is abandoned, with one line; the others are told; no address is anywhere",
         .timeLimit(.minutes(2))
     )
     func silent() async throws {
@@ -211,7 +211,7 @@ final class NotifierTests {
         #expect(warning.contains("1 of 1 notifications of nightly-backup did not go out: deaf: no answer within 10s"))
     }
 
-    @Test("pings follow a run: start, success, fail, and a log entry when another run was at work")
+    @Test("pings follow a run: start, success, fail, and a log entry when another run was active")
     func pings() async throws {
         let server = try WebhookServer()
         var policy = NotifyPolicy()
@@ -359,7 +359,7 @@ private struct LateTime: TimeSource {
     }
 }
 
-/// What was said to a person.
+/// What was said to an operator.
 final class WarningList: Sendable {
     private let lines = Mutex<[String]>([])
 

@@ -55,7 +55,7 @@ struct PlanViewTests {
         try expectGolden(JUnitReport(plan).text, "plan-every-form.junit")
     }
 
-    /// Checks as preflight has them: a stage each, which goes on after failures.
+    /// Checks as preflight has them: a stage each, which continues after failures.
     private static func checks(_ count: Int) -> Runbook {
         .toy((1...count).map { .toy("Check \($0)", on: "all", onFailure: .continue, [.set("x\($0)", "fine")]) })
     }

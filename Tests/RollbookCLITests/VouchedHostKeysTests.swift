@@ -28,7 +28,7 @@ struct VouchedHostKeysTests {
         #expect(try VouchedHostKeys.fingerprints("", file: "list").verdict(on: [Self.right], of: host) == .notListed)
     }
 
-    @Test("what is no fingerprint, or nobody's, is refused with its line")
+    @Test("what is not a valid fingerprint, or nobody's, is refused with its line")
     func wrong() throws {
         let print = HostKeyFingerprint(ofKey: Self.right.key).description
         for (text, event) in [("\nm1", "there is no SHA256 fingerprint"), ("\n\(print)", "no host is named")] {

@@ -71,7 +71,7 @@ struct AbandonTests {
         #expect(trial.hosts["master1"].values["y"] == "before")
     }
 
-    @Test("after a step that ended an outage, only what the outage stopped is taken back, on every other host")
+    @Test("after a step that ended an outage, only what the outage stopped is rolled back, on every other host")
     func outage() async throws {
         let trial = EngineTrial(Self.cluster)
         for host in ["master1", "master2"] { trial.hosts[host].values = ["x": "before", "y": "before"] }
@@ -149,7 +149,7 @@ struct AbandonTests {
         #expect(trial.hosts.areUntouched)
     }
 
-    @Test("while an outcome is unknown nothing is taken back")
+    @Test("while an outcome is unknown nothing is rolled back")
     func unknownFirst() async throws {
         let trial = EngineTrial(Self.cluster)
         trial.hosts["master1"].values = ["x": "before"]
@@ -165,7 +165,7 @@ struct AbandonTests {
         #expect(ending.exitCode == .outcomeUnknown && ending.result == .held)
         #expect(ending.problems.first?.next?.hasPrefix("rollbook resolve \(trial.run) 1.master1.toy.turn") == true)
         #expect(trial.hosts["master1"].values["x"] == "held")
-        // A person answers, and then it goes.
+        // An operator answers, and then it goes.
         let answered = try trial.resumed(again)
         let step = try #require(StepID("1.master1.toy.turn"))
         try answered.append(

@@ -45,7 +45,7 @@ struct GateTests {
         #expect(gates.allSatisfy { $0.gate == "toy.is" })
     }
 
-    @Test("one bad read begins the count anew")
+    @Test("one bad read begins the count again")
     func flapping() async throws {
         setReady("yes")
         trial.time.at(.seconds(4)) { trial.hosts["master2"].values["ready"] = "no" }
@@ -72,7 +72,7 @@ struct GateTests {
         #expect(began.withLock { $0 } == .seconds(124))
     }
 
-    @Test("a gate that stays closed is given up after ten minutes with 14, and says what it waits for")
+    @Test("a gate that stays closed is abandoned after ten minutes with 14, and says what it waits for")
     func deadline() async throws {
         setReady("no")
         let finished = try await Finished(trial, runbook)

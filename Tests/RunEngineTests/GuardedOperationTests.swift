@@ -147,7 +147,7 @@ struct GuardedOperationTests {
         #expect(StepID(step).flatMap { again.state[$0]?.attempt } == attempts)
     }
 
-    @Test("a step that cannot tell asks a person; the answer is taken")
+    @Test("a step that cannot tell asks an operator; the answer is taken")
     func cannotTell() async throws {
         let plan = try await trial.plan(.toy([.toy(on: "master1", [.toy("add-twice", ["key": .string("k")])])]))
         fault([.rebootAfter])
@@ -213,7 +213,7 @@ struct GuardedOperationTests {
         #expect(trial.hosts["master1"].effects.isEmpty)
     }
 
-    @Test("an unknown outcome stops the run with 6 also where the stage goes on after failures")
+    @Test("an unknown outcome stops the run with 6 also where the stage continues after failures")
     func unknownStops() async throws {
         let plan = try await trial.plan(
             .toy([

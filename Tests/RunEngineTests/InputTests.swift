@@ -131,7 +131,7 @@ struct InputTests {
             #expect(error?.code == .usage && error?.code.rawValue == 2)
             if !given.isEmpty { #expect(error?.event.contains("did you mean 'master2'?") == true) }
         }
-        // What its author wrote is not for the caller to mend.
+        // What its author wrote is not for the caller to fix.
         let error = await #expect(throws: OperatorMessage.self) {
             try await trial.plan(.toy([.toy(on: "mastr2", [.set("k", "v")])]))
         }

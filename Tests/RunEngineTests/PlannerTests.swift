@@ -50,7 +50,7 @@ struct PlannerTests {
     }
 
     @Test(
-        "a host that needs nothing is not prepared for it; what an earlier run left prepared is taken back all the same"
+        "a host that needs nothing is not prepared for it; what an earlier run left prepared is rolled back all the same"
     )
     func preparations() async throws {
         trial.hosts["master1"].values = ["x": "1", "left": "drained"]
@@ -119,7 +119,7 @@ struct PlannerTests {
         #expect(try inputs.substitute(call, for: target, signature) == ["key": .array(expected)])
     }
 
-    @Test("a blocked step is no obstacle where the stage goes on after failures")
+    @Test("a blocked step is no obstacle where the stage continues after failures")
     func blockedButTolerated() async throws {
         trial.hosts["master3"].values = ["x": "forbidden"]
         let plan = try await trial.plan(.toy([.toy(on: "masters", onFailure: .continue, [.set("x", "1")])]))

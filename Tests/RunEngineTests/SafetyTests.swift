@@ -83,7 +83,7 @@ struct SafetyTests {
         #expect(trial.hosts["master1"].values["k"] == "e;")
     }
 
-    @Test("a changed host key stops everything, also where the stage goes on after failures")
+    @Test("a changed host key stops everything, also where the stage continues after failures")
     func keyChanged() async throws {
         let finished = try await Finished(
             trial,

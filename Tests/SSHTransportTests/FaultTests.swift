@@ -19,7 +19,7 @@ struct FaultTests {
         #expect(error.exitCode == .unreachable)
     }
 
-    @Test("N02: a host that does not answer is given up at the connect limit")
+    @Test("N02: a host that does not answer is abandoned at the connect limit")
     func blackHole() async throws {
         let hole = try BlackHole()
         let start = ContinuousClock.now

@@ -16,7 +16,7 @@ struct HostKeyTests {
         #expect(error.kind == .hostKeyUnknown)
         #expect(
             error.event == "offers ssh-ed25519 \(fingerprint) which is not in known_hosts; "
-                + "Rollbook never adds keys by itself (\(server.address):\(server.port))"
+                + "Rollbook never adds keys automatically (\(server.address):\(server.port))"
         )
         #expect(error.next == "rollbook hosts scan --on w1")
         #expect(error.exitCode == .security)

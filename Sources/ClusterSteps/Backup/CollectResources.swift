@@ -55,7 +55,7 @@ struct CollectResources: Step {
         guard let label = HostName("resources") else { throw StepFault("'resources' cannot name a file") }
         let name = BackupFileName.clusterArchive(named: label)
         try staged.remove(name)
-        let api = try await KubernetesAPI.chosen(context.lookAgain())
+        let api = try await KubernetesAPI.chosen(context.freshFacts())
         let policy = context.target.cluster.backup
         let withSecrets = policy.encrypts
         let command = api.command(

@@ -52,7 +52,7 @@ package struct CompareKeyspace: Step {
 
     package func perform(_ context: StepContext) async throws -> Output {
         let without = context.target.without
-        let members = await EtcdHealth.read(context.lookAgain(), except: without, isReliedOn: false).healthy.map(
+        let members = await EtcdHealth.read(context.freshFacts(), except: without, isReliedOn: false).healthy.map(
             \.status
         )
         if let reason = Self.obstacle(members) { return Output(hash: nil, remark: reason) }

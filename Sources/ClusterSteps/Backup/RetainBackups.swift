@@ -26,7 +26,7 @@ package struct RetainBackups: Step {
         let victims = decision.delete.map { "- \($0.id)  \($0.why)" }
         let summary =
             victims.isEmpty
-            ? "nothing to remove as it stands; \(decision.keep.count == 1 ? "1 set stays" : "\(decision.keep.count) sets stay")"
+            ? "nothing to remove at present; \(decision.keep.count == 1 ? "1 set stays" : "\(decision.keep.count) sets stay")"
             : "remove \(victims.count) sets, keep \(decision.keep.count)"
         return .change([PlannedChange(summary, diff: victims)])
     }
@@ -74,6 +74,6 @@ package struct RetainBackups: Step {
     }
 
     package func probe(_ context: StepContext) async throws -> Probe<Output> {
-        .notDone(detail: "retention decides again from what is there")
+        .notDone(detail: "retention decides again from the backups that exist")
     }
 }

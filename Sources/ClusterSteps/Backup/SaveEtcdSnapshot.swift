@@ -95,7 +95,7 @@ package struct SaveEtcdSnapshot: Step {
         _ context: StepContext
     ) async throws -> EtcdStatus.Value {
         let pki = context.target.cluster.paths.pki
-        let before = try await context.lookAgain().read(EtcdStatus(pki: pki), on: context.target.name)
+        let before = try await context.freshFacts().read(EtcdStatus(pki: pki), on: context.target.name)
         if let problem = before.problem { throw OperatorMessage(.stepFailed, "its etcd cannot be asked: \(problem)") }
         context.progress("fetching \(byteCount(Int64(clamping: before.databaseBytes)))")
         let file = try staged.create(name)

@@ -18,7 +18,7 @@ extension CheckCertificates {
 
         private static let rotated = "/var/lib/kubelet/pki/kubelet-client-current.pem"
 
-        /// The next thing to do about several: those that need a person first, then what kubeadm does, then the kubelet's.
+        /// The next thing to do about several: those that need an operator first, then what kubeadm does, then the kubelet's.
         func remedy(for certificates: [HostCertificates.Certificate]) -> String? {
             let files = certificates.filter { $0.place != .served }
             let paths = files.map(\.path)
@@ -26,14 +26,14 @@ extension CheckCertificates {
                 return "date -u (is the host's clock right? If it is, restore \(clock.path) from a backup)"
             }
             if let authority = paths.first(where: isAuthority) {
-                return "a person's decision: replace \(authority) (kubernetes.io, Manual Rotation of CA Certificates)"
+                return "your decision: replace \(authority) (kubernetes.io, Manual Rotation of CA Certificates)"
             }
             if let broken = files.first(where: { $0.notAfter == nil }) { return ofMissing(broken.path) }
             let unsigned = paths.compactMap { path in
                 managed(path).flatMap { value.authorities.contains($0.authority) ? nil : path }
             }
             if let path = unsigned.first {
-                return "have \(path) signed anew where the authority's key is: it is not on this host"
+                return "have \(path) signed again where the authority's key is: it is not on this host"
             }
             let own = files.filter { managed($0.path) != nil }
             let names = own.compactMap { managed($0.path)?.name }
@@ -70,7 +70,7 @@ extension CheckCertificates {
             KubeadmCertificate.all(in: paths).first { $0.path == path }
         }
 
-        /// Servers read a renewed certificate by themselves; clients keep the one of their kubeconfig until they start anew.
+        /// Servers read a renewed certificate by themselves; clients keep the one of their kubeconfig until they start again.
         private func restart(_ name: String) -> String {
             switch name {
             case "controller-manager.conf": " && crictl stop $(crictl ps -q --name '^kube-controller-manager$')"
@@ -102,7 +102,7 @@ extension CheckCertificates {
             }
             let alive = value.certificates.contains { $0.path == path && ($0.notAfter ?? value.now) > value.now }
             if alive, path == Self.rotated {
-                return "systemctl restart kubelet, then journalctl -u kubelet (it should have renewed it by itself)"
+                return "systemctl restart kubelet, then journalctl -u kubelet (it should have renewed it automatically)"
             }
             return value.authorities.contains("ca")
                 ? "kubeadm kubeconfig user --org system:nodes --client-name system:node:\(host.name) >\(paths.kubernetes)/kubelet.conf && "

@@ -57,7 +57,7 @@ package struct HostCertificates: Fact {
         package let clients: [Client]
         /// Names of the authorities whose key is here, such as `ca` and `etcd/ca`: without it nothing is renewed here.
         package let authorities: [String]
-        /// A renewal was begun here and its end not seen: something may still run with the old ones; nil for none.
+        /// A renewal was started here and its end not seen: something may still run with the old ones; nil for none.
         package var unfinished: String?
         /// Kubeconfigs of people that are copies of admin.conf, with the same certificate; nil for none.
         package var copies: [String]?

@@ -92,7 +92,7 @@ package struct RenewCertificates: Step {
             if component == "etcd" { _ = try await StartEtcd.waitForLeader(context) }
             if component == "kube-apiserver" { try await context.proveAPIServer(of: master, within: Self.patience) }
         }
-        let now = try await context.lookAgain().read(
+        let now = try await context.freshFacts().read(
             Self.certificates(master, context.target.cluster),
             on: master.name
         )
@@ -100,7 +100,7 @@ package struct RenewCertificates: Step {
             throw OperatorMessage(
                 .stepFailed,
                 "its certificates were renewed, but \(old.finding)",
-                state: "Those of before are in /var/lib/rollbook-host/certificates/\(context.run)",
+                state: "The previous ones are in /var/lib/rollbook-host/certificates/\(context.run)",
                 next: old.remedy
             )
         }
@@ -120,7 +120,7 @@ package struct RenewCertificates: Step {
             command,
             part: part,
             deadline: deadline,
-            state: "Its certificates of before are in /var/lib/rollbook-host/certificates/\(context.run)"
+            state: "Its previous certificates are in /var/lib/rollbook-host/certificates/\(context.run)"
         )
         return outcome.text
     }
@@ -128,7 +128,7 @@ package struct RenewCertificates: Step {
     package func probe(_ context: StepContext) async throws -> Probe<Output> {
         guard let master = context.target.host else { throw StepFault("certificates are renewed on a master") }
         let paths = context.target.cluster.paths
-        let now = try await context.lookAgain().read(
+        let now = try await context.freshFacts().read(
             Self.certificates(master, context.target.cluster),
             on: master.name
         )

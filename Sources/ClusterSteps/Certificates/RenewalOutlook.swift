@@ -48,7 +48,7 @@ struct RenewalOutlook {
 
     /// Which ends first and when, and from when on it would be renewed.
     var summary: String {
-        if let run = found.unfinished { return "its renewal by run \(run) was not seen to its end" }
+        if let run = found.unfinished { return "its renewal by run \(run) did not finish" }
         guard let first = wanted.first else {
             return "there are no certificates that kubeadm renews"
         }
@@ -69,7 +69,7 @@ struct RenewalOutlook {
         return early.map { early in
             refused(
                 "by this host's clock (\(found.now)) \(early.path) is not valid yet: is the clock wrong?",
-                "date -u there; rollbook facts --only host.clock"
+                "date -u there; rollbook plan preflight --only time"
             )
         }
     }
@@ -94,7 +94,7 @@ struct RenewalOutlook {
             }
             guard end <= found.now else { continue }
             return refused(
-                "the authority \(path) ended on \(Self.date(end)): nobody would accept what it signs",
+                "the authority \(path) ended on \(Self.date(end)): no client would accept what it signs",
                 "a new authority: kubernetes.io, Manual Rotation of CA Certificates"
             )
         }
@@ -127,7 +127,7 @@ struct RenewalOutlook {
         return list.followed(by: remedy)
     }
 
-    /// What a person should know besides.
+    /// What an operator should know besides.
     func remarks(_ host: Host) -> [String] {
         let copies = (found.copies ?? []).map { copy in
             copy == Self.ownCopy

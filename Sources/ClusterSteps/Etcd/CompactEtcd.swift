@@ -4,7 +4,7 @@ import RunEngine
 /// `etcd.compact`: drops old revisions of keys when etcd has run out of space, so that defragmentation can win any.
 ///
 /// The API server does this every 5 minutes; only under the alarm NOSPACE it is worth doing by hand. Watchers that lag behind the
-/// revisions that are kept read their objects anew, which they are made for. Source: etcd "Maintenance", space quota.
+/// revisions that are kept read their objects again, which they are made for. Source: etcd "Maintenance", space quota.
 struct CompactEtcd: Step {
     static let kind = "etcd.compact"
     static let summary = "Drop old revisions when etcd is out of space; nothing else is reason enough"

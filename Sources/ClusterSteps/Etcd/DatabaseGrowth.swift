@@ -29,11 +29,11 @@ package struct DatabaseGrowth: Sendable, Hashable {
 
     /// The same without what lies ahead, where the quota is not known.
     package static func text(of trend: DatabaseTrend) -> String {
-        let evidence = "over \(trend.backups) backups in \(spoken(trend.span))"
+        let evidence = "over \(trend.backups) backups in \(displayName(trend.span))"
         guard let rate = trend.bytesPerDay else {
             return "growth is not known yet: \(trend.backups) backup\(trend.backups == 1 ? "" : "s") to compare"
-                + (trend.backups > 1 ? " within \(spoken(trend.span))" : "")
-                + ", \(DatabaseTrend.leastBackups) over \(spoken(DatabaseTrend.leastSpan)) are needed"
+                + (trend.backups > 1 ? " within \(displayName(trend.span))" : "")
+                + ", \(DatabaseTrend.leastBackups) over \(displayName(DatabaseTrend.leastSpan)) are needed"
         }
         guard rate != 0 else { return "does not grow \(evidence)" }
         guard rate > 0 else { return "shrinks by \(byteCount(-rate)) a day \(evidence)" }
@@ -46,11 +46,11 @@ package struct DatabaseGrowth: Sendable, Hashable {
         if timeLeft <= .zero { return "\(quota) is reached" }
         guard timeLeft >= .seconds(3600) else { return "\(quota) in less than an hour" }
         guard timeLeft < .seconds(10 * 31_557_600) else { return "\(quota) not within 10 years" }
-        return "\(quota) in about \(Self.spoken(timeLeft))"
+        return "\(quota) in about \(Self.displayName(timeLeft))"
     }
 
     /// In the largest unit of which there are at least two: `30 hours`, `9 days`, `6 weeks`, `5 months`, `3 years`.
-    private static func spoken(_ duration: Duration) -> String {
+    private static func displayName(_ duration: Duration) -> String {
         let hours = duration.components.seconds / 3600
         let days = (hours + 12) / 24
         switch hours {

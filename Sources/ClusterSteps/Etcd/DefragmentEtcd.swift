@@ -104,7 +104,7 @@ package struct DefragmentEtcd: Step {
 
     package func probe(_ context: StepContext) async throws -> Probe<Output> {
         let fact = EtcdStatus(pki: context.target.cluster.paths.pki)
-        let own = try await context.lookAgain().read(fact, on: context.target.name)
+        let own = try await context.freshFacts().read(fact, on: context.target.name)
         guard own.answers else { return .cannotTell(detail: "its etcd does not answer: \(own.problem ?? "")") }
         let space = EtcdSpace(own)
         guard !pays(space) else { return .notDone(detail: "it would still pay: \(space.text)") }

@@ -58,7 +58,7 @@ struct DisarmEtcd: Step {
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
         let fact = EtcdStatus(pki: context.target.cluster.paths.pki)
-        let own = try await context.lookAgain().read(fact, on: context.target.name)
+        let own = try await context.freshFacts().read(fact, on: context.target.name)
         guard own.answers, own.leader != 0 else { return .cannotTell(detail: "its etcd does not report its alarms") }
         guard own.alarms.isEmpty else { return .notDone(detail: own.alarms.map(\.description).joined(separator: ", ")) }
         return .done(

@@ -35,10 +35,10 @@ package struct EtcdSpace: Sendable, Hashable {
 
     /// `512 MiB, 80 MiB of it in use, 25 % of the quota of 2.0 GiB`.
     package var text: String {
-        "\(spoken(bytes)), \(spoken(inUse)) of it in use, \(quotaPercent) % of the quota of \(spoken(quota))"
+        "\(displayName(bytes)), \(displayName(inUse)) of it in use, \(quotaPercent) % of the quota of \(displayName(quota))"
     }
 
-    func spoken(_ bytes: UInt64) -> String { byteCount(Int64(clamping: bytes)) }
+    func displayName(_ bytes: UInt64) -> String { byteCount(Int64(clamping: bytes)) }
 
     private static func percent(_ part: UInt64, of whole: UInt64) -> Int {
         whole == 0 ? 0 : Int((Double(part) / Double(whole) * 100).rounded(.down).clamped(to: 0...10_000))

@@ -66,12 +66,12 @@ struct JoinEtcd: Step {
 
     /// What the others have now; the member has caught up when it has that.
     private func newestRevision(_ context: StepContext) async throws -> Int64 {
-        await EtcdHealth.read(context.lookAgain(), except: [context.target.name]).highestRevision
+        await EtcdHealth.read(context.freshFacts(), except: [context.target.name]).highestRevision
     }
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
         let fact = EtcdStatus(pki: context.target.cluster.paths.pki)
-        let status = try await context.lookAgain().read(fact, on: context.target.name)
+        let status = try await context.freshFacts().read(fact, on: context.target.name)
         guard status.answers, status.leader != 0, let added = try added(context),
             String(status.memberID, radix: 16) == added.id
         else { return .notDone(detail: "the added member does not answer yet; starting it again changes nothing") }
@@ -81,7 +81,7 @@ struct JoinEtcd: Step {
     /// Stops a learner; one that votes by now is part of the cluster, and stays.
     func undo(_ output: Output, _ context: StepContext) async throws {
         let fact = EtcdStatus(pki: context.target.cluster.paths.pki)
-        let status = try await context.lookAgain().read(fact, on: context.target.name)
+        let status = try await context.freshFacts().read(fact, on: context.target.name)
         if status.answers, !status.isLearner { return }
         _ = try await EtcdScript.run(Script.parkEtcd, in: context, part: "park", deadline: .seconds(180))
     }

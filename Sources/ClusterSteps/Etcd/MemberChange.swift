@@ -53,7 +53,7 @@ enum MemberChange {
     /// The members as the step's own host lists them now.
     static func members(_ context: StepContext) async throws -> [EtcdMemberEntry] {
         let fact = EtcdStatus(pki: context.target.cluster.paths.pki)
-        let status = try await context.lookAgain().read(fact, on: context.target.name)
+        let status = try await context.freshFacts().read(fact, on: context.target.name)
         guard !status.members.isEmpty else {
             throw OperatorMessage(
                 .stepFailed,

@@ -72,7 +72,7 @@ struct MoveEtcdLeader: Step {
             [context.target.cluster.paths.pki, String(next.status.memberID, radix: 16)]
         )
         let outcome = try await context.guardedOutcome(command, deadline: .seconds(60))
-        let after = try await context.lookAgain().read(fact, on: context.target.name)
+        let after = try await context.freshFacts().read(fact, on: context.target.name)
         guard !after.isLeader else {
             let said = outcome.errorText.split(separator: "\n").last.map(String.init) ?? "code \(outcome.exitCode)"
             throw OperatorMessage(.stepFailed, "it still leads: \(said)")
@@ -82,7 +82,7 @@ struct MoveEtcdLeader: Step {
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
         let fact = EtcdStatus(pki: context.target.cluster.paths.pki)
-        let own = try await context.lookAgain().read(fact, on: context.target.name)
+        let own = try await context.freshFacts().read(fact, on: context.target.name)
         guard own.answers, own.isLeader else {
             return .done(output: Output(leader: ""), detail: "it does not lead")
         }

@@ -38,7 +38,7 @@ struct ParkEtcd: Step {
                 return .blocked(
                     OperatorMessage(
                         .refused,
-                        "its kubelet does not run, so a manifest that leaves stops nothing",
+                        "its kubelet does not run, so changing a manifest would not stop the pod",
                         state: "Nothing was changed",
                         next: "systemctl start kubelet"
                     )
@@ -69,7 +69,7 @@ struct ParkEtcd: Step {
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
         let fact = EtcdInstallation(paths: context.target.cluster.paths)
-        let found = try await context.lookAgain().read(fact, on: context.target.name)
+        let found = try await context.freshFacts().read(fact, on: context.target.name)
         guard found.isParked, !found.isRunning else { return .notDone(detail: "etcd is not parked") }
         return .done(
             output: Output(wasRunning: true),

@@ -7,7 +7,7 @@ import RunEngine
 struct PromoteEtcdMember: MemberStep {
     static let kind = "etcd.member-promote"
     static let summary = "Make a learner a voting member once it has caught up"
-    /// A voter stays one when the run is given up: taking it out is a replacement of its own.
+    /// A voter stays one when the run is abandoned: taking it out is a replacement of its own.
     ///
     /// A promotion that failed must not keep the learner from being taken off the list again.
     static let reversal = Reversal.nothingToUndo

@@ -3,8 +3,8 @@ import RunEngine
 
 /// `etcd.removable`: the member of a host that was lost may be taken off the member list.
 ///
-/// Only of a host that cannot be reached, or that was made anew and has no etcd: elsewhere its etcd has to be stopped first, and
-/// etcd-member-replace does that. A host that was made anew is joined by kubeadm, which waits for ever (up to 1.32) while its old
+/// Only of a host that cannot be reached, or that was recreated and has no etcd: elsewhere its etcd has to be stopped first, and
+/// etcd-member-replace does that. A host that was recreated is joined by kubeadm, which waits for ever (up to 1.32) while its old
 /// member is on the list (kubeadm 1432).
 struct RemovableGate: Gate {
     static let kind = "etcd.removable"

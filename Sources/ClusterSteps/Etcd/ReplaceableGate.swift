@@ -14,7 +14,7 @@ struct ReplaceableGate: Gate {
         case dead
         /// Its data or its disk is bad; etcd may still run.
         case badDisk = "bad-disk"
-        /// Its host was made anew and has no data.
+        /// Its host was recreated and has no data.
         case newHost = "new-host"
     }
 
@@ -69,7 +69,7 @@ struct ReplaceableGate: Gate {
         )
     }
 
-    /// What a host that was made anew lacks, and who makes it; Docs/Etcd.md tells the whole way.
+    /// What a host that was recreated lacks, and who makes it; Docs/Etcd.md tells the whole way.
     private func obstacleOfBareHost(
         _ host: Host,
         _ view: EtcdSurvivors,

@@ -73,7 +73,7 @@ struct StartEtcd: Step {
         let fact = EtcdStatus(pki: context.target.cluster.paths.pki)
         let end = context.time.uptime + patience
         while true {
-            let status = try await context.lookAgain().read(fact, on: context.target.name)
+            let status = try await context.freshFacts().read(fact, on: context.target.name)
             let lacks =
                 status.problem ?? (status.leader == 0 ? "it knows no leader" : nil) ?? status.errors.first
                 ?? isReady(status)
@@ -92,7 +92,7 @@ struct StartEtcd: Step {
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
         let fact = EtcdStatus(pki: context.target.cluster.paths.pki)
-        let status = try await context.lookAgain().read(fact, on: context.target.name)
+        let status = try await context.freshFacts().read(fact, on: context.target.name)
         guard status.answers, status.leader != 0 else {
             return .notDone(detail: status.problem ?? "etcd knows no leader yet; starting it again changes nothing")
         }

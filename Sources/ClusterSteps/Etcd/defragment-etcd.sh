@@ -1,7 +1,7 @@
 # $1 time limit of defrag, $2 members that may lead instead, in hex.
 #
 # When the limit passes etcd goes on by itself: it is not asked again, but waited for until it answers. It answers no probe meanwhile,
-# and the kubelet starts kubeadm's anew after 80 s.
+# and the kubelet starts kubeadm's again after 80 s.
 . Etcd/etcd-access.sh
 
 patience=$1; others=$2
@@ -16,7 +16,7 @@ fi
 if leads && [ -n "$others" ]; then
     LIMIT=20s
     for m in $others; do E move-leader "$m" >/dev/null 2>&1 && break; done
-    look; ! leads || { echo 'it leads, and nobody takes over' >&2; exit 1; }
+    look; ! leads || { echo 'it leads, and no other member takes over' >&2; exit 1; }
     echo 'handed over'
 fi
 LIMIT=$patience

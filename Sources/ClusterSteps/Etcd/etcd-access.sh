@@ -99,7 +99,7 @@ static-pod)
     if [ -n "$conf" ]; then fixed="its manifest takes --initial-cluster from the file $conf"
     elif [ -z "$(flag initial-cluster)" ]; then fixed="its manifest has no --initial-cluster"; fi ;;
 unit)
-    if [ -n "$conf" ]; then [ -f "$conf" ] || fixed="its configuration file $conf is not there"
+    if [ -n "$conf" ]; then [ -f "$conf" ] || fixed="its configuration file $conf is missing"
     elif printf '%s\n' "$args" | grep -Eq '^--?initial-cluster(-state)?(=|$)'; then
         fixed="its unit gives --initial-cluster as a flag, which nothing else overrides; move it to an environment file"
     elif [ "$source" = "$unit" ]; then fixed="its unit has no environment file for --initial-cluster"; fi ;;

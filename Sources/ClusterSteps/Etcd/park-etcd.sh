@@ -20,6 +20,6 @@ unit)
     systemctl disable -q etcd && systemctl stop etcd || exit 1 ;;
 esac
 i=0; while running; do
-    i=$((i + 1)); [ "$i" -lt 900 ] || { echo 'etcd still runs 90 s after it was told to stop' >&2; exit 1; }
+    i=$((i + 1)); [ "$i" -lt 900 ] || { echo 'etcd still runs 90 s after it was asked to stop' >&2; exit 1; }
     sleep 0.1
 done

@@ -1,6 +1,6 @@
 # $1 id in hex, $2 in decimal as the alarm list has it.
 #
-# An alarm outlives the member that raised it; when no other member has one, it is taken back. (CORRUPT keeps all clients
+# An alarm outlives the member that raised it; when no other member has one, it is rolled back. (CORRUPT keeps all clients
 # out until then.)
 . Etcd/member-change.sh
 

@@ -6,7 +6,7 @@
 aside=$1; run=${aside##*.before-}; [ -e "$aside" ] || exit 0
 ! running || exit 0
 withdraw "$run" || exit 1
-if [ -e "$data/member" ]; then echo "$data/member is there; the old data stays at $aside" >&2; exit 1; fi
+if [ -e "$data/member" ]; then echo "$data/member exists; the old data stays at $aside" >&2; exit 1; fi
 old=$wal.before-$run
 if [ -n "$wal" ] && [ -e "$old" ]; then
     [ ! -d "$wal" ] || rmdir -- "$wal" || exit 1

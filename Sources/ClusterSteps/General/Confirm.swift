@@ -1,12 +1,12 @@
 package import ClusterModel
 package import RunEngine
 
-/// `confirm`: a person answers a question before the run goes on.
+/// `confirm`: an operator answers a question before the run goes on.
 ///
 /// Never in an unattended run: there it is refused when the plan is made, unless the answer was given beforehand.
 package struct Confirm: Step {
     package static let kind = "confirm"
-    package static let summary = "A person answers before the run goes on"
+    package static let summary = "An operator answers before the run continues"
     package static let stepClass = StepClass.read
 
     package init() {}
@@ -81,7 +81,7 @@ package struct Confirm: Step {
                 .refused,
                 "\(attendance.person) answered '\(question)' with no",
                 next:
-                    "rollbook resume \(context.run) asks again; rollbook abandon \(context.run) takes back what was done"
+                    "rollbook resume \(context.run) asks again; rollbook abandon \(context.run) rolls back what was done"
             )
         }
         return Output(answer: "yes", by: attendance.person, at: context.time.now, beforehand: false)

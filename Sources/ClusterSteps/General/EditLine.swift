@@ -86,7 +86,7 @@ struct EditLine: Step {
         return .change([wanted.change(from: found, "\(path): \(summary)")])
     }
 
-    /// The file as it shall be, or nil when it is; throws why it cannot be.
+    /// The file as it should be, or nil when it is; throws why it cannot be.
     private func replacement(of found: FileState.Value) throws -> (FileReplacement, summary: String)? {
         if let obstacle = FileReplacement.obstacle(found, at: path) { throw obstacle }
         guard found.kind == .file else {
@@ -131,7 +131,7 @@ struct EditLine: Step {
     }
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
-        let found = try await context.lookAgain().read(FileState(path), on: context.target.name)
+        let found = try await context.freshFacts().read(FileState(path), on: context.target.name)
         if found.kind == .file, try replacement(of: found) != nil {
             return .notDone(detail: "\(path) is not up to date")
         }

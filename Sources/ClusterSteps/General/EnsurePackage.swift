@@ -59,7 +59,7 @@ struct EnsurePackage: Step {
         return version.map { installed == $0 || installed.hasPrefix($0 + "-") } ?? true
     }
 
-    private func spoken(_ found: InstalledPackage.Value) -> String {
+    private func displayName(_ found: InstalledPackage.Value) -> String {
         guard let version = found.version else { return "\(name) is not installed" }
         return "\(name) is \(version)\(found.isHeld ? ", held" : "")"
     }
@@ -67,7 +67,7 @@ struct EnsurePackage: Step {
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         guard target.host != nil else { return .blocked(OperatorMessage(.invalidInput, "it is for hosts only")) }
         let found = try await facts.read(InstalledPackage(name), on: target.name)
-        if isThere(found) { return .noop(spoken(found)) }
+        if isThere(found) { return .noop(displayName(found)) }
         var commands: [String] = []
         if state == .absent {
             commands.append("\(found.manager) remove \(name)")
@@ -78,7 +78,7 @@ struct EnsurePackage: Step {
         if let hold, hold != found.isHeld { commands.append("\(hold ? "hold" : "take the hold off") \(name)") }
         let also = isChanged && found.isHeld && hold == nil ? "; its hold is taken off meanwhile" : ""
         return .change([
-            PlannedChange("\(spoken(found)): \(commands.joined(separator: ", "))\(also)", commands: commands)
+            PlannedChange("\(displayName(found)): \(commands.joined(separator: ", "))\(also)", commands: commands)
         ])
     }
 
@@ -99,15 +99,15 @@ struct EnsurePackage: Step {
     }
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
-        let found = try await context.lookAgain().read(InstalledPackage(name), on: context.target.name)
-        guard isThere(found) else { return .notDone(detail: spoken(found)) }
-        // What was before is not known, so nothing is taken back.
+        let found = try await context.freshFacts().read(InstalledPackage(name), on: context.target.name)
+        guard isThere(found) else { return .notDone(detail: displayName(found)) }
+        // What was before is not known, so nothing is rolled back.
         let output = Output(versionBefore: found.version ?? "", wasHeld: found.isHeld)
-        return .done(output: output, detail: spoken(found))
+        return .done(output: output, detail: displayName(found))
     }
 
     func undo(_ output: Output, _ context: StepContext) async throws {
-        let found = try await context.lookAgain().read(InstalledPackage(name), on: context.target.name)
+        let found = try await context.freshFacts().read(InstalledPackage(name), on: context.target.name)
         guard found.version ?? "" != output.versionBefore || found.isHeld != output.wasHeld else { return }
         let isThere = !output.versionBefore.isEmpty
         _ = try await tell(

@@ -64,17 +64,17 @@ struct EnsureService: Step {
         }
         if let obstacle = obstacle(found) { return .blocked(obstacle) }
         let words = commands(found)
-        if words.all.isEmpty { return .noop("\(name) is \(Self.spoken(found))") }
+        if words.all.isEmpty { return .noop("\(name) is \(Self.displayName(found))") }
         let what = words.all.map { $0 == "enable" ? "enable" : $0 }.joined(separator: " and ")
         return .change([
             PlannedChange(
-                "\(what) \(name), which is \(Self.spoken(found))",
+                "\(what) \(name), which is \(Self.displayName(found))",
                 commands: words.all.map { "systemctl \($0) \(name)" }
             )
         ])
     }
 
-    private static func spoken(_ found: ServiceState.Value) -> String {
+    private static func displayName(_ found: ServiceState.Value) -> String {
         "\(found.isRunning ? "running" : found.active)\(found.file.isEmpty ? "" : " and \(found.file)")"
     }
 
@@ -127,14 +127,14 @@ struct EnsureService: Step {
     }
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
-        let found = try await context.lookAgain().read(ServiceState(name), on: context.target.name)
+        let found = try await context.freshFacts().read(ServiceState(name), on: context.target.name)
         let isThere =
             (state == nil || (state == .running) == found.isRunning) && (enabled == nil || enabled == found.isEnabled)
-        guard isThere else { return .notDone(detail: "\(name) is \(Self.spoken(found))") }
+        guard isThere else { return .notDone(detail: "\(name) is \(Self.displayName(found))") }
         if restart { return .cannotTell(detail: "\(name) runs, but not whether it was restarted") }
-        // What was before is not known, so nothing is taken back.
+        // What was before is not known, so nothing is rolled back.
         let output = Output(wasRunning: found.isRunning, wasEnabled: found.isEnabled)
-        return .done(output: output, detail: "\(name) is \(Self.spoken(found))")
+        return .done(output: output, detail: "\(name) is \(Self.displayName(found))")
     }
 
     func undo(_ output: Output, _ context: StepContext) async throws {

@@ -50,7 +50,7 @@ struct FileReplacement {
             && found.isOwned(byGroup: group)
     }
 
-    /// What a person reads in the plan.
+    /// What an operator reads in the plan.
     func change(from found: FileState.Value, _ summary: String? = nil) -> PlannedChange {
         let isNew = found.kind == .absent
         let isSame = found.sha256 == content.sha256

@@ -2,7 +2,7 @@
 struct LineDiff {
     private static let context = 2
     private static let longest = 200
-    /// More lines than this are not compared: a person does not read them, and comparing takes long.
+    /// More lines than this are not compared: an operator does not read them, and comparing takes long.
     private static let mostCompared = 3000
 
     let lines: [String]

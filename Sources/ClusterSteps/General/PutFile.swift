@@ -120,7 +120,7 @@ package struct PutFile: Step {
 
     package func probe(_ context: StepContext) async throws -> Probe<Output> {
         let wanted = try replacement { try context.service((any RunbookFiles).self) }
-        let found = try await context.lookAgain().read(state, on: context.target.name)
+        let found = try await context.freshFacts().read(state, on: context.target.name)
         guard wanted.isThere(found) else { return .notDone(detail: "\(path) is not up to date") }
         return .done(
             output: Output(path: path, sha256: wanted.content.sha256),

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// `shell.run`: a person's own script, for what has no kind yet.
+/// `shell.run`: an operator's own script, for what has no kind yet.
 ///
 /// Nothing is ever pasted into a script: values reach it as `$1`, `$2`, …, and its braces are the shell's own. One that
 /// changes something says with `probe` how to find out whether it was done; it runs under an operation record, and the
@@ -16,7 +16,7 @@ struct RunShell: Step {
     @Parameter("false when it only reads; else a probe is needed") var changes = true
     @Parameter("read-only script: exit 0 when there is nothing to do (any more), 1 when there is", as: .script)
     var probe: String?
-    @Parameter("takes it back, and may be run twice", as: .script) var undo: String?
+    @Parameter("rolls it back, and may be run twice", as: .script) var undo: String?
     @Parameter("whose rights it has") var `as` = RemoteCommand.Privilege.root
     @Parameter("how long to wait for its end") var timeout = Duration.minutes(5)
     @Parameter("true if it interrupts what the host serves", formerly: "takesHostAway") var disruptive = false
@@ -74,7 +74,7 @@ struct RunShell: Step {
         }
         let finding = try await ask(context)
         guard finding == .done else {
-            throw OperatorMessage(.stepFailed, "the script ended with 0, but its probe says \(finding.spoken)")
+            throw OperatorMessage(.stepFailed, "the script ended with 0, but its probe says \(finding.displayName)")
         }
         return Output(output: outcome.text, errorOutput: outcome.errorText)
     }
@@ -123,7 +123,7 @@ struct RunShell: Step {
         RemoteCommand(ShellProbe.runner, [text, "rollbook"] + arguments, as: self.as)
     }
 
-    /// An operation record begins as root; the script then gets the rights that it shall have.
+    /// An operation record begins as root; the script then gets the rights that it should have.
     private func operation(_ text: String, _ context: StepContext) -> RemoteCommand {
         guard self.as == .login, let user = context.target.host?.ssh.user else { return command(text) }
         return RemoteCommand(Script.runShellLoginRunner, [user, text, "rollbook"] + arguments)
@@ -141,7 +141,7 @@ struct ShellProbe: Fact {
         case done, notDone
         case cannotTell(String)
 
-        var spoken: String {
+        var displayName: String {
             switch self {
             case .done: "it is done"
             case .notDone: "it is not done"
@@ -151,7 +151,7 @@ struct ShellProbe: Fact {
     }
 
     static let name = "shell.probe"
-    /// Runs a person's script with its arguments; the script is a value, never a part of another.
+    /// Runs an operator's script with its arguments; the script is a value, never a part of another.
     static let runner: StaticString = "exec /bin/sh -c \"$@\""
 
     let script: String

@@ -24,7 +24,7 @@ if [ "$need" != no ]; then
         case $pm in
         apt-get) exact=$(apt-cache madison -- "$name" | awk -F'|' -v v="$version" '{ gsub(/[ \t]/, "", $2) }
                 $2 == v || index($2, v "-") == 1 { print $2; exit }')
-            [ -n "$exact" ] || fail "$name $version is not on offer"; item=$name=$exact ;;
+            [ -n "$exact" ] || fail "$name $version is not available"; item=$name=$exact ;;
         dnf) item=$name-$version; case $version in *-*) ;; *) item="$item-*" ;; esac ;;
         zypper) item="$name=$version" ;;
         esac

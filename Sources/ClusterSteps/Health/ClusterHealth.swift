@@ -144,7 +144,7 @@ package struct ClusterHealth: Sendable {
         if serving.isEmpty, balancers.allSatisfy({ $0.failure == nil }) {
             found.append("no load balancer serves")
         } else if let vip = cluster.vip, holders.isEmpty, observations.allSatisfy({ $0.failure == nil }) {
-            found.append("nobody holds the VIP \(vip)")
+            found.append("no host holds the VIP \(vip)")
         }
         return found
     }

@@ -26,7 +26,7 @@ struct HealthFindings {
             }
             for problem in seen.servingProblems(in: cluster) { add(host, problem) }
             for remark in seen.balancerRemarks(in: cluster) { note(host, remark) }
-            for text in seen.unclear { note(host, "cannot be made out: \(text)") }
+            for text in seen.unclear { note(host, "cannot be determined: \(text)") }
         }
         // What members say of each other; what is of one host is told there.
         for problem in etcd.refusals + etcd.degradations where !problem.isOutage && problem.unhealthyHost == nil {
@@ -56,7 +56,7 @@ struct HealthFindings {
         } else if let answers, observations.contains(where: { $0.api?.isReady == true }) {
             if let problem = answers.problem { note(nil, "no API server answers through the VIP \(vip): \(problem)") }
         } else if holders.isEmpty, observations.allSatisfy({ $0.failure == nil }) {
-            note(nil, "nobody holds the VIP \(vip)")
+            note(nil, "no host holds the VIP \(vip)")
         } else if holders.isEmpty, observations.contains(where: { $0.failure == nil }) {
             note(nil, "no host that answered holds the VIP \(vip)")
         }
@@ -93,12 +93,14 @@ extension HostObservation {
         // One that is disabled beside another that runs was only ever installed.
         let isServed = !others.isEmpty || proxies.contains(where: \.state.isActive)
         for proxy in proxies where !proxy.state.isActive && balancer.process(proxy.program) == nil {
-            if proxy.state.isEnabled || !isServed { found.append("\(proxy.program.rawValue) is \(proxy.state.spoken)") }
+            if proxy.state.isEnabled || !isServed {
+                found.append("\(proxy.program.rawValue) is \(proxy.state.displayName)")
+            }
         }
         if cluster.vip != nil, balancer.otherMover == nil, let keepalived = balancer[.keepalived],
             !keepalived.state.isActive
         {
-            found.append("keepalived is \(keepalived.isConfigured ? keepalived.state.spoken : "not set up")")
+            found.append("keepalived is \(keepalived.isConfigured ? keepalived.state.displayName : "not set up")")
         }
         return found
     }

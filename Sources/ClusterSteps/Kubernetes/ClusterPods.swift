@@ -8,7 +8,7 @@ struct PodEntry: Codable, Sendable, Hashable {
     let node: String
     let phase: String
     let isTerminating: Bool
-    /// Kind and name of its controller; nil for a pod that nothing makes anew.
+    /// Kind and name of its controller; nil for a pod that nothing makes again.
     let owner: WorkloadName?
     /// Made by a kubelet from a file: it cannot be evicted.
     let isMirror: Bool

@@ -12,7 +12,7 @@ struct DisruptionBudget: Codable, Sendable, Hashable {
     let expected: Int
     /// Nil when it has none, and so covers no pod.
     let selector: LabelSelector?
-    /// Kind and name of what made it, as `Kafka/orders`; nil when a person did, or did not say.
+    /// Kind and name of what made it, as `Kafka/orders`; nil when an operator did, or did not say.
     var owner: String?
 
     var id: String { "\(namespace)/\(name)" }
@@ -39,7 +39,7 @@ struct WorkloadEntry: Codable, Sendable, Hashable {
     let ready: Int
 }
 
-/// Budgets, and what makes pods anew after they were evicted.
+/// Budgets, and what makes pods again after they were evicted.
 struct ClusterWorkloads: Fact {
     static let name = "kubernetes.workloads"
     private let api: KubernetesAPI

@@ -25,7 +25,10 @@ struct ControlPlanePods: Fact {
         func obstacle(in paths: ClusterPaths) -> OperatorMessage? {
             let (event, next) =
                 if !kubeletRuns {
-                    ("its kubelet does not run, so a manifest that leaves stops nothing", "systemctl start kubelet")
+                    (
+                        "its kubelet does not run, so changing a manifest would not stop the pod",
+                        "systemctl start kubelet"
+                    )
                 } else if let finding = ManifestCopy.finding(copies) {
                     (finding, ManifestCopy.remedy(copies, in: paths.kubernetes))
                 } else {

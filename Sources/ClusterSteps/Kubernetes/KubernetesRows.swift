@@ -27,7 +27,7 @@ struct KubernetesRows {
                 rows.append(row)
                 continue
             }
-            // It was begun again.
+            // It was started again.
             if let list, list.path == row[1] { rows.removeSubrange(list.begin...) }
             list = (row[1], rows.count)
         }

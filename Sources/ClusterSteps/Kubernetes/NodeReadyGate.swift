@@ -62,7 +62,7 @@ extension NodeEntry {
 }
 
 extension GateOccasion {
-    /// Whether a host does not count: a worker that a person left out, or that the plan is not about.
+    /// Whether a host does not count: a worker that an operator left out, or that the plan is not about.
     ///
     /// Nobody else needs such a worker. A master, a member of etcd or a load balancer that is away is one less to lose for all others, left out or not.
     func spares(_ host: Host) -> Bool {

@@ -27,7 +27,7 @@ struct ServedCluster: Codable, Sendable, Hashable {
         if !uid.isEmpty, answer.cluster != uid {
             return "it serves another cluster (uid of kube-system \(answer.cluster), not \(uid))"
         }
-        // One that is not there any more was removed, which is nothing to wait for.
+        // One that no longer exists was removed, which is nothing to wait for.
         return aggregated.lazy.compactMap { name in
             answer.silent[name].map { "\(name) does not answer through it: \($0)" }
         }
@@ -67,7 +67,7 @@ extension StepContext {
     private func problem(of master: Host, by served: ServedCluster) async throws -> String? {
         let answer: APIServerReadiness.Value
         do {
-            answer = try await lookAgain().read(APIServerReadiness(of: master, in: target.cluster), on: master.name)
+            answer = try await freshFacts().read(APIServerReadiness(of: master, in: target.cluster), on: master.name)
         } catch  where error.message.code != .security { return error.message.event }
         if let problem = served.problem(of: answer) { return problem }
         guard served.writeProblem == nil else { return nil }
@@ -80,7 +80,7 @@ extension StepContext {
 
     /// What the cluster serves through another API server than this master's, before that one is taken away or as it comes back.
     func served(besides master: Host) async throws -> ServedCluster {
-        let facts = lookAgain()
+        let facts = freshFacts()
         for other in target.cluster.hosts(in: .master) where other.name != master.name {
             guard let answer = try? await facts.read(APIServerReadiness(of: other, in: target.cluster), on: other.name),
                 answer.isReady

@@ -44,7 +44,7 @@ struct Balancers: Sendable {
     static func idle(_ target: StepTarget) -> Decision? {
         let cluster = target.cluster
         if let host = target.host, host.has(.etcd), host.role != .master {
-            return .noop("etcd runs there without an API server: those go on while it is away")
+            return .noop("etcd runs there without an API server: the API servers keep serving while it is down")
         }
         guard let host = target.host, host.role == .master else {
             return .blocked(OperatorMessage(.invalidInput, "it is for masters: stage 'on: masters'"))
@@ -58,7 +58,7 @@ struct Balancers: Sendable {
         return hosts(target).isEmpty ? .noop("every load balancer was left out") : nil
     }
 
-    /// Reads them; those that nobody could tell are passed over, and without `areNeeded` all that answer and cannot be told, as where etcd
+    /// Reads them; those that nobody could tell are passed over, and without `areNeeded` all that answer and cannot be determined, as where etcd
     /// is repaired: that must not wait until they can.
     ///
     /// - Throws: `OperatorMessage` naming the one that cannot be asked: its clients would still be sent to the master.
@@ -137,7 +137,7 @@ struct Balancers: Sendable {
     func obstacle(toLeaving needed: Int) -> OperatorMessage? {
         for member in members where member.others.count < needed {
             let list = member.missing.map { server in
-                "\(server.name) is \(server.spoken)" + (server.heldBy.map { ", left by run \($0)" } ?? "")
+                "\(server.name) is \(server.displayName)" + (server.heldBy.map { ", left by run \($0)" } ?? "")
             }
             return OperatorMessage(
                 .refused,

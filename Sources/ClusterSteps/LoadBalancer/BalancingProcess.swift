@@ -8,7 +8,7 @@ package struct BalancingProcess: Codable, Sendable, Hashable {
     /// It has processes of its own around it, as in a container.
     package let isContained: Bool
 
-    package var spoken: String { isContained ? "\(name) in a container" : "\(name) without a unit" }
+    package var displayName: String { isContained ? "\(name) in a container" : "\(name) without a unit" }
 
     /// Who moves a VIP.
     private static let movers: Set<String> = ["keepalived", "kube-vip", "pacemakerd", "ucarp", "vrrpd"]

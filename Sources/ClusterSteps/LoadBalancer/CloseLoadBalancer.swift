@@ -54,7 +54,10 @@ struct CloseLoadBalancer: Step {
             )
         }
         if let open = try await context.apiServers().first(where: { !$0.isAway }) {
-            throw OperatorMessage(.stepFailed, "HAProxy was told to close \(open.path), but has it as \(open.spoken)")
+            throw OperatorMessage(
+                .stepFailed,
+                "HAProxy was asked to close \(open.path), but has it as \(open.displayName)"
+            )
         }
         return Output(servers: records)
     }
@@ -105,7 +108,7 @@ extension StepContext {
 
     /// The API servers behind the step's load balancer, as they are now; of all masters, or only of those given.
     func apiServers(on masters: [Host]? = nil) async throws -> [HAProxyServers.Server] {
-        let state = try await lookAgain().read(HAProxyServers(target.cluster.paths), on: target.name)
+        let state = try await freshFacts().read(HAProxyServers(target.cluster.paths), on: target.name)
         if let problem = state.problem { throw OperatorMessage(.stepFailed, problem, next: state.remedy) }
         return state.apiServers(of: target.cluster, on: masters)
     }
@@ -120,7 +123,7 @@ extension StepContext {
         if let stuck = try await apiServers().first(where: { $0.isAway && done.contains($0.path) }) {
             throw OperatorMessage(
                 .stepFailed,
-                "HAProxy was told that \(stuck.path) is ready, but has it as \(stuck.spoken)"
+                "HAProxy was asked to enable \(stuck.path), but has it as \(stuck.displayName)"
             )
         }
         return done

@@ -59,7 +59,7 @@ struct DrainBackend: Step {
                     + "end its sessions after \(settle.brief)"
                     + (left ? "; what is out of service already stays so" : "")
                     + (older.isEmpty
-                        ? "" : "; connections of before a reload of \(older.joined(separator: ", ")) cannot be ended")
+                        ? "" : "; connections from before a reload of \(older.joined(separator: ", ")) cannot be ended")
                     + (found.passed.isEmpty ? "" : "; \(found.cutOff)"),
                 commands: paths
                     + todo.flatMap { member in
@@ -77,7 +77,7 @@ struct DrainBackend: Step {
         do { return try await drain(context) } catch let problem as OperatorMessage
             where problem.code != .outcomeUnknown
         {
-            // A step that failed is not undone when the run is given up, and a master without clients would be left.
+            // A step that failed is not undone when the run is abandoned, and a master without clients would be left.
             let isBack = (try? await BalancerRelease.release(heldBy: context.run.text, context)) != nil
             throw OperatorMessage(
                 problem.code,
@@ -105,7 +105,7 @@ struct DrainBackend: Step {
         var records: [BalancerRecord] = []
         for member in before.members {
             for server in member.own {
-                // Away with a note: an earlier attempt of this step, or a run that was given up.
+                // Away with a note: an earlier attempt of this step, or a run that was abandoned.
                 let isOurs = !server.isAway || server.heldBy != nil
                 if isOurs {
                     let hold = HAProxySocket.hold(server, as: .drain, run: context.run.text, configuration)
@@ -149,7 +149,7 @@ struct DrainBackend: Step {
     }
 
     private func look(_ context: StepContext) async throws -> Balancers {
-        try await Balancers(context.lookAgain(), for: context.target, areNeeded: required)
+        try await Balancers(context.freshFacts(), for: context.target, areNeeded: required)
     }
 
     /// The states now.
@@ -162,7 +162,7 @@ struct DrainBackend: Step {
                 throw OperatorMessage(
                     .stepFailed,
                     at: member.host.name.text,
-                    "HAProxy was told to drain \(server.path), but has it as \(server.spoken): was it reloaded?"
+                    "HAProxy was asked to drain \(server.path), but has it as \(server.displayName): was it reloaded?"
                 )
             }
         }
@@ -193,7 +193,7 @@ struct DrainBackend: Step {
         )
     }
 
-    /// Puts it back as soon as it serves; until then it stays away, whatever else is taken back.
+    /// Puts it back as soon as it serves; until then it stays away, whatever else is rolled back.
     func undo(_ output: Output, _ context: StepContext) async throws {
         guard let master = context.target.host else {
             throw StepFault("a step about a master's servers is on the master")

@@ -78,18 +78,18 @@ struct EnableBackend: Step {
                 throw OperatorMessage(
                     .stepFailed,
                     at: balancer.text,
-                    "\(server.path) is not in full service after \(patience.brief): \(server.spoken)"
+                    "\(server.path) is not in full service after \(patience.brief): \(server.displayName)"
                         + (server.operation == 1 ? ", in slow start" : ""),
                     next: "see why the API server of \(context.target.name) does not pass that check"
                 )
             }
-            context.progress("\(balancer) has it as \(server.spoken)")
+            context.progress("\(balancer) has it as \(server.displayName)")
             try await context.time.sleep(for: .seconds(2))
         }
     }
 
     private func look(_ context: StepContext) async throws -> Balancers {
-        try await Balancers(context.lookAgain(), for: context.target, areNeeded: required)
+        try await Balancers(context.freshFacts(), for: context.target, areNeeded: required)
     }
 
     /// Measured by what the cluster served before this run took the master away; where that is not known, by what it serves now.
@@ -151,7 +151,7 @@ enum BalancerRelease {
         let cluster = context.target.cluster
         func own() async throws -> [HAProxyServers.Server] {
             guard let master = context.target.host else { throw StepFault("it is on a master") }
-            let state = try await context.lookAgain().read(HAProxyServers(cluster.paths), on: balancer.name)
+            let state = try await context.freshFacts().read(HAProxyServers(cluster.paths), on: balancer.name)
             if state.isBeyondReach { return [] }
             if let problem = state.problem {
                 throw OperatorMessage(.stepFailed, at: balancer.name.text, problem, next: state.remedy)
@@ -168,7 +168,7 @@ enum BalancerRelease {
             throw OperatorMessage(
                 .stepFailed,
                 at: balancer.name.text,
-                "HAProxy was told that \(stuck.path) is ready, but has it as \(stuck.spoken)"
+                "HAProxy was asked to enable \(stuck.path), but has it as \(stuck.displayName)"
             )
         }
         return done

@@ -36,7 +36,7 @@ struct HAProxyServers: Fact {
         /// It gets new connections, and answers them.
         var isServing: Bool { !isAway && (status == "UP" || status == "no check") }
         /// `UP`, or `DOWN, L4CON Connection refused`.
-        var spoken: String {
+        var displayName: String {
             check.isEmpty || ["UP", "DRAIN"].contains(status) ? status : "\(status), \(check)"
         }
     }
@@ -52,7 +52,7 @@ struct HAProxyServers: Fact {
         /// Nil where HAProxy is the host's own, and not in a container.
         var isContained: Bool?
 
-        /// Nothing that a person does on the host now would let it be told.
+        /// Nothing that an operator does on the host now would let it be told.
         var isBeyondReach: Bool {
             ["nginx", "container"].contains { HAProxyServers.problems[$0]?.problem == problem && problem != nil }
         }

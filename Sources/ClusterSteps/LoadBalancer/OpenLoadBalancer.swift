@@ -47,7 +47,7 @@ struct OpenLoadBalancer: Step {
                 return Output(opened: opened, left: servers.filter(\.isAway).map(\.path))
             }
             guard context.time.uptime < end else {
-                let list = open.map { "\($0.name) is \($0.spoken)" }.joined(separator: ", ")
+                let list = open.map { "\($0.name) is \($0.displayName)" }.joined(separator: ", ")
                 throw OperatorMessage(.stepFailed, "no API server is in service after \(patience.brief): \(list)")
             }
             try await context.time.sleep(for: .seconds(2))

@@ -12,7 +12,7 @@ struct CordonNode: Step {
     struct Output: Codable, Sendable {
         /// By this run; else it was before.
         let cordoned: Bool
-        /// What makes its pods anew, as it was before they had to leave; nil in what earlier programs wrote.
+        /// What makes its pods again, as it was before they had to leave; nil in what earlier programs wrote.
         let workloads: [WorkloadEntry]?
     }
 
@@ -29,7 +29,7 @@ struct CordonNode: Step {
     }
 
     func perform(_ context: StepContext) async throws -> Output {
-        let facts = context.lookAgain()
+        let facts = context.freshFacts()
         let (api, node) = try await NodeFacts.node(facts, context.target)
         let workloads = try await EvictedWorkloads.now(on: node.name, facts, api)
         switch try await NodeCordon.cordon(node.name, in: context, api) {
@@ -39,7 +39,7 @@ struct CordonNode: Step {
     }
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
-        let facts = context.lookAgain()
+        let facts = context.freshFacts()
         let (api, node) = try await NodeFacts.node(facts, context.target)
         guard node.isCordoned else { return .notDone(detail: "it is not cordoned") }
         let workloads = try await EvictedWorkloads.now(on: node.name, facts, api)

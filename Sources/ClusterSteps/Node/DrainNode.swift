@@ -23,7 +23,7 @@ struct DrainNode: Step {
         let evicted: Int
         /// The first of them by name.
         let pods: [String]
-        /// What was to make them anew, as it was before.
+        /// What was to make them again, as it was before.
         let workloads: [WorkloadEntry]
     }
 
@@ -66,9 +66,9 @@ struct DrainNode: Step {
 
     func perform(_ context: StepContext) async throws -> Output {
         let end = context.time.uptime + timeout
-        let (api, node) = try await NodeFacts.node(context.lookAgain(), context.target)
+        let (api, node) = try await NodeFacts.node(context.freshFacts(), context.target)
         let cordon = try await NodeCordon.cordon(node.name, in: context, api)
-        let facts = context.lookAgain()
+        let facts = context.freshFacts()
         let pods = try await facts.read(ClusterPods(api, on: node.name), on: api.master.name).pods(on: node.name)
         let leaving = DrainOutlook(pods)
         let workloads = try await EvictedWorkloads.noted(context, on: node.name, facts, api)
@@ -95,9 +95,9 @@ struct DrainNode: Step {
         while true {
             let remaining = (end - context.time.uptime).components.seconds
             do {
-                // Chosen anew each time: the master it began with may be gone.
+                // Chosen again each time: the master it began with may be gone.
                 let api = try await KubernetesAPI.chosen(
-                    context.lookAgain(),
+                    context.freshFacts(),
                     avoiding: context.target.name,
                     takingTurns: true
                 )
@@ -140,7 +140,7 @@ struct DrainNode: Step {
         let next = "fix that, then rollbook resume \(context.run); or roll back: rollbook abandon \(context.run)"
         let state = "\(node) stays cordoned; \(evicted) pods were evicted"
         do {
-            let facts = context.lookAgain()
+            let facts = context.freshFacts()
             let api = try await KubernetesAPI.chosen(facts, avoiding: context.target.name)
             let pods = try await facts.read(ClusterPods(api, on: node), on: api.master.name).pods(on: node)
             let outlook = DrainOutlook(pods, try await facts.read(ClusterWorkloads(api), on: api.master.name))
@@ -169,7 +169,7 @@ struct DrainNode: Step {
     }
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
-        let facts = context.lookAgain()
+        let facts = context.freshFacts()
         let (api, node) = try await NodeFacts.node(facts, context.target)
         guard node.isCordoned else { return .notDone(detail: "it is not cordoned") }
         let pods = try await facts.read(ClusterPods(api, on: node.name), on: api.master.name).pods(on: node.name)

@@ -8,7 +8,7 @@ import ClusterModel
 struct DrainOutlook: Sendable {
     /// What would be evicted, in order of namespace and name.
     let evicted: [PodEntry]
-    /// Of those: nothing makes them anew.
+    /// Of those: nothing makes them again.
     let unmanaged: [PodEntry]
     /// Of those: data in them is lost.
     let local: [PodEntry]

@@ -21,7 +21,7 @@ struct EvictedWorkloads {
         }
     }
 
-    /// What makes the pods anew that would have to leave a node, as it is now.
+    /// What makes the pods again that would have to leave a node, as it is now.
     static func now(on node: String, _ facts: any FactReader, _ api: KubernetesAPI) async throws -> [WorkloadEntry] {
         let pods = try await facts.read(ClusterPods(api, on: node), on: api.master.name).pods(on: node)
         let owners = Set(DrainOutlook(pods).evicted.compactMap(\.owner))

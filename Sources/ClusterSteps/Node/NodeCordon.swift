@@ -52,7 +52,7 @@ enum NodeCordon {
     /// Takes this run's cordon back, wherever that is still possible; for undoing.
     static func takeBack(_ context: StepContext) async throws {
         guard let host = context.target.host else { return }
-        let facts = context.lookAgain()
+        let facts = context.freshFacts()
         let api = try await KubernetesAPI.chosen(facts, avoiding: host.name, orItself: true)
         let nodes = try await facts.read(ClusterNodes(api), on: api.master.name)
         // A node that left the cluster has no cordon to take back.

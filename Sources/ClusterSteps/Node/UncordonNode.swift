@@ -33,14 +33,14 @@ struct UncordonNode: Step {
     }
 
     func perform(_ context: StepContext) async throws -> Output {
-        let (api, node) = try await NodeFacts.node(context.lookAgain(), context.target, orItself: true)
+        let (api, node) = try await NodeFacts.node(context.freshFacts(), context.target, orItself: true)
         let done = try await NodeCordon.uncordon(node.name, onlyOwn: false, in: context, api)
         if done == .kept { context.progress("an operator's cordon stays") }
         return Output(uncordoned: done == .uncordoned, kept: done == .kept)
     }
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
-        let (_, node) = try await NodeFacts.node(context.lookAgain(), context.target, orItself: true)
+        let (_, node) = try await NodeFacts.node(context.freshFacts(), context.target, orItself: true)
         if node.isCordoned, node.cordonedBy != nil { return .notDone(detail: "it is still cordoned") }
         return .done(
             output: Output(uncordoned: !node.isCordoned, kept: node.isCordoned),

@@ -31,7 +31,7 @@ struct WaitForWorkloads: Step {
         while true {
             let lacking: [String]
             do {
-                let facts = context.lookAgain()
+                let facts = context.freshFacts()
                 let api = try await KubernetesAPI.chosen(facts, avoiding: context.target.name)
                 lacking = evicted.lacking(try await facts.read(ClusterWorkloads(api), on: api.master.name).workloads)
                     .map { "\($0.entry.workload) (\($0.entry.ready) of \($0.needed) ready)" }

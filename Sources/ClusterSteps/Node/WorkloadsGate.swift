@@ -4,7 +4,7 @@ import RunEngine
 /// `kubernetes.workloads`: what this run evicted runs again elsewhere.
 ///
 /// Meant for after a batch. What was broken before, what other people roll out, and what quotas or admission hold back of it is
-/// nothing that waiting for this run would mend: a remark.
+/// nothing that waiting for this run would fix: a remark.
 struct WorkloadsGate: Gate {
     static let kind = "kubernetes.workloads"
     static let summary = "Workloads that lost pods to this run have as many ready replicas as before"

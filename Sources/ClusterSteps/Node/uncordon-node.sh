@@ -8,4 +8,4 @@ for _ in 1 2 3 4 5; do
     write '{"metadata":{"resourceVersion":"'"$version"'","annotations":{"rollbook.io/cordoned-by":null}},"spec":{"unschedulable":null}}' \
         && { [ "$cordoned" = yes ] && echo uncordoned || echo schedulable; exit 0; }
 done
-echo 'the node is changed by somebody else all the time' >&2; exit 1
+echo 'another client keeps changing the node' >&2; exit 1

@@ -3,7 +3,7 @@
 # - `held NAMES`: those of them that are held: dpkg's hold, dnf's version lock, zypper's lock.
 # - `release NAMES`, `restore`: lets held packages change, and holds them again. What was held is on disk before the first hold
 #   is taken off, so that a script that was killed between leaves the next one everything to put it right.
-# - `exact NAME VERSION`: the package's own version of a Kubernetes version, such as `1.32.13-1.1`; empty when not on offer.
+# - `exact NAME VERSION`: the package's own version of a Kubernetes version, such as `1.32.13-1.1`; empty when not available.
 # - `install NAME=VERSION …`: installs exactly these, and fails when anything would be removed or is not there afterwards; a name
 #   with a question mark is left alone where it is not installed.
 # - `note RUN NAME=VERSION …`: prints `was NAME VERSION` for each, as it was before the run first changed it.
@@ -91,7 +91,7 @@ install() {
         shift; case $item in '?'*) item=${item#\?}; is_known "${item%%=*}" || continue ;; esac
         set -- "$@" "$item"
         n=${item%%=*}; v=${item#*=}; names="$names $n"; is_at "$n" "$v" && continue
-        e=$(exact "$n" "$v"); [ -n "$e" ] || fail "$n $v is not on offer; is the package repository that of its minor?"
+        e=$(exact "$n" "$v"); [ -n "$e" ] || fail "$n $v is not available; is the package repository that of its minor?"
         [ "$pm" = dnf ] && want="$want $n-$e" || want="$want $n=$e"
     done
     if [ -n "$want" ]; then

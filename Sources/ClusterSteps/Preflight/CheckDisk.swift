@@ -3,7 +3,7 @@ import RunEngine
 
 /// `preflight.disk`: file systems have the space and the inodes that are needed, computed from what etcd holds now.
 ///
-/// Needs of folders that share a file system are added up. Nothing is mended: what may go is for people to say.
+/// Needs of folders that share a file system are added up. Nothing is fixed: what may go is for people to say.
 struct CheckDisk: PreflightCheck {
     static let name = "disk"
     static let title = "Disk space"
@@ -57,7 +57,7 @@ struct CheckDisk: PreflightCheck {
         guard remarks.isEmpty else { return .warn(remarks.joined(separator: "; ")) }
         let least = folders.min { $0.available < $1.available }
         return .ok(
-            least.map { "at least \(Self.spoken($0.available)) free, at \($0.path)" } ?? "nothing to look at"
+            least.map { "at least \(Self.displayName($0.available)) free, at \($0.path)" } ?? "nothing to look at"
         )
     }
 
@@ -80,13 +80,13 @@ struct CheckDisk: PreflightCheck {
         case .etcd:
             // Defragmentation writes the database a second time before it removes the first.
             let bytes = max(2 * state.databaseBytes, Self.etcdFloor)
-            return (bytes, "\(Self.spoken(bytes)) for etcd (twice its database, at least 1 GiB)")
+            return (bytes, "\(Self.displayName(bytes)) for etcd (twice its database, at least 1 GiB)")
         case .kubernetes:
             // kubeadm copies etcd's data below /etc/kubernetes/tmp before each upgrade, and leaves the copy there.
             guard state.etcdBytes > 0 else { return nil }
             let bytes = 2 * state.etcdBytes + Self.gibibyte
-            return (bytes, "\(Self.spoken(bytes)) for kubeadm's copies of etcd (two of them, and 1 GiB)")
-        case .log: return (Self.logFloor, "\(Self.spoken(Self.logFloor)) for logs")
+            return (bytes, "\(Self.displayName(bytes)) for kubeadm's copies of etcd (two of them, and 1 GiB)")
+        case .log: return (Self.logFloor, "\(Self.displayName(Self.logFloor)) for logs")
         case .kubelet, .runtime: return nil
         }
     }
@@ -99,7 +99,7 @@ struct CheckDisk: PreflightCheck {
         let remedy = Self.remedy(for: volume)
         if space.available < needed {
             let why = needs.map(\.why).joined(separator: ", ")
-            return .fail("\(place): \(Self.spoken(space.available)) free, needed \(why)", remedy: remedy)
+            return .fail("\(place): \(Self.displayName(space.available)) free, needed \(why)", remedy: remedy)
         }
         for folder in volume {
             guard let limit = Self.evictionPercent[folder.purpose] else { continue }
@@ -125,7 +125,7 @@ struct CheckDisk: PreflightCheck {
         guard let space = volume.first else { return nil }
         var found: [String] = []
         if space.available * 100 < comfortablePercent * space.total || space.available < comfortableBytes {
-            found.append("\(spoken(space.available)) (\(percent(space.available, of: space.total))) free")
+            found.append("\(displayName(space.available)) (\(percent(space.available, of: space.total))) free")
         }
         if space.inodes > 0, space.inodesFree * 100 < comfortableInodesPercent * space.inodes {
             found.append("\(percent(space.inodesFree, of: space.inodes)) of the inodes free")
@@ -151,7 +151,7 @@ struct CheckDisk: PreflightCheck {
     }
 
     /// Rounded down: never more than there is.
-    static func spoken(_ bytes: Int64) -> String {
+    static func displayName(_ bytes: Int64) -> String {
         for (unit, name) in [(gibibyte, "GiB"), (1 << 20, "MiB")] where bytes >= unit {
             return "\(bytes / unit).\(bytes % unit * 10 / unit) \(name)"
         }

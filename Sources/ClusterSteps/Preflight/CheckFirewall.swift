@@ -47,7 +47,7 @@ struct CheckFirewall: PreflightCheck {
             let program = state.dropping == [HostSecurity.Value.iptables] ? "iptables" : "nftables"
             remarks.append(
                 "\(program) drops what its rules do not let in (\(state.dropping.joined(separator: ", ")));"
-                    + " whether \(needed) get through, only dialling tells"
+                    + " whether \(needed) get through shows only by connecting"
             )
         }
         remarks += Self.selinux(state, on: host)

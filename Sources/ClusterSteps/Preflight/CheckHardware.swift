@@ -80,7 +80,7 @@ struct HardwareSize: Fact {
         return Value(processors: processors, memory: kibibytes / 1024)
     }
 
-    /// Memory comes and goes by a little with balloons and new kernels; what is decided is decided anew each time.
+    /// Memory comes and goes by a little with balloons and new kernels; what is decided is decided again each time.
     func bound(_ value: Value) throws -> JSONValue? {
         .object(["processors": .integer(Int64(value.processors))])
     }

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// `preflight.identity`: a host is who the inventory says, now and after the next boot, and nobody else is.
+/// `preflight.identity`: a host is who the inventory says, now and after the next boot, and no other address is.
 ///
 /// Sources: kubernetes.io "Before you begin" (unique hostname, MAC address and product_uuid for every node); RFC 1123 names
 /// as Kubernetes checks them for nodes; machine-id(5).
@@ -34,7 +34,7 @@ struct CheckIdentity: PreflightCheck {
             own.container != nil
             ? "; product_uuid is not compared inside a container"
             : own.comparableProduct == nil ? "; it has no product_uuid to compare" : ""
-        let said = findings.remarks.isEmpty ? "and nobody else" : findings.remarks.joined(separator: "; ")
+        let said = findings.remarks.isEmpty ? "and no other address" : findings.remarks.joined(separator: "; ")
         return .ok("\(own.hostname), as in the inventory, \(said)\(missing)\(others.remark)")
     }
 
@@ -61,13 +61,13 @@ struct CheckIdentity: PreflightCheck {
         if !isMachineID(own.machineID) {
             findings.failures.append(
                 (
-                    own.machineID.isEmpty ? "there is no machine id" : "'\(own.machineID)' is no machine id",
+                    own.machineID.isEmpty ? "there is no machine id" : "'\(own.machineID)' is not a valid machine id",
                     "rm -f /etc/machine-id && systemd-machine-id-setup && reboot"
                 )
             )
         } else if own.isMachineIDTransient {
             findings.tell(
-                "its machine id is in memory only, after the next boot it is another one",
+                "its machine id is in memory only, so it changes at the next boot",
                 "systemd-machine-id-commit",
                 isInUse: own.hasJoined
             )
@@ -169,7 +169,7 @@ struct CheckIdentity: PreflightCheck {
                 findings.remarks.append(found.text)
             } else {
                 findings.doubts.append(
-                    "\(found.text): Kubernetes works with it, unless a CSI driver or the like tells machines by it"
+                    "\(found.text): Kubernetes works with it, unless a CSI driver or similar identifies machines by it"
                 )
             }
         }

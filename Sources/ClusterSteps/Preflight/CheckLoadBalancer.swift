@@ -33,7 +33,7 @@ struct CheckLoadBalancer: PreflightCheck {
         var report = Report()
         let balancer = Self.balancer(own)
         if !contained.isEmpty, balancer?.state.isActive != true {
-            report.fine.append("\(contained.map(\.spoken).joined(separator: " and ")) runs")
+            report.fine.append("\(contained.map(\.displayName).joined(separator: " and ")) runs")
         } else if let balancer {
             Self.judge(balancer, own, &report)
         } else {
@@ -86,7 +86,7 @@ struct CheckLoadBalancer: PreflightCheck {
         if unit.state.active == "failed" {
             report.fail("\(name) failed", "systemctl reset-failed \(name); systemctl start \(name)")
         } else if !unit.state.isActive {
-            report.fail("\(name) is \(unit.state.spoken)", "systemctl enable --now \(name)")
+            report.fail("\(name) is \(unit.state.displayName)", "systemctl enable --now \(name)")
         } else if !unit.state.isEnabled {
             report.doubt("\(name) would not start at the next boot: systemctl enable \(name)")
         } else {
@@ -142,7 +142,7 @@ struct CheckLoadBalancer: PreflightCheck {
         for server in servers {
             let place = "\(server.name) (\(server.address)) of haproxy's backend \(name)"
             if !masters.contains(where: { isServer(server, for: $0) }) {
-                report.doubt("\(place) is no master of the inventory")
+                report.doubt("\(place) is not a master of the inventory")
             } else if server.isDisabled {
                 report.doubt("\(place) is disabled")
             } else if !server.isChecked {
@@ -162,7 +162,7 @@ struct CheckLoadBalancer: PreflightCheck {
     ) {
         let unit = state[.keepalived]
         if let mover = state.otherMover {
-            report.fine.append("\(mover.spoken) moves the VIP")
+            report.fine.append("\(mover.displayName) moves the VIP")
             // Its configuration is the host's only where it is known to have the VIP.
             guard mover.name == LoadBalancerState.Program.keepalived.rawValue, state.vrrp.instance(of: vip) != nil
             else {

@@ -3,12 +3,12 @@ import RunEngine
 
 /// `preflight.packages`: the package manager is free and has nothing left unfinished, and kubelet, kubeadm and kubectl are held.
 ///
-/// Only the holds are mended, with apt: finishing what dpkg left runs the packages' own scripts, which restart services, and
+/// Only the holds are fixed, with apt: finishing what dpkg left runs the packages' own scripts, which restart services, and
 /// whoever holds a lock is not stopped.
 struct CheckPackages: FixingCheck {
     static let name = "packages"
     static let title = "Package manager"
-    static let summary = "Package manager free and in order; Kubernetes packages held"
+    static let summary = "Package manager idle and consistent; Kubernetes packages held"
     @Parameter("true: fix what can be fixed safely") var fix = false
 
     func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(PackageState(), on: target.name)] }
@@ -19,7 +19,7 @@ struct CheckPackages: FixingCheck {
     func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
         let state = try await facts.read(PackageState(), on: host.name)
         guard let manager = state.manager else {
-            return .fail("none of apt-get, dnf and zypper is there", remedy: nil)
+            return .fail("no supported package manager found (apt-get, dnf or zypper)", remedy: nil)
         }
         if let lock = state.locks.first {
             return .fail(

@@ -19,7 +19,7 @@ struct CheckPorts: PreflightCheck {
         let state = try await facts.read(PortListeners(), on: host.name)
         if let problem = state.problem {
             return .fail(
-                "\(problem), so nobody can say which ports are taken",
+                "\(problem), so it is not known which ports are taken",
                 remedy: "apt-get install iproute2, or dnf install iproute"
             )
         }

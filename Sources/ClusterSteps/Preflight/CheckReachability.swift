@@ -84,7 +84,7 @@ struct CheckReachability: PreflightCheck {
         guard findings.doubts.isEmpty else {
             return .warn("\(host.name) did not reach \(findings.text(vip: vip.holder))")
         }
-        let idle = findings.idle == 0 ? "" : "; \(findings.idle) more are open, but nobody listens there yet"
+        let idle = findings.idle == 0 ? "" : "; \(findings.idle) more are open, but nothing listens there yet"
         return .ok("\(findings.connected) of \(plan.dials.count) connected\(idle)")
     }
 

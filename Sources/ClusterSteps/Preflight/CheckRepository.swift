@@ -2,7 +2,7 @@ import ClusterModel
 import RunEngine
 
 /// `preflight.repository`: packages of Kubernetes come from a repository that lives, with a key that is valid, and what is
-/// wanted is on offer.
+/// wanted is available.
 ///
 /// Only the host's own package lists are read; they are never refreshed. Source: kubernetes.io "Changing the Kubernetes
 /// package repository"; the older repositories were frozen on 2023-09-13 and are gone since 2024.
@@ -11,10 +11,10 @@ struct CheckRepository: PreflightCheck {
     static let title = "Package repository"
     static let summary = "A living package repository that has the wanted version"
 
-    /// Lists older than this say little about what is on offer now.
+    /// Lists older than this say little about what is available now.
     static let oldLists = 7
 
-    @Parameter("must be on offer (default: what is installed)") var version: String?
+    @Parameter("must be available (default: what is installed)") var version: String?
 
     func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(PackageSources(), on: target.name)] }
 
@@ -24,7 +24,7 @@ struct CheckRepository: PreflightCheck {
         let state = try await facts.read(PackageSources(), on: host.name)
         let given = version.flatMap { $0.isEmpty ? nil : $0 }
         if let given, !ParameterType.kubernetesVersion.accepts(given) {
-            throw OperatorMessage(.usage, at: "version", "'\(given)' is no Kubernetes version, such as 1.32.4")
+            throw OperatorMessage(.usage, at: "version", "'\(given)' is not a valid Kubernetes version, such as 1.32.4")
         }
         let wanted = given.flatMap { ProgramVersion(in: $0) }
         let minor = wanted?.release ?? state.installed?.release ?? "1.NN"
@@ -41,7 +41,7 @@ struct CheckRepository: PreflightCheck {
         }
         if let key = state.missingKeys.first {
             return .fail(
-                "the key \(key), which packages are verified with, is not there",
+                "the key \(key), which packages are verified with, is missing",
                 remedy:
                     "curl -fsSL https://pkgs.k8s.io/core:/stable:/v\(minor)/deb/Release.key | gpg --dearmor -o \(key)"
             )
@@ -57,8 +57,8 @@ struct CheckRepository: PreflightCheck {
         if let wanted, !state.offered.contains(wanted) {
             return .fail(
                 offered.isEmpty
-                    ? "kubeadm \(wanted) is not on offer: the package lists know no kubeadm"
-                    : "kubeadm \(wanted) is not on offer, only \(offered)",
+                    ? "kubeadm \(wanted) is not available: the package lists know no kubeadm"
+                    : "kubeadm \(wanted) is not available, only \(offered)",
                 remedy: state.releases.contains(wanted.release)
                     ? "refresh the package lists: \(state.refresh)"
                     : "switch the repository to v\(wanted.release), then \(state.refresh)"
@@ -67,7 +67,7 @@ struct CheckRepository: PreflightCheck {
         var remarks: [String] = []
         if wanted == nil, let installed = state.installed, !state.offered.contains(installed) {
             remarks.append(
-                "the installed kubeadm \(installed) is not on offer any more (on offer: \(offered.isEmpty ? "none" : offered))"
+                "the installed kubeadm \(installed) is no longer available (available: \(offered.isEmpty ? "none" : offered))"
             )
         }
         if let age = state.daysOld, age >= Self.oldLists {
@@ -75,7 +75,7 @@ struct CheckRepository: PreflightCheck {
         }
         if !state.automatic.isEmpty, !state.unheld.isEmpty {
             remarks.append(
-                "\(state.automatic.joined(separator: ", ")) upgrades packages by itself, and \(state.unheld.joined(separator: ", ")) not held"
+                "\(state.automatic.joined(separator: ", ")) upgrades packages automatically, and \(state.unheld.joined(separator: ", ")) not held"
             )
         }
         remarks += state.unreachable.map { "\($0) cannot be reached from here" }
@@ -86,7 +86,7 @@ struct CheckRepository: PreflightCheck {
     }
 }
 
-/// Where a host's packages of Kubernetes come from, and which are on offer by its own lists.
+/// Where a host's packages of Kubernetes come from, and which are available by its own lists.
 struct PackageSources: Fact {
     static let name = "host.repository"
 

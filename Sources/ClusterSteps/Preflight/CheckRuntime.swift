@@ -33,7 +33,7 @@ struct CheckRuntime: PreflightCheck {
         if let complaint = used.complaint {
             let isDisabled = complaint.contains("unknown service runtime.v1")
             return .fail(
-                "\(used.kind.spoken) does not answer at \(used.path): \(complaint)",
+                "\(used.kind.displayName) does not answer at \(used.path): \(complaint)",
                 remedy: isDisabled
                     ? "remove \"cri\" from disabled_plugins in /etc/containerd/config.toml && systemctl restart containerd"
                     : "systemctl status \(used.kind.unit); journalctl -u \(used.kind.unit) -n 50"
@@ -47,7 +47,7 @@ struct CheckRuntime: PreflightCheck {
         }
         if let driver = used.driver, state.hasKubelet, driver != state.kubeletDriver, !Self.asks(state, used) {
             return .fail(
-                "cgroup drivers differ: the kubelet's is \(state.kubeletDriver), that of \(used.kind.spoken) is \(driver)",
+                "cgroup drivers differ: the kubelet's is \(state.kubeletDriver), that of \(used.kind.displayName) is \(driver)",
                 remedy: Self.remedy(used.kind, state.kubeletDriver)
             )
         }
@@ -61,7 +61,7 @@ struct CheckRuntime: PreflightCheck {
         }
         let version = used.version.map { " \($0)" } ?? ""
         let driver = used.driver.map { ", cgroup driver \($0)" } ?? ""
-        let said = "\(used.kind.spoken)\(version) at \(used.path)\(driver)"
+        let said = "\(used.kind.displayName)\(version) at \(used.path)\(driver)"
         return used.wasAsked
             ? .ok("\(said), answers") : .warn("\(said): its socket is there; without crictl it cannot be asked")
     }

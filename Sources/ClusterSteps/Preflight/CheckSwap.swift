@@ -28,7 +28,8 @@ struct CheckSwap: FixingCheck {
         guard !changes.isEmpty else { return .ok("no swap, and nothing that would turn it on") }
         let now = state.active.isEmpty ? "swap is off" : "swap is on (\(state.active.joined(separator: ", ")))"
         let causes =
-            (state.fstab.isEmpty ? [] : ["/etc/fstab"]) + state.units.map(\.spoken) + [state.agent].compactMap { $0 }
+            (state.fstab.isEmpty ? [] : ["/etc/fstab"]) + state.units.map(\.displayName)
+            + [state.agent].compactMap { $0 }
         let boot =
             "\(state.active.isEmpty ? ", but" : ", and") the next boot turns it on: \(causes.joined(separator: "; "))"
         // What else such a service is for, only its owner knows.

@@ -43,7 +43,7 @@ struct CheckVIP: PreflightCheck {
         guard Self.mayHold(host, in: cluster) || own.mover != nil else {
             guard let place = own.holds(address) else { return .ok("it does not hold the VIP\(own.loopback(address))") }
             return .fail(
-                "it holds the VIP \(vip) on \(place.link), and is no load balancer",
+                "it holds the VIP \(vip) on \(place.link), and is not a load balancer",
                 remedy: "ip addr del \(place.prefix) dev \(place.link)"
             )
         }
@@ -107,7 +107,7 @@ struct CheckVIP: PreflightCheck {
         if let holder = holders.first {
             guard !mayHold(holder.host, in: cluster), holder.value.mover == nil else { return nil }
             return .fail(
-                "the VIP \(vip) is on \(holder.host.name), which is no load balancer\(others.remark)",
+                "the VIP \(vip) is on \(holder.host.name), which is not a load balancer\(others.remark)",
                 remedy: "see \(holder.host.name)"
             )
         }
@@ -120,17 +120,17 @@ struct CheckVIP: PreflightCheck {
         let running = balancers.filter(\.value.isMoved)
         if !running.isEmpty {
             return .fail(
-                "nobody holds the VIP \(vip), although keepalived runs on \(names(running))\(others.remark)",
+                "no host holds the VIP \(vip), although keepalived runs on \(names(running))\(others.remark)",
                 remedy: "journalctl -u keepalived -n 50: a check that fails keeps an instance in FAULT"
             )
         }
         if balancers.contains(where: \.value.isConfigured) {
             return .fail(
-                "nobody holds the VIP \(vip), keepalived runs nowhere\(others.remark)",
+                "no host holds the VIP \(vip), keepalived runs nowhere\(others.remark)",
                 remedy: "systemctl enable --now keepalived"
             )
         }
-        return .warn("nobody holds the VIP \(vip) yet, keepalived is not set up on any load balancer\(others.remark)")
+        return .warn("no host holds the VIP \(vip) yet, keepalived is not set up on any load balancer\(others.remark)")
     }
 
     /// What is to be said of one load balancer when exactly one holds the VIP.
@@ -143,14 +143,14 @@ struct CheckVIP: PreflightCheck {
     ) -> Assessment {
         let isHolder = holder?.name == host.name
         let state = isHolder ? "it holds the VIP \(vip)" : "the VIP \(vip) is on \(holder?.name.text ?? "none")"
-        if let mover = own.mover { return .ok(complete("\(state); \(mover.spoken) moves it")) }
+        if let mover = own.mover { return .ok(complete("\(state); \(mover.displayName) moves it")) }
         guard own.isConfigured, host.has(.loadBalancer) else {
             guard isHolder, host.has(.loadBalancer) else { return .ok(complete(state)) }
             return .warn(complete("\(state), but not through keepalived: nothing would move it"))
         }
         if isHolder, !own.keepalived.isActive {
             return .fail(
-                complete("\(state), but keepalived is \(own.keepalived.spoken): the address was left over"),
+                complete("\(state), but keepalived is \(own.keepalived.displayName): the address was left over"),
                 remedy: "systemctl start keepalived"
             )
         }
@@ -242,5 +242,5 @@ package struct UnitState: Codable, Sendable, Hashable {
 
     var isActive: Bool { active == "active" || active == "reloading" }
     var isEnabled: Bool { ["enabled", "static", "alias"].contains(enabled) }
-    var spoken: String { active == "none" ? "unknown to systemd" : "not running (\(active))" }
+    var displayName: String { active == "none" ? "unknown to systemd" : "not running (\(active))" }
 }

@@ -10,7 +10,7 @@ struct ContainerRuntime: Fact {
     enum Kind: String, Codable, Sendable, Hashable, CaseIterable {
         case containerd, crio, dockerd
 
-        var spoken: String {
+        var displayName: String {
             switch self {
             case .containerd: "containerd"
             case .crio: "CRI-O"

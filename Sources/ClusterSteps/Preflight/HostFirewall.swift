@@ -68,7 +68,7 @@ struct HostFirewall: Codable, Sendable, Hashable {
     }
 }
 
-/// Commands that let some hosts, and nobody else, in at some ports, now and after the next boot.
+/// Commands that let some hosts, and no other address, in at some ports, now and after the next boot.
 struct FirewallOpening {
     let ports: [Int]
     /// All of one family.

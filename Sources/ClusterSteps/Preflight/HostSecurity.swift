@@ -24,7 +24,7 @@ struct HostSecurity: Fact {
         let isAppArmorOn: Bool
         let hasAppArmorParser: Bool
 
-        /// The command that lets these addresses in at these ports, and nobody else.
+        /// The command that lets these addresses in at these ports, and no other address.
         func opening(_ ports: [Int], for addresses: [IPAddress]) -> String {
             let opening = FirewallOpening(ports: ports, addresses: addresses)
             if let firewall = firewalls.first {

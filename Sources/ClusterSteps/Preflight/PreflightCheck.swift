@@ -16,7 +16,7 @@ enum Assessment: Sendable, Hashable {
 
 /// A check of one concern on one host: read-only facts, a verdict, and where one is safe, a fix with its proof.
 ///
-/// Guarantee: a fix counts only when the same assessment, on facts read afterwards, finds everything in order. Assessments
+/// Guarantee: a fix counts only when the same assessment, on facts read afterwards, passes. Assessments
 /// look at the present state *and* at what the next boot will make of it, so what they find in order survives a restart.
 protocol PreflightCheck: Step where Output == PreflightProof {
     /// Its name in inventories, options and reports: `swap`.
@@ -64,7 +64,7 @@ extension PreflightCheck {
     /// What the assessment and the inventory's policy make of a host.
     func verdict(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         guard let host = target.host else { return .noop("it is about hosts") }
-        guard concerns(host, in: target.cluster) else { return .noop("not for a \(host.role.spoken)") }
+        guard concerns(host, in: target.cluster) else { return .noop("not for a \(host.role.displayName)") }
         let policy = target.cluster.policy(of: Self.name)
         guard policy.severity != .off else { return .noop("turned off in the inventory") }
         switch try await assess(facts, on: host) {
@@ -73,7 +73,7 @@ extension PreflightCheck {
         case .later(let kind) where fix: return .unknown(until: kind)
         case .later(let kind):
             return told(
-                "it is known only once \(kind) finds everything in order",
+                "it is known only once \(kind) passes",
                 "rollbook plan preflight --on \(host.name)",
                 policy
             )
@@ -106,7 +106,7 @@ extension PreflightCheck {
         case .fixable(_, _, let command):
             try await context.guarded(command, deadline: .seconds(300))
         }
-        switch try await assess(context.lookAgain(), on: host) {
+        switch try await assess(context.freshFacts(), on: host) {
         case .ok(let finding), .warn(let finding, _): return PreflightProof(finding: finding)
         case .later(let kind): throw OperatorMessage(.stepFailed, "the fix ran, but it still waits for \(kind)")
         case .fail(let finding, _), .fixable(let finding, _, _):

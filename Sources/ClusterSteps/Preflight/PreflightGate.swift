@@ -3,11 +3,11 @@ import RunEngine
 
 /// `preflight.ready`: the checks find nothing that keeps a host from working; for the way into other runbooks.
 ///
-/// kubeadm looks at almost nothing again when it upgrades. The gate mends nothing: what could be mended closes it like
-/// everything else, and the message names the runbook that mends it.
+/// kubeadm looks at almost nothing again when it upgrades. The gate fixes nothing: what could be fixed closes it like
+/// everything else, and the message names the runbook that fixes it.
 struct PreflightGate: Gate {
     static let kind = "preflight.ready"
-    static let summary = "Preflight finds nothing that must be mended"
+    static let summary = "Preflight finds nothing that must be fixed"
 
     @Parameter("only these checks, by name (default all)") var checks: [String]?
     @Parameter("only these hosts, a selector (default all)") var on: String?
@@ -69,7 +69,7 @@ struct PreflightGate: Gate {
         guard let first = findings.first else {
             return .open(
                 detail:
-                    "\(checks.count) checks on \(hosts.count) host\(hosts.count == 1 ? "" : "s") find nothing to mend",
+                    "\(checks.count) checks on \(hosts.count) host\(hosts.count == 1 ? "" : "s") find nothing to fix",
                 remarks: remarks
             )
         }

@@ -30,7 +30,7 @@ struct SwapState: Fact {
         }
 
         /// With what it turns on, where its name tells: units of swap are called after their path.
-        var spoken: String {
+        var displayName: String {
             switch origin {
             case .own, .installed: name
             case .caller: "\(name), which calls swapon"

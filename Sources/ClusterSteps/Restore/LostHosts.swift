@@ -3,7 +3,7 @@ import RunEngine
 
 /// The masters and etcd hosts that a restore does without (`--without`), because they are gone.
 ///
-/// A host that cannot be reached from here may still serve clients, and write what the restored cluster never hears of. So a person
+/// A host that cannot be reached from here may still serve clients, and write what the restored cluster never hears of. So an operator
 /// has to say that it is powered off, and no host that is left may get an answer from it.
 struct LostHosts {
     let hosts: [Host]
@@ -24,7 +24,7 @@ struct LostHosts {
 
     private var names: String { hosts.map(\.name.text).joined(separator: ", ") }
 
-    /// What a person has to know who leaves them out, as lines of a plan.
+    /// What an operator has to know who leaves them out, as lines of a plan.
     var outlook: [String] {
         guard !hosts.isEmpty else { return [] }
         let spare = Quorum.tolerated(voters: members.after)

@@ -42,7 +42,7 @@ struct ParkControlPlane: Step {
         do { try await run(Script.parkControlPlane, context) } catch let problem as OperatorMessage
             where problem.code == .stepFailed
         {
-            // A step that failed is not undone when the run is given up, and a host without an API server would be left.
+            // A step that failed is not undone when the run is abandoned, and a host without an API server would be left.
             try await run(Script.startControlPlane, part: "start", context)
             throw OperatorMessage(
                 .stepFailed,
@@ -52,7 +52,7 @@ struct ParkControlPlane: Step {
                 next: problem.next
             )
         }
-        let now = try await context.lookAgain().read(
+        let now = try await context.freshFacts().read(
             ControlPlanePods(paths: context.target.cluster.paths),
             on: context.target.name
         )
@@ -65,7 +65,7 @@ struct ParkControlPlane: Step {
     }
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
-        let now = try await context.lookAgain().read(
+        let now = try await context.freshFacts().read(
             ControlPlanePods(paths: context.target.cluster.paths),
             on: context.target.name
         )

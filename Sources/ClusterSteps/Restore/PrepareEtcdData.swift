@@ -51,7 +51,7 @@ struct PrepareEtcdData: Step {
         let log = found.walDirectory.isEmpty ? "" : ", its log in \(found.walDirectory).restore-RUN"
         return .change([
             PlannedChange(
-                "make the data of \(found.name) from revision \(best.facts.revision), in \(place)\(log); etcd goes on meanwhile",
+                "make the data of \(found.name) from revision \(best.facts.revision), in \(place)\(log); etcd keeps running",
                 commands: [
                     "etcdutl snapshot restore (on the controller) --name \(found.name) --initial-cluster \(all) "
                         + "--initial-cluster-token RUN --bump-revision \(BackupStore.revisionBump) --mark-compacted",

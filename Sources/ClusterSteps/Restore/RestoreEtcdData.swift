@@ -50,7 +50,7 @@ struct RestoreEtcdData: Step {
     }
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
-        .notDone(detail: "putting the data there again changes nothing when it is there")
+        .notDone(detail: "putting the data in place a second time changes nothing")
     }
 
     /// Stops etcd first: one that was started and never knew a leader is stopped by no undo of its own.

@@ -51,7 +51,7 @@ struct StartControlPlane: Step {
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
         let pods = ControlPlanePods(paths: context.target.cluster.paths)
-        let now = try await context.lookAgain().read(pods, on: context.target.name)
+        let now = try await context.freshFacts().read(pods, on: context.target.name)
         guard !now.placed.isEmpty || !now.running.isEmpty else { return .notDone(detail: "none of them was started") }
         guard now.parked.isEmpty, let master = context.target.host else {
             return .cannotTell(detail: "some of them were started, and some were not")

@@ -83,7 +83,7 @@ struct VerifyRestored: Step {
     private func whenHealthy(_ context: StepContext) async throws -> EtcdHealth {
         let end = context.time.uptime + .seconds(60)
         while true {
-            let health = await EtcdHealth.read(context.lookAgain(), except: context.target.without)
+            let health = await EtcdHealth.read(context.freshFacts(), except: context.target.without)
             guard case .closed(let message) = EtcdHealthyGate().verdict(on: health) else { return health }
             guard context.time.uptime < end else { throw message }
             context.progress("waiting: \(message.event)")

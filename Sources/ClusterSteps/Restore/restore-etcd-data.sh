@@ -6,7 +6,7 @@
 ! running || { echo 'etcd still runs' >&2; exit 1; }
 beside "$1"
 if [ ! -e "$data/member/$mark" ]; then
-    [ ! -e "$data/member" ] || { echo "$data/member is there; it has to be set aside first" >&2; exit 1; }
+    [ ! -e "$data/member" ] || { echo "$data/member exists; it has to be set aside first" >&2; exit 1; }
     [ -e "$new/member/$mark" ] || { echo "there is no prepared data in $new" >&2; exit 1; }
     if [ -n "$log" ] && [ ! -e "$wal/$logmark" ]; then
         if [ -d "$wal" ] && ! rmdir -- "$wal"; then

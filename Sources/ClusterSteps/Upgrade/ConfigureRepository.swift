@@ -4,7 +4,7 @@ import RunEngine
 /// `package.repository`: has a host take Kubernetes' packages from the repository of the minor it is to be upgraded to.
 ///
 /// Every minor has a repository of its own. Where one is configured already only its minor changes, in whatever file it stands: the
-/// host's mirror stays its mirror. The key is fetched anew (they expire), over https only. Only this repository's lists are read again. Source:
+/// host's mirror stays its mirror. The key is fetched again (they expire), over https only. Only this repository's lists are read again. Source:
 /// kubernetes.io "Changing the Kubernetes package repository".
 struct ConfigureRepository: Step {
     static let kind = "package.repository"
@@ -12,7 +12,7 @@ struct ConfigureRepository: Step {
     static let stepClass = StepClass.guarded
     static let reversal = Reversal.undoable
 
-    @Parameter("must be on offer afterwards") var version: KubernetesVersion
+    @Parameter("must be available afterwards") var version: KubernetesVersion
     @Parameter("address of the repository, its v1.N becomes the wanted one (default: the host's own)") var url: String?
 
     struct Output: Codable, Sendable {
@@ -34,7 +34,7 @@ struct ConfigureRepository: Step {
         if let given = given, !given.contains("://") {
             throw OperatorMessage(.usage, at: "url", "'\(given)' is not a valid address of a repository")
         }
-        if isDone(found, version) { return .noop("kubeadm \(version) is on offer already") }
+        if isDone(found, version) { return .noop("kubeadm \(version) is available already") }
         let entry = found.entry(toward: version.minor)
         let new = address(of: entry, manager, version)
         if manager != .apt, let key = entry?.key ?? (entry == nil ? new : nil), key.hasPrefix("http:") {
@@ -119,9 +119,9 @@ struct ConfigureRepository: Step {
     }
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
-        let found = try await context.lookAgain().read(fact(), on: context.target.name)
-        guard isDone(found, version) else { return .notDone(detail: "kubeadm \(version) is not on offer") }
-        return .done(output: output(of: context), detail: "kubeadm \(version) is on offer")
+        let found = try await context.freshFacts().read(fact(), on: context.target.name)
+        guard isDone(found, version) else { return .notDone(detail: "kubeadm \(version) is not available") }
+        return .done(output: output(of: context), detail: "kubeadm \(version) is available")
     }
 
     /// Puts back the files that are still as this run wrote them, and reads the lists of what they name.

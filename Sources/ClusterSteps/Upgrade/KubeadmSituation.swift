@@ -5,7 +5,7 @@ import ClusterModel
 /// Source of the states: `kubeadm upgrade` killed at each of them on a real cluster. kubeadm is the way out of every one, with the
 /// same command; they differ in what has to be put in order before.
 enum KubeadmSituation: Sendable, Hashable {
-    /// The package is to be installed; nothing of the version was begun.
+    /// The package is to be installed; nothing of the version was started.
     case packageIsOld
     /// kubeadm is there, every manifest is as before: not begun, or rolled back by kubeadm itself.
     case notBegun
@@ -14,7 +14,7 @@ enum KubeadmSituation: Sendable, Hashable {
     /// Cut off between kubeadm's two renames: these manifests are in its backup only.
     case manifestMissing([String])
     case done
-    /// Nothing that kubeadm could mend.
+    /// Nothing that kubeadm could fix.
     case hopeless(String)
 
     /// Judges a host; `hasEtcd` says whether etcd is one of its static pods.
@@ -38,7 +38,7 @@ enum KubeadmSituation: Sendable, Hashable {
         let needed = hasEtcd ? KubeadmState.components : pods
         let absent = needed.filter { state.images[$0] == nil }
         if let parked = absent.first(where: { state.parked.contains($0) }) {
-            return .hopeless("\(parked) is parked by another run, which has to be finished or given up first")
+            return .hopeless("\(parked) is parked by another run, which has to be finished or abandoned first")
         }
         if absent.count == needed.count {
             return .hopeless("it has no manifests, so kubeadm did not make this master")

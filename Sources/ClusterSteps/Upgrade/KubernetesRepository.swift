@@ -1,10 +1,10 @@
 import ClusterModel
 import RunEngine
 
-/// Which package repositories of Kubernetes a host is configured for, and which versions its own lists have on offer.
+/// Which package repositories of Kubernetes a host is configured for, and which versions its own lists have available.
 struct KubernetesRepository: Fact {
     static let name = "kubernetes.repository"
-    /// A plan relies on whether this version is on offer, not on the entries: an attempt that was cut off may have changed them.
+    /// A plan relies on whether this version is available, not on the entries: an attempt that was cut off may have changed them.
     let version: KubernetesVersion?
 
     init(for version: KubernetesVersion? = nil) { self.version = version }

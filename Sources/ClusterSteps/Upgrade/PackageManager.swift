@@ -11,7 +11,7 @@ enum PackageManager {
 
     /// Puts back holds that an interrupted attempt left, over a connection, when the fact says that there are any.
     ///
-    /// An attempt whose outcome was lost is asked for once more before anything else is done, or given up; either way packages that
+    /// An attempt whose outcome was lost is asked for once more before anything else is done, or abandoned; either way packages that
     /// were held must not stay free.
     static func restoreHolds(_ found: KubernetesPackages.Value, _ context: StepContext) async throws {
         guard !found.released.isEmpty else { return }
@@ -72,7 +72,7 @@ enum PackageManager {
         }
     }
 
-    /// What a person is told while it runs: who is waited for, or what the package manager does.
+    /// What an operator is told while it runs: who is waited for, or what the package manager does.
     static func news(_ line: String) -> String? {
         guard let holder = lockHolder(in: line) else { return line.isEmpty ? nil : line }
         return "waits for the package manager's lock: \(holder)"

@@ -190,7 +190,7 @@ struct UpgradeKubeadm: Step {
     }
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
-        let seen = try await look(context.lookAgain(), at: context.target)
+        let seen = try await look(context.freshFacts(), at: context.target)
         try await PackageManager.restoreHolds(seen.packages, context)
         switch seen.situation {
         case .done:
@@ -201,8 +201,8 @@ struct UpgradeKubeadm: Step {
             )
             return .done(output: output, detail: "it is at \(version)")
         case .packageIsOld: return .notDone(detail: "kubeadm is not at \(version)")
-        case .notBegun: return .notDone(detail: "kubeadm is there, and has not begun")
-        case .cutOff, .manifestMissing: return .notDone(detail: "kubeadm was cut off; run again it goes on")
+        case .notBegun: return .notDone(detail: "kubeadm is installed, and has not started")
+        case .cutOff, .manifestMissing: return .notDone(detail: "kubeadm was interrupted; it continues when run again")
         case .hopeless(let why): return .cannotTell(detail: why)
         }
     }

@@ -106,7 +106,7 @@ struct UpgradeKubelet: Step {
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
         let fact = KubernetesPackages(about: Self.names, toward: version)
-        let found = try await context.lookAgain().read(fact, on: context.target.name)
+        let found = try await context.freshFacts().read(fact, on: context.target.name)
         try await PackageManager.restoreHolds(found, context)
         guard Self.isDone(found, version) else {
             return .notDone(detail: "the kubelet that runs is \(found.runningKubelet?.description ?? "none")")

@@ -8,8 +8,8 @@ struct UpgradeReadyGate: Gate {
         "The running cluster may go to this version, and nothing in it is bound to stop the upgrade half-way"
 
     @Parameter("where to") var version: KubernetesVersion
-    @Parameter("as node.drain will be told") var deleteLocalData = false
-    @Parameter("as node.drain will be told") var allowUnmanaged = false
+    @Parameter("the value that node.drain will get") var deleteLocalData = false
+    @Parameter("the value that node.drain will get") var allowUnmanaged = false
 
     func facts(in cluster: Cluster) -> [FactRequest] {
         KubernetesAPI.facts(in: cluster)

@@ -41,7 +41,7 @@ if [ "$role" = master ]; then
         [ -f "$manifests/$c.yaml" ] || [ ! -f "/var/lib/rollbook-host/parked/$c.yaml" ] ||
             fail "$c is parked: $manifests/$c.yaml is kept in /var/lib/rollbook-host/parked"
         if [ ! -f "$manifests/$c.yaml" ]; then
-            old=$(backup_of "$c"); [ -n "$old" ] || fail "$manifests/$c.yaml is not there, and kubeadm kept no copy of it"
+            old=$(backup_of "$c"); [ -n "$old" ] || fail "$manifests/$c.yaml is missing, and kubeadm kept no copy of it"
             new=$manifests/.rollbook-$c.yaml
             cp -p -- "$old" "$new" && sync "$new" && mv -T -- "$new" "$manifests/$c.yaml" && sync "$manifests" \
                 || fail "$c.yaml cannot be put back"

@@ -44,7 +44,7 @@ struct AnsibleDocument {
         case .documentStart: return root == nil || refuse("has a second document", mark)
         case .documentEnd: return true
         case .alias(let name):
-            guard let known = anchors[name] else { return refuse("alias '*\(name)' stands for nothing", mark) }
+            guard let known = anchors[name] else { return refuse("alias '*\(name)' is not defined", mark) }
             return place(known.value, known.size, mark)
         case .scalar(let text, let style, let properties, _):
             let value = Self.scalar(text, style, properties.tag)

@@ -42,7 +42,7 @@ struct AnsibleINI {
             inventory.addChild(child, to: group)
         case .vars:
             guard let equals = line.firstIndex(of: "=") else {
-                throw Problem(what: "'\(line.shortened)' is no key=value")
+                throw Problem(what: "'\(line.shortened)' is not of the form key=value")
             }
             let value = PythonLiteral.value(of: Self.trimmed(line[line.index(after: equals)...]))
             inventory.addVariables([Self.trimmed(line[..<equals]): value], to: group)
@@ -63,10 +63,10 @@ struct AnsibleINI {
         else {
             // A host whose name begins with a range, or an address in brackets.
             guard line.hasSuffix("]") || rest.isEmpty else { return false }
-            throw Problem(what: "'\(line.shortened)' is no heading of a group")
+            throw Problem(what: "'\(line.shortened)' is not a valid group heading")
         }
         guard let part = Part(rawValue: words.count > 1 ? String(words[1]) : "hosts") else {
-            throw Problem(what: "'\(words[1])' is no part of a group: hosts, children or vars")
+            throw Problem(what: "'\(words[1])' is not a section of a group: hosts, children or vars")
         }
         (group, self.part) = (String(words[0]), part)
         if part == .vars { named.append((group, number)) } else { declared.insert(group) }
@@ -83,7 +83,7 @@ struct AnsibleINI {
         var variables: [String: AnsibleValue] = [:]
         for word in words.dropFirst() {
             guard let equals = word.firstIndex(of: "=") else {
-                throw Problem(what: "'\(word.shortened)' is no key=value")
+                throw Problem(what: "'\(word.shortened)' is not of the form key=value")
             }
             variables[String(word[..<equals])] = PythonLiteral.value(of: String(word[word.index(after: equals)...]))
         }

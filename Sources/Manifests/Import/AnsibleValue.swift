@@ -11,7 +11,7 @@ package enum AnsibleValue: Sendable, Hashable {
     /// Locked by ansible-vault.
     case encrypted
 
-    /// A single value as a person would write it; nil for lists, mappings, nothing, and what is encrypted.
+    /// A single value as an operator would write it; nil for lists, mappings, nothing, and what is encrypted.
     package var single: String? {
         switch self {
         case .text(let text): text

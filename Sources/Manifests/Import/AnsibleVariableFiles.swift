@@ -37,7 +37,7 @@ package struct AnsibleVariableFiles {
                 }
             }
             for name in left.sorted() {
-                inventory.remarks.append("\(kind.folder)/\(name): is read for nobody, by Ansible either")
+                inventory.remarks.append("\(kind.folder)/\(name): applies to no host, in Ansible too")
             }
         }
     }

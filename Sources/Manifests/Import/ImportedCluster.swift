@@ -32,7 +32,7 @@ struct ImportedCluster {
         }
         func port(_ text: String?, _ name: String) -> String? {
             guard let text, ScalarForms.integer(text).map({ (1...65535).contains($0) }) != true else { return text }
-            leftOut.append("\(name)=\(text): is no port")
+            leftOut.append("\(name)=\(text): is not a valid port")
             return nil
         }
         apiPort = port(settings.text("kube_apiserver_port"), "kube_apiserver_port") ?? apiPort
@@ -42,7 +42,7 @@ struct ImportedCluster {
             let first = text.split(separator: ",").first.map { String($0.filter { !$0.isWhitespace }) } ?? ""
             do throws(CIDR.Problem) { networks.append((key, try CIDR(first).description)) } catch {
                 guard case .hostBitsSet(let range) = error else {
-                    leftOut.append("\(name)=\(text): is no range of addresses")
+                    leftOut.append("\(name)=\(text): is not a valid range of addresses")
                     continue
                 }
                 networks.append((key, range.description))
@@ -57,7 +57,7 @@ struct ImportedCluster {
             if path.hasPrefix("/"), !path.hasSuffix("/"), !path.contains("//"), !path.contains("/.") {
                 if path != Self.usual[key] { paths.append((key, path)) }
             } else {
-                leftOut.append("\(name)=\(path): is no plain path")
+                leftOut.append("\(name)=\(path): is not a plain path")
             }
         }
         leftOut = settings.templates + leftOut

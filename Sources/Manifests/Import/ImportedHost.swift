@@ -83,11 +83,11 @@ struct ImportedHost: Hashable {
         var left = settings.templates
         func refuse(_ what: String) { left.append("\(what) of host \(host.name)") }
         if let user = login.user, !isLoginName(user) {
-            refuse("ansible_user: '\(user)' is no login name,")
+            refuse("ansible_user: '\(user)' is not a valid login name,")
             login.user = nil
         }
         if let port = login.port, ScalarForms.integer(port).map({ (1...65535).contains($0) }) != true {
-            refuse("ansible_port: '\(port)' is no port,")
+            refuse("ansible_port: '\(port)' is not a valid port,")
             login.port = nil
         }
         if let command = ssh.command {

@@ -1,4 +1,4 @@
-/// An inventory file as a person would write it.
+/// An inventory file as an operator would write it.
 struct InventoryText {
     private(set) var text = ""
 

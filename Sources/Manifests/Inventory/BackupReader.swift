@@ -76,7 +76,7 @@ struct BackupReader {
             )
         case .unknown:
             log.error(
-                "'\(name)': '\(text.value.shortened)' is no recipient",
+                "'\(name)': '\(text.value.shortened)' is not a valid recipient",
                 at: text.mark,
                 suggestion: "write an age public key (age1…) or an SSH public key (ssh-ed25519 …)"
             )

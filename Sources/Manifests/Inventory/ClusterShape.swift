@@ -206,7 +206,7 @@ private func readRange(_ text: Located<String>, _ name: String, log: ProblemLog)
         return range
     } catch {
         switch error {
-        case .noPrefix: refuse("is no range of addresses", "write it as address/length, such as 10.1.1.0/24")
+        case .noPrefix: refuse("is not a valid range of addresses", "write it as address/length, such as 10.1.1.0/24")
         case .badAddress(let part): refuse("has no valid address: '\(part)'", nil)
         case .badPrefix(let part): refuse("has no valid prefix length: '\(part)'", "write 0 to 32 (IPv6: 128)")
         case .hostBitsSet(let network): refuse("has host bits set", "did you mean \(network)?")

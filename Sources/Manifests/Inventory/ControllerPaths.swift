@@ -19,7 +19,7 @@ struct ControllerPaths {
     func resolve(_ path: Located<String>, _ name: String, log: ProblemLog) -> String? {
         let text = path.value
         guard text.utf8.count <= 1024, !text.contains(where: \.isNewline), !text.hasSuffix("/") else {
-            log.error("'\(name)' wants the path of a file", at: path.mark)
+            log.error("'\(name)' expects the path of a file", at: path.mark)
             return nil
         }
         if text.hasPrefix("/") { return text }

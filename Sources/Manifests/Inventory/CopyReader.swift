@@ -28,7 +28,7 @@ struct CopyReader {
                 let draft = draft(section)
             else { continue }
             if drafts.contains(where: { $0.name.value == draft.name.value }) {
-                log.error("'\(section.name("name"))': '\(draft.name.value)' is there twice", at: draft.name.mark)
+                log.error("'\(section.name("name"))': '\(draft.name.value)' appears twice", at: draft.name.mark)
             }
             drafts.append(draft)
         }
@@ -74,7 +74,7 @@ struct CopyReader {
             return CopyDraft(name: name, path: remote, host: nil, rcloneConfig: config, retention: retention)
         }
         guard to.value.hasPrefix("ssh://"), let slash = to.value.dropFirst(6).firstIndex(of: "/") else {
-            return refuse("is no place that is known", "write ssh://USER@HOST/FOLDER or rclone:REMOTE:PATH")
+            return refuse("is not a known kind of place", "write ssh://USER@HOST/FOLDER or rclone:REMOTE:PATH")
         }
         let folder = Located(value: String(to.value[slash...]), mark: to.mark)
         let (login, place) = loginAndPlace(to.value[..<slash].dropFirst(6))

@@ -145,7 +145,7 @@ private func readLabels(_ section: Section) -> [String: String] {
     for entry in section.allEntries() {
         guard isLabelKey(entry.key) else {
             section.log.error(
-                "'\(entry.key.shortened)' is no label: letters, digits, '-', '_', '.' and '/', at both ends a letter or digit",
+                "'\(entry.key.shortened)' is not a valid label: letters, digits, '-', '_', '.' and '/', at both ends a letter or digit",
                 at: entry.keyMark
             )
             continue

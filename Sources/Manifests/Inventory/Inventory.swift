@@ -7,7 +7,7 @@ package struct Inventory: Sendable, Hashable {
     package let cluster: Cluster
     /// Who is told of runs.
     package let notify: NotifyPolicy
-    /// What a person should look at; none of it keeps the inventory from being used.
+    /// What an operator should look at; none of it keeps the inventory from being used.
     package let warnings: [Diagnostic]
     /// `sha256:…` of the file's bytes; plans bind it.
     package let digest: String
@@ -60,7 +60,7 @@ package struct InventoryContext: Sendable {
 
 /// What `~/.ssh/config` says; the inventory wins over it.
 package protocol SSHDefaults: Sendable {
-    /// The settings for a host as a person would name it to `ssh`; empty when nothing matches.
+    /// The settings for a host as an operator would name it to `ssh`; empty when nothing matches.
     func entry(for alias: String) -> SSHDefaultsEntry
     /// The same where the login name or the port is known already, as `ssh -l USER -p PORT` has it.
     func entry(for alias: String, user: String?, port: Int?) -> SSHDefaultsEntry

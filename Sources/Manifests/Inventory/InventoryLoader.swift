@@ -152,16 +152,16 @@ struct HostGroups {
 func isHostPath(_ path: Located<String>, _ name: String, log: ProblemLog) -> Bool {
     let text = path.value
     guard text.hasPrefix("/") else {
-        log.error("'\(name)' wants an absolute path on the hosts", at: path.mark)
+        log.error("'\(name)' expects an absolute path on the hosts", at: path.mark)
         return false
     }
     let components = text.dropFirst().split(separator: "/", omittingEmptySubsequences: false)
     guard !components.contains(where: { $0.isEmpty || $0 == "." || $0 == ".." }) else {
-        log.error("'\(name)' wants a plain path, without '.', '..', '//' or a slash at the end", at: path.mark)
+        log.error("'\(name)' expects a plain path, without '.', '..', '//' or a slash at the end", at: path.mark)
         return false
     }
     guard text.utf8.count <= 1024, !text.contains(where: \.isNewline) else {
-        log.error("'\(name)' is no usable path", at: path.mark)
+        log.error("'\(name)' is not a usable path", at: path.mark)
         return false
     }
     return true

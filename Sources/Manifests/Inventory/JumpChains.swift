@@ -95,7 +95,7 @@ struct JumpChains {
         let near = isName ? nearest(to: item.text, among: drafts.map(\.name.value.text)) : nil
         report(
             isName
-                ? "jump host '\(item.text)' is no host of this inventory"
+                ? "jump host '\(item.text)' is not a host of this inventory"
                 : "jump host '\(item.text)' is not of the form user@address:port",
             index,
             item.mark,

@@ -20,7 +20,7 @@ struct Machines {
         guard let index = hosts.firstIndex(where: { $0.isCalled(name.value) }) else {
             let near = nearest(to: name.value.lowercased(), among: hosts.map(\.name.value.text))
             log.error(
-                "'\(name.value.shortened)' is no host of this inventory",
+                "'\(name.value.shortened)' is not a host of this inventory",
                 at: name.mark,
                 suggestion: near.map { "did you mean '\($0)'?" } ?? "write its name and address"
             )

@@ -16,7 +16,7 @@ struct NotifyReader {
         {
             policy.metricsFile = path
             if !path.hasSuffix(".prom") {
-                log.error("'\(section.name("metricsFile"))' wants a name that ends with '.prom'", at: file.mark)
+                log.error("'\(section.name("metricsFile"))' expects a name that ends with '.prom'", at: file.mark)
             }
         }
         section.finish()
@@ -45,7 +45,10 @@ struct NotifyReader {
         if !section.has("command") {
             section.missing("command")
         } else if words.isEmpty {
-            log.error("'\(section.name("command"))' wants a program and its arguments", at: section.keyMark("command"))
+            log.error(
+                "'\(section.name("command"))' expects a program and its arguments",
+                at: section.keyMark("command")
+            )
         }
         if let program = words.first, !program.value.hasPrefix("/") {
             log.error(
@@ -69,7 +72,7 @@ struct NotifyReader {
         let url = section.string("url")
         let file = section.string("urlFile")
         guard section.has("url") != section.has("urlFile") else {
-            log.error("'\(section.path)' wants either 'url' or 'urlFile'", at: section.mark)
+            log.error("'\(section.path)' expects either 'url' or 'urlFile'", at: section.mark)
             return nil
         }
         if let url { return webAddress(url, section.name("url"), log: log).map { .url($0) } }
@@ -89,7 +92,7 @@ struct NotifyReader {
             }
         }
         if found.isEmpty, log.count == problems {
-            log.error("'\(section.name("on"))' names nothing: nobody would ever be told", at: section.keyMark("on"))
+            log.error("'\(section.name("on"))' is empty: no notification would ever be sent", at: section.keyMark("on"))
         }
         return Set(found)
     }
@@ -98,7 +101,7 @@ struct NotifyReader {
         section.strings("runbooks").compactMap { name in
             guard isSafeName(name.value) else {
                 log.error(
-                    "'\(section.name("runbooks"))': '\(name.value.shortened)' is no name of a runbook",
+                    "'\(section.name("runbooks"))': '\(name.value.shortened)' is not a valid runbook name",
                     at: name.mark
                 )
                 return nil
@@ -111,7 +114,7 @@ struct NotifyReader {
 /// Logs and returns nil for what is no http or https address.
 func webAddress(_ text: Located<String>, _ name: String, log: ProblemLog) -> WebAddress? {
     guard let address = WebAddress(text.value) else {
-        log.error("'\(name)' wants an http:// or https:// address", at: text.mark)
+        log.error("'\(name)' expects an http:// or https:// address", at: text.mark)
         return nil
     }
     return address

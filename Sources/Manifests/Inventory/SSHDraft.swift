@@ -73,7 +73,7 @@ struct SSHDraft {
             if isDNSName(alias.value) || IPAddress(alias.value) != nil {
                 hostKeyAlias = alias.value
             } else {
-                log.error("'\(section.name("hostKeyAlias"))' wants a host name", at: alias.mark)
+                log.error("'\(section.name("hostKeyAlias"))' expects a host name", at: alias.mark)
             }
         }
         section.finish()
@@ -110,7 +110,7 @@ func isLoginName(_ text: String) -> Bool {
 
 private func loginName(_ text: Located<String>, _ name: String, log: ProblemLog) -> Located<String>? {
     guard isLoginName(text.value) else {
-        log.error("'\(name)': '\(text.value.shortened)' is no login name", at: text.mark)
+        log.error("'\(name)': '\(text.value.shortened)' is not a valid login name", at: text.mark)
         return nil
     }
     return text

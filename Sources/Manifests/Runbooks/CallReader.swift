@@ -15,7 +15,7 @@ struct CallReader {
         if case .scalar(let text, _) = node.content, !node.isNothing {
             guard sort == .gate else {
                 log.error(
-                    "'\(path)' wants a mapping with 'uses', but a single value stands here",
+                    "'\(path)' expects a mapping with 'uses', found a single value",
                     at: node.mark,
                     suggestion: "write { uses: \(text.prefix(60)) }"
                 )
@@ -142,12 +142,12 @@ struct CallReader {
         guard let found = references.find(in: text, at: node.mark) else { return nil }
         guard !found.isEmpty else { return TypedValue.read(node, name, type: type, log: log)?.json }
         guard type == .string || references.isWhole(text) else {
-            log.error("'\(name)' wants \(type.word); a reference must stand alone here", at: node.mark)
+            log.error("'\(name)' expects \(type.word); a reference must stand alone here", at: node.mark)
             return nil
         }
         for reference in found where !fits(reference, type) {
             let (what, own) = describe(reference)
-            log.error("'\(name)' wants \(type.word), but \(what) is \(own)", at: node.mark)
+            log.error("'\(name)' expects \(type.word), but \(what) is \(own)", at: node.mark)
             return nil
         }
         return .string(text)

@@ -14,7 +14,7 @@ struct InputReader {
         for entry in section.allEntries() {
             guard isInputName(entry.key) else {
                 top.log.error(
-                    "'\(entry.key.shortened)' is no input name: letters and digits, beginning with a letter",
+                    "'\(entry.key.shortened)' is not a valid input name: letters and digits, beginning with a letter",
                     at: entry.keyMark
                 )
                 continue

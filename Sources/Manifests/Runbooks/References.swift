@@ -7,7 +7,7 @@ func refuseReference(in text: String?, _ name: String, at mark: Mark, log: Probl
     log.error(
         "'\(name)' has a '${…}', but nothing is substituted here",
         at: mark,
-        suggestion: "references stand under 'with:', or alone after 'on:'"
+        suggestion: "references belong under 'with:', or alone after 'on:'"
     )
 }
 
@@ -79,7 +79,11 @@ final class References {
                 suggestion: nearest(to: parts[1], among: Self.hostProperties).map { "did you mean '${host.\($0)}'?" }
             )
         default:
-            log.error("'${\(body)}' is no substitution", at: mark, suggestion: "only ${inputs.…} and ${host.…} exist")
+            log.error(
+                "'${\(body)}' is not a valid substitution",
+                at: mark,
+                suggestion: "only ${inputs.…} and ${host.…} exist"
+            )
         }
         return nil
     }

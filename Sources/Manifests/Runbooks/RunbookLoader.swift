@@ -70,7 +70,7 @@ package enum RunbookLoader {
 func runbookName(_ text: Located<String>, _ name: String, log: ProblemLog) -> String? {
     guard isSafeName(text.value), text.value.utf8.count <= 63, !text.value.contains(".") else {
         log.error(
-            "'\(name)': '\(text.value.shortened)' is no runbook name: lower-case letters, digits and '-', at most 63",
+            "'\(name)': '\(text.value.shortened)' is not a valid runbook name: lower-case letters, digits and '-', at most 63",
             at: text.mark
         )
         return nil

@@ -84,7 +84,7 @@ struct StageReader {
         }
     }
 
-    /// A stage may run where an input says, so that a person can name the host of a repair.
+    /// A stage may run where an input says, so that an operator can name the host of a repair.
     private func checkReference(_ selector: Located<String>) {
         guard let found = calls.references.find(in: selector.value, at: selector.mark) else { return }
         guard calls.references.isWhole(selector.value), case .input(let input) = found.first else {
@@ -93,7 +93,7 @@ struct StageReader {
         }
         guard input.type == .string else {
             log.error(
-                "'\(section.name("on"))' wants a string, but ${inputs.\(input.name)} is \(input.type.word)",
+                "'\(section.name("on"))' expects a string, but ${inputs.\(input.name)} is \(input.type.word)",
                 at: selector.mark
             )
             return
@@ -119,7 +119,7 @@ struct StageReader {
         if case .scalar("true", .plain) = parallel.content { return .parallel(cap: nil) }
         if case .scalar("false", .plain) = parallel.content {
             log.error(
-                "'\(section.name("parallel"))' wants true or a number of hosts",
+                "'\(section.name("parallel"))' expects true or a number of hosts",
                 at: parallel.mark,
                 suggestion: "write 'serial: 1'"
             )
@@ -158,7 +158,7 @@ struct StageReader {
                 return .percent(Int(percent))
             }
             log.error(
-                "'\(name)': '\(text.prefix(20))' is no percentage: \(range.lowerBound)% to \(range.upperBound)%",
+                "'\(name)': '\(text.prefix(20))' is not a valid percentage: \(range.lowerBound)% to \(range.upperBound)%",
                 at: node.mark
             )
             return nil

@@ -41,7 +41,7 @@ struct TypedValue {
             var shown = node.word
             if case .scalar(let text, _) = node.content, !text.isEmpty { shown = "'\(text)'" }
             log.error(
-                "'\(name)' wants a Kubernetes version, but \(shown) stands here",
+                "'\(name)' expects a Kubernetes version, found \(shown)",
                 at: node.mark,
                 suggestion: "write all three numbers, such as 1.31.4"
             )

@@ -1,8 +1,8 @@
 package import ClusterModel
 
-/// Collects the problems of one file, so that a person sees all of them at once.
+/// Collects the problems of one file, so that an operator sees all of them at once.
 final class ProblemLog {
-    /// Enough for a person; what it keeps from being kept is the memory of a million mistakes.
+    /// Enough for an operator; what it keeps from being kept is the memory of a million mistakes.
     static let limit = 1000
 
     let source: SourceText

@@ -23,7 +23,7 @@ final class Section {
     init?(_ node: YAMLNode, path: String, log: ProblemLog) {
         guard case .mapping(let entries) = node.content else {
             log.error(
-                "\(path.isEmpty ? "the file" : "'\(path)'") wants a mapping of 'key: value', but \(node.word) stands here",
+                "\(path.isEmpty ? "the file" : "'\(path)'") expects a mapping of 'key: value', found \(node.word)",
                 at: node.mark
             )
             return nil

@@ -18,7 +18,7 @@ extension ProblemLog {
         error("not valid YAML: \(message)", at: clamped(problem.mark), suggestion: remedy(problem.message))
     }
 
-    /// The end of the file is reported one past the last line: the last line is what a person can look at.
+    /// The end of the file is reported one past the last line: the last line is what an operator can look at.
     private func clamped(_ mark: Mark) -> Mark {
         guard mark.line > source.lineCount else { return mark }
         return Mark(line: source.lineCount, column: 1)

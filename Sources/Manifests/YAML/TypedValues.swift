@@ -5,9 +5,9 @@ extension ProblemLog {
     func string(_ node: YAMLNode, _ name: String, mayBeEmpty: Bool = false) -> Located<String>? {
         guard let (text, style) = scalar(node, name, wanted: "a text") else { return nil }
         if style == .plain, let misreading = ScalarForms.misreading(ofPlain: text) {
-            let seen = text.isEmpty ? "nothing stands here" : "'\(text)' without quotes reads as \(misreading)"
+            let seen = text.isEmpty ? "the value is empty" : "'\(text)' without quotes reads as \(misreading)"
             let quoted = text.isEmpty ? "write a text" : "write \"\(text)\" if the text is meant"
-            error("'\(name)' wants a text, but \(seen)", at: node.mark, suggestion: quoted)
+            error("'\(name)' expects a text, but \(seen)", at: node.mark, suggestion: quoted)
             return nil
         }
         guard mayBeEmpty || !text.isEmpty else {
@@ -21,7 +21,7 @@ extension ProblemLog {
         guard let (text, style) = scalar(node, name, wanted: "a whole number") else { return nil }
         guard style == .plain, let value = ScalarForms.integer(text) else {
             error(
-                "'\(name)' wants a whole number, but \(shown(text, style)) stands here",
+                "'\(name)' expects a whole number, found \(shown(text, style))",
                 at: node.mark,
                 suggestion: integerRemedy(text, style)
             )
@@ -42,7 +42,7 @@ extension ProblemLog {
                 "false": "false",
             ]
             error(
-                "'\(name)' wants true or false, but \(shown(text, style)) stands here",
+                "'\(name)' expects true or false, found \(shown(text, style))",
                 at: node.mark,
                 suggestion: meant[text.lowercased()].map { "write \($0)" }
             )
@@ -56,7 +56,7 @@ extension ProblemLog {
         guard let value = ScalarForms.duration(text) else {
             let isBareNumber = ScalarForms.integer(text) != nil
             error(
-                "'\(name)' wants a duration, but \(shown(text, style)) stands here",
+                "'\(name)' expects a duration, found \(shown(text, style))",
                 at: node.mark,
                 suggestion: isBareNumber ? "add the unit: \(text)s or \(text)m" : "write it as 90s, 10m, 26h or 1d"
             )
@@ -72,7 +72,7 @@ extension ProblemLog {
         guard words.contains(text) else {
             let means = ScalarForms.misreading(ofPlain: text) == "the boolean false" && words.contains("none")
             error(
-                "'\(name)' wants \(wanted), but \(shown(text, style)) stands here",
+                "'\(name)' expects \(wanted), found \(shown(text, style))",
                 at: node.mark,
                 suggestion: means ? "write none" : nearest(to: text, among: words).map { "did you mean '\($0)'?" }
             )
@@ -83,7 +83,7 @@ extension ProblemLog {
 
     func list(_ node: YAMLNode, _ name: String) -> [YAMLNode] {
         guard case .sequence(let items) = node.content else {
-            error("'\(name)' wants a list, but \(node.word) stands here", at: node.mark, suggestion: listRemedy(node))
+            error("'\(name)' expects a list, found \(node.word)", at: node.mark, suggestion: listRemedy(node))
             return []
         }
         return items
@@ -91,7 +91,7 @@ extension ProblemLog {
 
     private func scalar(_ node: YAMLNode, _ name: String, wanted: String) -> (String, ScalarStyle)? {
         guard case .scalar(let text, let style) = node.content else {
-            error("'\(name)' wants \(wanted), but \(node.word) stands here", at: node.mark)
+            error("'\(name)' expects \(wanted), found \(node.word)", at: node.mark)
             return nil
         }
         return (text, style)

@@ -9,7 +9,7 @@ struct YAMLNode {
     let mark: Mark
     let content: Content
 
-    /// What a person would call it in a message.
+    /// What an operator would call it in a message.
     var word: String {
         switch content {
         case .scalar("", .plain): "nothing"

@@ -37,7 +37,12 @@ struct HostsTrustCommand: AsyncParsableCommand {
         }
         let wanted: HostKeyFingerprint
         do { wanted = try HostKeyFingerprint(parsing: fingerprint) } catch {
-            throw OperatorMessage(.usage, at: "--fingerprint", "'\(error.text)' is no fingerprint", next: error.next)
+            throw OperatorMessage(
+                .usage,
+                at: "--fingerprint",
+                "'\(error.text)' is not a valid fingerprint",
+                next: error.next
+            )
         }
         guard let host = hosts.first, hosts.count == 1 else {
             throw OperatorMessage(.usage, at: self.host, "one host is expected with --fingerprint")

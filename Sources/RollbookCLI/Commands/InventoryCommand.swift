@@ -34,7 +34,7 @@ struct InventoryCheckCommand: ParsableCommand {
                 let hosts = inventory.cluster.hosts
                 let counts = Role.allCases.compactMap { role in
                     let count = hosts.count { $0.has(role) }
-                    return count == 0 ? nil : "\(count) \(role.spoken)\(count == 1 ? "" : "s")"
+                    return count == 0 ? nil : "\(count) \(role.displayName)\(count == 1 ? "" : "s")"
                 }
                 Terminal.answer(
                     "\(path): ok, cluster \(inventory.cluster.id), \(counts.joined(separator: ", ")), "

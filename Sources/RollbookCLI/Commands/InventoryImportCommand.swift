@@ -33,7 +33,7 @@ struct InventoryImportCommand: ParsableCommand {
                 throw OperatorMessage(
                     .usage,
                     at: output,
-                    "is there already",
+                    "already exists",
                     state: "Nothing was written",
                     next: "name another file, or move this one away"
                 )

@@ -4,7 +4,7 @@ import Journal
 import RunEngine
 import SystemPackage
 
-/// `resolve RUN STEP --as done|not-done --why TEXT`: a person's answer where neither host nor probe could tell.
+/// `resolve RUN STEP --as done|not-done --why TEXT`: an operator's answer where neither host nor probe could tell.
 struct ResolveCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "resolve",
@@ -34,7 +34,7 @@ struct ResolveCommand: ParsableCommand {
             throw OperatorMessage(
                 .usage,
                 at: step,
-                "run \(folder.run) has no such step, or it was never begun",
+                "run \(folder.run) has no such step, or it was never started",
                 next: "rollbook show \(folder.run)"
             )
         }

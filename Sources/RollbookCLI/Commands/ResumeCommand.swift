@@ -42,7 +42,7 @@ struct ResumeCommand: AsyncParsableCommand {
     }
 }
 
-/// `abandon RUN`: gives a run up and takes back what it set, as far as that can be taken back.
+/// `abandon RUN`: gives a run up and takes back what it set, as far as that can be rolled back.
 struct AbandonCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "abandon",
@@ -139,7 +139,7 @@ extension StateDirectory {
         return folder
     }
 
-    /// The folder of the run a person named.
+    /// The folder of the run an operator named.
     func run(named text: String) throws -> RunFolder {
         guard let run = RunID(text) else {
             throw OperatorMessage(.usage, at: text, "is not a valid run id", next: "rollbook runs")

@@ -50,7 +50,7 @@ struct ScheduleCommand: ParsableCommand {
             throw OperatorMessage(
                 .usage,
                 at: word,
-                "a path with spaces, quotes, '$' or '%' cannot stand in a unit and a crontab alike",
+                "a path with spaces, quotes, '$' or '%' cannot be used in both a unit and a crontab",
                 next: "use a plain path"
             )
         }

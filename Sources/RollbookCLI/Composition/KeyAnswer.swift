@@ -49,7 +49,7 @@ struct KeyAnswer {
                 state: state
             )
         }
-        return refusal("it was not there yet at revision \(revision ?? newest)", state: state)
+        return refusal("it did not exist yet at revision \(revision ?? newest)", state: state)
     }
 
     private func refusal(_ event: String, state: String? = nil, next: String? = nil) -> OperatorMessage {

@@ -2,7 +2,7 @@ import ClusterModel
 import Journal
 import RunEngine
 
-/// What a person says when a run is taken up again.
+/// What an operator says when a run is taken up again.
 struct Reopening: Sendable {
     let cluster: ClusterID
     var takesOver = false
@@ -34,7 +34,7 @@ struct Reopening: Sendable {
                 throw OperatorMessage(
                     .usage,
                     at: "--retry \(step)",
-                    "the run has no such step, or it was never begun",
+                    "the run has no such step, or it was never started",
                     next: "rollbook show \(run)"
                 )
             }

@@ -70,7 +70,7 @@ struct RunFreshnessFinder {
     let runbook: String?
     let cluster: ClusterID?
 
-    /// The success that was begun last.
+    /// The success that was started last.
     ///
     /// A journal that does not verify is no success.
     func newest() throws -> RunFreshness.Success? {

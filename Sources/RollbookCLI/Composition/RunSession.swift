@@ -232,7 +232,7 @@ struct RunSession: Sendable {
             parallel: context.parallel,
             events: { event in
                 guard view.progress.show(event) else { return }
-                try? journal.note(Note(kind: "ui.lost", detail: .string("nobody reads the progress any more")))
+                try? journal.note(Note(kind: "ui.lost", detail: .string("the progress output was closed")))
             }
         )
         executor.fence = fence

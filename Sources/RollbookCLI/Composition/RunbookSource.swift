@@ -25,7 +25,7 @@ struct RunbookSource: Sendable {
         let name: String
         /// The file, or nil for the one built in.
         let path: String?
-        /// A person named the file, so it is not found again by the runbook's name.
+        /// An operator named the file, so it is not found again by the runbook's name.
         var isNamedFile = false
         let runbook: Runbook
         /// The file's text.

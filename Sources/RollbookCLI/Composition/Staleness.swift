@@ -39,7 +39,7 @@ struct Staleness {
             try JSONValue(encoding: plan.cluster),
             try JSONValue(encoding: session.context.cluster)
         ).lines
-        guard !lines.isEmpty else { return "its text is another, though it means the same" }
+        guard !lines.isEmpty else { return "its text has changed, though it means the same" }
         let rest = lines.count > 3 ? " and \(lines.count - 3) more" : ""
         return lines.prefix(3).joined(separator: ", ") + rest
     }

@@ -11,12 +11,12 @@ struct LiveBoard: Sendable {
     private(set) var gate: LiveGate?
     private(set) var signal: RunInterrupted.Signal?
     private(set) var stepsEnded: Int
-    /// What the run was begun with.
+    /// What the run was started with.
     let title: String
     let run: String
     let stageCount: Int
     let stepCount: Int
-    /// It only takes back what was done: how much that is, it finds out on the way.
+    /// It only rolls back what was done: how much that is, it finds out on the way.
     let isUndoing: Bool
     let began: Duration
     let pace: EarlierPace?

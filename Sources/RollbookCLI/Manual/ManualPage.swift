@@ -16,7 +16,7 @@ struct ManualPage {
     private static func root(_ program: CommandDescription, _ commands: [CommandDescription]) -> ManualPage {
         var page = Roff(title: program.commandName)
         page.section("NAME")
-        page.line("\(program.commandName) \\- \(Roff.text(spoken(program.abstract)))")
+        page.line("\(program.commandName) \\- \(Roff.text(displayName(program.abstract)))")
         page.section("SYNOPSIS")
         page.synopsis([program.commandName], rest: "command [options]")
         page.section("DESCRIPTION")
@@ -50,7 +50,7 @@ struct ManualPage {
         let name = "\(program.commandName)-\(command.commandName)"
         var page = Roff(title: name)
         page.section("NAME")
-        page.line("\(Roff.text(name)) \\- \(Roff.text(spoken(command.abstract)))")
+        page.line("\(Roff.text(name)) \\- \(Roff.text(displayName(command.abstract)))")
         page.section("SYNOPSIS")
         let words = [program.commandName, command.commandName]
         let parts = command.shownSubcommands
@@ -75,7 +75,7 @@ struct ManualPage {
     }
 
     /// In the form of a NAME line: without a capital at the start or a full stop at the end.
-    private static func spoken(_ abstract: String?) -> String {
+    private static func displayName(_ abstract: String?) -> String {
         guard let abstract, let first = abstract.first else { return "" }
         let second = abstract.dropFirst().first
         let isAcronym = second?.isUppercase ?? false

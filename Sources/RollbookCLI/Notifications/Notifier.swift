@@ -49,7 +49,7 @@ struct Notifier: Sendable {
 
     func started() async { await tell(notice(.start, nil, nil), ping: "/start") }
 
-    /// Another run was at work: neither success nor failure.
+    /// Another run was active: neither success nor failure.
     func skipped() async {
         record { $0[.skipped, runbook] = ($0[.skipped, runbook] ?? 0) + 1 }
         await deliver(pings("/log"))

@@ -126,11 +126,11 @@ struct RunNotice: Sendable {
 /// How a run ended, as reports tell it.
 struct RunOutcome: Sendable {
     let code: ExitCode
-    /// `done`, `partial`, `held`, `stopped`, `abandoned`, or `refused` when nothing was begun.
+    /// `done`, `partial`, `held`, `stopped`, `abandoned`, or `refused` when nothing was started.
     let result: String
     var problems: [OperatorMessage] = []
     var facts: [String] = []
-    /// A person said no when asked.
+    /// An operator said no when asked.
     var isDeclined = false
 
     static let notConfirmed = OperatorMessage(.refused, "not confirmed", state: "Nothing was changed")

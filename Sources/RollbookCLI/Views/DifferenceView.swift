@@ -29,13 +29,13 @@ struct DifferenceView {
         return nil
     }
 
-    /// What a person should know before they read the rest.
+    /// What an operator should know before they read the rest.
     var notes: [String] {
         var notes: [String] = []
         if isSameCluster == false {
             notes.append("these are of two clusters (the UIDs of kube-system, or etcd's cluster ids, differ)")
         } else if isSameCluster == nil {
-            notes.append("whether both are of one cluster cannot be told: no UID of kube-system to compare")
+            notes.append("whether both are of one cluster cannot be determined: no UID of kube-system to compare")
         }
         if isSameCluster == true, after.revision < before.revision {
             notes.append("the second is the older one by its revision: 'added' reads as lost since, 'removed' as new")

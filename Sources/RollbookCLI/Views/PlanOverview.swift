@@ -2,7 +2,7 @@ import ClusterModel
 import Journal
 import RunEngine
 
-/// Hosts by stages: one sign for each step, so that a person sees at a glance who is touched when.
+/// Hosts by stages: one sign for each step, so that an operator sees at a glance who is touched when.
 struct PlanOverview {
     private let plan: Plan
     private let stages: [Int]

@@ -2,7 +2,7 @@ import ClusterModel
 import Journal
 import RunEngine
 
-/// A plan as a person reads it before a key is pressed: what is wrong and what will change; what is in order is counted.
+/// A plan as an operator reads it before a key is pressed: what is wrong and what will change; what is in order is counted.
 ///
 /// What keeps the plan from being executed is reported after it, with its remedy; here it has one line.
 struct PlanView {
@@ -143,7 +143,7 @@ struct PlanView {
             words.append("\(hosts) hosts at once")
         }
         if let order = stage.order { words.append(order) }
-        if stage.onFailure == .continue { words.append("goes on after failures") }
+        if stage.onFailure == .continue { words.append("continues after failures") }
         if let budget = stage.maxFailures { words.append("\(budget) may fail") }
         return words.isEmpty ? "" : "  (\(words.joined(separator: "; ")))"
     }

@@ -9,7 +9,7 @@ import RunEngine
 struct ProgressLines {
     struct Line: Equatable {
         let text: String
-        /// Whether a person should still find it on the terminal when the board has gone on.
+        /// Whether an operator should still find it on the terminal when the board has gone on.
         var isLasting = false
     }
 

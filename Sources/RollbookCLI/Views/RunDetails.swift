@@ -39,7 +39,7 @@ struct RunDetails {
             let time = known?.outcome.map { $0.duration > .zero ? $0.duration.brief : "" } ?? ""
             table.add(
                 step.id.text,
-                known?.phase.rawValue ?? "not begun",
+                known?.phase.rawValue ?? "not started",
                 known.map { String($0.attempt) } ?? "",
                 time,
                 known?.outcome?.message ?? ""
@@ -113,7 +113,7 @@ struct RunDetails {
         (try? state.end?.summary["problems"]?.decode([OperatorMessage].self)) ?? []
     }
 
-    /// A step that a probe could not tell about, and that only a person can.
+    /// A step that a probe could not tell about, and that only an operator can.
     private var unresolved: StepID? {
         state.steps.filter { $0.value.needsProbe && $0.value.probe?.finding == .cannotTell }.keys.min()
     }

@@ -6,7 +6,7 @@ package import RemoteShell
 package protocol HostConnections: Sendable {
     func connection(to host: Host) async throws(TransportError) -> any HostConnection
 
-    /// Forgets a connection whose link was lost: the next one is made anew.
+    /// Forgets a connection whose link was lost: the next one is recreated.
     func drop(_ host: HostName) async
 
     /// Where tasks run best that only pass bytes between many hosts and memory; nil for anywhere.

@@ -27,7 +27,7 @@ package struct HostIdentity: Fact {
     package func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         let lines = answer.text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
         guard answer.exitCode == 0, lines.count >= 3 else {
-            throw OperatorMessage(.refused, "it does not tell its machine id and boot id")
+            throw OperatorMessage(.refused, "it does not report its machine id and boot id")
         }
         return Value(machineID: lines[0], bootID: lines[1], hostname: lines[2])
     }

@@ -106,7 +106,7 @@ package struct Planner: Sendable {
             for step in draft.steps {
                 decided.append(changes.judge(try await decide(step, after: changes.kinds), step.step))
             }
-            steps += Self.withoutVainPreparations(decided, draft.steps.map(\.step.traits.purpose))
+            steps += Self.pruningUnneededPreparations(decided, draft.steps.map(\.step.traits.purpose))
         }
         steps = Self.withoutVainStages(steps, drafts.map(\.source.isPreparation))
         let touched = try await hosts(of: drafts)
@@ -147,8 +147,8 @@ package struct Planner: Sendable {
         return planned
     }
 
-    /// A step as facts read now decide it; `mended` are the kinds of which the plan has a step with something to do already.
-    private func decide(_ draft: StepDraft, after mended: Set<String>) async throws -> PlannedStep {
+    /// A step as facts read now decide it; `fixed` are the kinds of which the plan has a step with something to do already.
+    private func decide(_ draft: StepDraft, after fixed: Set<String>) async throws -> PlannedStep {
         let reader = RecordingFactReader(cluster: cluster, cache: facts, views: views)
         let decision = await Self.decision(of: draft.step, reader, draft.target)
         let traits = draft.step.traits
@@ -158,7 +158,7 @@ package struct Planner: Sendable {
             case .warning(let reason, let next): .warning(reason: reason, next: next)
             case .change(let changes): .change(changes)
             case .unknown(let step): .unknown(until: step)
-            case .blockedUntil(let kind, _) where mended.contains(kind): .unknown(until: kind)
+            case .blockedUntil(let kind, _) where fixed.contains(kind): .unknown(until: kind)
             case .blocked(let message), .blockedUntil(_, let message):
                 .blocked(message.completed(place: "\(draft.target.name)/\(draft.call.kind)"))
             }

@@ -103,7 +103,7 @@ struct StageDraft {
             let selector = try HostSelector(try inputs.substitute(stage.selector))
             return (try selector.hosts(in: cluster), selector.picksController)
         } catch {
-            // What a person gave as an input is theirs to mend, not the runbook's author's.
+            // What an operator gave as an input is theirs to fix, not the runbook's author's.
             let isGiven = stage.selector.contains("${inputs.")
             throw OperatorMessage(isGiven ? .usage : .invalidInput, at: "stage '\(stage.name)'", "\(error)")
         }

@@ -39,7 +39,7 @@ package struct BlastRadius: Sendable, Hashable {
     /// One line for people: `at most 1 master and 1 load balancer out at a time`.
     package var text: String {
         let parts = Role.allCases.compactMap { role in
-            atOnce[role].map { "\($0) \(role.spoken)\($0 == 1 ? "" : "s")" }
+            atOnce[role].map { "\($0) \(role.displayName)\($0 == 1 ? "" : "s")" }
         }
         if isOutage { return "the control plane is stopped everywhere until the plan ends" }
         guard let last = parts.last else { return "no host is taken out of service" }
@@ -59,13 +59,13 @@ package struct BlastRadius: Sendable, Hashable {
             guard all.count > 1, isVoter ? !Quorum.holds(healthy: left, of: all.count) : left < 1 else { continue }
             let what =
                 isVoter
-                ? "\(left) of \(all.count) \(role.spoken)s would be left, \(Quorum.needed(voters: all.count)) are needed"
-                : "none of \(all.count) \(role.spoken)s would be left"
+                ? "\(left) of \(all.count) \(role.displayName)s would be left, \(Quorum.needed(voters: all.count)) are needed"
+                : "none of \(all.count) \(role.displayName)s would be left"
             let cause =
                 away.isEmpty ? "" : " (\(away.joined(separator: ", ")) \(away.count == 1 ? "is" : "are") away already)"
             return OperatorMessage(
                 .refused,
-                "the plan takes \(together) \(role.spoken)\(together == 1 ? "" : "s") out at a time: \(what)\(cause)",
+                "the plan takes \(together) \(role.displayName)\(together == 1 ? "" : "s") out at a time: \(what)\(cause)",
                 state: "Nothing was changed",
                 next: away.isEmpty ? "use serial: 1 in the runbook" : "bring \(away.joined(separator: ", ")) back first"
             )
@@ -76,7 +76,7 @@ package struct BlastRadius: Sendable, Hashable {
 
 extension Role {
     /// As people say it: `load balancer`.
-    package var spoken: String {
+    package var displayName: String {
         switch self {
         case .master: "master"
         case .worker: "worker"

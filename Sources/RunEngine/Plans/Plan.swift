@@ -19,9 +19,9 @@ package struct Plan: Sendable, Hashable, Codable {
     package let bindings: PlanBindings
     package let cluster: Cluster
     package let hosts: [PlannedHost]
-    /// Hosts that a person left out with `--without`; nil when none.
+    /// Hosts that an operator left out with `--without`; nil when none.
     package let without: [HostName]?
-    /// Kinds of the runbook whose steps a person left out, sorted; nil when none.
+    /// Kinds of the runbook whose steps an operator left out, sorted; nil when none.
     package let skipped: [String]?
     package let stages: [PlannedStage]
     package let steps: [PlannedStep]
@@ -104,7 +104,7 @@ package struct PlanBindings: Sendable, Hashable, Codable {
     package let knownHosts: String
     /// Digests of the runbooks it includes, at any depth, by name.
     package let includes: [String: String]
-    /// Absolute path of the runbook when a person named a file; nil when it is found by its name.
+    /// Absolute path of the runbook when an operator named a file; nil when it is found by its name.
     package let runbookFile: String?
 
     package init(
@@ -189,7 +189,7 @@ package struct PlannedGate: Sendable, Hashable, Codable {
 package struct PlannedStep: Sendable, Hashable, Codable {
     package enum Outlook: Sendable, Hashable {
         case noop(reason: String)
-        /// Nothing is done about what the reason says, and a person should know.
+        /// Nothing is done about what the reason says, and an operator should know.
         case warning(reason: String, next: String? = nil)
         case change([PlannedChange])
         case unknown(until: String)

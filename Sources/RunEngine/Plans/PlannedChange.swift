@@ -1,13 +1,13 @@
 import ClusterModel
 
-/// What can be taken back of a step.
+/// What can be rolled back of a step.
 package enum Reversal: Sendable, Hashable {
     case undoable
     case nothingToUndo
     case irreversible(reason: String)
 }
 
-/// One thing a step will do, as a person reads it in the plan.
+/// One thing a step will do, as an operator reads it in the plan.
 package struct PlannedChange: Sendable, Hashable, Codable {
     package let summary: String
     /// Lines that begin with `+`, `-` or a space.

@@ -67,7 +67,9 @@ package struct HostSelector: Sendable, Hashable {
             guard let host = cluster.hosts.first(where: { $0.isCalled(term.base) }) else {
                 let known = cluster.hosts.map(\.name.text) + Self.groups
                 let hint = nearest(to: term.base, among: known).map { "; did you mean '\($0)'?" } ?? ""
-                throw Problem(description: "selector '\(text)' names '\(term.base)', which is no host or group\(hint)")
+                throw Problem(
+                    description: "selector '\(text)' names '\(term.base)', which is not a host or group\(hint)"
+                )
             }
             base = [host]
         }

@@ -26,7 +26,7 @@ package struct Runbook: Sendable, Hashable {
     }
 }
 
-/// A value a person may give with `--set name=value`.
+/// A value an operator may give with `--set name=value`.
 package struct RunbookInput: Sendable, Hashable {
     package let name: String
     package let type: ParameterType

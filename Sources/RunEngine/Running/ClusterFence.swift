@@ -110,7 +110,7 @@ package struct ClusterFence: Sendable {
         isPatient: Bool = false,
         _ ask: @escaping @Sendable (Host, any HostConnection) async throws -> Answer
     ) async throws -> [Answer] {
-        // Each time anew: a link that served at the beginning of a run may be gone at its end.
+        // Each time again: a link that served at the beginning of a run may be gone at its end.
         let link = VerifiedConnections(connections, plan: plan)
         return try await withThrowingTaskGroup(of: Answer?.self) { group in
             var waiting = hosts.makeIterator()

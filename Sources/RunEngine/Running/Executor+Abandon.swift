@@ -4,12 +4,12 @@ import Journal
 extension Executor {
     /// Gives the run up: takes back what it set and can take back, newest first, and begins nothing else.
     ///
-    /// First finds out what came of steps without an outcome; while one of them stays unknown nothing is taken back. On each
+    /// First finds out what came of steps without an outcome; while one of them stays unknown nothing is rolled back. On each
     /// host undoing stops at a step that cannot be undone: what was set before it may be needed for what it did. Only what changed
     /// nothing of the host, and what made room for the time being, is never needed. When that step ends an outage of the whole
-    /// cluster, what it did needs all hosts: then only steps of the outage are taken back, so that what was stopped runs again.
+    /// cluster, what it did needs all hosts: then only steps of the outage are rolled back, so that what was stopped runs again.
     /// Recorded like any step, so it may be interrupted and called again; an undo that fails holds the run. One that ends `partial`
-    /// left something on purpose: that is told, and the rest is taken back.
+    /// left something on purpose: that is told, and the rest is rolled back.
     package func abandon() async throws -> Ending {
         var executor = self
         executor.isAbandoning = true
@@ -59,7 +59,7 @@ extension Executor {
         return traits.changesHost && traits.purpose != .preparation
     }
 
-    /// Asks hosts and steps what came of everything that was begun; what stays unknown is returned.
+    /// Asks hosts and steps what came of everything that was started; what stays unknown is returned.
     private func findOutcomes() async throws -> [OperatorMessage] {
         var problems: [OperatorMessage] = []
         for step in plan.steps {
@@ -103,8 +103,8 @@ extension Executor {
         )
     }
 
-    private func turn(for step: PlannedStep) throws -> StepTurn {
-        StepTurn(
+    private func turn(for step: PlannedStep) throws -> StepAttempt {
+        StepAttempt(
             executor: self,
             planned: step,
             typed: try registry.step(step.kind, step.parameters),

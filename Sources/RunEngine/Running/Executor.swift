@@ -23,9 +23,9 @@ package struct Executor: Sendable {
     let events: @Sendable (RunEvent) -> Void
     /// Ownership of the hosts; without one the run is not kept apart from those of other controllers.
     package var fence: ClusterFence?
-    /// Steps that failed and that a person wants tried again, although they are not repeated by themselves.
+    /// Steps that failed and that an operator wants tried again, although they are not repeated by themselves.
     package var retry: Set<StepID> = []
-    /// Nothing is begun any more, only what was done is taken back.
+    /// Nothing is begun any more, only what was done is rolled back.
     var isAbandoning = false
     /// The steps of each stage by host, in plan order.
     private let lanes: [[HostName: [PlannedStep]]]
@@ -74,7 +74,7 @@ package struct Executor: Sendable {
     /// Does what is left to do, and records the end.
     ///
     /// - Throws: when the journal cannot be written, and `Detached` when cancelled; then nothing more was sent.
-    package func execute() async throws -> Ending { try await session { try await goOn() } }
+    package func execute() async throws -> Ending { try await session { try await continueRun() } }
 
     /// Owns the hosts for the time of `work`, and lets go of everything at once when cancelled.
     func session(_ work: () async throws -> Ending) async throws -> Ending {
@@ -102,7 +102,7 @@ package struct Executor: Sendable {
         }
     }
 
-    private func goOn() async throws -> Ending {
+    private func continueRun() async throws -> Ending {
         var problems: [OperatorMessage] = []
         /// A stage that an earlier session finished, but perhaps without having seen its gates open.
         var unproven: PlannedStage?
@@ -150,7 +150,7 @@ package struct Executor: Sendable {
         events(.stageBegan(index: index, name: stage.name, hosts: stage.batches.reduce(0) { $0 + $1.count }))
         if let closed = try await closedRequirement(of: stage) { return ([closed], true) }
         var problems: [OperatorMessage] = []
-        let brake = Brake(budget: stage.maxFailures)
+        let budget = FailureBudget(budget: stage.maxFailures)
         /// Hosts of batches in which nothing had to be done, or nothing more: one look at the gates is for all of them.
         var unproven: [HostName] = []
         for batch in stage.batches {
@@ -160,9 +160,9 @@ package struct Executor: Sendable {
                 if let closed = try await closedGate(after: unproven, of: stage) { return (problems + [closed], true) }
                 unproven = []
             }
-            let failures = try await run(batch, ofStage: index, stage, brake)
+            let failures = try await run(batch, ofStage: index, stage, budget)
             problems += failures.map { tolerated($0, stage) }
-            if stop.requested != nil || brake.isPulled { return (problems, true) }
+            if stop.requested != nil || budget.isExhausted { return (problems, true) }
             guard isChanging else {
                 unproven += batch
                 continue
@@ -189,7 +189,7 @@ package struct Executor: Sendable {
         _ batch: [HostName],
         ofStage index: Int,
         _ stage: PlannedStage,
-        _ brake: Brake
+        _ budget: FailureBudget
     ) async throws -> [OperatorMessage] {
         let limit = stage.parallel > 0 ? min(stage.parallel, parallel) : parallel
         var byHost: [HostName: OperatorMessage] = [:]
@@ -198,8 +198,8 @@ package struct Executor: Sendable {
             func startNext() {
                 guard let host = waiting.next() else { return }
                 group.addTask {
-                    let failure = try await StepLane(executor: self, host: host, stage: index, brake: brake).run()
-                    if let failure, holds(failure, stage) { brake.countFailure(leastHold(after: failure)) }
+                    let failure = try await StepLane(executor: self, host: host, stage: index, budget: budget).run()
+                    if let failure, holds(failure, stage) { budget.countFailure(leastHold(after: failure)) }
                     return (host, failure)
                 }
             }
@@ -218,7 +218,7 @@ package struct Executor: Sendable {
     }
 
     /// What is held after this failure, whatever policy and budget say.
-    private func leastHold(after failure: OperatorMessage) -> Brake.Hold {
+    private func leastHold(after failure: OperatorMessage) -> FailureBudget.Hold {
         switch failure.code {
         case .security, .locked: .everything
         case .outcomeUnknown: .newHosts
@@ -226,7 +226,7 @@ package struct Executor: Sendable {
         }
     }
 
-    /// In a stage that goes on after failures, plain failures count as "partial"; what a person must see stays itself.
+    /// In a stage that continues after failures, plain failures count as "partial"; what an operator must see stays itself.
     private func tolerated(_ message: OperatorMessage, _ stage: PlannedStage) -> OperatorMessage {
         guard stage.onFailure == .continue || stage.maxFailures != nil else { return message }
         switch message.code {

@@ -38,7 +38,7 @@ extension ExitCode {
 extension Planner {
     /// Plans again while a gate is closed that must be open now: for runs that nobody is there to begin again.
     ///
-    /// `make` must read all facts anew; `tell` hears of each gate that is looked at again.
+    /// `make` must read all facts again; `tell` hears of each gate that is looked at again.
     package static func patiently(
         time: any TimeSource,
         tell: (PlannedStage, PlannedGate) -> Void = { _, _ in },

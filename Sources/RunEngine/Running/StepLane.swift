@@ -18,7 +18,7 @@ struct StepLane {
     let executor: Executor
     let host: HostName
     let stage: Int
-    let brake: Brake
+    let budget: FailureBudget
 
     /// Returns why the lane stopped, or nil when all its steps are satisfied or were not to begin any more.
     ///
@@ -28,13 +28,13 @@ struct StepLane {
         for (index, step) in steps.enumerated() {
             let state = executor.journal.state[step.id]
             if let state, state.isSatisfied { continue }
-            guard mayGoOn(before: steps[index...], after: steps[..<index]) else { return nil }
+            guard mayContinue(before: steps[index...], after: steps[..<index]) else { return nil }
             let place = "\(host)/\(step.kind)"
             let typed: any Step
             do { typed = try executor.registry.step(step.kind, step.parameters) } catch {
                 return StepFailure(error, place: place).message
             }
-            let turn = StepTurn(
+            let turn = StepAttempt(
                 executor: executor,
                 planned: step,
                 typed: typed,
@@ -47,10 +47,10 @@ struct StepLane {
     }
 
     /// Whether the next step may begin, by the table above.
-    private func mayGoOn(before rest: ArraySlice<PlannedStep>, after done: ArraySlice<PlannedStep>) -> Bool {
+    private func mayContinue(before rest: ArraySlice<PlannedStep>, after done: ArraySlice<PlannedStep>) -> Bool {
         let isStopping = executor.stop.requested != nil
-        guard isStopping || brake.isPulled else { return true }
-        guard brake.hold < .everything else { return false }
+        guard isStopping || budget.isExhausted else { return true }
+        guard budget.hold < .everything else { return false }
         let state = executor.journal.state
         let isPrepared = done.contains { state[$0.id]?.phase == .ok && purpose(of: $0) == .preparation }
         let left = rest.filter { !(state[$0.id]?.isSatisfied ?? false) }.map(purpose)
@@ -63,7 +63,7 @@ struct StepLane {
 }
 
 /// One step whose turn it is: what has to be known before it may be performed.
-struct StepTurn {
+struct StepAttempt {
     let executor: Executor
     let planned: PlannedStep
     let typed: any Step
@@ -181,7 +181,7 @@ struct StepTurn {
             if let failure = reader.failures.first(where: { $0.host == wanted.host && $0.fact == wanted.fact }) {
                 return failure.message.completed(place: place, state: "Nothing was sent")
             }
-            return stale("\(wanted.fact) of \(wanted.host) was \(wanted.value.brief), is not there any more")
+            return stale("\(wanted.fact) of \(wanted.host) was \(wanted.value.brief), no longer exists")
         }
         return nil
     }

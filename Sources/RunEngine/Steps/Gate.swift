@@ -21,7 +21,7 @@ extension Gate {
 package struct GateOccasion: Sendable {
     /// Hosts of the batch that has just ended, in the order of the inventory; nil when a plan is made or a stage is about to begin.
     package let batch: [HostName]?
-    /// Hosts that a person left out of the plan (`--without`).
+    /// Hosts that an operator left out of the plan (`--without`).
     package let without: [HostName]
     /// Hosts that the plan has steps on; nil where it has none on any, and so is about the whole cluster.
     package let planned: Set<HostName>?
@@ -48,7 +48,7 @@ package struct GateOccasion: Sendable {
 }
 
 package enum GateVerdict: Sendable, Hashable {
-    /// The condition holds; remarks are what a person should know all the same.
+    /// The condition holds; remarks are what an operator should know all the same.
     case open(detail: String, remarks: [String])
     /// It does not hold; the message names what it waits for.
     case closed(OperatorMessage)

@@ -50,7 +50,7 @@ extension StepContext {
     ///   - command: what runs on the host, detached from the link.
     ///   - part: tells several operations of one step apart.
     ///   - deadline: how long to wait for the end; the command is not killed when it passes.
-    ///   - telling: what a person is told while it runs, made of the last line that it wrote; nil for nothing.
+    ///   - telling: what an operator is told while it runs, made of the last line that it wrote; nil for nothing.
     /// - Returns: its exit code and what it printed.
     /// - Throws: `OperatorMessage` with code `outcomeUnknown` when the host was restarted, the process vanished, or it
     ///   still runs at the deadline. `TransportError` with `commandMayHaveStarted` when the link stays lost.

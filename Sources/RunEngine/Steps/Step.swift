@@ -53,7 +53,7 @@ extension Step {
 package enum StepPurpose: Sendable, Hashable {
     /// Makes room for them, as a drain does: where there are some and they have nothing to do, neither has it.
     case preparation
-    /// Takes a preparation back, as an uncordon does: where nothing was prepared, only what is there already is mended.
+    /// Takes a preparation back, as an uncordon does: where nothing was prepared, only what already exists is fixed.
     case restoration
 }
 
@@ -103,7 +103,7 @@ package struct StepTraits: Sendable, Hashable {
 package struct StepTarget: Sendable {
     package let host: Host?
     package let cluster: Cluster
-    /// Hosts that a person left out of the plan (`--without`): a step that minds hosts besides its own does without them.
+    /// Hosts that an operator left out of the plan (`--without`): a step that minds hosts besides its own does without them.
     package let without: [HostName]
     /// Whether no other host of the stage is before it; for what a plan says of steps that do more on the first.
     package internal(set) var isFirst: Bool
@@ -131,7 +131,7 @@ package enum Decision: Sendable, Hashable {
     /// It cannot be known before the named step ran.
     case unknown(until: String)
     case blocked(OperatorMessage)
-    /// It is refused as things are; a step of `kind` that the plan has before it, on whatever host, is there to mend that.
+    /// It is refused as things are; a step of `kind` that the plan has before it, on whatever host, is there to fix that.
     case blockedUntil(kind: String, OperatorMessage)
 }
 

@@ -45,8 +45,8 @@ package struct StepContext: Sendable {
         try history.results(ofKinds: Set(kinds), before: step, through: history.stage)
     }
 
-    /// Facts read anew, for what the step itself has changed meanwhile.
-    package func lookAgain() -> any FactReader {
+    /// Facts read again, for what the step itself has changed meanwhile.
+    package func freshFacts() -> any FactReader {
         let cache = FactCache(cluster: target.cluster, connections: connections, parallel: 1)
         return RecordingFactReader(cluster: target.cluster, cache: cache, views: services)
     }
@@ -59,7 +59,7 @@ package struct StepContext: Sendable {
         try history.results(ofKinds: Set(kinds), before: step, through: .max)
     }
 
-    /// Forgets the connection to the step's host after its link was lost; the next one is made anew, and checked anew.
+    /// Forgets the connection to the step's host after its link was lost; the next one is recreated, and checked again.
     package func reconnect() async { await connections.drop(target.name) }
 
     /// An operation of this attempt began, and its host was restarted since: the boot ids differ.

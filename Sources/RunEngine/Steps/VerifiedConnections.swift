@@ -35,6 +35,6 @@ actor VerifiedConnections: HostConnections {
         return connection
     }
 
-    /// Forgets a connection whose link was lost: the next one is made anew, and checked anew.
+    /// Forgets a connection whose link was lost: the next one is recreated, and checked again.
     func drop(_ host: HostName) async { verified[host] = nil }
 }

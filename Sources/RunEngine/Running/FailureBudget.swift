@@ -1,11 +1,11 @@
 import Synchronization
 
 /// Keeps the lanes of a stage from going on, once more hosts failed than may.
-final class Brake: Sendable {
+final class FailureBudget: Sendable {
     /// What may still be done.
     enum Hold: Int, Comparable, Sendable {
         case nothing
-        /// No host begins; one that was begun is brought to its end.
+        /// No host begins; one that was started is brought to its end.
         case newHosts
         case everything
 
@@ -31,5 +31,5 @@ final class Brake: Sendable {
     }
 
     var hold: Hold { state.withLock { $0.hold } }
-    var isPulled: Bool { hold > .nothing }
+    var isExhausted: Bool { hold > .nothing }
 }

@@ -2,7 +2,7 @@ import ClusterModel
 import Journal
 import RemoteShell
 
-extension StepTurn {
+extension StepAttempt {
     /// Performs the step: intent, effect, outcome, each durable before the next.
     ///
     /// With `isIntended` the attempt's intent is in the journal already, and nothing of it was done.
@@ -89,7 +89,7 @@ extension StepTurn {
         case .success: result = .ok
         case .failure(let thrown):
             result = outcome(of: thrown, operations)
-            failure = spoken(thrown.message, as: result)
+            failure = displayName(thrown.message, as: result)
         }
         let done = try? effect.get()
         try executor.journal.append(
@@ -124,7 +124,7 @@ extension StepTurn {
 
     /// What is known after a failure.
     ///
-    /// When only the way to the host failed, a guarded step of which no operation was begun was refused, and may begin anew;
+    /// When only the way to the host failed, a guarded step of which no operation was started was refused, and may begin again;
     /// one whose operations ended is to be looked at again, for what it still wanted to see is not a failure of what it did.
     private func outcome(of failure: StepFailure, _ operations: OperationLedger) -> StepOutcome.Result {
         if failure.message.code == .locked { return .refused }
@@ -133,7 +133,7 @@ extension StepTurn {
         return operations.settled.isEmpty ? .refused : .unknown
     }
 
-    /// What a person says who wants a failed step tried again, which the program does not do by itself.
+    /// What an operator says who wants a failed step tried again, which the program does not do by itself.
     var retryCommand: String {
         "after fixing the cause: rollbook resume \(executor.run) --retry \(planned.id.text)"
     }
@@ -145,7 +145,7 @@ extension StepTurn {
     }
 
     /// The message with the code that fits what was recorded.
-    private func spoken(_ message: OperatorMessage, as result: StepOutcome.Result) -> OperatorMessage {
+    private func displayName(_ message: OperatorMessage, as result: StepOutcome.Result) -> OperatorMessage {
         switch (result, message.code) {
         case (.unknown, .outcomeUnknown), (.unknown, .security): message
         case (.unknown, _):

@@ -1,7 +1,7 @@
 import ClusterModel
 import Journal
 
-extension StepTurn {
+extension StepAttempt {
     enum Recovery {
         /// Nothing more to do in this session: it is done, or the message says why not.
         case settled(OperatorMessage?)
@@ -32,10 +32,10 @@ extension StepTurn {
             executor.events(.recovered(planned.id, detail: "the host had kept its outcome"))
             return .settled(try await settle(.success(effect), attempt: attempt, operations, since: began))
         } catch is OperationNotBegun where executor.isAbandoning {
-            try record(.notDone, "it had not begun", attempt: attempt)
+            try record(.notDone, "it had not started", attempt: attempt)
             return .again
         } catch is OperationNotBegun {
-            executor.events(.recovered(planned.id, detail: "it had not begun; sent again"))
+            executor.events(.recovered(planned.id, detail: "it had not started; sent again"))
             if let stale = await staleness() {
                 try record(.refused, stale.message.event, attempt: attempt)
                 return .settled(stale.message)
@@ -95,15 +95,15 @@ extension StepTurn {
             await removeRecords()
             return .settled(nil)
         case .notDone(let detail) where planned.stepClass == .manual:
-            // Never repeated by the program, however sure the probe is: a person says so.
+            // Never repeated by the program, however sure the probe is: an operator says so.
             try record(.cannotTell, detail, attempt: attempt)
-            return .settled(asking("it seems not done (\(detail)), and is never repeated without being told"))
+            return .settled(asking("it seems not done (\(detail)), and is never repeated automatically"))
         case .notDone(let detail):
             try record(.notDone, detail, attempt: attempt)
             return .again
         case .cannotTell(let detail):
             try record(.cannotTell, detail, attempt: attempt)
-            return .settled(asking("it cannot be told whether it was done: \(detail)"))
+            return .settled(asking("it cannot be determined whether it was done: \(detail)"))
         }
     }
 

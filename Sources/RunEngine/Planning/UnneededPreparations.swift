@@ -4,7 +4,7 @@ extension Planner {
     /// The steps of a stage; where a host needs none of those that it would be prepared for there, it has nothing to do at all.
     ///
     /// A stage that only prepares does so for others, or for people.
-    static func withoutVainPreparations(
+    static func pruningUnneededPreparations(
         _ steps: [PlannedStep],
         _ purposes: [StepPurpose?]
     ) -> [PlannedStep] {

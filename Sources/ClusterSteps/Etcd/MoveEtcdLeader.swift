@@ -12,7 +12,7 @@ struct MoveEtcdLeader: Step {
     static let stepClass = StepClass.guarded
     var traits: StepTraits { StepTraits(Self.stepClass, purpose: atItsTurn ? .preparation : nil) }
 
-    @Parameter("true: who leads is looked at only then, for a stage that goes from member to member") var atItsTurn =
+    @Parameter("true: find the leader when this host's turn comes, not when planning") var atItsTurn =
         false
 
     struct Output: Codable, Sendable {
@@ -21,7 +21,9 @@ struct MoveEtcdLeader: Step {
     }
 
     func facts(on target: StepTarget) -> [FactRequest] {
-        target.cluster.etcdHosts.map { FactRequest(EtcdStatus(pki: target.cluster.paths.pki), on: $0.name) }
+        target.cluster.etcdHosts.filter { !atItsTurn || $0.name == target.name }.map {
+            FactRequest(EtcdStatus(pki: target.cluster.paths.pki), on: $0.name)
+        }
     }
 
     func reasonToBeLast(_ facts: any FactReader, on target: StepTarget) async -> String? {

@@ -38,6 +38,7 @@ extension Executor {
         var good = 0
         var told: [String: GateLook] = [:]
         while true {
+            let started = time.uptime
             let facts = await freshFacts(for: stage.gates)
             var closed: OperatorMessage?
             for gate in stage.gates where closed == nil {
@@ -62,7 +63,9 @@ extension Executor {
                 good += 1
                 if good == Self.goodReads { return nil }
             }
-            try await time.sleep(for: Self.timeBetweenReads)
+            // A good read counts towards the pause; hosts that are not ready get all of it.
+            let spent = closed == nil ? time.uptime - started : .zero
+            try await time.sleep(for: max(.zero, Self.timeBetweenReads - spent))
         }
     }
 

@@ -75,9 +75,14 @@ struct SourceRules {
         }
     }
 
-    @Test("no file is longer than 400 lines")
+    /// One state machine, whose state stays private only in one file.
+    static let longFiles = ["SSHTransport/SSHSession.swift"]
+
+    @Test("no file is longer than 300 lines without a reason")
     func length() {
-        for file in SourceTree.sources { #expect(file.lines.count <= 400, "Sources/\(file.path)") }
+        for file in SourceTree.sources {
+            #expect(file.lines.count <= (Self.longFiles.contains(file.path) ? 320 : 300), "Sources/\(file.path)")
+        }
     }
 
     @Test("the feature names in Package.swift exist; a misspelt one would be taken without a word")

@@ -102,7 +102,7 @@ extension LabSuite {
             #expect(!plan.output.contains("BLOCKED"), "\(plan)")
             #expect(time < .seconds(30), "\(time) for seven hosts")
             let checks = Set(plan.output.matches(of: /preflight\.([a-z-]+)/).map { String($0.1) })
-            #expect(checks.count == 21 && checks == Set(Self.cases.map(\.check)), "\(checks)")
+            #expect(checks == Set(Self.cases.map(\.check)), "\(checks)")
         }
     }
 }

@@ -1,5 +1,4 @@
-package import ClusterModel
-package import Journal
+import ClusterModel
 import RunEngine
 
 /// `fetch`: a file of a host, kept in the folder of the run on the controller.
@@ -71,37 +70,15 @@ struct FetchFile: Step {
     }
 
     func perform(_ context: StepContext) async throws -> Output {
-        let files = try context.service((any FetchedFiles).self)
-        let file = try files.create(name, of: context.step, attempt: context.attempt, limit: mostBytes + 1)
-        let result = try await context.connection.download(
-            RemoteCommand("head -c \"$2\" -- \"$1\"", [path, String(mostBytes + 1)]),
-            to: FetchSink(file: file),
-            limits: .transfer
-        )
-        let record = try file.finish()
-        guard result.succeeded else {
-            throw OperatorMessage(.stepFailed, "cannot read \(path): \(result.errorOutput.lastLine)")
-        }
-        guard !record.truncated else { throw OperatorMessage(.storage, at: record.name, "could not be stored in full") }
-        guard record.bytes <= mostBytes else {
+        let command = RemoteCommand("head -c \"$2\" -- \"$1\"", [path, String(mostBytes + 1)])
+        let stored = try await context.fetch(path, with: command, as: name, limit: mostBytes + 1)
+        guard stored.bytes <= mostBytes else {
             throw OperatorMessage(.stepFailed, "\(path) has more than \(byteCount(Int64(mostBytes))) by now")
         }
-        return Output(file: record.name, bytes: record.bytes, sha256: record.sha256.text)
+        return stored
     }
 
     func probe(_ context: StepContext) async throws -> Probe<Output> { .notDone(detail: "it is copied again") }
-}
-
-/// Where fetched files go; the composition root provides it.
-package protocol FetchedFiles: Sendable {
-    func create(_ name: String, of step: StepID, attempt: Int, limit: Int) throws -> OutputFile
-}
-
-private struct FetchSink: ByteSink {
-    let file: OutputFile
-    var mayBlock: Bool { true }
-
-    func write(_ bytes: RawSpan) throws { file.append(bytes) }
 }
 
 /// `file.size`: bytes of a regular file, at the end of links; nil when there is none.

@@ -1,0 +1,79 @@
+import ClusterModel
+import Foundation
+import RunEngine
+import TestSupport
+import Testing
+
+@testable import ClusterSteps
+
+@Suite("The reference is what the catalogue has")
+struct ReferenceTests {
+    private let root = Fixtures.folder.appending(path: "../../..").standardized
+    private let registry = StepRegistry.shipped
+
+    private func section(_ signature: KindSignature, _ sort: String) -> String {
+        let rows = signature.parameters.map { parameter in
+            let value = parameter.defaultValue.map {
+                $0.stringValue ?? String(decoding: CanonicalJSON.bytes(of: $0), as: UTF8.self)
+            }
+            let fallback = value.map { "`\($0)`" } ?? (parameter.isRequired ? "required" : "")
+            return "| `\(parameter.name)` | \(parameter.type.word) | \(fallback) | \(parameter.summary) |\n"
+        }
+        let table = rows.isEmpty ? "" : "\n| parameter | type | default | |\n|---|---|---|---|\n" + rows.joined()
+        return "\n### \(signature.kind)\n\n\(signature.summary) (\(sort)).\n" + table
+    }
+
+    @Test("Docs/Parameters.md lists every kind with its class and parameters; ROLLBOOK_RECORD=1 updates it")
+    func page() throws {
+        var text = """
+            # Parameters
+
+            Every step, check and gate with its class and parameters. [Step and gate kinds](StepKinds.md) explains the classes and how the
+            kinds work. `ReferenceTests` keeps this page equal to the declarations in the code.
+
+            ## Steps
+
+            """
+        for step in StepCatalogue.steps.sorted(by: { $0.kind < $1.kind }) {
+            text += section(step.signature, step.stepClass.rawValue)
+        }
+        text += "\n## Checks\n"
+        for check in StepCatalogue.checks { text += section(check.signature, check.stepClass.rawValue) }
+        text += "\n## Gates\n"
+        for gate in StepCatalogue.gates.sorted(by: { $0.kind < $1.kind }) { text += section(gate.signature, "gate") }
+        let difference = try GoldenFile(root.appending(path: "Docs/Parameters.md")).difference(from: Array(text.utf8))
+        #expect(difference == nil)
+    }
+
+    @Test("the tables that explain kinds and facts name only those that exist", arguments: ["StepKinds", "Preflight"])
+    func explained(page: String) throws {
+        let cluster = Cluster.sample()
+        let facts =
+            StepCatalogue.facts(about: cluster.hosts[0], in: cluster).map { type(of: $0).name } + [ShellProbe.name]
+        let text = try String(contentsOf: root.appending(path: "Docs/\(page).md"), encoding: .utf8)
+        let named = Set(
+            text.split(separator: "\n").compactMap { $0.prefixMatch(of: /\| `(\w+\.[\w.-]+)`/) }.map { String($0.1) }
+        )
+        #expect(named.count > 20)
+        #expect(
+            named.subtracting(facts).subtracting(registry.stepSignatures.keys).subtracting(registry.gateSignatures.keys)
+                == []
+        )
+    }
+
+    @Test("a plan from before defaults were recorded, and before a parameter was renamed, makes the same step")
+    func olderPlan() throws {
+        let step = try RunShell(parameters: ["script": .string("true"), "takesHostAway": .bool(true)])
+        #expect(step.traits.isDisruptive && step.changes && step.timeout == .minutes(5) && step.probe == nil)
+    }
+
+    @Test("a missing or ill-typed parameter is refused by its name")
+    func refused() {
+        let missing = #expect(throws: OperatorMessage.self) { try registry.step("kubelet.upgrade", [:]) }
+        #expect(missing?.event == "needs the parameter 'version'")
+        let wrong = #expect(throws: OperatorMessage.self) {
+            try registry.step("node.drain", ["timeout": .string("soon")])
+        }
+        #expect(wrong?.event == "'timeout' is not a valid duration, such as 90s, 10m or 2h")
+    }
+}

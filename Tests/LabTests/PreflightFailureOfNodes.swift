@@ -7,6 +7,15 @@ extension PreflightFailure {
             #"keep /etc/fstab; printf '/swapfile\tnone\tswap\tsw\t0\t0\n' >>/etc/fstab"#,
             finds: ["worker1 preflight.swap comment out 1 line of /etc/fstab - /swapfile none swap sw 0 0"]
         ),
+        // The limit is the machine's: only what this host reads of it is lowered.
+        Self(
+            "no inotify instances left",
+            "inotify",
+            "made /run/limit; echo 1 >/run/limit; mount --bind /run/limit /proc/sys/fs/inotify/max_user_instances",
+            undo: "umount /proc/sys/fs/inotify/max_user_instances",
+            finds: [" of 1 inotify instances are in use. Next: echo fs.inotify.max_user_instances=8192"],
+            codes: [0]
+        ),
         // The feature is part of the lab's kernel, which has no modules: only what shows it is hidden.
         Self(
             "a kernel without overlay",

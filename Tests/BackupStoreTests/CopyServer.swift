@@ -16,7 +16,7 @@ final class CopyServer {
         var isInstalled: Bool {
             switch self {
             case .folder, .webdav: true
-            case .s3: succeeds("/usr/bin/rclone", ["serve", "s3", "--auth-key", "a,b", "--help"])
+            case .s3: succeeds("/usr/bin/rclone", ["serve", "s3", "--auth-key", "rollbook,not-a-secret", "--help"])
             case .moto: succeeds("/usr/bin/env", ["python3", "-c", "import moto.server"])
             }
         }
@@ -31,7 +31,8 @@ final class CopyServer {
         let data = folder + "/place"
         try FileManager.default.createDirectory(atPath: data, withIntermediateDirectories: true)
         let address = "127.\(100 + getpid() % 100).88.\(kind.rawValue.utf8.count)"
-        let s3 = "type = s3\nprovider = Other\naccess_key_id = a\nsecret_access_key = b\nregion = us-east-1\n"
+        let s3 =
+            "type = s3\nprovider = Other\naccess_key_id = rollbook\nsecret_access_key = not-a-secret\nregion = us-east-1\n"
         switch kind {
         case .folder: remote = "place:\(data)"
         case .webdav, .s3, .moto: remote = "place:bucket/rollbook"
@@ -51,7 +52,10 @@ final class CopyServer {
         switch kind {
         case .folder: return
         case .webdav: command = ["rclone", "serve", "webdav", data, "--addr", "\(address):8088"]
-        case .s3: command = ["rclone", "serve", "s3", data, "--auth-key", "a,b", "--addr", "\(address):8088"]
+        case .s3:
+            command = [
+                "rclone", "serve", "s3", data, "--auth-key", "rollbook,not-a-secret", "--addr", "\(address):8088",
+            ]
         case .moto: command = ["python3", "-m", "moto.server", "-H", address, "-p", "8088"]
         }
         process.executableURL = URL(filePath: "/usr/bin/env")

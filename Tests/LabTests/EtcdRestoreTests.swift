@@ -102,8 +102,8 @@ extension LabSuite {
                     "-ec",
                     """
                     umask 077; mkdir -p data/bucket
-                    printf '%s\\n' '[s3]' type=s3 provider=Other access_key_id=a secret_access_key=b endpoint=http://127.0.0.1:8088 >rclone.conf
-                    exec rclone serve s3 data --auth-key a,b --addr 127.0.0.1:8088
+                    printf '%s\\n' '[s3]' type=s3 provider=Other access_key_id=rollbook secret_access_key=not-a-secret endpoint=http://127.0.0.1:8088 >rclone.conf
+                    exec rclone serve s3 data --auth-key rollbook,not-a-secret --addr 127.0.0.1:8088
                     """,
                 ],
                 environment: ProcessInfo.processInfo.environment,

@@ -90,7 +90,11 @@ package struct RclonePlace: CopyPlace {
     }
 
     private func succeed(_ result: ChildProcess.Result) throws(BackupError) -> String {
-        guard result.exitCode == 0 else { throw .toolFailed("rclone", why: result.complaint) }
+        // An error of S3 goes on over indented lines, the last of which has only request ids.
+        let reason = result.errors.split(separator: "\n").last { $0.first?.isWhitespace == false }
+        guard result.exitCode == 0 else {
+            throw .toolFailed("rclone", why: reason.map(String.init) ?? result.complaint)
+        }
         return result.output
     }
 }

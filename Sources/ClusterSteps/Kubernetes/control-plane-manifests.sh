@@ -1,4 +1,4 @@
-# Defines `pods`, `kept` and `is_running POD`, which leaves its folder of /proc in `process`, with $1 the folder of kubernetes; after `ControlPlaneProcesses.functions`.
+# Defines `pods`, `kept` and `is_running POD`, which leaves its folder of /proc in `process`, with $1 the folder of kubernetes.
 # shellcheck disable=SC2034 # sets variables for the scripts that include it
 . Kubernetes/control-plane-processes.sh
 . Kubernetes/manifest-copy.sh

@@ -19,7 +19,7 @@ for p in $pods; do
         i=$((i + 1)); [ "$i" -lt 900 ] || { echo "$p still runs 90 s after its manifest left" >&2; exit 1; }
         if [ "$p" = kube-apiserver ] && ! listens; then
             left=30
-            while [ -d "$process" ] && [ "$left" -gt 0 ]; do left=$((left - 1)); sleep 0.1; done
+            while [ -d "$process" ] && [ "$left" -gt 0 ]; do left=$((left - 1)); i=$((i + 1)); sleep 0.1; done
             [ ! -d "$process" ] || env kill -KILL "${process##*/}"
         fi
         sleep 0.1

@@ -5,13 +5,12 @@ RELEASE := .build/release/rollbook
 STATE := $(CURDIR)/.rollbook
 # C sources keep their file names for assertions. These start at this folder, so that the program does not contain its path.
 PLACELESS := -Xcc -ffile-prefix-map=$(CURDIR)/= -Xcxx -ffile-prefix-map=$(CURDIR)/=
-DEMO := ROLLBOOK_STATE_DIR=$(STATE) $(RELEASE)
 
 .PHONY: help build release test unit-test lab-test kubernetes-test lint format demo deb deb-test editor-test bench endurance fuzz lab-up lab-down \
 	clean
 
 help:
-	@echo "make demo       install, build, boot the practice cluster, back it up, restore the backup into a temporary etcd"
+	@echo "make demo       install, build, boot the practice cluster, back it up, destroy its etcd, restore it"
 	@echo "make test       install, build with warnings as errors, lint, unit tests, practice cluster tests"
 	@echo "make kubernetes-test KUBERNETES=FOLDER  backups, etcd and upgrades on real Kubernetes (Tests/Lab/README.md)"
 	@echo "make release    the program, including the Swift runtime: $(RELEASE)"
@@ -87,21 +86,17 @@ test: build lint unit-test lab-test
 # of each kind of the long tests of the practice cluster.
 endurance: build
 	@.ci/install lab-packages
-	ROLLBOOK_RANDOM_RUNS=4000 ROLLBOOK_SILENT_LINKS=100 ROLLBOOK_INTERLEAVINGS=200 ROLLBOOK_QUOTED=1000000 ROLLBOOK_CONFIGURATIONS=1000 ROLLBOOK_CANARIES=all swift test --skip-build --skip LabTests
+	ROLLBOOK_CRASH_DEPTH2=400 ROLLBOOK_RANDOM_RUNS=4000 ROLLBOOK_SILENT_LINKS=100 ROLLBOOK_INTERLEAVINGS=200 ROLLBOOK_QUOTED=1000000 ROLLBOOK_CONFIGURATIONS=1000 ROLLBOOK_CANARIES=all swift test --skip-build --skip LabTests
 	@$(LAB) up
 	@trap '$(LAB) down' EXIT; eval "$$($(LAB) env)" && ROLLBOOK_LAB=1 ROLLBOOK_KILLS=500 ROLLBOOK_CALLS=16 \
 		ROLLBOOK_ETCD_KILLS=30 ROLLBOOK_UPGRADE_KILLS=100 ROLLBOOK_LAB_ALL=1 swift test --skip-build --filter LabTests
 
-demo: release lab-up
-	@$(LAB) env > .build/lab-env
-	@source .build/lab-env; set -e; \
-	echo; echo "== rollbook plan nightly-backup"; $(DEMO) plan nightly-backup --quiet; \
-	echo; echo "== rollbook run nightly-backup"; $(DEMO) run nightly-backup --yes; \
-	echo; echo "== rollbook backups verify --level 3"; $(DEMO) backups verify --level 3; \
-	echo; echo "== rollbook backups list"; $(DEMO) backups list; \
-	echo; echo "== rollbook show"; $(DEMO) show; \
-	echo; echo "The practice cluster stays up: $(LAB) status, $(LAB) fault help, make lab-down."; \
-	echo 'Go on with:  eval "$$($(LAB) env)"; export ROLLBOOK_STATE_DIR=$(STATE) PATH=$$PWD/.build/release:$$PATH'
+# A debug build, while the lab boots: a release build takes several times as long.
+demo:
+	@.ci/install packages lab-packages
+	@echo "Building Rollbook and starting the practice cluster; the first time takes a few minutes."
+	@$(LAB) up & swift build --quiet --product rollbook; built=$$?; wait $$! && exit $$built
+	@ROLLBOOK_STATE_DIR=$(STATE) Tests/Lab/demo .build/debug/rollbook
 
 fuzz:
 	@.ci/install packages

@@ -1,4 +1,4 @@
-"""A small client for the API server of $KUBECONFIG, or else of the lab."""
+"""A small client for the lab's API servers, through the VIP."""
 
 import base64
 import http.client
@@ -23,8 +23,7 @@ class API:
 
     def __init__(self):
         lab = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "lab")
-        kubectl = ["kubectl"] if "KUBECONFIG" in os.environ else [lab, "kubectl"]
-        said = subprocess.run([*kubectl, "config", "view", "--raw", "--flatten", "--minify", "-o", "json"], stdout=subprocess.PIPE, check=True)
+        said = subprocess.run([lab, "kubectl", "config", "view", "--raw", "--flatten", "--minify", "-o", "json"], stdout=subprocess.PIPE, check=True)
         config = json.loads(said.stdout)
         cluster, user = config["clusters"][0]["cluster"], config["users"][0]["user"]
         self.server = urllib.parse.urlsplit(cluster["server"])

@@ -170,7 +170,7 @@ let package = Package(
             fixtures: true
         ),
         tests("CanaryTests", ["TestSupport", subprocess, system]),
-        tests("ClusterModelTests", ["ClusterModel"], fixtures: true),
+        tests("ClusterModelTests", ["ClusterModel", "TestSupport"], fixtures: true),
         tests(
             "ClusterStepsTests",
             [
@@ -179,7 +179,7 @@ let package = Package(
             ],
             fixtures: true
         ),
-        tests("EtcdSnapshotTests", ["EtcdSnapshot", crypto], fixtures: true),
+        tests("EtcdSnapshotTests", ["EtcdSnapshot", "TestSupport", crypto], fixtures: true),
         tests("FuzzTests", ["FuzzedParsers", "TestSupport"]),
         tests(
             "HTMLReportTests",

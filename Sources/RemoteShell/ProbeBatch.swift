@@ -85,9 +85,11 @@ package struct ProbeBatch: Sendable {
 
     /// An empty section's end mark shares its leading newline with the begin line, so the search may start on it.
     private func nextMark(_ mark: [UInt8], in stream: [UInt8], from start: Int) -> Int? {
-        guard stream.count >= mark.count, start <= stream.count - mark.count else { return nil }
-        return (start...(stream.count - mark.count)).first {
-            stream[$0] == mark[0] && stream[$0..<($0 + mark.count)].elementsEqual(mark)
+        var at = start
+        while at <= stream.count - mark.count {
+            if stream[at] == mark[0], stream[at + 1] == mark[1], stream[at...].starts(with: mark) { return at }
+            at += 1
         }
+        return nil
     }
 }

@@ -23,7 +23,7 @@ enum SentCommand {
         if command.script.hasPrefix("q() {") {
             self = Self.batch(in: command.script)
         } else if command.script.hasPrefix("base=/var/lib/rollbook-host; op=$1") {
-            if command.script.contains("rollbook-operation") {
+            if command.script.has("rollbook-operation") {
                 let inner = RemoteCommandText(script: arguments[4], arguments: Array(arguments.dropFirst(5)))
                 self = .begin(
                     id: arguments[0],
@@ -39,7 +39,7 @@ enum SentCommand {
             self = .remove(id: arguments[0])
         } else if command == HostFence.survey {
             self = .survey
-        } else if command.script.contains("mv \"$base/owner.tmp\"") {
+        } else if command.script.has("mv \"$base/owner.tmp\"") {
             self = .claim(
                 epoch: Int(arguments[0]) ?? 0,
                 owner: arguments[0..<4].joined(separator: " "),
@@ -47,7 +47,7 @@ enum SentCommand {
                 takesOver: arguments[4] == "yes",
                 ownOperations: arguments[5]
             )
-        } else if command.script.contains("rm -f \"$base/owner\"") {
+        } else if command.script.has("rm -f \"$base/owner\"") {
             self = .release(run: arguments[1])
         } else {
             self = .other(command)
@@ -188,6 +188,7 @@ extension SimulatedHost {
             digest: digest,
             state: .running(until: ending, exitCode: result.exitCode, output: result.output.bytes)
         )
+        operations[id]?.errorOutput = result.errorOutput.bytes
     }
 
     private mutating func waited(for id: String, _ patience: Int, at uptime: Duration) -> (CommandResult, Duration) {
@@ -195,7 +196,7 @@ extension SimulatedHost {
         case nil: return (CommandResult(text: "absent\n"), .zero)
         case .rebooted: return (CommandResult(text: "rebooted\n"), .zero)
         case .vanished: return (CommandResult(text: "vanished\n"), .zero)
-        case .ended(let code, let output): return (done(code, output), .zero)
+        case .ended(let code, let output): return (done(id, code, output), .zero)
         case .running(let until, let code, let output):
             let left = until - uptime
             guard left <= .seconds(patience) else {
@@ -203,11 +204,15 @@ extension SimulatedHost {
                 return (CommandResult(text: "running\n" + said), .seconds(patience))
             }
             operations[id]?.state = .ended(exitCode: code, output: output)
-            return (done(code, output), max(.zero, left))
+            return (done(id, code, output), max(.zero, left))
         }
     }
 
-    private func done(_ code: Int, _ output: [UInt8]) -> CommandResult {
-        CommandResult(exitCode: 0, output: CapturedBytes(Array("done \(code) \(output.count) 0\n".utf8) + output))
+    private func done(_ id: String, _ code: Int, _ output: [UInt8]) -> CommandResult {
+        let errors = operations[id]?.errorOutput ?? []
+        return CommandResult(
+            exitCode: 0,
+            output: CapturedBytes(Array("done \(code) \(output.count) \(errors.count)\n".utf8) + output + errors)
+        )
     }
 }

@@ -36,6 +36,7 @@ package struct SimulatedHost: Sendable {
         }
         package let digest: String
         package var state: State
+        var errorOutput: [UInt8] = []
 
         package init(digest: String, state: State) {
             self.digest = digest

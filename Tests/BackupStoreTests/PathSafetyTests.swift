@@ -1,3 +1,4 @@
+import TestSupport
 @testable import BackupStore
 import ClusterModel
 import Foundation
@@ -174,7 +175,7 @@ struct PathSafetyTests {
 
     @Test("an id survives its text, and sorts as its text does")
     func idText() throws {
-        var random = SplitMix64(state: 11)
+        var random = SplitMix64(seed: 11)
         var previous: BackupID?
         for _ in 0..<200 {
             let moment = UTCMoment(seconds: Int64(random.next() % 4_000_000_000))

@@ -1,3 +1,4 @@
+import TestSupport
 import BackupStore
 import ClusterModel
 import Testing
@@ -165,7 +166,7 @@ struct RetentionTests {
 
     @Test("100,000 random histories never lose the newest good set or go below minGood (goal 14)")
     func property() {
-        var random = SplitMix64(state: 14)
+        var random = SplitMix64(seed: 14)
         func upTo(_ limit: UInt64) -> Int64 { Int64(random.next() % limit) }
         var outcomes = (deleted: 0, refused: 0, kept: 0)
         for _ in 0..<100_000 {

@@ -1,3 +1,4 @@
+import TestSupport
 import BackupStore
 import ClusterModel
 import FoundationEssentials
@@ -44,19 +45,6 @@ struct Failure: Error, CustomStringConvertible {
     init(_ description: String) { self.description = description }
 }
 
-/// Repeats the same numbers for the same seed (Steele, Lea and Flood, "Fast splittable pseudorandom number generators").
-struct SplitMix64: RandomNumberGenerator {
-    var state: UInt64
-
-    mutating func next() -> UInt64 {
-        state &+= 0x9E37_79B9_7F4A_7C15
-        var mixed = state
-        mixed = (mixed ^ (mixed >> 30)) &* 0xBF58_476D_1CE4_E5B9
-        mixed = (mixed ^ (mixed >> 27)) &* 0x94D0_49BB_1331_11EB
-        return mixed ^ (mixed >> 31)
-    }
-}
-
 /// A wall clock that stands still over a real monotonic one.
 struct TestTime: TimeSource {
     var now = UTCMoment(seconds: 1_795_000_000)
@@ -84,7 +72,7 @@ struct TrailerChecker: SnapshotChecking {
 
     /// A file that this checker takes: random pages and their trailer.
     static func snapshot(pages: Int, seed: UInt64) -> [UInt8] {
-        var random = SplitMix64(state: seed)
+        var random = SplitMix64(seed: seed)
         let body = (0..<pages * 512).map { _ in UInt8(truncatingIfNeeded: random.next()) }
         let digest = FileDigest(of: body).sha256
         let digits = Array(digest)

@@ -1,3 +1,4 @@
+import TestSupport
 @testable import BackupStore
 import ClusterModel
 import FoundationEssentials
@@ -82,7 +83,7 @@ struct TarListingTests {
     func damaged() async throws {
         _ = try await archive("pax")
         let whole = try Array(Data(contentsOf: URL(filePath: sandbox.path + "/a.tar")))
-        var random = SplitMix64(state: 8)
+        var random = SplitMix64(seed: 8)
         for round in 0..<400 {
             var bytes = whole
             for _ in 0...(round % 4) { bytes[Int(random.next() % 8192)] = UInt8(truncatingIfNeeded: random.next()) }

@@ -1,3 +1,4 @@
+import TestSupport
 @testable import BackupStore
 import ClusterModel
 import FoundationEssentials
@@ -25,7 +26,7 @@ struct VerificationTests {
     func cut() async throws {
         try await ClusterSupply.publish(ClusterSupply.id(7), in: store)
         let whole = TrailerChecker.snapshot(pages: 8, seed: 1)
-        var random = SplitMix64(state: 3)
+        var random = SplitMix64(seed: 3)
         for _ in 0..<200 {
             let (staged, name) = try stage(Array(whole.prefix(Int(random.next() % UInt64(whole.count)))))
             let error = #expect(throws: BackupError.self) { try staged.check(snapshot: name, with: TrailerChecker()) }
@@ -72,7 +73,7 @@ struct VerificationTests {
     func flips() async throws {
         try await ClusterSupply.publish(id, in: store, snapshot: TrailerChecker.snapshot(pages: 2, seed: 4))
         let whole = try sandbox.read("\(id)/etcd/master1.db")
-        var random = SplitMix64(state: 5)
+        var random = SplitMix64(seed: 5)
         let reader = SetReader(try store.published(id), id: id, cluster: Sandbox.cluster)
         let (manifest, digest) = try reader.manifest()
         for _ in 0..<1000 {
@@ -89,7 +90,7 @@ struct VerificationTests {
     func manifestFlips() async throws {
         try await ClusterSupply.publish(id, in: store)
         let whole = try sandbox.read("\(id)/manifest.json")
-        var random = SplitMix64(state: 6)
+        var random = SplitMix64(seed: 6)
         for _ in 0..<300 {
             var bytes = whole
             bytes[Int(random.next() % UInt64(bytes.count))] ^= UInt8(1 << (random.next() % 8))

@@ -362,9 +362,10 @@ struct DrainBackendTests {
                 "lb1: master1 serves", "lb1: master2 serves", "lb1: master3 serves", "lb1: master4 is away",
             ]
         )
-        let isWhole = ProcessInfo.processInfo.environment["ROLLBOOK_CRASH_DEPTH2"] == "all"
-        let blows = (whole.recordBlows + whole.boundaryBlows).enumerated().filter { isWhole || $0.offset % 9 == 4 }
-            .map(\.element)
+        let blows = (whole.recordBlows + whole.boundaryBlows).enumerated().filter {
+            Sampling.isWhole || $0.offset % 9 == 4
+        }
+        .map(\.element)
         let report = await matrix.check(blows.map { [$0] }) { try await matrix.resumes(after: $0, as: whole) }
         #expect(report.failures.isEmpty, "\(report.summary)")
         #expect(report.cases > 20)

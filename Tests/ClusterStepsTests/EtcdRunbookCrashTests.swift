@@ -6,17 +6,11 @@ import Synchronization
 import TestSupport
 import Testing
 
-/// The runbooks that change etcd's members, disturbed more often than the sample of `ShippedRunbookCrashTests`: at every
-/// eleventh point, or at all of them with `ROLLBOOK_CRASH_DEPTH2=all`.
+/// The runbooks that change etcd's members, disturbed more often than the sample of `ShippedRunbookCrashTests`: at a
+/// few more points, or at all of them with `ROLLBOOK_CRASH_DEPTH2=all`.
 @Suite("Crashes while members of etcd change")
 struct EtcdRunbookCrashTests {
     static let runbooks = ShippedRunbookCase.all(masters: 3).filter { $0.runbook.hasPrefix("etcd-member-") }
-
-    private static let isWhole = ProcessInfo.processInfo.environment["ROLLBOOK_CRASH_DEPTH2"] == "all"
-
-    private func sampled<Case>(_ cases: [Case], every step: Int) -> [Case] {
-        Self.isWhole ? cases : cases.indices.filter { $0 % step == 1 }.map { cases[$0] }
-    }
 
     @Test("undisturbed, three vote again, the old data is aside, and nothing forbidden happened")
     func replaced() async throws {
@@ -47,7 +41,7 @@ struct EtcdRunbookCrashTests {
     @Test("killed anywhere, it resumes to the same end", arguments: runbooks)
     func killed(runbook: ShippedRunbookCase) async throws {
         let (matrix, whole) = try await runbook.prepared()
-        let blows = sampled(whole.recordBlows + whole.boundaryBlows, every: 11)
+        let blows = (whole.recordBlows + whole.boundaryBlows).sampled(6)
         let report = await matrix.check(blows.map { [$0] }) { try await matrix.resumes(after: $0, as: whole) }
         #expect(report.failures.isEmpty, "\(report.summary)")
         #expect(report.cases == blows.count && report.cases > 5)
@@ -78,7 +72,7 @@ struct EtcdRunbookCrashTests {
     @Test("abandoned at any record, a quorum is left and old data is never started", arguments: runbooks)
     func abandoned(runbook: ShippedRunbookCase) async throws {
         let (matrix, whole) = try await runbook.prepared()
-        let report = await matrix.check(sampled(Array(0..<whole.records), every: 4)) { after -> String? in
+        let report = await matrix.check((0..<whole.records).sampled(6)) { after -> String? in
             let blow = CrashMatrix.Blow.record(after, after % 2 == 0 ? .hostsGoOn : .nothingArrives)
             let once = try await matrix.isAbandoned(after: blow, dying: [])
             if let failure = once.failure ?? Self.fault(in: once.endState) { return failure }
@@ -137,7 +131,7 @@ struct EtcdRunbookCrashTests {
         let (matrix, whole) = try await runbook.prepared()
         let faults: [SimulatedCluster.Fault] = [.unreachable, .lostAfter, .rebootBefore, .vanish]
         let cases = whole.calls.indices.flatMap { number in faults.map { (number: number, fault: $0) } }
-        let report = await matrix.check(sampled(cases, every: 23)) { item in
+        let report = await matrix.check(cases.sampled(6)) { item in
             try await givesUp(matrix) { world in
                 let count = Mutex(-1)
                 world.trial.hosts.inject { _ in

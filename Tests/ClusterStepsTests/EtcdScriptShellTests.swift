@@ -68,7 +68,7 @@ struct EtcdScriptShellTests {
 
     /// Every fifth command, beginning with another one for each form; all of them with `ROLLBOOK_CRASH_DEPTH2=all`.
     private static func sampled(_ numbers: ClosedRange<Int>, of form: EtcdHostTree.Form) -> [Int] {
-        if ProcessInfo.processInfo.environment["ROLLBOOK_CRASH_DEPTH2"] == "all" { return Array(numbers) }
+        if Sampling.isWhole { return Array(numbers) }
         let shift = EtcdHostTree.Form.allCases.firstIndex(of: form) ?? 0
         return numbers.filter { ($0 + shift) % 5 == 1 }
     }

@@ -9,7 +9,6 @@ import Testing
 @Suite("Crashes while etcd is restored")
 struct RestoreRunbookCrashTests {
     private static let runbook = ShippedRunbookCase(runbook: "etcd-restore", masters: 3)
-    private static let isWhole = ProcessInfo.processInfo.environment["ROLLBOOK_CRASH_DEPTH2"] == "all"
     private static let masters = ["master1", "master2", "master3"]
 
     @Test("undisturbed, all members run on the restored data, their old is aside, and clients are let in again")
@@ -89,7 +88,7 @@ struct RestoreRunbookCrashTests {
     @Test("abandoned at any record, all run on the same data, old or restored, never both; and clients are let in")
     func abandoned() async throws {
         let (matrix, whole) = try await Self.runbook.prepared()
-        let points = Array(0..<whole.records).filter { Self.isWhole || $0 % 7 == 2 }
+        let points = (0..<whole.records).sampled(8)
         let report = await matrix.check(points) { after -> String? in
             let blow = CrashMatrix.Blow.record(after, after % 2 == 0 ? .hostsGoOn : .nothingArrives)
             let once = try await matrix.isAbandoned(after: blow, dying: [])

@@ -147,7 +147,7 @@ struct RestoreScriptShellTests {
 
     /// Every third command; all of them with `ROLLBOOK_CRASH_DEPTH2=all`.
     private static func sampled(_ numbers: ClosedRange<Int>, from shift: Int) -> [Int] {
-        if ProcessInfo.processInfo.environment["ROLLBOOK_CRASH_DEPTH2"] == "all" { return Array(numbers) }
+        if Sampling.isWhole { return Array(numbers) }
         return numbers.filter { ($0 + shift) % 3 == 0 }
     }
 

@@ -81,19 +81,19 @@ enum ShippedHosts {
         _ kubernetes: SimulatedKubernetes,
         _ etcd: SimulatedEtcd
     ) -> CommandResult? {
-        guard script.contains("ask readyz") || script.contains("rollbook-proof") else { return nil }
+        guard script.has("ask readyz") || script.has("rollbook-proof") else { return nil }
         kubernetes.master(name) { $0.isReady = etcd.serves(name) }
         return kubernetes.answer(&host, name, script, arguments)
     }
 
     /// A master's pods, which follow their manifests once a step has moved them.
     private static func controlPlane(_ host: inout SimulatedHost, _ script: String) -> CommandResult? {
-        if script.contains("'[placed]'") {
+        if script.has("'[placed]'") {
             return host.values["pods"].map { CommandResult(text: Fixtures.answer(ControlPlanePods.name, $0).text) }
         }
-        if script.contains("s after its manifest left") {
+        if script.has("s after its manifest left") {
             host.values["pods"] = "parked"
-        } else if script.contains(".rollbook-$p.yaml") {
+        } else if script.has(".rollbook-$p.yaml") {
             host.values["pods"] = "running"
         } else {
             return nil
@@ -110,15 +110,15 @@ enum ShippedHosts {
         _ balancers: [String: SimulatedHAProxy],
         _ etcd: SimulatedEtcd
     ) -> CommandResult? {
-        if script.contains("kubeadm certs renew \"$name\"") {
+        if script.has("kubeadm certs renew \"$name\"") {
             host.values["certificates"] = "renewed, unfinished"
-        } else if script.contains("was not restarted within") {
+        } else if script.has("was not restarted within") {
             let sent = balancers.values.contains { proxy in
                 proxy.now.servers.count > 1 && proxy.now.servers.contains { $0.name == name && $0.admin == 0 }
             }
             if sent { etcd.change { $0.incidents.append("clients were sent to \(name) as it was restarted") } }
             host.values["restarted last"] = arguments.last
-        } else if script.contains("rm -f -- \"$own/unfinished\"") {
+        } else if script.has("rm -f -- \"$own/unfinished\"") {
             host.values["certificates"] = "renewed"
         } else {
             return nil
@@ -155,7 +155,7 @@ enum ShippedHosts {
             "swapoff \"$(printf": "swap", "modprobe \"$module\"": "modules",
             "printf '%s\\n' \"$@\"; } >\"$file.new\"": "sysctl",
         ]
-        if let fix = fixes.first(where: { script.contains($0.key) }) {
+        if let fix = fixes.first(where: { script.has($0.key) }) {
             host.values[fix.value] = "fixed"
             return CommandResult(text: "")
         }
@@ -184,16 +184,16 @@ enum ShippedHosts {
     private static func responder(archive: [UInt8]) -> SimulatedHost.Responder {
         { host, script, arguments in
             switch script.utf8.count {
-            case _ where script.contains("E snapshot save"): return CommandResult(bytes: snapshot)
-            case _ where script.contains("endpoint hashkv"): return CommandResult(bytes: hash)
-            case _ where script.contains("tar $opts"): return CommandResult(bytes: archive)
-            case _ where script.contains("K api-resources"):
+            case _ where script.has("E snapshot save"): return CommandResult(bytes: snapshot)
+            case _ where script.has("endpoint hashkv"): return CommandResult(bytes: hash)
+            case _ where script.has("tar $opts"): return CommandResult(bytes: archive)
+            case _ where script.has("K api-resources"):
                 return CommandResult(
                     exitCode: 0,
                     output: CapturedBytes(archive),
                     errorOutput: CapturedBytes(Array("missing widgets.example.com the webhook failed\n".utf8))
                 )
-            case _ where script.contains("check haproxy haproxy -c"): return CommandResult(bytes: checks)
+            case _ where script.has("check haproxy haproxy -c"): return CommandResult(bytes: checks)
             default: return nil
             }
         }

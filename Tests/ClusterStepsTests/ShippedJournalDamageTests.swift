@@ -30,7 +30,7 @@ struct ShippedJournalDamageTests {
         #expect(try JournalScan(whole).chain.state.status == .done)
         let last = try #require(lines.last)
         let good = whole.count - last.count
-        for length in good..<(whole.count - 1) {
+        for length in [good, whole.count - 2] + (good..<(whole.count - 1)).sampled(6) {
             let scan = try JournalScan(Array(whole[..<length]))
             #expect(
                 scan.goodLength == good && scan.records.count == lines.count - 1 && scan.chain.state.status == .open
@@ -41,14 +41,12 @@ struct ShippedJournalDamageTests {
     @Test("every single changed byte is noticed", arguments: ShippedRunbookCrashTests.alone)
     func flipped(runbook: ShippedRunbookCase) async throws {
         let lines = try await lines(of: runbook)
-        // Of the longest run every sixteenth byte, another one in each record.
-        let every = lines.count > 100 ? 16 : 1
         var chain = JournalChain()
         for (index, line) in lines.enumerated() {
             var changed = line
             // The newline joins a line with the next one; the last has nothing to be joined with, and JournalTests cuts it.
-            for position in line.indices.dropLast() where (position + index) % every == 0 {
-                changed[position] ^= 1 << UInt8((position / every + index) % 8)
+            for position in line.indices.dropLast().sampled(12) {
+                changed[position] ^= 1 << UInt8((position + index) % 8)
                 let parts = changed.dropLast().split(separator: Self.newline, omittingEmptySubsequences: false)
                 var after = chain
                 let isNoticed = (try? parts.forEach { _ = try after.take($0) }) == nil

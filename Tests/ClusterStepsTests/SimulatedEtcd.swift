@@ -200,9 +200,9 @@ extension SimulatedEtcd.State {
     mutating func answer(_ host: String, _ script: String, _ arguments: [String]) -> CommandResult? {
         guard let index = sites.firstIndex(where: { $0.name == host }) else { return nil }
         defer { settle() }
-        if script.contains("printf 'via %s") { return status(sites[index]) }
-        if script.contains("say form \"$form\"") { return installation(sites[index]) }
-        if script.contains("E -w json get ''") {
+        if script.has("printf 'via %s") { return status(sites[index]) }
+        if script.has("say form \"$form\"") { return installation(sites[index]) }
+        if script.has("E -w json get ''") {
             guard sites[index].isRunning, hasQuorum else { return CommandResult(exitCode: 44, text: "") }
             // The backup has 412, three of them API servers' own: their leases end 15 s after those do.
             return CommandResult(text: #"{"header":{"revision":1000000990},"count":409}"#)
@@ -220,12 +220,12 @@ extension SimulatedEtcd.State {
         _ arguments: [String]
     ) -> CommandResult? {
         if let answer = onRestored(&site, script, arguments) { return answer }
-        if script.contains("etcd still runs 90 s after") {
+        if script.has("etcd still runs 90 s after") {
             let wasRunning = site.isRunning
             site.isParked = true
             return CommandResult(text: wasRunning ? "was running\n" : "")
         }
-        if script.contains("the old data stays at") {
+        if script.has("the old data stays at") {
             let run = String(arguments[1].split(separator: "-", maxSplits: 1).last ?? "")
             if site.isRunning { return CommandResult(text: "") }
             site.prepared[run] = nil
@@ -234,7 +234,7 @@ extension SimulatedEtcd.State {
             site.data = site.aside.removeValue(forKey: run)
             return CommandResult(text: "")
         }
-        if script.contains(".before-$1") {
+        if script.has(".before-$1") {
             guard !site.isRunning else { return CommandResult(exitCode: 1, text: "", errorText: "etcd still runs") }
             if let data = site.data, site.aside[arguments[1]] == nil {
                 site.aside[arguments[1]] = data
@@ -242,8 +242,8 @@ extension SimulatedEtcd.State {
             }
             return CommandResult(text: "/var/lib/etcd.before-\(arguments[1])\n")
         }
-        if script.contains("etcd was not started within 90 s") {
-            if script.contains("etcd-joined-with") { site.initialCluster = arguments[2] }
+        if script.has("etcd was not started within 90 s") {
+            if script.has("etcd-joined-with") { site.initialCluster = arguments[2] }
             site.isParked = false
             return CommandResult(text: "")
         }
@@ -271,7 +271,7 @@ extension SimulatedEtcd.State {
             site.prepared[arguments[1]] = nil
         case _ where script.hasSuffix(Script.prepareEtcdDataUndo.description):
             site.prepared[arguments[1]] = nil
-        case _ where script.contains("there is no prepared data"):
+        case _ where script.has("there is no prepared data"):
             let run = arguments[arguments.count - 1]
             guard !site.isRunning else { return refused("etcd still runs") }
             if site.data == nil {
@@ -288,7 +288,7 @@ extension SimulatedEtcd.State {
                 return refused("member is there; it has to be set aside first")
             }
             site.prepared[run] = nil
-        case _ where script.contains("etcd runs on the restored data"):
+        case _ where script.has("etcd runs on the restored data"):
             let run = arguments[arguments.count - 1]
             guard !site.isRunning else { return refused("etcd runs on the restored data") }
             site.prepared[run] = nil
@@ -304,8 +304,8 @@ extension SimulatedEtcd.State {
         _ script: String,
         _ arguments: [String]
     ) -> CommandResult? {
-        let isMoving = script.contains("E move-leader")
-        guard isMoving || script.contains("again member ") else { return nil }
+        let isMoving = script.has("E move-leader")
+        guard isMoving || script.has("again member ") else { return nil }
         guard site.isRunning else { return CommandResult(exitCode: 44, text: "", errorText: "no etcd process\n") }
         func refused(_ text: String) -> CommandResult {
             CommandResult(exitCode: 1, text: "", errorText: "Error: etcdserver: \(text)\n")
@@ -318,11 +318,11 @@ extension SimulatedEtcd.State {
             leader = next.id
             return CommandResult(text: "")
         }
-        if script.contains("member remove \"$1\"") {
+        if script.has("member remove \"$1\"") {
             let count = members.count
             members.removeAll { $0.hexID == arguments[1] }
-            if members.count == count, !script.contains("member not found") { return refused("member not found") }
-        } else if script.contains("member promote") {
+            if members.count == count, !script.has("member not found") { return refused("member not found") }
+        } else if script.has("member promote") {
             guard let index = members.firstIndex(where: { $0.hexID == arguments[1] }), members[index].isLearner,
                 runs(members[index]), !promotesNobody
             else { return refused("can only promote a learner member which is in sync with leader") }

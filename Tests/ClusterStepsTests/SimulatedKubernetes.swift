@@ -124,31 +124,31 @@ final class SimulatedKubernetes: Sendable {
     /// What a script prints on a host; nil for one it does not know.
     func answer(_ host: inout SimulatedHost, _ own: String, _ script: String, _ arguments: [String]) -> CommandResult? {
         guard let master = now.masters.first(where: { $0.name == own }) else { return nil }
-        guard script.contains("K() {") else { return nil }
-        if script.contains("ask readyz") { return text(Self.server(master)) }
-        if script.contains("ask livez") { return text(controlPlane(master)) }
-        if script.contains("ask vip") { return text(Self.line("vip", master.vip) + "\nend\n") }
+        guard script.has("K() {") else { return nil }
+        if script.has("ask readyz") { return text(Self.server(master)) }
+        if script.has("ask livez") { return text(controlPlane(master)) }
+        if script.has("ask vip") { return text(Self.line("vip", master.vip) + "\nend\n") }
         guard master.isReady else {
             return CommandResult(exitCode: 1, text: "", errorText: "The connection to the server was refused\n")
         }
-        if script.contains("rollbook-proof") {
+        if script.has("rollbook-proof") {
             return master.isFull
                 ? CommandResult(exitCode: 1, text: "", errorText: "Error from server: \(Self.full)\n") : text("")
         }
         let values = Array(arguments.dropFirst(4))
-        if script.contains("K drain") { return drain(&host, own, values) }
-        if script.contains("K patch") { return patch(script, values) }
-        if script.contains("list /api/v1/nodes") { return text(nodes()) }
-        if script.contains("list \"/api/v1/pods") {
+        if script.has("K drain") { return drain(&host, own, values) }
+        if script.has("K patch") { return patch(script, values) }
+        if script.has("list /api/v1/nodes") { return text(nodes()) }
+        if script.has("list \"/api/v1/pods") {
             return text(pods(values.first?.split(separator: "=").last.map(String.init)))
         }
-        if script.contains("list /apis/policy/v1/poddisruptionbudgets") { return text(workloads()) }
-        if script.contains("webhookconfigurations\"") { return text(now.webhooks + "end\n") }
-        if script.contains("configmap kubeadm-config") {
+        if script.has("list /apis/policy/v1/poddisruptionbudgets") { return text(workloads()) }
+        if script.has("webhookconfigurations\"") { return text(now.webhooks + "end\n") }
+        if script.has("configmap kubeadm-config") {
             let tag = now.etcdTag.isEmpty ? "" : "etcd:\n  local:\n    imageTag: \(now.etcdTag)\n"
             return text("apiVersion: kubeadm.k8s.io/v1beta4\n\(tag)kubernetesVersion: \(now.configured)\n\nend\n")
         }
-        if script.contains("-l tier=control-plane") { return text(staticPods()) }
+        if script.has("-l tier=control-plane") { return text(staticPods()) }
         return nil
     }
 
@@ -273,7 +273,7 @@ final class SimulatedKubernetes: Sendable {
             }
             defer { assert(state.nodes[index].name == values[0]) }
             let node = state.nodes[index]
-            if script.contains("\"unschedulable\":true") {
+            if script.has("\"unschedulable\":true") {
                 if node.isCordoned { return text("already \(node.by)\n") }
                 state.nodes[index].isCordoned = true
                 state.nodes[index].by = values[1]

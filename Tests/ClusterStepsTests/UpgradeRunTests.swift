@@ -86,8 +86,7 @@ struct UpgradeRunTests {
         let faults: [SimulatedCluster.Fault] = [
             .lostBefore, .lostAfter, .rebootBefore, .rebootAfter, .vanish, .unreachable,
         ]
-        let isWhole = ProcessInfo.processInfo.environment["ROLLBOOK_CRASH_DEPTH2"] == "all"
-        for number in planned..<calls where isWhole || number % 5 == 2 {
+        for number in planned..<calls where Sampling.isWhole || number % 5 == 2 {
             let world = World()
             let plan = try await world.plan()
             let journal = try world.trial.foldJournal(for: plan)

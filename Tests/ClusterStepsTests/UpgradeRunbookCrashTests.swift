@@ -12,11 +12,6 @@ import Testing
 @Suite("Crashes during a rolling upgrade")
 struct UpgradeRunbookCrashTests {
     private static let runbook = ShippedRunbookCase(runbook: "rolling-upgrade", masters: 3)
-    private static let isWhole = ProcessInfo.processInfo.environment["ROLLBOOK_CRASH_DEPTH2"] == "all"
-
-    private func sampled<Case>(_ cases: [Case], every step: Int) -> [Case] {
-        Self.isWhole ? cases : cases.indices.filter { $0 % step == 1 }.map { cases[$0] }
-    }
 
     private static let names = ["master1", "master2", "master3", "worker1", "worker2"]
 
@@ -55,7 +50,7 @@ struct UpgradeRunbookCrashTests {
     @Test("killed anywhere, it resumes to the same end, with nothing forbidden on the way")
     func killed() async throws {
         let (matrix, whole) = try await Self.runbook.prepared()
-        let blows = sampled(whole.recordBlows + whole.boundaryBlows, every: 191)
+        let blows = (whole.recordBlows + whole.boundaryBlows).sampled(4)
         let report = await matrix.check(blows.map { [$0] }) { try await matrix.resumes(after: $0, as: whole) }
         #expect(report.failures.isEmpty, "\(report.summary)")
         #expect(report.cases == blows.count && report.cases > 3)
@@ -72,7 +67,7 @@ struct UpgradeRunbookCrashTests {
                 false
             }
         }
-        let points = sampled(Array(0..<whole.records), every: 61) + [try #require(turning) + 1]
+        let points = (0..<whole.records).sampled(4) + [try #require(turning) + 1]
         let report = await matrix.check(points) { after -> String? in
             let blow = CrashMatrix.Blow.record(after, after % 2 == 0 ? .hostsGoOn : .nothingArrives)
             let (failure, endState) = try await matrix.isAbandoned(after: blow, dying: [])

@@ -1,3 +1,4 @@
+import TestSupport
 import EtcdSnapshot
 import Foundation
 import Testing
@@ -63,7 +64,7 @@ struct HostileFileTests {
     }
 
     /// Eight of them are twenty thousand files.
-    private static let seeds = ProcessInfo.processInfo.environment["ROLLBOOK_CRASH_DEPTH2"] == "all" ? 8 : 2
+    private static let seeds = Sampling.isWhole ? 8 : 2
 
     @Test("thousands of changed structures", arguments: 0..<seeds)
     func changedStructures(_ seed: Int) throws {

@@ -1,3 +1,4 @@
+import TestSupport
 import FoundationEssentials
 @testable import EtcdSnapshot
 import Testing

@@ -1,3 +1,4 @@
+import TestSupport
 import ClusterModel
 import Journal
 import Testing

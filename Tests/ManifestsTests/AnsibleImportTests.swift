@@ -1,3 +1,4 @@
+import TestSupport
 import ClusterModel
 import Foundation
 import Testing

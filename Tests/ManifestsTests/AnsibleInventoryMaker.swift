@@ -1,3 +1,4 @@
+import TestSupport
 /// Makes inventories as people write them, and as nobody would: all forms, ranges, folders of variables, values of every sort.
 struct AnsibleInventoryMaker {
     private var random: SplitMix64

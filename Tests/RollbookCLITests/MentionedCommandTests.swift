@@ -16,7 +16,7 @@ struct MentionedCommandTests {
     static func mentions(in source: String, of file: String) -> [Mention] {
         source.split(separator: "\n", omittingEmptySubsequences: false).enumerated().flatMap { index, line in
             let code = line.drop { $0 == " " }
-            guard !code.hasPrefix("//") else { return [Mention]() }
+            guard !code.hasPrefix("//"), code.contains("rollbook ") else { return [Mention]() }
             return withoutInterpolations(code).matches(of: #/(?:^|["`( ])(rollbook [a-z][^"`,;()]*)/#).map { match in
                 // What follows a full stop or a colon is another sentence.
                 let clause = match.1.split(separator: #/[.:](?: |$)/#, omittingEmptySubsequences: false)[0]

@@ -1,3 +1,4 @@
+import TestSupport
 import Foundation
 import SSHTransport
 import Testing

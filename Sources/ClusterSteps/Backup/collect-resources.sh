@@ -1,4 +1,4 @@
-# For behind `KubernetesList.functions`; $1 the run, $2 `with-secrets` where those are wanted; prints an archive.
+# $1 the run, $2 `with-secrets` where those are wanted; prints an archive.
 #
 # The archive needs every file's size before its bytes, so one kind at a time lies on the master's disk, in a folder that
 # only root may read and that goes with the script; what a killed one left goes after a day.

@@ -1,4 +1,4 @@
-# For behind `KubernetesList.functions`; $1 a field selector, where there is one.
+# $1 a field selector, where there is one.
 . Kubernetes/kubernetes-list.sh
 
 list "/api/v1/pods${1:+?fieldSelector=$1}" \

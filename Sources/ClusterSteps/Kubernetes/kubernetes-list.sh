@@ -4,7 +4,6 @@
 # page in memory, only a line for each object leaves it, and the time is that of reading: `kubectl get` with a template needs gigabytes
 # and eight times as long for 20,000 pods.
 #
-# For behind `KubernetesAPI.functions`.
 #
 # `list PATH OBJECTS PROGRAM` prints what an awk program makes of each object. OBJECTS are the paths of the JSON objects that it
 # looks into, `status.conditions` for instance, also where they are in an array; all others are passed over. The program defines

@@ -3,7 +3,7 @@
 # A log in a directory of its own (`--wal-dir`) is made beside that. Both bear a mark with the run's name: only what has it may be
 # replaced or taken away. In the log it has a name that etcd passes over in silence (`checkWalNames`).
 #
-# For after `EtcdInstallation.functions`. `RUN` is the run:
+# `RUN` is the run:
 #
 # - `beside RUN` says in `new` where the folder `member` is made, and in `log` the log, if it has a place of its own;
 # - `forget RUN` removes what was made there;

@@ -39,6 +39,7 @@ package enum StepCatalogue {
         RemoveEtcdMember.self,
         RenewCertificates.self,
         ReportAvailability.self,
+        RestartComponent.self,
         RestoreEtcdData.self,
         RetainBackups.self,
         RunShell.self,

@@ -1,6 +1,8 @@
 import SystemPackage
 
-/// Who may own a local file or folder, and what others may do with it. Source: OpenSSH's `safe_path` and `sshkey_perm_ok`.
+/// Who may own a local file or folder, and what others may do with it.
+///
+/// Source: OpenSSH's `safe_path` and `sshkey_perm_ok`.
 package enum AccessRule: Sendable {
     /// A folder above a private one: no other user can replace what is in it. A sticky one, such as /tmp, may be writable by all.
     case ancestor

@@ -139,7 +139,7 @@ struct EtcdInstallationShellTests {
         let configured = try EtcdHostTree(.configuration)
         defer { configured.remove() }
         try FileManager.default.removeItem(atPath: configured.root + "/etc/etcd.yml")
-        #expect(try await read(configured).fixedCluster.hasSuffix("/etc/etcd.yml is not there"))
+        #expect(try await read(configured).fixedCluster.hasSuffix("/etc/etcd.yml is missing"))
 
         // A token as a flag is no member list.
         let token = try EtcdHostTree(.environment)

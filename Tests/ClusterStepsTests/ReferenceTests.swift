@@ -67,6 +67,22 @@ struct ReferenceTests {
         #expect(step.traits.isDisruptive && step.changes && step.timeout == .minutes(5) && step.probe == nil)
     }
 
+    @Test(
+        "every step and gate of a recorded plan of that time can be made, with the same traits",
+        arguments: Fixtures.names(in: "older-plans")
+    )
+    func recordedPlan(name: String) throws {
+        let plan = try Plan.read(try #require(Fixtures.bytes("older-plans/\(name)")), from: name)
+        for planned in plan.steps {
+            let traits = try registry.step(planned.kind, planned.parameters).traits
+            #expect(
+                traits.stepClass == planned.stepClass && traits.isDisruptive == (planned.takesHostAway == true),
+                "\(planned.id)"
+            )
+        }
+        for gate in plan.stages.flatMap({ $0.require + $0.gates }) { _ = try registry.gate(gate.kind, gate.parameters) }
+    }
+
     @Test("a missing or ill-typed parameter is refused by its name")
     func refused() {
         let missing = #expect(throws: OperatorMessage.self) { try registry.step("kubelet.upgrade", [:]) }

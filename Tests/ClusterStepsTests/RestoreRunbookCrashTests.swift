@@ -95,8 +95,12 @@ struct RestoreRunbookCrashTests {
             if let failure = once.failure ?? Self.fault(in: once.endState) { return failure }
             let seconds: [CrashMatrix.Blow] = [.record(1, .hostsGoOn), .after(call: 0), .record(2, .nothingArrives)]
             let second = seconds[after % seconds.count]
-            let twice = try await matrix.isAbandoned(after: blow, dying: [second], as: once.endState)
-            return twice.failure.map { "dying \(second): \($0)" }
+            let twice = try await matrix.isAbandoned(after: blow, dying: [second])
+            // Masters work side by side, so it is chance which had parked its pods: started again or never stopped, they run.
+            let ends = [once, twice].map { $0.endState.filter { !$0.hasSuffix("pods=running") } }
+            return (twice.failure ?? (ends[0] == ends[1] ? nil : "\(ends[0].difference(from: ends[1]))")).map {
+                "dying \(second): \($0)"
+            }
         }
         #expect(report.failures.isEmpty, "\(report.summary)")
         #expect(report.cases >= 3)

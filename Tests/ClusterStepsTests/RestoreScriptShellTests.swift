@@ -345,7 +345,7 @@ struct RestoreScriptShellTests {
         try host.tree.write("/var/lib/etcd/member/snap/db", "somebody's")
         let before = try host.listing()
         let failed = await #expect(throws: EtcdHostTree.Failed.self) { try await host.do(master.command(.place)) }
-        #expect(failed?.text.contains("is there; it has to be set aside first") == true)
+        #expect(failed?.text.contains("exists; it has to be set aside first") == true)
         #expect(try host.listing() == before)
         try await host.do(master.command(.takeAway))
         #expect(try String(contentsOfFile: host.data + "/member/snap/db", encoding: .utf8) == "somebody's")

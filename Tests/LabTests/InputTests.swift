@@ -87,7 +87,7 @@ extension LabSuite {
             Case(
                 line: "facts --on worker9",
                 code: 2,
-                says: ["'worker9'", "no host or group; did you mean 'worker1'?"]
+                says: ["'worker9'", "not a host or group; did you mean 'worker1'?"]
             ),
             Case(line: "facts --only etcd.stats", code: 2, says: ["no such fact; did you mean 'etcd.status'?"]),
             Case(

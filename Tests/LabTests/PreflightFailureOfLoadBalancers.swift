@@ -35,7 +35,7 @@ extension PreflightFailure {
             on: ["lb1"],
             "keep \(haproxy); sed -i '/server master3/d' \(haproxy)",
             finds: [
-                "lb1 preflight.load-balancer BLOCKED: master3 (10.77.0.13) is no server of haproxy's backend k8s-api-backend"
+                "lb1 preflight.load-balancer BLOCKED: master3 (10.77.0.13) is not a server of haproxy's backend k8s-api-backend"
                     + " Next: edit the files of haproxy -c -f /etc/haproxy/haproxy.cfg -f /etc/haproxy/conf.d, then systemctl reload"
             ]
         ),

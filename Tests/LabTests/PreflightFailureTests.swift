@@ -31,7 +31,7 @@ extension LabSuite {
                 try await failure.doBreak()
                 return try await Self.plan(controller, failure)
             }
-            try await failure.fix()
+            try await failure.heal()
             let found = try outcome.get()
             #expect(failure.codes.contains(found.code), "\(found)")
             for text in failure.found { #expect(Self.plain(found.output).contains(text), "\(found)") }
@@ -85,7 +85,7 @@ extension LabSuite {
                 #expect(second.code == 0, "\(second)")
                 #expect(try await Lab.here.shell("worker2", state) == fixed)
             }
-            try await Self.fixable.fix()
+            try await Self.fixable.heal()
             try await Lab.here.heal()
             try outcome.get()
         }

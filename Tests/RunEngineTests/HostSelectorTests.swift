@@ -56,8 +56,8 @@ struct HostSelectorTests {
             ("", "an empty term"), ("masters:", "an empty term"), ("!masters", "begins with an exclusion"),
             ("masters[", "open bracket"), ("masters[]", "empty brackets"), ("masters[x]", "not an index"),
             ("masters[-1]", "not an index"), ("masters[1:2:3]", "more than one colon"), ("masters[3]", "there are 3"),
-            ("master", "did you mean 'master1'"), ("nothing-like-it", "no host or group"),
-            ("masters]", "no host or group"),
+            ("master", "did you mean 'master1'"), ("nothing-like-it", "not a host or group"),
+            ("masters]", "not a host or group"),
             ("masters[+1]", "not an index"), ("masters[0][0]", "not an index"), ("controller[0]", "is one place"),
         ]
     )

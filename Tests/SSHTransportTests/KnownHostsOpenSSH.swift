@@ -1,3 +1,4 @@
+import TestSupport
 import Foundation
 import Testing
 
@@ -68,5 +69,15 @@ final class TemporaryFolder: Sendable {
 
     func bytes(of name: String) throws -> [UInt8] {
         Array(try Data(contentsOf: URL(fileURLWithPath: "\(path)/\(name)")))
+    }
+}
+
+extension SplitMix64 {
+
+    /// True once in `count` times.
+    mutating func oneIn(_ count: Int) -> Bool { Int.random(in: 0..<count, using: &self) == 0 }
+
+    mutating func pick<Element>(_ choices: [Element]) -> Element {
+        choices[Int.random(in: 0..<choices.count, using: &self)]
     }
 }

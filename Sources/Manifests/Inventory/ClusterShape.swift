@@ -23,7 +23,7 @@ struct ClusterShape {
         topology = section.choice("topology", EtcdTopology.self)?.value ?? .stacked
         vip = section.string("vip").flatMap { text in
             guard let address = IPAddress(text.value) else {
-                section.log.error("'cluster.vip': '\(text.value)' is no IPv4 or IPv6 address", at: text.mark)
+                section.log.error("'cluster.vip': '\(text.value)' is not a valid IPv4 or IPv6 address", at: text.mark)
                 return nil
             }
             return Located(value: address, mark: text.mark)

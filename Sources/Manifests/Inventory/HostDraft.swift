@@ -83,7 +83,7 @@ enum HostAddress: Hashable, CustomStringConvertible {
     static func read(_ text: Located<String>, _ name: String, log: ProblemLog) -> Located<HostAddress>? {
         guard let address = HostAddress(text.value) else {
             log.error(
-                "'\(name)': '\(text.value.shortened)' is no IPv4 or IPv6 address and no DNS name",
+                "'\(name)': '\(text.value.shortened)' is not a valid IP address or DNS name",
                 at: text.mark,
                 suggestion: addressRemedy(text.value)
             )

@@ -10,7 +10,5 @@ backup:
   whenDegraded: refuse
   interval: 12h
   retention: { last: 0, daily: 1, weekly: 0, monthly: 0, minGood: 1 }
-  metricsFile: /var/lib/node_exporter/rollbook.prom
-  ping: { url: "https://hc.example/ping/0f2a" }
 masters:
   - { name: master1, address: 10.77.0.11 }

@@ -1,5 +1,5 @@
 import ClusterModel
-import Crypto
+import Cryptography
 import Logging
 import RemoteShell
 import Synchronization

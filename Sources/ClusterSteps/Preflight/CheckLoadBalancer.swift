@@ -135,7 +135,7 @@ struct CheckLoadBalancer: PreflightCheck {
         } else if !missing.isEmpty {
             let list = missing.map { "\($0.name) (\($0.clusterAddress))" }.joined(separator: ", ")
             report.fail(
-                "\(list) \(missing.count == 1 ? "is no server" : "are no servers") of haproxy's backend \(name)",
+                "\(list) \(missing.count == 1 ? "is not a server" : "are not servers") of haproxy's backend \(name)",
                 edit
             )
         }

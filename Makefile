@@ -95,7 +95,7 @@ endurance: build
 demo:
 	@.ci/install packages lab-packages
 	@echo "Building Rollbook and starting the practice cluster; the first time takes a few minutes."
-	@$(LAB) up & swift build --quiet --product rollbook; built=$$?; wait $$! && exit $$built
+	@$(LAB) up & log=$$(swift build --quiet --product rollbook 2>&1) || { wait; echo "$$log" >&2; exit 1; }; wait $$!
 	@ROLLBOOK_STATE_DIR=$(STATE) Tests/Lab/demo .build/debug/rollbook
 
 fuzz:

@@ -17,8 +17,7 @@ let language: [SwiftSetting] = [
 /// What every Swift target is built with.
 let strict = language + (fuzzes ? [.unsafeFlags(["-sanitize=fuzzer,address"])] : [])
 
-let crypto: Target.Dependency = .product(name: "Crypto", package: "swift-crypto")
-let cryptoExtras: Target.Dependency = .product(name: "CryptoExtras", package: "swift-crypto")
+let crypto: Target.Dependency = "Cryptography"
 let system: Target.Dependency = .product(name: "SystemPackage", package: "swift-system")
 let subprocess: Target.Dependency = .product(name: "Subprocess", package: "swift-subprocess")
 let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
@@ -75,7 +74,6 @@ let package = Package(
     ],
     dependencies: [
         .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
-        .package(url: "https://github.com/apple/swift-crypto", from: "4.5.2"),
         .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
         .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
         .package(url: "https://github.com/apple/swift-system", from: "1.8.1"),
@@ -124,7 +122,9 @@ let package = Package(
         ),
 
         // Engine
+        .systemLibrary(name: "CLibCrypto", pkgConfig: "libcrypto", providers: [.apt(["libssl-dev"])]),
         library("ClusterModel"),
+        library("Cryptography", ["CLibCrypto"]),
         library("LocalFiles", [system]),
         library("Journal", ["ClusterModel", "LocalFiles", crypto, system]),
         library("RemoteShell", ["ClusterModel"]),
@@ -135,7 +135,7 @@ let package = Package(
         library(
             "SSHTransport",
             [
-                "CLibSSH2", "ClusterModel", "LocalFiles", "RemoteShell", crypto, cryptoExtras, logging, nioCore,
+                "CLibSSH2", "ClusterModel", "LocalFiles", "RemoteShell", crypto, logging, nioCore,
                 nioPosix, system,
             ]
         ),

@@ -1,4 +1,4 @@
-import Crypto
+import Cryptography
 import EtcdSnapshot
 
 /// Verifies the bytes as they are, and once more with every checksum fixed: whoever can write a file can write those too.
@@ -34,7 +34,7 @@ private func fixed(_ bytes: [UInt8]) -> [UInt8] {
         for byte in body[start..<(start + 56)] { hash = (hash ^ UInt64(byte)) &* 1_099_511_628_211 }
         for index in 0..<8 { body[start + 56 + index] = UInt8(truncatingIfNeeded: hash >> UInt64(8 * index)) }
     }
-    return body + Array(SHA256.hash(data: body))
+    return body + SHA256.hash(data: body)
 }
 
 /// A snapshot in memory that counts what is read of it.

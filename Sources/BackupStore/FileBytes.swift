@@ -1,5 +1,5 @@
 import LocalFiles
-import Crypto
+import Cryptography
 import Glibc
 import SystemPackage
 

@@ -1,5 +1,5 @@
 import ClusterModel
-package import Crypto
+import Cryptography
 
 /// Length in bytes and SHA-256 of a file.
 package struct FileDigest: Sendable, Hashable, Codable {
@@ -14,7 +14,7 @@ package struct FileDigest: Sendable, Hashable, Codable {
         self.sha256 = sha256
     }
 
-    package init(bytes: Int64, sha256: SHA256.Digest) {
+    package init(bytes: Int64, sha256: [UInt8]) {
         self.bytes = bytes
         self.sha256 = sha256.hexadecimal
     }

@@ -1,5 +1,5 @@
 import ClusterModel
-import Crypto
+import Cryptography
 package import SystemPackage
 
 /// Lists a tar archive from its bytes: POSIX ustar, pax and GNU long names, as GNU tar writes them.

@@ -1,4 +1,4 @@
-import Crypto
+import Cryptography
 import FoundationEssentials
 
 /// The SHA-256 sums of a snapshot, computed in one sequential pass.

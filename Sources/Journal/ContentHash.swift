@@ -1,5 +1,5 @@
 import ClusterModel
-package import Crypto
+import Cryptography
 package import FoundationEssentials
 
 /// The SHA-256 of some bytes, written `sha256:` and 64 lower-case hexadecimal digits.
@@ -22,7 +22,7 @@ package struct ContentHash: Sendable, Hashable, Codable, CustomStringConvertible
     }
 
     /// The result of a hash that was taken piece by piece.
-    package init(_ digest: SHA256Digest) {
+    package init(_ digest: [UInt8]) {
         text = "sha256:" + digest.hexadecimal
     }
 

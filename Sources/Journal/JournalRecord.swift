@@ -1,4 +1,4 @@
-import Crypto
+import Cryptography
 package import ClusterModel
 
 /// One line of a journal.

@@ -1,6 +1,6 @@
 import LocalFiles
 package import ClusterModel
-import Crypto
+import Cryptography
 import FoundationEssentials
 import Synchronization
 import SystemPackage

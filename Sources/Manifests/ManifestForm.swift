@@ -1,5 +1,5 @@
 import ClusterModel
-import Crypto
+import Cryptography
 
 /// The top of a manifest as a section, when the file is well-formed at all.
 func topSection(_ log: ProblemLog) -> Section? {

@@ -1,4 +1,4 @@
-import Crypto
+import Cryptography
 
 /// `bcrypt_pbkdf`, by which OpenSSH makes a key from a passphrase (OpenBSD's bcrypt_pbkdf(3)).
 ///
@@ -10,16 +10,16 @@ enum BcryptKeyDerivation {
     ///
     /// - Precondition: `rounds` is positive.
     static func derive(_ passphrase: [UInt8], salt: [UInt8], rounds: Int, length: Int) -> [UInt8] {
-        let key = words(Array(SHA512.hash(data: passphrase)))
+        let key = words(HashAlgorithm.sha512.hash(data: passphrase))
         let blocks = (length + blockLength - 1) / blockLength
         var result = Array(repeating: UInt8(0), count: length)
         for block in 0..<blocks {
             var writer = WireWriter()
             writer.uint32(block + 1)
-            var last = hash(key, salt: words(Array(SHA512.hash(data: salt + writer.bytes))))
+            var last = hash(key, salt: words(HashAlgorithm.sha512.hash(data: salt + writer.bytes)))
             var sum = last
             for _ in 1..<max(1, rounds) {
-                last = hash(key, salt: words(Array(SHA512.hash(data: last))))
+                last = hash(key, salt: words(HashAlgorithm.sha512.hash(data: last)))
                 for index in sum.indices { sum[index] ^= last[index] }
             }
             // The bytes of the blocks are interleaved, so that no part of the result comes cheaper than the whole.

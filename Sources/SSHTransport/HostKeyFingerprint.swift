@@ -1,5 +1,5 @@
 import ClusterModel
-import Crypto
+import Cryptography
 
 /// The SHA-256 of a public key blob, in the form `ssh-keygen -l` prints: `SHA256:` and unpadded base64.
 package struct HostKeyFingerprint: Sendable, Hashable, CustomStringConvertible {
@@ -13,7 +13,7 @@ package struct HostKeyFingerprint: Sendable, Hashable, CustomStringConvertible {
 
     /// The fingerprint of a raw public key blob.
     package init(ofKey blob: [UInt8]) {
-        digest = Array(SHA256.hash(data: blob))
+        digest = SHA256.hash(data: blob)
     }
 
     /// Reads what an operator typed or pasted: `SHA256:…`, or `ssh-ed25519 SHA256:…` as messages show it.

@@ -50,7 +50,7 @@ enum KeyFile {
             )
         }
         if case .key(.rsa(let key)) = secret, publicKey == nil {
-            return LoginKey(key.publicKey.map(UserKeyBlob.init), place: path, secret: secret)
+            return LoginKey(UserKeyBlob(key.publicKey), place: path, secret: secret)
         }
         return LoginKey(publicKey, place: path, secret: secret)
     }

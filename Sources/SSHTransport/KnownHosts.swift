@@ -1,5 +1,5 @@
 package import ClusterModel
-import Crypto
+import Cryptography
 
 /// The host keys that known_hosts files list, looked up as OpenSSH looks them up (hostfile.c, match.c).
 ///
@@ -81,7 +81,7 @@ package struct KnownHosts: Sendable {
             case .patterns(let patterns):
                 if HostPattern.list(patterns, admits: name) { found.append(index) }
             case .hashed(let salt, let digest):
-                let code = HMAC<Insecure.SHA1>.authenticationCode(for: name, using: SymmetricKey(data: salt))
+                let code = HashAlgorithm.sha1.authenticationCode(for: name, key: salt)
                 if code.elementsEqual(digest) { found.append(index) }
             }
         }

@@ -1,4 +1,4 @@
-import Crypto
+import Cryptography
 
 /// A public key as a known_hosts line or a server gives it: its type and its blob (RFC 4253 section 6.6).
 package struct KnownHostsKey: Sendable, Hashable {
@@ -59,9 +59,9 @@ package struct KnownHostsKey: Sendable, Hashable {
     var isOnCurve: Bool {
         // The point is the last field, except with security keys, whose application name follows it.
         switch type {
-        case "ecdsa-sha2-nistp256": (try? P256.Signing.PublicKey(x963Representation: blob.suffix(65))) != nil
-        case "ecdsa-sha2-nistp384": (try? P384.Signing.PublicKey(x963Representation: blob.suffix(97))) != nil
-        case "ecdsa-sha2-nistp521": (try? P521.Signing.PublicKey(x963Representation: blob.suffix(133))) != nil
+        case "ecdsa-sha2-nistp256": AsymmetricKey(curveBits: 256, point: blob.suffix(65)) != nil
+        case "ecdsa-sha2-nistp384": AsymmetricKey(curveBits: 384, point: blob.suffix(97)) != nil
+        case "ecdsa-sha2-nistp521": AsymmetricKey(curveBits: 521, point: blob.suffix(133)) != nil
         default: true
         }
     }

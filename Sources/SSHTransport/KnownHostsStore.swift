@@ -1,5 +1,5 @@
 package import ClusterModel
-import Crypto
+import Cryptography
 import SystemPackage
 
 /// The known hosts of this machine: files read once, then a fixed policy.

@@ -1,5 +1,4 @@
-import Crypto
-import CryptoExtras
+import Cryptography
 import FoundationEssentials
 
 /// OpenSSH's container for private keys, `openssh-key-v1` (the file PROTOCOL.key of OpenSSH).
@@ -66,14 +65,12 @@ struct OpenSSHKey: Sendable, Hashable {
             rounds: rounds,
             length: length + 16
         )
-        let key = SymmetricKey(data: material.prefix(length))
-        guard let nonce = try? AES._CTR.Nonce(nonceBytes: material.suffix(16)),
-            let plain = try? AES._CTR.decrypt(secrets, using: key, nonce: nonce)
+        guard let plain = decryptAESCounter(secrets, key: Array(material.prefix(length)), counter: material.suffix(16))
         else { return .unsupported }
         // Two copies of a random number come first; they differ when the key is the wrong one.
         var reader = WireReader(plain)
         guard let first = reader.uint32(), first == reader.uint32() else { return .wrongPassphrase }
-        return .plain(written(Array(plain)))
+        return .plain(written(plain))
     }
 
     private func written(_ plain: [UInt8]) -> [UInt8] {

@@ -1,5 +1,5 @@
 import ClusterModel
-import Crypto
+import Cryptography
 
 /// The values of the `%` tokens of the client configuration (ssh_config(5) "TOKENS"), and of `~` and `${NAME}`.
 package struct SSHConfigurationTokens: Sendable {
@@ -66,7 +66,7 @@ package struct SSHConfigurationTokens: Sendable {
     }
 
     private func hexadecimalDigest(of text: String) -> String {
-        Insecure.SHA1.hash(data: Array(text.utf8)).hexadecimal
+        HashAlgorithm.sha1.hash(data: Array(text.utf8)).hexadecimal
     }
 
     /// The value of a HostName, in which only `%h`, the alias, and `%%` are allowed; with others it stays as it is.

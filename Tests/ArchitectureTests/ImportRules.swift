@@ -5,16 +5,17 @@ struct ImportRules {
     /// What each module may import of ours and of packages; the picture is in Sources/README.md.
     static let allowed: [String: Set<String>] = [
         "ClusterModel": [],
+        "Cryptography": ["CLibCrypto"],
         "LocalFiles": ["SystemPackage"],
         "RemoteShell": ["ClusterModel"],
-        "Journal": ["ClusterModel", "LocalFiles", "Crypto", "SystemPackage"],
-        "RunEngine": ["ClusterModel", "Journal", "RemoteShell", "Crypto", "Logging"],
-        "EtcdSnapshot": ["Crypto"],
-        "BackupStore": ["ClusterModel", "LocalFiles", "EtcdSnapshot", "Crypto", "SystemPackage", "Subprocess"],
+        "Journal": ["ClusterModel", "LocalFiles", "Cryptography", "SystemPackage"],
+        "RunEngine": ["ClusterModel", "Journal", "RemoteShell", "Cryptography", "Logging"],
+        "EtcdSnapshot": ["Cryptography"],
+        "BackupStore": ["ClusterModel", "LocalFiles", "EtcdSnapshot", "Cryptography", "SystemPackage", "Subprocess"],
         "ClusterSteps": ["BackupStore", "ClusterModel", "EtcdSnapshot", "Journal", "RemoteShell", "RunEngine"],
-        "Manifests": ["ClusterModel", "LocalFiles", "RunEngine", "CYaml", "Crypto", "SystemPackage", "Yams"],
+        "Manifests": ["ClusterModel", "LocalFiles", "RunEngine", "CYaml", "Cryptography", "SystemPackage", "Yams"],
         "SSHTransport": [
-            "CLibSSH2", "ClusterModel", "LocalFiles", "RemoteShell", "Crypto", "CryptoExtras", "Logging",
+            "CLibSSH2", "ClusterModel", "LocalFiles", "RemoteShell", "Cryptography", "Logging",
             "NIOConcurrencyHelpers",
             "NIOCore",
             "NIOPosix", "SystemPackage",
@@ -23,7 +24,7 @@ struct ImportRules {
         "RollbookCLI": [
             "BackupStore", "ClusterModel", "LocalFiles", "ClusterSteps", "EtcdSnapshot", "HTMLReport", "Journal",
             "Manifests",
-            "RemoteShell", "RunEngine", "SSHTransport", "ShippedRunbooks", "ArgumentParser", "Crypto", "Logging",
+            "RemoteShell", "RunEngine", "SSHTransport", "ShippedRunbooks", "ArgumentParser", "Cryptography", "Logging",
             "Subprocess",
             "SystemPackage",
         ],

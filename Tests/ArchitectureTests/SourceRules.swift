@@ -40,7 +40,7 @@ struct SourceRules {
     }
 
     /// Files at the edge to C and the kernel; a new one is added here on purpose or not at all.
-    static let unsafeModules: Set<String> = ["SSHTransport"]
+    static let unsafeModules: Set<String> = ["Cryptography", "SSHTransport"]
     static let unsafeFiles: Set<String> = [
         "BackupStore", "ClusterModel/Secret.swift", "EtcdSnapshot/ByteLoads.swift", "EtcdSnapshot/SnapshotFile.swift",
         "Journal/OutputFile.swift", "LocalFiles/SystemCalls.swift", "Manifests/YAML/YAMLEvents.swift", "RemoteShell",

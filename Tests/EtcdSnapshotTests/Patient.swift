@@ -1,4 +1,4 @@
-import Crypto
+import Cryptography
 import EtcdSnapshot
 
 /// A snapshot under the knife: bytes can be changed at will and the checksums fixed afterwards.
@@ -51,7 +51,7 @@ struct Patient {
     }
 
     /// The bytes with a right trailer.
-    func sealed() -> [UInt8] { bytes[..<bodyCount] + Array(SHA256.hash(data: bytes[..<bodyCount])) }
+    func sealed() -> [UInt8] { bytes[..<bodyCount] + SHA256.hash(data: bytes[..<bodyCount]) }
 }
 
 /// The problem that verifying `bytes` ends in, or nil where they pass.

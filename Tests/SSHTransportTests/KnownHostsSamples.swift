@@ -1,5 +1,5 @@
 import TestSupport
-import Crypto
+import Cryptography
 import Foundation
 
 /// Generates known_hosts files that mix everything the format allows and much that it does not.
@@ -46,7 +46,7 @@ struct KnownHostsSamples {
 
     /// `|1|salt|digest` of a name.
     static func hashed(_ name: String, salt: [UInt8]) -> String {
-        let code = HMAC<Insecure.SHA1>.authenticationCode(for: Array(name.utf8), using: SymmetricKey(data: salt))
+        let code = HashAlgorithm.sha1.authenticationCode(for: Array(name.utf8), key: salt)
         return "|1|\(Data(salt).base64EncodedString())|\(Data(code).base64EncodedString())"
     }
 

@@ -1,5 +1,5 @@
 import ClusterModel
-import Crypto
+import Cryptography
 import FoundationEssentials
 import Journal
 
@@ -112,9 +112,9 @@ struct RunNotice: Sendable {
             "X-Rollbook-Timestamp: \(time)",
         ]
         if let key {
-            let code = HMAC<SHA256>.authenticationCode(
+            let code = HashAlgorithm.sha256.authenticationCode(
                 for: Array("\(time).\(body)".utf8),
-                using: SymmetricKey(data: key)
+                key: key
             )
             let digits = code.hexadecimal
             lines.append("X-Rollbook-Signature: sha256=\(digits)")

@@ -1,5 +1,5 @@
 import ClusterModel
-import Crypto
+import Cryptography
 import FoundationEssentials
 import Journal
 package import RemoteShell

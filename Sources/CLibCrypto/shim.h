@@ -1,0 +1,14 @@
+#ifndef ROLLBOOK_CLIBCRYPTO_SHIM_H
+#define ROLLBOOK_CLIBCRYPTO_SHIM_H
+
+#include <openssl/ec.h>
+#include <openssl/err.h>
+#include <openssl/evp.h>
+#include <openssl/hmac.h>
+#include <openssl/param_build.h>
+#include <openssl/pem.h>
+
+/* Swift does not import a macro that is made of other macros. */
+static const int rollbook_key_pair = EVP_PKEY_KEYPAIR;
+
+#endif

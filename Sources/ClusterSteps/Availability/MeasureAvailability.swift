@@ -9,7 +9,7 @@ import RunEngine
 /// after twelve hours. Its only traces are the unit, files below `/run`, and that ConfigMap.
 struct MeasureAvailability: Step {
     static let kind = "availability.measure"
-    static let summary = "Begin to count failed reads and writes through the VIP"
+    static let summary = "Start counting failed reads and writes through the VIP"
     static let stepClass = StepClass.idempotent
     static let reversal = Reversal.undoable
     var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, changesHost: false) }

@@ -4,7 +4,7 @@ package import RunEngine
 /// `availability.report`: ends what `availability.measure` began on the same host, and says what clients of the VIP have noticed.
 package struct ReportAvailability: Step {
     package static let kind = "availability.report"
-    package static let summary = "Say how many reads and writes through the VIP failed meanwhile, and the longest gap"
+    package static let summary = "Report how many reads and writes through the VIP failed, and the longest gap"
     package static let stepClass = StepClass.idempotent
     package var traits: StepTraits { StepTraits(Self.stepClass, changesHost: false) }
 

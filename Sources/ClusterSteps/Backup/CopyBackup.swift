@@ -12,7 +12,7 @@ package protocol CopyPlaces: Sendable {
 /// A place that failed is tried again by the next backup; the others do not wait for it.
 struct CopyBackup: Step {
     static let kind = "backup.copy"
-    static let summary = "Copies of published sets in further places, verified there"
+    static let summary = "Copy published backups to other places, and verify them there"
     static let stepClass = StepClass.idempotent
     static let reversal = Reversal.irreversible(reason: "copies that a place need not keep are removed there")
 

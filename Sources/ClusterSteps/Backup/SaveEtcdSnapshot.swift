@@ -18,7 +18,7 @@ package struct SaveEtcdSnapshot: Step {
     package init() {}
 
     @Parameter("a host that is left out: its member is about to be replaced") package var except: String?
-    @Parameter("true: also of a member that knows no leader, whose data may be old") package var withoutQuorum = false
+    @Parameter("true: also from a member that has no leader, whose data may be old") package var withoutQuorum = false
 
     package struct Output: Codable, Sendable {
         package let member: String

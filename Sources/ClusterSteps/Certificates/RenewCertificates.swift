@@ -14,7 +14,7 @@ package struct RenewCertificates: Step {
 
     package init() {}
 
-    @Parameter("only when one of them ends within this time") package var within = Duration.days(30)
+    @Parameter("only if a certificate expires within this time") package var within = Duration.days(30)
     @Parameter("only these, as kubeadm calls them (default all)") package var names: [String] = []
 
     package struct Output: Codable, Sendable {

@@ -7,7 +7,7 @@ import RunEngine
 /// revisions that are kept read their objects again, which they are made for. Source: etcd "Maintenance", space quota.
 struct CompactEtcd: Step {
     static let kind = "etcd.compact"
-    static let summary = "Drop old revisions when etcd is out of space; nothing else is reason enough"
+    static let summary = "Drop old revisions, only if etcd is out of space"
     static let stepClass = StepClass.guarded
     static let reversal = Reversal.irreversible(reason: "old revisions of keys are gone for good")
 

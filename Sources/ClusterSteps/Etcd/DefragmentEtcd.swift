@@ -9,7 +9,7 @@ package import RunEngine
 /// endpoint only, never `--cluster`, and with a limit of its own, for after etcdctl's 5 s the server goes on all the same.
 package struct DefragmentEtcd: Step {
     package static let kind = "etcd.defragment"
-    package static let summary = "Give the free pages of a member's database back to the file system, where it pays"
+    package static let summary = "Give the free pages of a member's database back to the file system, if it is worth it"
     package static let stepClass = StepClass.guarded
     package var traits: StepTraits { StepTraits(Self.stepClass, isDisruptive: true) }
 
@@ -18,8 +18,8 @@ package struct DefragmentEtcd: Step {
     package enum Role: String, ParameterValue, CaseIterable { case followers, leader }
 
     @Parameter("whose turn it is") package var role: Role
-    @Parameter("least gain in MiB") package var gain = 100
-    @Parameter("least gain in percent of the file") package var share = 20
+    @Parameter("minimum gain in MiB") package var gain = 100
+    @Parameter("minimum gain in percent of the file") package var share = 20
 
     package struct Output: Codable, Sendable {
         package let bytesBefore: UInt64

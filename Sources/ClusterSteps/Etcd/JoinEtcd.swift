@@ -8,7 +8,7 @@ import RunEngine
 /// 13261). What kubeadm writes when it joins is written here: the list as `member add` gave it.
 struct JoinEtcd: Step {
     static let kind = "etcd.join"
-    static let summary = "Start an added member from nothing, and wait until it has caught up"
+    static let summary = "Start an added member without data, and wait until it has caught up"
     static let stepClass = StepClass.guarded
     static let reversal = Reversal.undoable
 

@@ -11,7 +11,7 @@ package struct Confirm: Step {
 
     package init() {}
 
-    @Parameter("a word by which it is answered beforehand: --answer name=yes") package var name: String
+    @Parameter("the name for answering in advance: --answer name=yes") package var name: String
     @Parameter("what is asked") package var question: String
     @Parameter("how long to wait for the answer") package var timeout = Duration.minutes(15)
     /// Who answered yes beforehand; filled in when the plan is made.

@@ -16,11 +16,12 @@ struct EditLine: Step {
 
     @Parameter("a text file of the host, 64 KiB at most") var path: String
     @Parameter("the line to have; optional with state absent") var line: String?
-    @Parameter("the line to replace or take away; by default one that equals line") var match: String?
+    @Parameter("the line to replace or remove; by default one that equals line") var match: String?
     @Parameter("what match and insertAfter are: contained text, or a regular expression") var matching = Matching.text
     @Parameter("whether it must be present or absent") var state = Presence.present
     @Parameter("where a new line goes: after the last line it matches; else at the end") var insertAfter: String?
-    @Parameter("gets the new file as $1 before it takes its name; must end with 0", as: .script) var check: String?
+    @Parameter("gets the new file as $1 before it replaces the old one; must exit with 0", as: .script) var check:
+        String?
     @Parameter("true: the lines around it are not shown, since they may hold passwords") var secret = false
 
     struct Output: Codable, Sendable {

@@ -9,7 +9,7 @@ struct FetchFile: Step {
 
     @Parameter("where it is on the host") var path: String
     @Parameter("the end of its name in the run's folder out/; by default its own name") var `as`: String?
-    @Parameter("the most MiB it may have (1024 at most)") var limit = 16
+    @Parameter("its maximum size in MiB (up to 1024)") var limit = 16
 
     struct Output: Codable, Sendable {
         /// Within the folder of the run.

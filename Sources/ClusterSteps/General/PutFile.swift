@@ -23,8 +23,8 @@ package struct PutFile: Step {
     @Parameter("octal, in quotes: \"0644\"") package var mode: String?
     @Parameter("a user's name or number") package var owner: String?
     @Parameter("a group's name or number") package var group: String?
-    @Parameter("gets the new file as $1 before it takes its name; must end with 0", as: .script) package var check:
-        String?
+    @Parameter("gets the new file as $1 before it replaces the old one; must exit with 0", as: .script) package
+        var check: String?
     @Parameter("true: neither content nor differences are shown; needs from") package var secret = false
 
     package struct Output: Codable, Sendable {

@@ -17,7 +17,7 @@ struct RunShell: Step {
     @Parameter("read-only script: exit 0 when there is nothing to do (any more), 1 when there is", as: .script)
     var probe: String?
     @Parameter("rolls it back, and may be run twice", as: .script) var undo: String?
-    @Parameter("whose rights it has") var `as` = RemoteCommand.Privilege.root
+    @Parameter("the user it runs as") var `as` = RemoteCommand.Privilege.root
     @Parameter("how long to wait for its end") var timeout = Duration.minutes(5)
     @Parameter("true if it interrupts what the host serves", formerly: "takesHostAway") var disruptive = false
 

@@ -6,16 +6,16 @@ import RunEngine
 /// The script only reads. A host that does not answer meanwhile is asked on, until the time is up.
 struct WaitUntil: Step {
     static let kind = "wait.until"
-    static let summary = "Wait for an answer of a host"
+    static let summary = "Wait until a script succeeds on a host"
     static let stepClass = StepClass.read
 
-    @Parameter("a script that only reads; asked until it ends with 0", as: .script) var run: String
+    @Parameter("a script that only reads; repeated until it exits with 0", as: .script) var run: String
     @Parameter("its $1, $2, …") var arguments: [String] = []
-    @Parameter("what it must print, too, without blanks around it") var equals: String?
-    @Parameter("what is waited for, in words for people") var `for`: String?
-    @Parameter("the time between two questions") var every = Duration.seconds(5)
-    @Parameter("how long in all") var timeout = Duration.minutes(5)
-    @Parameter("whose rights it has") var `as` = RemoteCommand.Privilege.root
+    @Parameter("what it must also print, ignoring surrounding white space") var equals: String?
+    @Parameter("what it waits for, as plans show it") var `for`: String?
+    @Parameter("the time between two tries") var every = Duration.seconds(5)
+    @Parameter("how long to wait in total") var timeout = Duration.minutes(5)
+    @Parameter("the user it runs as") var `as` = RemoteCommand.Privilege.root
 
     struct Output: Codable, Sendable {
         /// The last answer, shortened.

@@ -18,7 +18,7 @@ struct ControlPlaneReadyGate: Gate {
     private static let leaseSeconds: Int64 = 20
     private static let parts = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"]
 
-    @Parameter("all of it has this version") var version: KubernetesVersion?
+    @Parameter("the version that all components must have") var version: KubernetesVersion?
 
     func facts(in cluster: Cluster) -> [FactRequest] {
         KubernetesAPI.facts(in: cluster)

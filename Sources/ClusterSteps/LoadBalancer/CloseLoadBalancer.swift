@@ -8,7 +8,7 @@ import RunEngine
 /// the API servers behind it are stopped all the same.
 struct CloseLoadBalancer: Step {
     static let kind = "loadBalancer.close"
-    static let summary = "Let no client through to the API servers"
+    static let summary = "Block all clients of the API servers"
     static let stepClass = StepClass.idempotent
     static let reversal = Reversal.undoable
 

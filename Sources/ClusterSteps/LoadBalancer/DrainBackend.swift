@@ -20,7 +20,7 @@ struct DrainBackend: Step {
     }
 
     @Parameter("API servers that must stay in service (2, or 1 of 2)") var others: Int?
-    @Parameter("how long requests may end before sessions are cut") var settle = Duration.seconds(5)
+    @Parameter("how long requests have to finish before sessions are closed") var settle = Duration.seconds(5)
     @Parameter("false: a load balancer without a control socket is skipped, with a remark") var required = true
 
     struct Output: Codable, Sendable {

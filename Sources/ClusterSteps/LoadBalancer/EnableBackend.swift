@@ -16,7 +16,7 @@ struct EnableBackend: Step {
 
     var subjects: [StepSubject] { [.thing("what a run left of it on load balancers")] }
 
-    @Parameter("how long it may take to serve, and then its check") var timeout = Duration.minutes(3)
+    @Parameter("how long to wait for the API server, and then for its health checks") var timeout = Duration.minutes(3)
     @Parameter("only where an earlier run left it out of service, and nothing else") var leftBehind = false
     @Parameter("false: a load balancer without a control socket is skipped, with a remark") var required = true
 

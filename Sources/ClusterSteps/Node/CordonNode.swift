@@ -4,7 +4,7 @@ import RunEngine
 /// `node.cordon`: no new pods are scheduled to the node.
 struct CordonNode: Step {
     static let kind = "node.cordon"
-    static let summary = "Take a node out of scheduling, marked as this run's doing"
+    static let summary = "Cordon a node, and note which run did it"
     static let stepClass = StepClass.idempotent
     static let reversal = Reversal.undoable
     var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, purpose: .preparation) }

@@ -9,7 +9,7 @@ import RunEngine
 struct CheckReachability: PreflightCheck {
     static let name = "reachability"
     static let title = "Connections between hosts"
-    static let summary = "Every port that it will need on other hosts, really dialled"
+    static let summary = "It can connect to every port that it needs on other hosts"
 
     func concerns(_ host: Host, in cluster: Cluster) -> Bool { true }
 

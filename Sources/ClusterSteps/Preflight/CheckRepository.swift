@@ -9,7 +9,7 @@ import RunEngine
 struct CheckRepository: PreflightCheck {
     static let name = "repository"
     static let title = "Package repository"
-    static let summary = "A living package repository that has the wanted version"
+    static let summary = "A working package repository has the wanted version"
 
     /// Lists older than this say little about what is available now.
     static let oldLists = 7

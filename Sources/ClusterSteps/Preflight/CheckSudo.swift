@@ -8,7 +8,7 @@ import RunEngine
 struct CheckSudo: PreflightCheck {
     static let name = "sudo"
     static let title = "Root"
-    static let summary = "Root is reached without a question, with all its rights"
+    static let summary = "The login user can become root without a prompt"
 
     func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(RootAccess(), on: target.name)] }
 

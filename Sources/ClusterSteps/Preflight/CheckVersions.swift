@@ -7,7 +7,7 @@ import RunEngine
 struct CheckVersions: PreflightCheck {
     static let name = "versions"
     static let title = "Versions"
-    static let summary = "Versions that go together, on a host and across hosts"
+    static let summary = "Compatible versions, on a host and across hosts"
     static let isLasting = true
 
     func facts(on target: StepTarget) -> [FactRequest] {

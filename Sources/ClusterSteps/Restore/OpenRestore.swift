@@ -8,13 +8,13 @@ import RunEngine
 /// will use. Identity is compared by cluster id, CA and the UID of kube-system, as far as both sides are known.
 struct OpenRestore: Step {
     static let kind = "restore.open"
-    static let summary = "Prove that a backup restores, and is of this cluster"
+    static let summary = "Prove that a backup can be restored and belongs to this cluster"
     static let stepClass = StepClass.read
 
     @Parameter("the backup's id") var backup: String
-    @Parameter("the cluster's id, typed by who wants this") var confirm: String?
+    @Parameter("the cluster's id, to confirm the restore") var confirm: String?
     @Parameter("age identity file on the controller, for an encrypted backup") var identity: String?
-    @Parameter("hosts left out (--without) that are known to be off, with commas") var poweredOff: String?
+    @Parameter("hosts left out (--without) that are known to be off, separated by commas") var poweredOff: String?
 
     /// An input that was not given is an empty text.
     private var key: String? { identity.flatMap { $0.isEmpty ? nil : $0 } }

@@ -8,7 +8,7 @@ struct StoppedGate: Gate {
     static let kind = "etcd.stopped"
     static let summary = "Every etcd and every API server is stopped, and stays so"
 
-    @Parameter("hosts that are off and are not asked, with commas") var poweredOff: String?
+    @Parameter("hosts that are off and are not asked, separated by commas") var poweredOff: String?
 
     /// Hosts that are to be asked.
     private func present(_ hosts: [Host]) -> [Host] {

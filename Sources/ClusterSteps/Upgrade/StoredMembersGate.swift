@@ -10,9 +10,9 @@ import RunEngine
 /// "Upgrade 3.5 to 3.6".
 struct StoredMembersGate: Gate {
     static let kind = "etcd.stored-members"
-    static let summary = "Where an upgrade brings etcd 3.6: this run's snapshots have the members as they are"
+    static let summary = "Where an upgrade brings etcd 3.6: the member list in this run's snapshots is correct"
 
-    @Parameter("of Kubernetes, where to") var version: KubernetesVersion
+    @Parameter("the Kubernetes version to upgrade to") var version: KubernetesVersion
 
     func facts(in cluster: Cluster) -> [FactRequest] {
         cluster.etcdHosts.map { FactRequest(EtcdStatus(pki: cluster.paths.pki), on: $0.name) }

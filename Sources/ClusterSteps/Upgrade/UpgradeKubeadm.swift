@@ -18,10 +18,10 @@ struct UpgradeKubeadm: Step {
     /// kubeadm waits up to 5 min for each of four components, and may have to take it all back.
     static let patience = Duration.seconds(1800)
 
-    @Parameter("the version to go to") var version: KubernetesVersion
+    @Parameter("the version to upgrade to") var version: KubernetesVersion
     @Parameter("false: certificates stay as they are") var renewCertificates = true
     @Parameter("folder with patches of manifests on every host, as kubeadm's --patches") var patches: String?
-    @Parameter("checks of kubeadm's own that may fail") var ignorePreflightErrors: [String] = []
+    @Parameter("kubeadm's own checks that may fail") var ignorePreflightErrors: [String] = []
 
     struct Output: Codable, Sendable {
         /// Of kubeadm before; empty when it was not known.

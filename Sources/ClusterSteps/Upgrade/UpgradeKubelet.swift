@@ -14,7 +14,7 @@ struct UpgradeKubelet: Step {
 
     static let names = ["kubelet", "kubectl"]
 
-    @Parameter("the version to go to") var version: KubernetesVersion
+    @Parameter("the version to upgrade to") var version: KubernetesVersion
 
     struct Output: Codable, Sendable {
         /// Versions of what was replaced, by package.

@@ -5,9 +5,9 @@ import RunEngine
 struct UpgradeReadyGate: Gate {
     static let kind = "upgrade.ready"
     static let summary =
-        "The running cluster may go to this version, and nothing in it is bound to stop the upgrade half-way"
+        "The cluster can be upgraded to this version, and nothing is known to stop the upgrade halfway"
 
-    @Parameter("where to") var version: KubernetesVersion
+    @Parameter("the version to upgrade to") var version: KubernetesVersion
     @Parameter("the value that node.drain will get") var deleteLocalData = false
     @Parameter("the value that node.drain will get") var allowUnmanaged = false
 

@@ -1,5 +1,6 @@
 import ClusterModel
 import Foundation
+import Manifests
 import RunEngine
 import TestSupport
 import Testing
@@ -81,6 +82,17 @@ struct ReferenceTests {
             )
         }
         for gate in plan.stages.flatMap({ $0.require + $0.gates }) { _ = try registry.gate(gate.kind, gate.parameters) }
+    }
+
+    @Test("defaults do not hide that a step was given nothing to do")
+    func nothingAsked() async throws {
+        let text =
+            "format: 1\nrunbook: r\nsummary: s\nstages: [{name: One, on: master1, steps: [{uses: service.ensure, with: {name: cron}}]}]\n"
+        let runbook = try RunbookLoader.load(Array(text.utf8), path: "r.yaml", catalogue: registry)
+        let refusal = await #expect(throws: OperatorMessage.self) {
+            try await EngineTrial(.sample(), registry: registry).plan(runbook)
+        }
+        #expect(refusal?.event.contains("set at least one of") == true)
     }
 
     @Test("a missing or ill-typed parameter is refused by its name")

@@ -14,7 +14,7 @@ struct EnsureService: Step {
     @Parameter("the unit; without a suffix a service") var name: String
     @Parameter("left as it is by default") var state: Activity?
     @Parameter("whether it is started at boot; left as it is by default") var enabled: Bool?
-    @Parameter("true: restarted once in this run, where it runs") var restart = false
+    @Parameter("true: restarted once in this run, where it runs") var restart: Bool?
     @Parameter("true if it interrupts what the host serves", formerly: "takesHostAway") var disruptive = false
 
     struct Output: Codable, Sendable {
@@ -59,7 +59,7 @@ struct EnsureService: Step {
         guard target.host != nil else { return .blocked(OperatorMessage(.invalidInput, "it is for hosts only")) }
         let found = try await facts.read(ServiceState(name), on: target.name)
         guard found.load != "not-found" else {
-            if state != .running, enabled != true, !restart { return .noop("there is no unit \(name)") }
+            if state != .running, enabled != true, restart != true { return .noop("there is no unit \(name)") }
             return .blocked(OperatorMessage(.refused, "there is no unit \(name)", state: "Nothing was changed"))
         }
         if let obstacle = obstacle(found) { return .blocked(obstacle) }
@@ -79,7 +79,7 @@ struct EnsureService: Step {
     }
 
     private func obstacle(_ found: ServiceState.Value) -> OperatorMessage? {
-        let isWanted = state == .running || enabled == true || restart
+        let isWanted = state == .running || enabled == true || restart == true
         if found.load == "masked" || found.file.hasPrefix("masked"), isWanted {
             return OperatorMessage(
                 .refused,
@@ -108,13 +108,13 @@ struct EnsureService: Step {
         var now = ""
         if state == .running, !found.isRunning { now = "start" }
         if state == .stopped, found.isRunning { now = "stop" }
-        if restart, found.isRunning { now = "restart" }
+        if restart == true, found.isRunning { now = "restart" }
         return (boot, now, [boot, now].filter { !$0.isEmpty })
     }
 
     func perform(_ context: StepContext) async throws -> Output {
         let wish = [
-            enabled.map { $0 ? "enable" : "disable" } ?? "", state?.rawValue ?? "", restart ? "restart" : "",
+            enabled.map { $0 ? "enable" : "disable" } ?? "", state?.rawValue ?? "", restart == true ? "restart" : "",
         ]
         let said = try await tell(wish, "main", context).split(separator: " ")
         return Output(wasRunning: said.first == "running", wasEnabled: said.last == "enabled")
@@ -131,7 +131,7 @@ struct EnsureService: Step {
         let isThere =
             (state == nil || (state == .running) == found.isRunning) && (enabled == nil || enabled == found.isEnabled)
         guard isThere else { return .notDone(detail: "\(name) is \(Self.displayName(found))") }
-        if restart { return .cannotTell(detail: "\(name) runs, but not whether it was restarted") }
+        if restart == true { return .cannotTell(detail: "\(name) runs, but not whether it was restarted") }
         // What was before is not known, so nothing is rolled back.
         let output = Output(wasRunning: found.isRunning, wasEnabled: found.isEnabled)
         return .done(output: output, detail: "\(name) is \(Self.displayName(found))")

@@ -12,6 +12,20 @@ struct PlanFormatTests {
         path: "Fixtures/plans/v1"
     )
 
+    @Test("a warning's reason keeps its remedy for readers of format 1, and is read back as two values")
+    func warning() throws {
+        let warning = PlannedStep.Outlook.warning(reason: "swap is on", next: "swapoff -a")
+        let written = try JSONValue(encoding: warning)
+        #expect(
+            written
+                == .object([
+                    "kind": .string("noop"), "warning": .bool(true), "reason": .string("swap is on. Next: swapoff -a"),
+                    "next": .string("swapoff -a"),
+                ])
+        )
+        #expect(try written.decode(PlannedStep.Outlook.self) == warning)
+    }
+
     /// A plan that has every form there is.
     private func sample() async throws -> Plan {
         var base = Cluster.sample(masters: 3, workers: 1, loadBalancers: 1)

@@ -13,7 +13,9 @@ extension PlannedStep.Outlook: Codable {
             let reason = try fields.decode(String.self, forKey: .reason)
             let isWarning = try fields.decodeIfPresent(Bool.self, forKey: .warning) ?? false
             let next = try fields.decodeIfPresent(String.self, forKey: .next)
-            self = isWarning ? .warning(reason: reason, next: next) : .noop(reason: reason)
+            // In format 1 the reason is the whole line, for readers that do not know `next`.
+            let finding = String(reason.dropLast("".followed(by: next).count))
+            self = isWarning ? .warning(reason: finding, next: next) : .noop(reason: reason)
         case .change: self = .change(try fields.decode([PlannedChange].self, forKey: .changes))
         case .unknown: self = .unknown(until: try fields.decode(String.self, forKey: .until))
         case .blocked: self = .blocked(try fields.decode(OperatorMessage.self, forKey: .message))
@@ -28,7 +30,7 @@ extension PlannedStep.Outlook: Codable {
             try fields.encode(reason, forKey: .reason)
         case .warning(let reason, let next):
             try fields.encode(Kind.noop, forKey: .kind)
-            try fields.encode(reason, forKey: .reason)
+            try fields.encode(reason.followed(by: next), forKey: .reason)
             try fields.encode(true, forKey: .warning)
             try fields.encodeIfPresent(next, forKey: .next)
         case .change(let changes):

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # A client of etcd that writes while something is done to it, and looks afterwards whether everything it was promised is there.
 
-# Numbered keys through the members of some masters, four a second; every acknowledged number goes to FILE.
+# Numbered keys through the members of some masters, over one connection each; every acknowledged number goes to FILE.
 command_write() { # FILE [MASTER…]: until it is told to stop
     local file=${1-} number=0 ask
     [[ -n $file ]] || fail "no file given" "lab write" "lab write /tmp/acknowledged master1 master3"
@@ -15,7 +15,8 @@ command_write() { # FILE [MASTER…]: until it is told to stop
         if etcdctl_of "$(rotated "$number" "${ask[@]}")" put "/lab/written/$number" "$number" >/dev/null 2>&1; then
             printf '%s\n' "$number" >>"$file"
         fi
-        sleep 0.25 # without a pause it takes a whole processor from the cluster
+        # Without a pause it takes a whole processor, which real Kubernetes needs most.
+        if [[ -n $LAB_KUBERNETES ]]; then sleep 0.25; else sleep 0.03; fi
     done
 }
 

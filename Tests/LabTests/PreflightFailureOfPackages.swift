@@ -54,12 +54,12 @@ extension PreflightFailure {
             ]
         ),
         Self(
-            "a key that is not there",
+            "a key that is missing",
             "repository",
             sources("[signed-by=/etc/apt/keyrings/kubernetes.gpg] https://pkgs.k8s.io/core:/stable:/v1.31/deb/ /"),
             finds: [
                 "worker1 preflight.repository BLOCKED: the key /etc/apt/keyrings/kubernetes.gpg, which packages are verified"
-                    + " with, is not there Next: curl -fsSL https://pkgs.k8s.io/core:/stable:/v1.31/deb/Release.key"
+                    + " with, is missing Next: curl -fsSL https://pkgs.k8s.io/core:/stable:/v1.31/deb/Release.key"
             ]
         ),
         Self(

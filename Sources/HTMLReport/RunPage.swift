@@ -78,6 +78,7 @@ package struct RunPage {
             let counted = try? reported.state[step.id]?.output?.decode(ReportAvailability.Output.self)
             if let counted { rows.append(("clients", counted.text)) }
         }
+        rows += reported.state.notes(of: plan, inDetail: true).map { ("result", $0) }
         rows.append(("by", reported.by))
         rows.append(("plan", reported.state.begin?.plan.text ?? ""))
         rows.append(("journal", "\(reported.records.count) records, chain verified"))

@@ -1,5 +1,6 @@
 package import ClusterModel
 import Journal
+import RunEngine
 
 /// Files that stand beside a runbook on the controller; the composition root provides it.
 package protocol RunbookFiles: Sendable {
@@ -25,4 +26,28 @@ func checkHostPath(_ value: JSONValue?, _ location: SourceLocation, _ kind: Stri
     let parts = path.split(separator: "/", omittingEmptySubsequences: false)
     guard path.hasPrefix("/"), !path.hasSuffix("/"), !parts.contains(".."), !path.utf8.contains(where: { $0 < 0x20 })
     else { throw refusal(location, kind, "'\(path)' is not an absolute path of a file without '..'") }
+}
+
+extension StepServices {
+    /// Adds the text of the file that a parameter names as `NAMEText`, so that the plan holds what was reviewed.
+    func embedding(
+        _ names: [String],
+        in parameters: [String: JSONValue],
+        at location: SourceLocation
+    ) throws -> [String: JSONValue] {
+        try names.reduce(into: parameters) { parameters, name in
+            guard let file = parameters[name]?.stringValue, !file.isEmpty else { return }
+            let files = try get((any RunbookFiles).self)
+            let path = try files.path(of: file, namedIn: location)
+            guard let text = String(validating: try files.read(path), as: UTF8.self), !text.words.isEmpty else {
+                throw OperatorMessage(
+                    .refused,
+                    at: path,
+                    "it is empty, or not UTF-8 text",
+                    state: "Nothing was changed"
+                )
+            }
+            parameters[name + "Text"] = .string(text.trimmingPrefix("\u{FEFF}").description.lines.asText)
+        }
+    }
 }

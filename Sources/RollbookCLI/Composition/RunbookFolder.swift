@@ -8,9 +8,8 @@ struct RunbookFolder: RunbookFiles {
 
     func path(of name: String, namedIn runbook: SourceLocation) throws -> String {
         if name.hasPrefix("/") { return name }
-        guard !runbook.file.hasSuffix(RunbookSource.builtInMark) else {
-            throw OperatorMessage(.invalidInput, at: runbook.file, "a runbook of the program has no files beside it")
-        }
+        // A shipped runbook gets file names from `--set`.
+        if runbook.file.hasSuffix(RunbookSource.builtInMark) { return surroundings.absolute(name) }
         let folder = surroundings.absolute(runbook.file).split(separator: "/").dropLast().joined(separator: "/")
         return "/\(folder)/\(name)"
     }

@@ -29,6 +29,7 @@ struct RunDetails {
             let counted = try? state[step.id]?.output?.decode(ReportAvailability.Output.self)
             if let counted { lines.append("  clients   \(counted.text)") }
         }
+        lines += state.notes(of: plan, inDetail: true).map { "  result    \($0)" }
         if let without = plan.without { lines.append("  without   \(without.map(\.text).joined(separator: ", "))") }
         if let torn = recorded.torn {
             lines.append("  note      \(torn.bytes) bytes of a torn last record are not counted")

@@ -1,6 +1,7 @@
 import BackupStore
 import ClusterModel
 import ClusterSteps
+import HTMLReport
 import Journal
 import RunEngine
 
@@ -38,6 +39,6 @@ enum RunSummary {
         }
         let copies = renewed.flatMap { host, output in output.copies.map { "\($0) on \(host)" } }
         if !copies.isEmpty { facts.append("old copies of admin.conf: \(copies.joined(separator: ", "))") }
-        return facts
+        return facts + state.notes(of: plan)
     }
 }

@@ -1,0 +1,55 @@
+import ClusterModel
+import RunEngine
+
+/// One value of a ConfigMap; empty if there is no such ConfigMap.
+struct ConfigMapText: ChangingFact {
+    static let name = "kubernetes.config-map"
+
+    let api: KubernetesAPI
+    var namespace = "kube-system"
+    let map: String
+    let key: String
+
+    /// What kubeadm writes manifests from, at every upgrade and join.
+    static func kubeadm(_ api: KubernetesAPI) -> Self {
+        Self(api: api, map: "kubeadm-config", key: "ClusterConfiguration")
+    }
+    /// The address and the authority that joining nodes are given.
+    static func clusterInfo(_ api: KubernetesAPI) -> Self {
+        Self(api: api, namespace: "kube-public", map: "cluster-info", key: "kubeconfig")
+    }
+
+    var command: RemoteCommand { api.command(Script.configMapText, with: [namespace, map, key]) }
+
+    func parse(_ answer: ProbeBatch.Answer) throws -> String {
+        _ = try KubernetesRows(answer)
+        return String(answer.text.dropLast("\nend\n".count))
+    }
+
+    func read(_ facts: any FactReader) async throws -> String { try await facts.read(self, on: api.master.name) }
+
+    /// Changes the value if it exists; fails if another client changed it meanwhile.
+    func update(in context: StepContext, _ change: (String) throws -> String) async throws {
+        let old = try await read(context.freshFacts())
+        guard !old.isEmpty, case let new = try change(old), new != old else { return }
+        let patch = [("test", old), ("replace", new)].map { ["op": $0, "path": "/data/\(key)", "value": $1] }
+        let text = String(decoding: CanonicalJSON.bytes(of: try JSONValue(encoding: patch)), as: UTF8.self)
+        try await api.kubectl(
+            ["-n", namespace, "patch", "configmap", map, "--type=json", "--patch-file=/dev/stdin"],
+            input: text,
+            in: context
+        )
+    }
+}
+
+extension KubernetesAPI {
+    /// Runs a kubectl command that is safe to repeat, and returns what it printed.
+    @discardableResult
+    func kubectl(_ arguments: [String], input: String? = nil, in context: StepContext) async throws -> String {
+        try await context.output(
+            of: command(Script.runKubectl, with: arguments, limit: .seconds(100)),
+            on: master,
+            input: input
+        )
+    }
+}

@@ -1,0 +1,96 @@
+import ClusterModel
+import RunEngine
+
+extension StepContext {
+    var cluster: Cluster { target.cluster }
+
+    /// Runs a command that is safe to repeat, by default on the step's host, and returns what it printed.
+    ///
+    /// - Throws: `stepFailed` with the last line of its standard error, unless it exits with 0.
+    @discardableResult
+    func output(
+        of command: RemoteCommand,
+        on host: Host? = nil,
+        input: String? = nil,
+        deadline: Duration = .minutes(2)
+    ) async throws -> String {
+        let result = try await connection(to: host ?? target.requiredHost).run(
+            command,
+            input: input.map { .secret(Secret($0.utf8)) } ?? .none,
+            limits: CommandLimits(deadline: deadline)
+        )
+        guard result.succeeded else {
+            let place = host.map { "on \($0.name): " } ?? ""
+            throw OperatorMessage(.stepFailed, place + result.errorOutput.lastLine)
+        }
+        guard !result.output.isTruncated else { throw OperatorMessage(.stepFailed, "the host's answer is too long") }
+        return result.output.text
+    }
+
+    /// Copies those of the files that exist from another host to the step's; they pass through the controller's memory only.
+    func copy(_ paths: [String], from source: Host) async throws {
+        let archive = try await output(of: RemoteCommand(Script.packFiles, paths), on: source)
+        try await output(of: RemoteCommand(Script.unpackFiles), input: archive)
+    }
+
+    /// Asks `problem` every second until it returns nil.
+    ///
+    /// - Throws: `stepFailed` with the last problem when `patience` is over.
+    func wait(
+        within patience: Duration,
+        next: String = "rollbook health",
+        for problem: () async throws -> String?
+    ) async throws {
+        let end = time.uptime + patience
+        while let problem = try await problem() {
+            guard time.uptime < end else {
+                throw OperatorMessage(.stepFailed, "after \(patience.brief): \(problem)", next: next)
+            }
+            progress(problem)
+            try await time.sleep(for: .seconds(1))
+        }
+    }
+}
+
+extension StepTarget {
+    /// The host, for steps that cannot run on the controller.
+    var requiredHost: Host {
+        get throws {
+            guard let host else { throw OperatorMessage(.invalidInput, "it is for hosts only") }
+            return host
+        }
+    }
+
+    /// The masters besides this host that were not left out.
+    var otherMasters: [Host] { present(cluster.hosts(in: .master)).filter { $0.name != name } }
+}
+
+extension Cluster {
+    var nodes: [Host] { hosts.filter { $0.has(.master) || $0.has(.worker) } }
+}
+
+extension OperatorMessage {
+    /// A refusal before any change; thrown in `decide`, it blocks the step.
+    static func refusal(_ event: String, next: String? = nil) -> Self {
+        Self(.refused, event, state: "Nothing was changed", next: next)
+    }
+}
+
+extension String {
+    /// Its lines, empty ones included, without the final newline.
+    var lines: [String] {
+        let all = split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map(String.init)
+        return all.last == "" ? all.dropLast() : all
+    }
+
+    var words: [String] { split(whereSeparator: \.isWhitespace).map(String.init) }
+
+    /// `ADDRESS:PORT`, with brackets around an IPv6 address.
+    func withPort(_ port: Int) -> String { contains(":") ? "[\(self)]:\(port)" : "\(self):\(port)" }
+}
+
+extension Sequence<String> {
+    /// A text of these lines.
+    var asText: String { map { $0 + "\n" }.joined() }
+    var listed: String { joined(separator: ", ") }
+}

@@ -62,6 +62,9 @@ package struct UTCMoment: Sendable, Hashable, Codable, Comparable, CustomStringC
     /// Months since year 0, equal for moments of one calendar month.
     package var month: Int64 { components.year * 12 + components.month - 1 }
 
+    /// `2026-11-20`.
+    package var date: String { String(description.prefix(10)) }
+
     package static func < (left: UTCMoment, right: UTCMoment) -> Bool { left.milliseconds < right.milliseconds }
 
     package init(from decoder: any Decoder) throws {

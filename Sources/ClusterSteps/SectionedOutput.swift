@@ -1,3 +1,4 @@
+import ClusterModel
 import RunEngine
 
 /// The output of a fact's script in sections, each headed by a line `[name]`.
@@ -25,6 +26,14 @@ struct SectionedOutput {
     init(complete answer: ProbeBatch.Answer) throws(IncompleteAnswer) {
         self.init(answer)
         _ = try lines("end")
+    }
+
+    /// Reads a complete output of a script that says on standard error why it failed.
+    init(succeeded answer: ProbeBatch.Answer) throws {
+        if answer.exitCode != 0, let reason = String(decoding: answer.errorOutput, as: UTF8.self).lines.last {
+            throw OperatorMessage.refusal(reason)
+        }
+        try self.init(complete: answer)
     }
 
     /// The lines of a section, without empty ones.

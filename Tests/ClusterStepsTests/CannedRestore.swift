@@ -23,6 +23,8 @@ struct CannedRestore: RestoreOutlook {
         self.special = special
     }
 
+    func newestGood() throws -> Manifest? { try backup(Self.id).manifest }
+
     func age(of moment: UTCMoment) -> Duration { .seconds(7 * 3600) }
 
     func backup(_ id: String) throws -> (manifest: Manifest, level: Int) {
@@ -95,6 +97,14 @@ struct CannedRestoreSource: RestoreSource {
     func prove(_ id: BackupID, identity: String?, _ time: any TimeSource) async throws -> VerificationReport {
         VerificationReport(id: id, reached: 3, findings: [], notes: [], restore: nil)
     }
+
+    func files(
+        _ paths: [String],
+        of host: HostName,
+        in id: BackupID,
+        identity: String?,
+        _ time: any TimeSource
+    ) -> [String: String] { [:] }
 
     func memberData(
         of id: BackupID,

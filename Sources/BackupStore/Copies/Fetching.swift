@@ -99,11 +99,21 @@ extension BackupStore {
         of id: BackupID,
         _ request: VerificationRequest
     ) async throws(BackupError) -> [String: [UInt8]] {
+        try await files(in: ControllerFiles.name, of: id, request) { _ in true }
+    }
+
+    /// The small files of one of a set's archives whose paths are wanted; none if the set has no such archive.
+    package func files(
+        in name: BackupFileName?,
+        of id: BackupID,
+        _ request: VerificationRequest,
+        where isWanted: @escaping (String) -> Bool
+    ) async throws(BackupError) -> [String: [UInt8]] {
         let manifest = try manifest(of: id).manifest
-        guard let archive = manifest.archives.first(where: { $0.file.name == ControllerFiles.name }) else { return [:] }
+        guard let archive = manifest.archives.first(where: { $0.file.name == name }) else { return [:] }
         let scratch = try beginStaging(request.scratch)
         defer { try? scratch.discard() }
         let content = ContentVerification(set: try published(id), scratch: scratch.directory, request: request)
-        return try await content.contents(of: archive) { _ in true }
+        return try await content.contents(of: archive, where: isWanted)
     }
 }

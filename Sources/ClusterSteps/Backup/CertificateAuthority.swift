@@ -28,3 +28,17 @@ struct CertificateAuthority: Fact {
 
     func bound(_ value: Value) throws -> JSONValue? { value.fingerprint.map { .string($0) } }
 }
+
+extension StepContext {
+    /// The cluster's CA, from the first master that has one.
+    func authority() async -> CertificateAuthority.Value? {
+        for host in target.present(cluster.hosts(in: .master)) {
+            if let found = try? await facts.read(CertificateAuthority(pki: cluster.paths.pki), on: host.name),
+                found.fingerprint != nil
+            {
+                return found
+            }
+        }
+        return nil
+    }
+}

@@ -56,7 +56,7 @@ struct OpenBackup: Step {
             etcd: health.recorded,
             degradations: health.degradations.map(\.description),
             unhealthy: health.degradations.compactMap(\.unhealthyHost?.text),
-            identity: ClusterIdentity(caFingerprint: await caFingerprint(context))
+            identity: ClusterIdentity(caFingerprint: await context.authority()?.fingerprint)
         )
     }
 
@@ -65,15 +65,6 @@ struct OpenBackup: Step {
         .notDone(detail: "opening a set again changes nothing")
     }
 
-    private func caFingerprint(_ context: StepContext) async -> String? {
-        for host in context.target.cluster.hosts(in: .master) {
-            let fact = CertificateAuthority(pki: context.target.cluster.paths.pki)
-            if let found = try? await context.facts.read(fact, on: host.name), let print = found.fingerprint {
-                return print
-            }
-        }
-        return nil
-    }
 }
 
 extension EtcdHealth {

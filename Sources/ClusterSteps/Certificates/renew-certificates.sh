@@ -1,23 +1,11 @@
 # $1 folder of certificates, $2 of kubeconfigs, then names as kubeadm has them.
 #
-# kubeadm ends with 0 also where it renewed nothing, for want of an authority's key or of the file. Authorities are not saved: they
-# do not change, and their keys are in as few places as can be.
+# kubeadm ends with 0 also where it renewed nothing, for want of an authority's key or of the file.
 . Certificates/renewal-folder.sh
 
 pki=$1 kubernetes=$2; shift 2
 fail() { printf '%s\n' "$1" >&2; exit 1; }
-(umask 077; mkdir -p "$own") || exit 1
-if [ ! -d "$saved" ]; then
-    rm -rf "$saved.new"; mkdir -p "$saved.new/pki/etcd" || exit 1
-    for f in admin super-admin controller-manager scheduler; do
-        [ ! -f "$kubernetes/$f.conf" ] || cp -p -- "$kubernetes/$f.conf" "$saved.new/" || exit 1
-    done
-    for f in apiserver apiserver-kubelet-client apiserver-etcd-client front-proxy-client \
-        etcd/server etcd/peer etcd/healthcheck-client; do
-        for e in crt key; do [ ! -f "$pki/$f.$e" ] || cp -p -- "$pki/$f.$e" "$saved.new/pki/$f.$e" || exit 1; done
-    done
-    find "$saved.new" -type f -exec sync {} + && mv -T -- "$saved.new" "$saved" && sync "$own" || exit 1
-fi
+save_certificates
 printf '%s\n' "$run" >"$own/unfinished" && sync "$own/unfinished" "$own" || exit 1
 folder=; [ "$pki" = /etc/kubernetes/pki ] || folder="--cert-dir=$pki"
 for name in "$@"; do

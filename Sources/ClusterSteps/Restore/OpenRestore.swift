@@ -123,7 +123,7 @@ struct OpenRestore: Step {
         try await lost.requirePoweredOff(said: poweredOff, restoring: backup, context)
         let source = try context.service((any RestoreSource).self)
         let id = try BackupID.input(backup)
-        let manifest = try source.manifest(of: id, ca: await context.caFingerprint())
+        let manifest = try source.manifest(of: id, ca: await context.authority()?.fingerprint)
         try source.requireSpace(toRestore: id, members: context.target.present(cluster.etcdHosts).count)
         context.progress("restoring in a scratch etcd")
         let report = try await source.prove(id, identity: key, context.time)
@@ -147,17 +147,6 @@ struct OpenRestore: Step {
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
         .notDone(detail: "a backup is simply verified again")
-    }
-}
-
-extension StepContext {
-    /// Of the cluster's CA, from the first master that tells.
-    func caFingerprint() async -> String? {
-        for host in target.present(target.cluster.hosts(in: .master)) {
-            let fact = CertificateAuthority(pki: target.cluster.paths.pki)
-            if let print = try? await facts.read(fact, on: host.name).fingerprint { return print }
-        }
-        return nil
     }
 }
 

@@ -7,6 +7,7 @@ package protocol RestoreOutlook: Sendable {
     ///
     /// - Throws: when there is no such set, or it cannot be relied on.
     func backup(_ id: String) throws -> (manifest: Manifest, level: Int)
+    func newestGood() throws -> Manifest?
     /// The age of something that began then.
     func age(of moment: UTCMoment) -> Duration
 }
@@ -19,6 +20,14 @@ package protocol RestoreSource: Sendable {
     func requireSpace(toRestore id: BackupID, members: Int) throws
     /// Restores the set in a scratch etcd: level 3.
     func prove(_ id: BackupID, identity: String?, _ time: any TimeSource) async throws -> VerificationReport
+    /// The texts of those of a host's files that the set has, by their absolute paths.
+    func files(
+        _ paths: [String],
+        of host: HostName,
+        in id: BackupID,
+        identity: String?,
+        _ time: any TimeSource
+    ) async throws -> [String: String]
     /// Makes the data directory of a member from the set's best snapshot.
     func memberData(
         of id: BackupID,
@@ -73,6 +82,20 @@ package struct RestoreWorkspace: RestoreSource {
         _ time: any TimeSource
     ) async throws -> PackedMember {
         try await store.restoredData(of: id, as: member, request(level: 3, identity: identity, time))
+    }
+
+    package func files(
+        _ paths: [String],
+        of host: HostName,
+        in id: BackupID,
+        identity: String?,
+        _ time: any TimeSource
+    ) async throws -> [String: String] {
+        let absolute: @Sendable (String) -> String = { "/" + $0.trimmingPrefix("./") }
+        let found = try await store.files(in: .archive(of: host), of: id, request(level: 2, identity: identity, time)) {
+            paths.contains(absolute($0))
+        }
+        return found.reduce(into: [:]) { $0[absolute($1.key)] = String(decoding: $1.value, as: UTF8.self) }
     }
 
     private func request(level: Int, identity: String?, _ time: any TimeSource) -> VerificationRequest {

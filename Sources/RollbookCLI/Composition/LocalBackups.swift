@@ -73,6 +73,10 @@ extension LocalBackups: RestoreOutlook {
         return (try store.manifest(of: known).manifest, try store.summary(of: known).level)
     }
 
+    func newestGood() throws -> Manifest? {
+        try existing()?.catalogue().newestGood.map { try backup($0.id.text).manifest }
+    }
+
     func age(of moment: UTCMoment) -> Duration { .seconds(max(0, time.now.seconds - moment.seconds)) }
 }
 

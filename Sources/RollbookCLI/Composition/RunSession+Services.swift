@@ -16,6 +16,7 @@ extension RunSession {
         views.add(local as any RestoreOutlook)
         if let kept = KeptDatabases(local) { views.add(kept as any DatabaseHistory) }
         views.add(RunbookFolder(surroundings: surroundings) as any RunbookFiles)
+        views.add(surroundings.time as any TimeSource)
         views.add(person as any Attendance)
         return views
     }

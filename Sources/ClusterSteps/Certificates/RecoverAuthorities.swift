@@ -1,0 +1,59 @@
+import ClusterModel
+import RunEngine
+
+/// `certificates.recover-authorities`: replaces a master's expired or damaged authorities.
+///
+/// Another master's good one is copied. Without one, a new certificate is made for the same key and name, so that whatever that key signed
+/// and is still valid keeps working. Masters take turns, so only the first makes one.
+struct RecoverAuthorities: RepeatableStep {
+    static let kind = "certificates.recover-authorities"
+    static let summary = "Replace a master's expired or damaged authorities"
+    static let stepClass = StepClass.idempotent
+    var subjects: [StepSubject] { [.thing("damaged certificates")] }
+
+    func facts(on target: StepTarget) -> [FactRequest] { target.certificateFacts }
+
+    private func repairs(
+        _ facts: any FactReader,
+        on target: StepTarget
+    ) async throws -> [(name: String, problem: String, source: Host?)] {
+        let now = try facts.now
+        let broken = try await facts.certificates(on: target.name).authorities.filter { $0.problem(at: now) != nil }
+        guard !broken.isEmpty else { return [] }
+        let others = await SharedReading(facts, of: target.otherMasters) { _ in PKIState(facts.cluster.paths) }.known
+        return try broken.map { authority in
+            let problem = authority.problem(at: now) ?? ""
+            let source = others.first { $0.value[authority.name].map { $0.problem(at: now) == nil } ?? false }?.host
+            guard source != nil || authority.condition == .sound else {
+                throw OperatorMessage.refusal(
+                    "\(problem), and no master has a good copy or its key",
+                    next: "put a valid \(authority.path) on one master"
+                )
+            }
+            return (authority.name, problem, source)
+        }
+    }
+
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        let changes = try await repairs(facts, on: target).map { _, problem, source in
+            PlannedChange(
+                "the authority \(problem): "
+                    + (source.map { "copy that of \($0.name)" } ?? "install a new one with the same key, for ten years")
+            )
+        }
+        return changes.isEmpty ? .noop("its authorities are valid") : .change(changes)
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote {
+        let paths = context.cluster.paths
+        let repairs = try await repairs(context.facts, on: context.target)
+        for (name, _, source) in repairs {
+            try await context.output(
+                of: paths.command(Script.recoverAuthority, [context.run.text, name, source == nil ? "new" : "copy"])
+            )
+            if let source { try await context.copy(["key", "crt"].map { "\(paths.pki)/\(name).\($0)" }, from: source) }
+        }
+        let isNew = repairs.contains { $0.name == "ca" && $0.source == nil }
+        return StepNote(isNew ? "ca.crt is new: hand out kubeconfigs again, and restart pods that use the API" : nil)
+    }
+}

@@ -1,0 +1,55 @@
+import ClusterModel
+import RunEngine
+import BackupStore
+
+/// `certificates.restore`: takes a master's damaged certificates from the newest good backup.
+///
+/// They may have expired, but they have the names that a new one needs; and a lost authority is nowhere else.
+struct RestoreCertificates: RepeatableStep {
+    static let kind = "certificates.restore"
+    static let summary = "Take damaged certificates and their keys from the newest good backup"
+    static let stepClass = StepClass.idempotent
+    var subjects: [StepSubject] { [.thing("damaged certificates")] }
+
+    @Parameter("the age identity file on the controller, for an encrypted backup") var identity = ""
+
+    func facts(on target: StepTarget) -> [FactRequest] { target.certificateFacts }
+
+    private func damaged(_ state: PKIState.Value) -> [String] {
+        (state.authorities + state.leaves).filter(\.isDamaged).flatMap {
+            $0.path.hasSuffix(".crt") ? [$0.path, $0.path.dropLast(3) + "key"] : [$0.path]
+        }
+    }
+
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        let paths = damaged(try await facts.certificates(on: target.name))
+        guard !paths.isEmpty else { return .noop("no file is damaged") }
+        guard let backup = try facts.view((any RestoreOutlook).self).newestGood() else {
+            return .warning("there is no backup to take \(paths.listed) from")
+        }
+        guard backup.archives.allSatisfy({ $0.file.encryption == .none }) || !identity.isEmpty else {
+            return .warning("backup \(backup.id) is encrypted, and is not used", next: "--set identity=FILE")
+        }
+        return .change([PlannedChange("take \(paths.listed) from backup \(backup.id)")])
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote {
+        guard let backup = try context.service((any RestoreOutlook).self).newestGood() else { return StepNote() }
+        let source = try context.service((any RestoreSource).self)
+        // A backup from before a CA rotation would bring the old authority back.
+        guard (try? source.manifest(of: backup.id, ca: await context.authority()?.fingerprint)) != nil else {
+            return StepNote("backup \(backup.id) has another CA, and was not used")
+        }
+        let paths = damaged(try await context.facts.certificates(on: context.target.name))
+        let files = try await source.files(
+            paths,
+            of: context.target.name,
+            in: backup.id,
+            identity: identity.isEmpty ? nil : identity,
+            context.time
+        )
+        try await context.stage(files.filter { !$0.value.isEmpty })
+        try await context.output(of: RemoteCommand(Script.putStagedFiles, [context.changeName]))
+        return StepNote()
+    }
+}

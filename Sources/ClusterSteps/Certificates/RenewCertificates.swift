@@ -24,10 +24,6 @@ package struct RenewCertificates: Step {
         package let copies: [String]
     }
 
-    private static let components = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"]
-    /// How long an API server may take to serve.
-    private static let patience = Duration.seconds(300)
-
     private static func certificates(_ host: Host, _ cluster: Cluster) -> HostCertificates {
         HostCertificates(paths: cluster.paths, address: host.clusterAddress)
     }
@@ -82,16 +78,8 @@ package struct RenewCertificates: Step {
         let before = try await context.facts.read(Self.certificates(master, context.target.cluster), on: master.name)
         context.progress("renews its certificates")
         let renewal = RenewalScript.renewal(names, in: paths, run: context.run.text)
-        try await run(renewal, part: "renew", within: .seconds(120), context)
-        for component in Self.components {
-            context.progress("restarts \(component)")
-            let restart = StaticPodRestart.command(component, in: paths.kubernetes)
-            let said = try await run(restart, part: component, within: StaticPodRestart.patience, context)
-            // Without a manifest it does not run on this host, as an etcd on hosts of its own.
-            guard !said.contains("no manifest") else { continue }
-            if component == "etcd" { _ = try await StartEtcd.waitForLeader(context) }
-            if component == "kube-apiserver" { try await context.proveAPIServer(of: master, within: Self.patience) }
-        }
+        try await context.guarded(renewal, part: "renew", deadline: .seconds(120), state: Self.kept(context))
+        try await context.restart(StaticPodRestart.components, state: Self.kept(context))
         let now = try await context.freshFacts().read(
             Self.certificates(master, context.target.cluster),
             on: master.name
@@ -104,25 +92,18 @@ package struct RenewCertificates: Step {
                 next: old.remedy
             )
         }
-        try await run(RenewalScript.end(of: context.run.text), part: "end", within: .seconds(60), context)
+        try await context.guarded(
+            RenewalScript.end(of: context.run.text),
+            part: "end",
+            deadline: .seconds(60),
+            state: Self.kept(context)
+        )
         let left = (before.copies ?? []).filter { $0 != RenewalOutlook.ownCopy }
         return Output(firstEnd: try RenewalOutlook(now, paths, names: [], limit: within).firstEnd, copies: left)
     }
 
-    @discardableResult
-    private func run(
-        _ command: RemoteCommand,
-        part: String,
-        within deadline: Duration,
-        _ context: StepContext
-    ) async throws -> String {
-        let outcome = try await context.guarded(
-            command,
-            part: part,
-            deadline: deadline,
-            state: "Its previous certificates are in /var/lib/rollbook-host/certificates/\(context.run)"
-        )
-        return outcome.text
+    private static func kept(_ context: StepContext) -> String {
+        "Its previous certificates are in /var/lib/rollbook-host/certificates/\(context.run)"
     }
 
     package func probe(_ context: StepContext) async throws -> Probe<Output> {

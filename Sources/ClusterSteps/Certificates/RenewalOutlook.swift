@@ -77,14 +77,17 @@ struct RenewalOutlook {
     /// Why nothing must be renewed as things are.
     var obstacle: OperatorMessage? {
         if let broken = wanted.first(where: { $0.certificate.notAfter == nil }) {
-            return refused("\(broken.certificate.path) cannot be read as a certificate", "rollbook plan preflight")
+            return refused(
+                "\(broken.certificate.path) cannot be read as a certificate",
+                "rollbook run certificates-recover"
+            )
         }
         let unsigned = wanted.filter { !found.authorities.contains($0.managed.authority) }
         if let first = unsigned.first {
             let names = unsigned.map(\.managed.name).joined(separator: ", ")
             return refused(
                 "the key of the authority \(first.managed.authority) is not on this host (external CA), so kubeadm cannot renew \(names)",
-                "kubeadm certs generate-csr --cert-dir /root/requests --kubeconfig-dir /root/requests, and have them signed where the key is"
+                "rollbook run certificates-request --set folder=requests"
             )
         }
         for authority in Set(wanted.map(\.managed.authority)).sorted() {
@@ -95,7 +98,7 @@ struct RenewalOutlook {
             guard end <= found.now else { continue }
             return refused(
                 "the authority \(path) ended on \(Self.date(end)): no client would accept what it signs",
-                "a new authority: kubernetes.io, Manual Rotation of CA Certificates"
+                "rollbook run certificates-recover"
             )
         }
         return nil

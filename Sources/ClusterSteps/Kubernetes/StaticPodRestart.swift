@@ -6,6 +6,9 @@ import RunEngine
 /// pod, nor does `kubectl delete pod`. And unlike a manifest that is moved away for a while, one that is replaced by a rename is there at
 /// every moment: wherever this is cut off, the kubelet runs the pod.
 enum StaticPodRestart {
+    /// In the order in which they need each other.
+    static let components = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"]
+
     static func command(_ component: String, in kubernetes: String) -> RemoteCommand {
         RemoteCommand(Script.staticPodRestart, [kubernetes, component])
     }

@@ -29,3 +29,18 @@ struct RunbookFolder: RunbookFiles {
         return Array(data)
     }
 }
+
+extension RunbookFolder: OperatorFiles {
+    func write(_ text: String, to path: String) throws {
+        let file = URL(filePath: path)
+        do {
+            try FileManager.default.createDirectory(
+                at: file.deletingLastPathComponent(),
+                withIntermediateDirectories: true
+            )
+            try Data(text.utf8).write(to: file, options: .atomic)
+        } catch {
+            throw OperatorMessage(.storage, at: path, "it cannot be written")
+        }
+    }
+}

@@ -1,0 +1,18 @@
+import ClusterModel
+import RunEngine
+
+extension StepContext {
+    /// Restarts static pods of the step's master one by one, each when the one before works.
+    func restart(_ components: [String], state: String? = nil) async throws {
+        for component in components {
+            progress("restarts \(component)")
+            let restart = StaticPodRestart.command(component, in: cluster.paths.kubernetes)
+            let said = try await guarded(restart, part: component, deadline: StaticPodRestart.patience, state: state)
+                .text
+            // Without a manifest it does not run on this host, like an external etcd.
+            guard !said.contains("no manifest") else { continue }
+            if component == "etcd" { _ = try await StartEtcd.waitForLeader(self) }
+            if component == "kube-apiserver" { try await proveAPIServer(of: target.requiredHost, within: .minutes(5)) }
+        }
+    }
+}

@@ -24,6 +24,7 @@ stages:
       - { uses: preflight.ready, with: { checks: [time] } }
       - controlplane.ready
       - etcd.quorum
+      - ca.settled
 
   - name: Watch what clients notice
     purpose: preparation

@@ -38,6 +38,7 @@ stages:
       - { uses: upgrade.ready, with: { version: "${inputs.version}", deleteLocalData: "${inputs.deleteLocalData}", allowUnmanaged: "${inputs.allowUnmanaged}" } }
       - etcd.healthy
       - { uses: preflight.ready, with: { checks: [certificates, disk, identity, packages, time] } }
+      - ca.settled
 
   # The only way back if everything else fails.
   - name: Backup before any change

@@ -49,6 +49,7 @@ package enum StepCatalogue {
         RestoreCertificates.self,
         RestoreEtcdData.self,
         RetainBackups.self,
+        RotateAuthorities.self,
         RunShell.self,
         SaveEtcdSnapshot.self,
         SetClock.self,
@@ -64,6 +65,8 @@ package enum StepCatalogue {
     ]
 
     static let gates: [any Gate.Type] = [
+        AuthorityFollowedGate.self,
+        AuthoritySettledGate.self,
         ControlPlaneReadyGate.self,
         EtcdHealthyGate.self,
         EtcdQuorumGate.self,
@@ -148,10 +151,12 @@ package enum StepCatalogue {
             MachineIdentity(),
             NameResolution(paths: paths),
             OperatingSystem(),
+            PKIState(paths),
             PackageSources(),
             PackageState(),
             PortListeners(),
             RootAccess(),
+            RotationState(paths),
             ServiceState("kubelet"),
             StaticPods(api),
             SwapState(),

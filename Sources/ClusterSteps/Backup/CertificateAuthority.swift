@@ -11,6 +11,8 @@ struct CertificateAuthority: Fact {
     struct Value: Codable, Sendable, Hashable {
         /// SHA-256 (hex) of the public key (SPKI, DER), as kubeadm's discovery hash; nil when there is no CA file.
         let fingerprint: String?
+        /// Those of the authorities that rotations have replaced; nil for none.
+        var retired: [String]?
     }
 
     var command: RemoteCommand {
@@ -23,7 +25,11 @@ struct CertificateAuthority: Fact {
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         let word = answer.text.split(whereSeparator: { $0 == " " || $0 == "\n" }).first.map(String.init) ?? ""
         let ofNothing = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
-        return Value(fingerprint: word.count == 64 && word != ofNothing ? word : nil)
+        let retired = answer.text.lines.dropFirst().compactMap(\.words.first)
+        return Value(
+            fingerprint: word.count == 64 && word != ofNothing ? word : nil,
+            retired: retired.isEmpty ? nil : retired
+        )
     }
 
     func bound(_ value: Value) throws -> JSONValue? { value.fingerprint.map { .string($0) } }

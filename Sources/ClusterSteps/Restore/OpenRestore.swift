@@ -123,7 +123,12 @@ struct OpenRestore: Step {
         try await lost.requirePoweredOff(said: poweredOff, restoring: backup, context)
         let source = try context.service((any RestoreSource).self)
         let id = try BackupID.input(backup)
-        let manifest = try source.manifest(of: id, ca: await context.authority()?.fingerprint)
+        let authority = await context.authority()
+        let own = try source.manifest(of: id, ca: nil).identity.caFingerprint
+        let manifest = try source.manifest(
+            of: id,
+            ca: authority?.retired?.first { $0 == own } ?? authority?.fingerprint
+        )
         try source.requireSpace(toRestore: id, members: context.target.present(cluster.etcdHosts).count)
         context.progress("restoring in a scratch etcd")
         let report = try await source.prove(id, identity: key, context.time)

@@ -1,0 +1,62 @@
+import ClusterModel
+import RunEngine
+
+/// `ca.followed`: nothing that can be seen from the cluster still depends on the old authority.
+struct AuthorityFollowedGate: Gate {
+    static let kind = "ca.followed"
+    static let summary = "Namespaces, pods, webhooks and kubeconfigs know the new authority"
+
+    @Parameter("true: list those that have not followed, and go on") var force = false
+
+    func facts(in cluster: Cluster) -> [FactRequest] {
+        KubernetesAPI.facts(in: cluster) + cluster.nodes.map { FactRequest(RotationState(cluster.paths), on: $0.name) }
+    }
+
+    func evaluate(_ facts: any FactReader) async throws -> GateVerdict {
+        let (nodes, paths) = (facts.cluster.nodes, facts.cluster.paths)
+        var phases: [RotationPhase?] = []
+        for node in nodes { phases.append(try await facts.read(RotationState(paths), on: node.name)) }
+        if phases.contains(.drop) { return .open(detail: "the old authorities are being dropped already", remarks: []) }
+        let late = zip(nodes, phases).filter { $1 ?? .create < .issue }.map(\.0.name.text)
+        guard late.isEmpty else {
+            return .refused(.refusal("no new authority is in use on \(late.listed)", next: "rollbook run ca-rotate"))
+        }
+        let api = try await KubernetesAPI.chosen(facts)
+        var behind = try await facts.read(ClusterNodes(api), on: api.master.name).nodes
+            .filter { node in
+                !nodes.contains { $0.isCalled(node.name) || node.addresses.contains(where: $0.hasAddress) }
+            }
+            .map { "node \($0.name) is not in the inventory" }
+        behind += try await facts.read(
+            Stragglers(command: api.listing(Script.clusterStragglers, with: [paths.pki])),
+            on: api.master.name
+        )
+        for node in nodes {
+            behind += try await facts.read(Stragglers(command: paths.command(Script.hostStragglers)), on: node.name).map
+            { "\(node.name): \($0)" }
+        }
+        guard behind.isEmpty || force else {
+            return .refused(
+                .refusal(
+                    "these may know only the old authority: \(behind.joined(separator: "; "))",
+                    next: "restart or update them; --set force=true goes on without them"
+                )
+            )
+        }
+        return .open(
+            detail: "all \(nodes.count) nodes use the new authority",
+            remarks: behind + ["kubeconfigs outside the nodes cannot be checked"]
+        )
+    }
+}
+
+/// What has not followed, grouped by kind.
+struct Stragglers: ChangingFact {
+    static let name = "ca.stragglers"
+    let command: RemoteCommand
+
+    func parse(_ answer: ProbeBatch.Answer) throws -> [String] {
+        Dictionary(grouping: try KubernetesRows(answer).about("behind", columns: 2)) { $0[0] }
+            .map { kind, rows in "\(kind): \(Set(rows.map { $0[1] }).sorted().listed)" }.sorted()
+    }
+}

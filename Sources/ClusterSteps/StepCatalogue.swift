@@ -5,6 +5,7 @@ package import RunEngine
 package enum StepCatalogue {
     static let steps: [any Step.Type] = [
         AddEtcdMember.self,
+        ApplySettings.self,
         CloseLoadBalancer.self,
         CollectFiles.self,
         CollectResources.self,
@@ -38,6 +39,7 @@ package enum StepCatalogue {
         PublishBackup.self,
         PutFile.self,
         RebootHost.self,
+        RecordSettings.self,
         RecoverAuthorities.self,
         RecoverCertificates.self,
         RecoverKubelet.self,

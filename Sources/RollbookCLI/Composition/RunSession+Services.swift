@@ -17,6 +17,7 @@ extension RunSession {
         if let kept = KeptDatabases(local) { views.add(kept as any DatabaseHistory) }
         views.add(RunbookFolder(surroundings: surroundings) as any RunbookFiles)
         views.add(surroundings.time as any TimeSource)
+        views.add(RunbookFolder(surroundings: surroundings) as any SettingsFiles)
         views.add(person as any Attendance)
         return views
     }

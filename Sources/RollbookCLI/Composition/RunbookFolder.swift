@@ -1,3 +1,4 @@
+import Manifests
 import ClusterModel
 import ClusterSteps
 import FoundationEssentials
@@ -42,5 +43,11 @@ extension RunbookFolder: OperatorFiles {
         } catch {
             throw OperatorMessage(.storage, at: path, "it cannot be written")
         }
+    }
+}
+
+extension RunbookFolder: SettingsFiles {
+    func settings(at path: String) throws -> ControlPlaneSettings {
+        try SettingsLoader.load(ManifestFile.read(path), path: path)
     }
 }

@@ -1,0 +1,108 @@
+package import ClusterModel
+import RunEngine
+
+/// Reads a file of settings on the controller; the composition root provides it.
+package protocol SettingsFiles: Sendable {
+    func settings(at path: String) throws -> ControlPlaneSettings
+}
+
+/// `controlplane.settings`: gives a master's components the wanted flags, volumes and files, or leaves them as they were.
+struct ApplySettings: RepeatableStep {
+    static let kind = "controlplane.settings"
+    static let summary = "Apply a file of settings to a master, and roll back if it does not serve"
+    static let stepClass = StepClass.guarded
+    static let reversal = Reversal.irreversible(
+        reason: "masters restart one at a time only; run control-plane-settings with the old values"
+    )
+    var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true) }
+
+    @Parameter("the file of settings on the controller") var file: String
+    @Parameter("how long a component may take to serve, once the old one has stopped") var timeout = Duration.minutes(1)
+    /// Filled in when the plan is made.
+    var settings: ControlPlaneSettings?
+
+    static func completed(
+        _ parameters: [String: JSONValue],
+        at location: SourceLocation,
+        _ views: StepServices
+    ) throws -> [String: JSONValue] {
+        let path = try views.get((any RunbookFiles).self).path(
+            of: parameters["file"]?.stringValue ?? "",
+            namedIn: location
+        )
+        let settings = try views.get((any SettingsFiles).self).settings(at: path)
+        return parameters.merging(["settings": try JSONValue(encoding: settings)]) { $1 }
+    }
+
+    private var parts: [ControlPlaneSettings.Part] { settings?.parts ?? [] }
+
+    private func files(_ paths: ClusterPaths) -> FileTexts {
+        FileTexts(parts.flatMap { [$0.component.manifest(in: paths)] + $0.files.keys.sorted() })
+    }
+
+    func facts(on target: StepTarget) -> [FactRequest] {
+        [
+            FactRequest(files(target.cluster.paths), on: target.name),
+            FactRequest(ControlPlanePods(paths: target.cluster.paths), on: target.name),
+        ]
+    }
+
+    /// All files of the components that change.
+    private func wanted(_ live: [String: String], _ paths: ClusterPaths) throws -> [String: String] {
+        try parts.reduce(into: [:]) { all, part in
+            let path = part.component.manifest(in: paths)
+            guard let manifest = live[path] else { throw OperatorMessage.refusal("there is no \(path)") }
+            let own = part.files.merging([path: try part.applied(toManifest: manifest)]) { $1 }
+            if own.contains(where: { live[$0.key] != $0.value }) { all.merge(own) { $1 } }
+        }
+    }
+
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        let paths = facts.cluster.paths
+        let live = try await facts.read(files(paths), on: target.name)
+        let wanted = try wanted(live, paths)
+        guard !wanted.isEmpty else { return .noop("it has these settings") }
+        if let obstacle = try await facts.read(ControlPlanePods(paths: paths), on: target.name).obstacle(in: paths) {
+            return .blocked(obstacle)
+        }
+        let restarted = parts.map(\.component).filter { wanted[$0.manifest(in: paths)] != nil }.map(\.program)
+        return .change(
+            FileTexts.changes(from: live, to: wanted) + [
+                PlannedChange("restart \(restarted.listed); roll back if that fails")
+            ]
+        )
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote {
+        let live = try await context.facts.read(files(context.cluster.paths), on: context.target.name)
+        try await context.changeControlPlane(wanted(live, context.cluster.paths), within: timeout)
+        return StepNote()
+    }
+}
+
+extension StepContext {
+    /// Replaces files of a master, and restarts the components whose manifests are among them.
+    ///
+    /// The master rolls back without the controller. After a rollback it gets its clients again, and the step fails.
+    func changeControlPlane(_ files: [String: String], within timeout: Duration) async throws {
+        let master = try target.requiredHost
+        try await stage(files)
+        let change = KubernetesAPI(on: master, in: cluster).command(
+            Script.changeControlPlane,
+            with: [changeName, String(timeout.components.seconds)],
+            limit: .seconds(3)
+        )
+        let outcome = try await guardedOutcome(change, deadline: (timeout + .minutes(2)) * 4) { $0.isEmpty ? nil : $0 }
+        guard outcome.exitCode != 0 else { return try await proveAPIServer(of: master, within: .minutes(2)) }
+        let serves = (try? await proveAPIServer(of: master, within: .minutes(2))) != nil
+        if serves { _ = try await BalancerRelease.release(heldBy: run.text, on: [], self) }
+        throw OperatorMessage(
+            .stepFailed,
+            outcome.reason,
+            state: serves
+                ? "It serves again; masters after it were not touched"
+                : "It does not serve, and stays out of the load balancers",
+            next: "rollbook abandon \(run), fix the cause, and run it again"
+        )
+    }
+}

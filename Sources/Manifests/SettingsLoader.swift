@@ -1,0 +1,97 @@
+package import ClusterModel
+
+/// Reads files of control plane settings, format 1; the format is specified in Docs/Settings.md.
+package enum SettingsLoader {
+    /// Flags that say which host or which data a component is; one value for all masters would break the cluster.
+    private static let ofOneHost: Set = [
+        "advertise-address", "advertise-client-urls", "data-dir", "force-new-cluster", "initial-advertise-peer-urls",
+        "initial-cluster",
+        "listen-client-urls", "listen-peer-urls", "name", "wal-dir",
+    ]
+
+    /// Reads the bytes of a file; all its problems are in the error.
+    package static func load(_ bytes: [UInt8], path: String) throws(InvalidManifest) -> ControlPlaneSettings {
+        let log = ProblemLog(SourceText(bytes, path: path))
+        var parts: [ControlPlaneSettings.Part] = []
+        if let top = topSection(log), checkFormat(top) {
+            parts = ControlPlaneSettings.Component.allCases.compactMap { component in
+                top.section(component.rawValue).map { part(component, $0) }
+            }
+            top.finish()
+        }
+        guard !log.hasErrors else { throw InvalidManifest(diagnostics: log.sorted) }
+        return ControlPlaneSettings(parts: parts)
+    }
+
+    private static func part(
+        _ component: ControlPlaneSettings.Component,
+        _ section: Section
+    ) -> ControlPlaneSettings.Part {
+        let log = section.log
+        var part = ControlPlaneSettings.Part(component)
+        for entry in section.section("flags")?.allEntries() ?? [] {
+            check(flag: entry.key, at: entry.keyMark, log)
+            guard case .scalar(let text, _) = entry.value.content, !entry.value.isNothing,
+                !text.contains(where: \.isNewline)
+            else {
+                log.error(
+                    "'\(entry.key)' expects a value on one line",
+                    at: entry.value.mark,
+                    suggestion: "separate several with commas"
+                )
+                continue
+            }
+            part.flags[entry.key] = text
+        }
+        for flag in section.strings("remove") {
+            check(flag: flag.value, at: flag.mark, log)
+            if part.flags[flag.value] != nil { log.error("'\(flag.value)' is both set and removed", at: flag.mark) }
+            part.removedFlags.append(flag.value)
+        }
+        for entry in section.section("files")?.allEntries() ?? []
+        where isHostPath(Located(value: entry.key, mark: entry.keyMark), section.name("files"), log: log) {
+            part.files[entry.key] = log.string(entry.value, entry.key)?.value
+        }
+        // kubeadm has no extra volumes for etcd, and would drop them at the next upgrade.
+        if component != .etcd {
+            part.volumes = section.list("volumes").compactMap {
+                Section($0, path: section.name("volumes"), log: log).map(volume)
+            }
+        }
+        section.finish()
+        return part
+    }
+
+    private static func check(flag: String, at mark: Mark, _ log: ProblemLog) {
+        if !isSafeName(flag) {
+            log.error(
+                "'\(flag.shortened)' is not a valid flag name",
+                at: mark,
+                suggestion: "write it without dashes in front"
+            )
+        }
+        if ofOneHost.contains(flag) {
+            log.error("'\(flag)' belongs to one master, and cannot be set for all", at: mark)
+        }
+    }
+
+    private static func volume(_ section: Section) -> ControlPlaneSettings.Volume {
+        func path(_ key: String, required: Bool) -> String? {
+            section.string(key, required: required).flatMap {
+                isHostPath($0, section.name(key), log: section.log) ? $0.value : nil
+            }
+        }
+        var volume = ControlPlaneSettings.Volume()
+        if let name = section.string("name", required: true) {
+            if !isSafeName(name.value) {
+                section.log.error("'\(name.value.shortened)' is not a valid volume name", at: name.mark)
+            }
+            volume.name = name.value
+        }
+        volume.hostPath = path("hostPath", required: true) ?? ""
+        volume.mountPath = path("mountPath", required: false) ?? volume.hostPath
+        volume.readOnly = section.boolean("readOnly")?.value ?? true
+        section.finish()
+        return volume
+    }
+}

@@ -41,6 +41,13 @@ stages:
       - uses: etcd.prepare-data
         with: { backup: "${inputs.backup}", identity: "${inputs.identity}" }
 
+  - name: Keys that the backup needs
+    on: masters
+    parallel: true
+    steps:
+      - uses: encryption.restore-keys
+        with: { backup: "${inputs.backup}", identity: "${inputs.identity}" }
+
   # Otherwise, the first API server to start would get all clients before the restored data has been checked.
   - name: Block all clients
     on: loadBalancers

@@ -76,7 +76,7 @@ package struct SaveEtcdSnapshot: Step {
     private func take(_ name: BackupFileName, into staged: StagedBackup, _ context: StepContext) async throws -> Output
     {
         let workspace = try context.service(BackupWorkspace.self)
-        let before = try await workspace.inTurn { try await fetch(name, into: staged, workspace.tools, context) }
+        let before = try await workspace.inTurn { try await Self.fetch(name, into: staged, workspace.tools, context) }
         context.progress("verifying")
         _ = try await staged.unpack(name, with: workspace.tools, time: context.time)
         let facts = try staged.check(snapshot: name, with: workspace.checker, minimumRevision: before.revision)
@@ -88,7 +88,7 @@ package struct SaveEtcdSnapshot: Step {
     }
 
     /// Lets the member send its snapshot; returns what it said of itself just before.
-    private func fetch(
+    static func fetch(
         _ name: BackupFileName,
         into staged: StagedBackup,
         _ tools: ToolPath,

@@ -3,6 +3,8 @@
 umask 077; mkdir -p "$staged" || exit 1
 find "${staged%/*}" -mindepth 1 -maxdepth 1 -mtime +90 -exec rm -rf -- {} +
 while read -r mode content path; do
-  if [ ! -e "$staged/new$path" ] && [ -s "$path" ]; then replace "$staged/old$path" <"$path" || exit 1; fi
+  # What is staged already may be in use: a resumed step sends its files again.
+  [ ! -e "$staged/new$path" ] || continue
+  if [ -s "$path" ]; then replace "$staged/old$path" <"$path" || exit 1; fi
   printf %s "$content" | base64 -d | replace "$staged/new$path" "$mode" || exit 1
 done

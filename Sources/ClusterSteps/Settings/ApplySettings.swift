@@ -65,11 +65,30 @@ struct ApplySettings: RepeatableStep {
         if let obstacle = try await facts.read(ControlPlanePods(paths: paths), on: target.name).obstacle(in: paths) {
             return .blocked(obstacle)
         }
+        try await requireKeysKept(live, wanted, facts, on: target.name)
         let restarted = parts.map(\.component).filter { wanted[$0.manifest(in: paths)] != nil }.map(\.program)
         return .change(
             FileTexts.changes(from: live, to: wanted) + [
                 PlannedChange("restart \(restarted.listed); roll back if that fails")
             ]
+        )
+    }
+
+    /// An API server without its keys may start all the same, and then cannot read Secrets.
+    private func requireKeysKept(
+        _ live: [String: String],
+        _ wanted: [String: String],
+        _ facts: any FactReader,
+        on master: HostName
+    ) async throws {
+        guard let keys = try await EncryptionConfiguration.of(master, facts), keys.text.contains("name") else { return }
+        func flag(_ text: String?) -> [String]? { text?.lines.filter { $0.contains("--encryption-provider-config=") } }
+        guard wanted.contains(where: { $0.key == keys.path || flag($0.value) != flag(live[$0.key] ?? "") }) else {
+            return
+        }
+        throw OperatorMessage.refusal(
+            "these settings would replace the keys in \(keys.path)",
+            next: "take that out of the file; rollbook run encryption-rotate changes keys"
         )
     }
 
@@ -93,7 +112,11 @@ extension StepContext {
             limit: .seconds(3)
         )
         let outcome = try await guardedOutcome(change, deadline: (timeout + .minutes(2)) * 4) { $0.isEmpty ? nil : $0 }
-        guard outcome.exitCode != 0 else { return try await proveAPIServer(of: master, within: .minutes(2)) }
+        guard outcome.exitCode != 0 else {
+            // The copies may hold keys.
+            try await output(of: RemoteCommand(Script.discardStagedFiles, [changeName]))
+            return try await proveAPIServer(of: master, within: .minutes(2))
+        }
         let serves = (try? await proveAPIServer(of: master, within: .minutes(2))) != nil
         if serves { _ = try await BalancerRelease.release(heldBy: run.text, on: [], self) }
         throw OperatorMessage(

@@ -1,5 +1,5 @@
 # $1 the staged change, $2 seconds for a component to serve once the old one has stopped. Puts the old files back if one does not.
-# shellcheck disable=SC2012 # these file names have no special characters
+# shellcheck disable=SC2010 # these file names have no special characters
 . Kubernetes/kubectl.sh
 . Kubernetes/static-pod.sh
 . General/staged-files.sh
@@ -40,4 +40,3 @@ for name in $changed; do
   rm -rf "$staged"
   fail "$verdict; rolled back after $(($(date +%s) - start)) s"
 done
-rm -rf "$staged"

@@ -1,0 +1,60 @@
+import ClusterModel
+import RunEngine
+import BackupStore
+import EtcdSnapshot
+
+/// `encryption.prove`: looks into a fresh snapshot for objects that are not encrypted with this run's key.
+struct ProveEncryption: RepeatableStep {
+    static let kind = "encryption.prove"
+    static let summary = "Show in a snapshot that no object uses an old encryption key"
+    static let stepClass = StepClass.read
+
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        .change([PlannedChange("take a snapshot, and stop if any object in it needs an old key")])
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote {
+        let resources = try await EncryptionConfiguration.required(of: context.target.signer.name, context.facts)
+            .resources
+        let (staged, tools) = (try await context.stagedBackup(), try context.service(BackupWorkspace.self).tools)
+        let name = BackupFileName.snapshot(of: context.target.name)
+        try staged.remove(name)
+        defer { try? staged.remove(name) }
+        _ = try await SaveEtcdSnapshot.fetch(name, into: staged, tools, context)
+        _ = try await staged.unpack(name, with: tools, time: context.time)
+        let key = EncryptionConfiguration.keyName(of: context.run)
+        let (all, stale) = try Self.objects(of: resources, in: staged.path(of: name), without: key)
+        guard stale.isEmpty else {
+            throw OperatorMessage(
+                .stepFailed,
+                "\(stale.count) of \(all) objects do not use the new key: \(stale.prefix(5).listed)",
+                state: "The old keys stay",
+                next: "write or delete them, then rollbook resume \(context.run)"
+            )
+        }
+        return StepNote("in a snapshot, all \(all) \(resources.listed) use the key \(key)")
+    }
+
+    /// Counts whatever is encrypted or should be; a value starts with `k8s:enc:PROVIDER:v1:KEY:`.
+    static func objects(
+        of resources: [String],
+        in path: String,
+        without key: String
+    ) throws -> (all: Int, stale: [String]) {
+        let file = try SnapshotFile(path: path)
+        let contents = try SnapshotContents(of: file, verifiedAs: SnapshotVerifier().verify(file))
+        var live: [StoredRevision] = []
+        try contents.forEachLiveKey { live.append($0) }
+        var (all, stale) = (0, [String]())
+        for revision in live {
+            let name = String(decoding: revision.key, as: UTF8.self)
+            let head = try contents.value(of: revision, atMost: 100)
+            guard
+                head.starts(with: "k8s:enc:".utf8) || resources.contains(where: { name.hasPrefix("/registry/\($0)/") })
+            else { continue }
+            all += 1
+            if head.firstRange(of: ":v1:\(key):".utf8) == nil { stale.append(name) }
+        }
+        return (all, stale)
+    }
+}

@@ -1,0 +1,101 @@
+import ClusterModel
+import RunEngine
+
+/// An API server's EncryptionConfiguration; it holds keys, so it never goes into a plan or a journal.
+///
+/// The first provider of a group writes, and all of them read. Source: kubernetes.io "Encrypting Confidential Data at Rest".
+struct EncryptionConfiguration {
+    let path: String
+    private var yaml: BlockYAML
+
+    init(path: String, text: String) { (self.path, yaml) = (path, BlockYAML(text)) }
+
+    var text: String { yaml.text }
+
+    /// A run names its key after itself.
+    static func keyName(of run: RunID) -> String { "rollbook-\(run)" }
+
+    static func fact(_ paths: ClusterPaths) -> FileTexts {
+        FileTexts(command: RemoteCommand(Script.encryptionFile, [paths.kubernetes]), isReliedOn: false)
+    }
+
+    /// Nil if the master's API server has none.
+    static func of(_ master: HostName, _ facts: any FactReader) async throws -> Self? {
+        try await facts.read(fact(facts.cluster.paths), on: master).first.map { Self(path: $0.key, text: $0.value) }
+    }
+
+    static func required(of master: HostName, _ facts: any FactReader) async throws -> Self {
+        if let found = try await of(master, facts) { return found }
+        throw OperatorMessage.refusal(
+            "the API server of \(master) has no --encryption-provider-config",
+            next: "add one with control-plane-settings; Docs/Settings.md has the file"
+        )
+    }
+
+    /// The resources that get the new key, such as `secrets` and `widgets.example.com`.
+    var resources: [String] { get throws { try groups.flatMap(Self.resources) } }
+    var providers: [BlockYAML.Entry] { get throws { try groups.flatMap { try $0.entries(["providers"]) } } }
+
+    /// Refuses what cannot be rotated here.
+    func requireRotatable() throws {
+        if try providers.contains(where: { Self.type(of: $0) == "kms" }) {
+            throw OperatorMessage.refusal("\(path) uses a KMS provider", next: "rotate the key in the KMS")
+        }
+        if try resources.isEmpty || resources.contains(where: { $0.contains("*") }) {
+            throw OperatorMessage.refusal(
+                "\(path) does not list its resources by name",
+                next: "list them in block style, without wildcards"
+            )
+        }
+    }
+
+    /// A provider with one key, of the type that is in use; secretbox where nothing is encrypted yet.
+    func provider(named name: String, secret: String) throws -> BlockYAML.Entry {
+        let type = try providers.map(Self.type).first { $0 != "identity" } ?? "secretbox"
+        return ["- \(type):", "    keys:", "    - name: \(name)", "      secret: \(secret)"]
+    }
+
+    /// Adds providers at the end, where they only read.
+    mutating func read(with more: [BlockYAML.Entry]) throws {
+        try editProviders { all in for provider in more where !all.contains(provider) { all.append(provider) } }
+    }
+
+    mutating func write(with provider: BlockYAML.Entry) throws {
+        try editProviders { $0 = [provider] + $0.filter { $0 != provider } }
+    }
+
+    mutating func dropKeys(besides provider: BlockYAML.Entry) throws {
+        try editProviders { $0 = [provider] + $0.filter { Self.type(of: $0) == "identity" } }
+    }
+
+    private var groups: [BlockYAML] {
+        get throws { try yaml.entries(["resources"]).map(BlockYAML.init).filter(Self.isEncrypted) }
+    }
+
+    private mutating func editProviders(_ change: (inout [BlockYAML.Entry]) -> Void) throws {
+        try yaml.edit(["resources"]) { groups in
+            groups = try groups.map { entry in
+                var group = BlockYAML(entry)
+                if try Self.isEncrypted(group) { try group.edit(["providers"], change) }
+                return group.lines
+            }
+        }
+    }
+
+    /// A group with only `identity` is an exemption, unless it has the Secrets.
+    private static func isEncrypted(_ group: BlockYAML) throws -> Bool {
+        try resources(of: group).contains("secrets")
+            || group.entries(["providers"]).contains { type(of: $0) != "identity" }
+    }
+
+    private static func resources(of group: BlockYAML) throws -> [String] {
+        if let line = group["resources"], line.hasPrefix("[") {
+            return line.split { "[], \"'".contains($0) }.map(String.init)
+        }
+        return try group.entries(["resources"]).compactMap { $0.first(where: BlockYAML.isCode).map(BlockYAML.scalar) }
+    }
+
+    private static func type(of provider: BlockYAML.Entry) -> String {
+        String((provider.first(where: BlockYAML.isCode) ?? "").drop { !$0.isLetter }.prefix(while: \.isLetter))
+    }
+}

@@ -1,0 +1,77 @@
+import ClusterModel
+import RunEngine
+import FoundationEssentials
+
+/// `encryption.rotate`: takes an API server through one phase of a change of the key that encrypts Secrets in etcd.
+struct RotateEncryptionKey: RepeatableStep {
+    static let kind = "encryption.rotate"
+    static let summary = "Take an API server through one phase of a rotation of the encryption key"
+    static let stepClass = StepClass.guarded
+    static let reversal = Reversal.irreversible(
+        reason: "data may be encrypted with the new key; encryption-rotate can start again from here"
+    )
+    var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true) }
+
+    enum Phase: String, ParameterValue, CaseIterable { case read, write, drop }
+
+    @Parameter("the phase; they run in this order, in one run") var phase: Phase
+
+    func facts(on target: StepTarget) -> [FactRequest] {
+        [FactRequest(EncryptionConfiguration.fact(target.cluster.paths), on: target.name)]
+    }
+
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        let own = try await EncryptionConfiguration.required(of: target.name, facts)
+        try own.requireRotatable()
+        let action =
+            switch phase {
+            case .read: "add a new key to \(own.path), for reading only"
+            case .write: "encrypt \(try own.resources.listed) with the new key"
+            case .drop: "remove all other keys from \(own.path); backups keep them"
+            }
+        return .change([PlannedChange("\(action); restart the API server")])
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote {
+        let name = EncryptionConfiguration.keyName(of: context.run)
+        var own = try await EncryptionConfiguration.required(of: context.target.name, context.facts)
+        var shared: BlockYAML.Entry?
+        for master in context.cluster.hosts(in: .master) {
+            let found = try await EncryptionConfiguration.required(of: master.name, context.facts).providers.first {
+                $0.joined().contains(name)
+            }
+            guard phase == .read || found != nil else {
+                throw OperatorMessage.refusal(
+                    "\(master.name) cannot read with the new key",
+                    next: "rollbook run encryption-rotate, for all masters"
+                )
+            }
+            shared = shared ?? found
+        }
+        let provider =
+            try shared
+            ?? own.provider(
+                named: name,
+                secret: Data((0..<32).map { _ in UInt8.random(in: 0...255) }).base64EncodedString()
+            )
+        switch phase {
+        case .read: try own.read(with: [provider])
+        case .write: try own.write(with: provider)
+        case .drop:
+            guard try context.results(of: "encryption.prove").contains(where: \.succeeded) else {
+                throw OperatorMessage.refusal(
+                    "no snapshot has shown that the old keys are unused",
+                    next: "put encryption.prove before this step"
+                )
+            }
+            try own.dropKeys(besides: provider)
+        }
+        var files = try await context.facts.read(
+            FileTexts([ControlPlaneSettings.Component.apiServer.manifest(in: context.cluster.paths)]),
+            on: context.target.name
+        )
+        files[own.path] = own.text
+        try await context.changeControlPlane(files, within: .minutes(3))
+        return StepNote()
+    }
+}

@@ -56,3 +56,8 @@ stages:
     on: masters[0]
     steps:
       - uses: availability.report
+
+  - name: Certificates of other hosts
+    on: all:!masters
+    steps:
+      - uses: certificates.review

@@ -3,7 +3,7 @@
 /// It is not part of `Cluster`: plans store that, and addresses of webhooks are often secrets.
 package struct NotifyPolicy: Sendable, Hashable {
     /// What may be told of.
-    package enum Occasion: String, Sendable, Hashable, CaseIterable { case start, success, partial, failure }
+    package enum Occasion: String, Sendable, Hashable, CaseIterable { case start, success, partial, failure, expiry }
     /// What a webhook understands.
     package enum Preset: String, Sendable, Hashable, CaseIterable { case generic, slack }
 
@@ -19,7 +19,7 @@ package struct NotifyPolicy: Sendable, Hashable {
         /// Names of runbooks; empty for all.
         package var runbooks: [String]
 
-        package init(on: Set<Occasion> = [.failure, .partial], runbooks: [String] = []) {
+        package init(on: Set<Occasion> = [.failure, .partial, .expiry], runbooks: [String] = []) {
             self.on = on
             self.runbooks = runbooks
         }

@@ -53,6 +53,7 @@ package enum StepCatalogue {
         RestoreEncryptionKeys.self,
         RestoreEtcdData.self,
         RetainBackups.self,
+        ReviewCertificates.self,
         RewriteEncrypted.self,
         RotateAuthorities.self,
         RotateEncryptionKey.self,

@@ -19,6 +19,8 @@ struct OpenBackup: Step {
         /// Hosts whose member is among the degradations; nil in older journals.
         package let unhealthy: [String]?
         package let identity: ClusterIdentity
+        /// For reminders and metrics; nil in older journals, and when no master could be asked.
+        var certificates: CertificateExpiry?
     }
 
     package func facts(on target: StepTarget) -> [FactRequest] {
@@ -56,8 +58,17 @@ struct OpenBackup: Step {
             etcd: health.recorded,
             degradations: health.degradations.map(\.description),
             unhealthy: health.degradations.compactMap(\.unhealthyHost?.text),
-            identity: ClusterIdentity(caFingerprint: await context.authority()?.fingerprint)
+            identity: ClusterIdentity(caFingerprint: await context.authority()?.fingerprint),
+            certificates: await firstExpiry(context, without: health.degradations.compactMap(\.unhealthyHost))
         )
+    }
+
+    /// Hosts that are known to be in trouble are not waited for a second time.
+    private func firstExpiry(_ context: StepContext, without silent: [HostName]) async -> CertificateExpiry? {
+        let fact = HostCertificates(paths: context.cluster.paths, address: "")
+        let masters = context.target.otherMasters.filter { !silent.contains($0.name) }
+        let facts = await context.freshFacts(readingAhead: masters.map { FactRequest(fact, on: $0.name) })
+        return .first(of: await SharedReading(facts, of: masters) { _ in fact }.known, context.cluster.paths)
     }
 
     /// An open set is found again by itself, so opening once more is harmless.

@@ -33,9 +33,9 @@ struct CheckCertificates: PreflightCheck {
             return told.isEmpty
                 ? .ok("there are no certificates yet") : .warn("openssl is missing: its certificates cannot be read")
         }
-        let renewal = Renewal(value, facts.cluster.paths, host)
+        let renewal = Renewal(value, facts.cluster.paths)
         if let gone = value.missing.min(by: { $0.key < $1.key }) {
-            return .fail("\(gone.value) names \(gone.key), which does not exist", remedy: renewal.ofMissing(gone.key))
+            return .fail("\(gone.value) names \(gone.key), which does not exist", remedy: Renewal.recover)
         }
         var graver: [(Trouble, HostCertificates.Certificate)] = []
         var lighter: [(Trouble, HostCertificates.Certificate)] = []
@@ -65,7 +65,7 @@ struct CheckCertificates: PreflightCheck {
         let count = told.count { $0.place != .served }
         return .ok(
             "\(count) certificate\(count == 1 ? "" : "s")\(same.isEmpty ? "" : ", served as in the files on \(same)"); "
-                + "the first ends in \(Self.days(value.now, first))"
+                + "the first, \(told.first { $0.notAfter == first }?.path ?? ""), ends in \(Self.days(value.now, first))"
         )
     }
 
@@ -117,7 +117,7 @@ struct CheckCertificates: PreflightCheck {
                 let old = one.notAfter, let new = file.notAfter
             else { return nil }
             let when =
-                old == new ? "another certificate than" : "a certificate that ends \(date(old)), not \(date(new)) as"
+                old == new ? "another certificate than" : "a certificate that ends \(old.date), not \(new.date) as"
             let process = port == 2379 || port == 2380 ? "etcd" : port == kubeletPort ? "kubelet" : "kube-apiserver"
             return (
                 process,
@@ -164,5 +164,4 @@ struct CheckCertificates: PreflightCheck {
         return "\(count) \(unit)\(count == 1 ? "" : "s")"
     }
 
-    private static func date(_ moment: UTCMoment) -> String { String(moment.description.prefix(10)) }
 }

@@ -55,7 +55,7 @@ package struct RenewCertificates: Step {
         }
         if let problem = outlook.clockProblem { return .blocked(problem) }
         guard outlook.isDue else {
-            if let remark = outlook.others(host) { return .warning("\(outlook.summary). Not renewed here: \(remark)") }
+            if let remark = outlook.others { return .warning("\(outlook.summary). Not renewed here: \(remark)") }
             return .noop(outlook.summary)
         }
         if let obstacle = outlook.obstacle { return .blocked(obstacle) }
@@ -66,7 +66,7 @@ package struct RenewCertificates: Step {
             PlannedChange(
                 "\(outlook.summary): renew \(wanted.isEmpty ? "all that kubeadm manages" : wanted.joined(separator: ", ")), "
                     + "then restart etcd, API server, controller manager and scheduler, one by one",
-                diff: outlook.remarks(host).map { "  \($0)" },
+                diff: outlook.remarks.map { "  \($0)" },
                 commands: (wanted.isEmpty ? ["all"] : wanted).map { "kubeadm certs renew \($0)" }
             )
         ])

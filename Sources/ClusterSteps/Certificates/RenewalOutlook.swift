@@ -55,8 +55,8 @@ struct RenewalOutlook {
         guard let end = first.certificate.notAfter else {
             return "\(first.managed.name) cannot be read as a certificate"
         }
-        let text = "the first, \(first.managed.name), \(end > found.now ? "ends" : "ended") on \(Self.date(end))"
-        return isDue ? text : "\(text), and is due from \(Self.date(UTCMoment(seconds: end.seconds - seconds))) on"
+        let text = "the first, \(first.managed.name), \(end > found.now ? "ends" : "ended") on \(end.date)"
+        return isDue ? text : "\(text), and is due from \(UTCMoment(seconds: end.seconds - seconds).date) on"
     }
 
     private func refused(_ event: String, _ next: String) -> OperatorMessage {
@@ -97,7 +97,7 @@ struct RenewalOutlook {
             }
             guard end <= found.now else { continue }
             return refused(
-                "the authority \(path) ended on \(Self.date(end)): no client would accept what it signs",
+                "the authority \(path) ended on \(end.date): no client would accept what it signs",
                 "rollbook run certificates-recover"
             )
         }
@@ -105,18 +105,18 @@ struct RenewalOutlook {
     }
 
     /// What health says of a master's certificates, with the command that renews them; nil while all are good for 30 days.
-    static func finding(_ found: HostCertificates.Value, _ paths: ClusterPaths, _ host: Host) -> String? {
+    static func finding(_ found: HostCertificates.Value, _ paths: ClusterPaths) -> String? {
         let limit = Duration.seconds(CheckCertificates.warnBelow)
         guard let outlook = try? RenewalOutlook(found, paths, names: [], limit: limit), outlook.isDue else {
             return nil
         }
         let due = outlook.wanted.map(\.certificate).filter { ($0.notAfter ?? found.now) <= found.now }
-        let remedy = CheckCertificates.Renewal(found, paths, host).remedy(for: due) ?? "rollbook run certificates-renew"
+        let remedy = CheckCertificates.Renewal(found, paths).remedy(for: due) ?? "rollbook run certificates-renew"
         return "certificates: \(outlook.summary). Next: \(remedy)"
     }
 
     /// Certificates that kubeadm does not renew and that need somebody, with the command that helps; nil for none.
-    func others(_ host: Host) -> String? {
+    var others: String? {
         let troubled = found.certificates.filter { certificate in
             certificate.place != .served && !managed.contains(certificate.path)
                 && CheckCertificates.trouble(with: certificate, at: found.now) != nil
@@ -126,19 +126,18 @@ struct RenewalOutlook {
             let trouble = CheckCertificates.trouble(with: certificate, at: found.now)
             return "\(certificate.path) \(trouble?.text ?? "")"
         }.joined(separator: "; ")
-        let remedy = CheckCertificates.Renewal(found, paths, host).remedy(for: troubled)
+        let remedy = CheckCertificates.Renewal(found, paths).remedy(for: troubled)
         return list.followed(by: remedy)
     }
 
     /// What an operator should know besides.
-    func remarks(_ host: Host) -> [String] {
+    var remarks: [String] {
         let copies = (found.copies ?? []).map { copy in
             copy == Self.ownCopy
                 ? "\(copy) is a copy of admin.conf, and is renewed with it"
                 : "\(copy) is a copy of admin.conf, and keeps the old certificate: copy it again"
         }
-        return copies + (others(host).map { ["not renewed here: \($0)"] } ?? [])
+        return copies + (others.map { ["not renewed here: \($0)"] } ?? [])
     }
 
-    private static func date(_ moment: UTCMoment) -> String { String(moment.description.prefix(10)) }
 }

@@ -1,6 +1,8 @@
 # Read-only: the fact `host.certificates`, parsed by HostCertificates.
 # shellcheck disable=SC2086 # lists are split into words on purpose
 pki=$1 etc=$2 address=$3
+# openssl spends most of its time on the system's authorities, which are not needed here.
+export SSL_CERT_FILE=/dev/null
 look() { openssl x509 -noout -startdate -enddate -fingerprint -sha256 -issuer 2>/dev/null; }
 option() { sed -n "s/^ *- --$2=//p" "$etc/manifests/$1.yaml" 2>/dev/null | tr -d '"' | head -n 1; }
 setting() { sed -n "s/^ *$2: *//p" "$1" 2>/dev/null | tr -d "\"'" | head -n 1; }
@@ -13,8 +15,12 @@ echo '[files]'
 for file in "$pki"/*.crt "$pki"/etcd/*.crt "$current"; do
     [ -e "$file" ] && { echo "file $file"; look <"$file"; }
 done
+grep -Rhsv '^[[:space:]]*#' /etc/haproxy /etc/nginx --include='*.cfg' --include='*.conf' |
+  grep -oE '(^|[[:space:]])(crt|ssl_certificate)[[:space:]]+/[^[:space:];]+' | sort -u | while read -r _ place; do
+  grep -Rls 'BEGIN CERTIFICATE' "$place" | while read -r file; do echo "file $file"; look <"$file"; done
+done
 for file in admin super-admin controller-manager scheduler kubelet; do
-    file=$etc/$file.conf
+  file=$etc/$file.conf
     data=$(setting "$file" client-certificate-data)
     [ -n "$data" ] && { echo "kubeconfig $file"; printf %s "$data" | base64 -d 2>/dev/null | look; }
 done
@@ -48,7 +54,7 @@ ask() {
     said=$(timeout 4 openssl s_client -connect "$1" </dev/null 2>/dev/null | look)
     [ -n "$said" ] && printf 'served %s %s\n%s\n' "${1##*:}" "$2" "$said"
 }
-if command -v openssl >/dev/null && command -v timeout >/dev/null; then
+if [ -n "$address" ] && command -v openssl >/dev/null && command -v timeout >/dev/null; then
     kubelet=/var/lib/kubelet/pki/kubelet-server-current.pem
     [ -e "$kubelet" ] || kubelet=/var/lib/kubelet/pki/kubelet.crt
     apiserver=${apiserver:-$pki/apiserver.crt}; server=${server:-$pki/etcd/server.crt}; peer=${peer:-$pki/etcd/peer.crt}

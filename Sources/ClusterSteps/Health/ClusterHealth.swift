@@ -80,6 +80,10 @@ package struct ClusterHealth: Sendable {
         )
     }
 
+    package var certificates: CertificateExpiry? {
+        .first(of: observations.compactMap { seen in seen.certificates.map { (seen.host, $0) } }, cluster.paths)
+    }
+
     /// Whether an API server is known to answer through the VIP.
     package var isVIPAnswering: Bool { observations.isVIPAnswering }
 

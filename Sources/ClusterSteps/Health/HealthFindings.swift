@@ -20,7 +20,7 @@ struct HealthFindings {
             if let status = seen.etcd { judge(status, on: host) }
             if let api = seen.api, let problem = served.problem(of: api) { add(host, "API server: \(problem)") }
             if let certificates = seen.certificates,
-                let finding = RenewalOutlook.finding(certificates, cluster.paths, seen.host)
+                let finding = RenewalOutlook.finding(certificates, cluster.paths)
             {
                 note(host, finding)
             }

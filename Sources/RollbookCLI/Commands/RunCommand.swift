@@ -1,6 +1,7 @@
 import ArgumentParser
 import ClusterModel
 import ClusterSteps
+import ClusterSteps
 import Journal
 import RunEngine
 
@@ -88,6 +89,9 @@ struct RunFlow: Sendable {
         let time = RunTime(took: sessions > 1 ? recorded.duration ?? own : own, sessions: sessions)
         try view.show(ending, of: plan, run: run, facts: facts, time)
         let causes = SharedCauses(plan.cluster).merged(ending.problems)
-        return RunOutcome(ending.exitCode, ending.spokenResult, problems: causes, facts: facts)
+        var outcome = RunOutcome(ending.exitCode, ending.spokenResult, problems: causes, facts: facts)
+        outcome.certificates =
+            plan.steps.compactMap { recorded.state[$0.id]?.output.flatMap(CertificateExpiry.noted) }.first
+        return outcome
     }
 }

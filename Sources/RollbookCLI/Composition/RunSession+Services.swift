@@ -66,7 +66,8 @@ extension RunSession {
                 [local = LocalBackups(state: state.path.string, cluster: context.cluster, time: surroundings.time)] in
                 try? local.existing()?.catalogue()
             },
-            disconnect: { [context] in await context.connections.close() }
+            disconnect: { [context] in await context.connections.close() },
+            reminderFile: state.path.appending("\(context.cluster.id).reminder").string
         )
     }
 

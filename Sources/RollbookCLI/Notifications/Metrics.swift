@@ -17,6 +17,8 @@ struct Metrics {
         case snapshotBytes = "rollbook_backup_snapshot_bytes"
         case snapshotRevision = "rollbook_backup_snapshot_revision"
         case verifiedLevel = "rollbook_backup_verified_level"
+        case certificateEnd = "rollbook_certificate_first_expiry_timestamp_seconds"
+        case certificateDays = "rollbook_certificate_days_left"
         case sets = "rollbook_backup_sets"
         case restoreTest = "rollbook_backup_restore_test_success_timestamp_seconds"
 
@@ -31,6 +33,8 @@ struct Metrics {
             case .snapshotBytes: "Size of the newest good etcd snapshot."
             case .snapshotRevision: "etcd revision of the newest good snapshot."
             case .verifiedLevel: "Verification level (0 to 3) of the newest good backup."
+            case .certificateEnd: "When the first certificate of the masters ends; rollbook health names it."
+            case .certificateDays: "Days until then, at the last backup; renew with rollbook run certificates-renew."
             case .sets: "Number of published backups."
             case .restoreTest: "When a test restore last succeeded."
             }

@@ -1,3 +1,4 @@
+import ClusterSteps
 import BackupStore
 import LocalFiles
 import ClusterModel
@@ -24,6 +25,8 @@ struct Notifier: Sendable {
     var backups: @Sendable () -> Catalogue? = { nil }
     /// Closes the connections to the hosts.
     var disconnect: @Sendable () async -> Void = {}
+    /// Holds the last reminder about certificates that was delivered.
+    var reminderFile: String?
     var limit = HTTPCall.limit
     /// Where warnings go.
     var warn: @Sendable (String) -> Void = { Terminal.error($0) }
@@ -69,6 +72,9 @@ struct Notifier: Sendable {
             metrics[.exitCode, runbook] = Int64(outcome.code.rawValue)
             metrics[.isSuccess, runbook] = outcome.code == .done ? 1 : 0
             if outcome.code == .done { metrics[.success, runbook] = time.now.seconds }
+            if let first = outcome.certificates {
+                (metrics[.certificateEnd], metrics[.certificateDays]) = (first.end.seconds, first.daysLeft)
+            }
             guard let backups = backups() else { return }
             metrics[.sets] = Int64(backups.sets.count)
             metrics[.snapshotBytes] = backups.newestGood?.snapshotBytes
@@ -76,6 +82,19 @@ struct Notifier: Sendable {
             metrics[.verifiedLevel] = backups.newestGood.map { Int64($0.level) }
         }
         await tell(notice(outcome.occasion, outcome, took), ping: outcome.code == .done ? "" : "/fail")
+        await remind(outcome, took)
+    }
+
+    /// Sends each reminder once; one that was missed or not delivered goes out with the next backup.
+    private func remind(_ outcome: RunOutcome, _ took: Duration) async {
+        guard let first = outcome.certificates, let reminder = first.reminder,
+            let file = reminderFile.map({ FilePath($0) })
+        else { return }
+        let sent = Array("\(first.end) \(reminder)\n".utf8)
+        guard (try? readFile(file, limit: 100)) != sent, await tell(notice(.expiry, outcome, took), ping: nil) else {
+            return
+        }
+        try? publish(sent, as: file.name, in: file.folder, mode: .privateFile, writer: "\(processNumber)")
     }
 
     private func notice(_ occasion: NotifyPolicy.Occasion, _ outcome: RunOutcome?, _ took: Duration?) -> RunNotice {
@@ -99,7 +118,8 @@ struct Notifier: Sendable {
         let work: @Sendable () async throws -> Void
     }
 
-    private func tell(_ notice: RunNotice, ping: String) async {
+    @discardableResult
+    private func tell(_ notice: RunNotice, ping: String?) async -> Bool {
         let hooks = policy.webhooks.enumerated().filter { $1.filter.passes(notice.occasion, of: runbook) }.map {
             index,
             hook in
@@ -110,7 +130,7 @@ struct Notifier: Sendable {
             command in
             Delivery(name: "commands[\(index)]") { try await CommandHook(words: command.words).run(notice.text) }
         }
-        await deliver(hooks + commands + (counts ? pings(ping) : []))
+        return await deliver(hooks + commands + (counts ? ping.map(pings) ?? [] : []))
     }
 
     private func pings(_ suffix: String) -> [Delivery] {
@@ -160,8 +180,11 @@ struct Notifier: Sendable {
     ///
     /// They are tasks of their own and no children: a group would wait for one whose program's end nobody hears of, and a run that is
     /// done would never end.
-    func deliver(_ deliveries: [Delivery]) async {
-        guard !deliveries.isEmpty else { return }
+    ///
+    /// - Returns: whether there were any, and all arrived.
+    @discardableResult
+    func deliver(_ deliveries: [Delivery]) async -> Bool {
+        guard !deliveries.isEmpty else { return false }
         let late = "no answer within \(limit.inSeconds)"
         let (told, teller) = AsyncStream.makeStream(of: Told.self)
         let tasks = deliveries.map { delivery in
@@ -193,10 +216,11 @@ struct Notifier: Sendable {
         }
         alarm.cancel()
         failures += missing.map { "\($0): \(late)" }
-        guard !failures.isEmpty else { return }
+        guard !failures.isEmpty else { return true }
         let list = failures.sorted().joined(separator: "; ").escapedOnOneLine
         let count = "\(failures.count) of \(deliveries.count) notifications of \(runbook)"
         warn("rollbook: warning: \(count) did not go out: \(list). The run's outcome is not changed by that")
+        return false
     }
 }
 

@@ -1,4 +1,5 @@
 import ClusterModel
+import ClusterSteps
 import Cryptography
 import FoundationEssentials
 import Journal
@@ -21,7 +22,9 @@ struct RunNotice: Sendable {
     let outcome: RunOutcome?
     let took: Duration?
 
-    private var event: String { outcome == nil ? "run.started" : "run.ended" }
+    private var event: String {
+        occasion == .expiry ? "certificate.expiring" : outcome == nil ? "run.started" : "run.ended"
+    }
 
     /// `nightly-backup on prod failed with 5 (failed) after 4m10s`.
     var headline: String {
@@ -30,6 +33,7 @@ struct RunNotice: Sendable {
         guard let outcome, let took else { return "\(what) began (run \(run))" }
         switch occasion {
         case .start, .success: return "\(what) is done after \(took.brief) (run \(run))"
+        case .expiry: return "a certificate of \(cluster): \(outcome.certificates?.text ?? "")"
         case .partial: return "\(what) is partial after \(took.brief): some targets failed (run \(run))"
         case .failure:
             return "\(what) ended with \(outcome.code.rawValue) (\(outcome.code.word)) after \(took.brief) (run \(run))"
@@ -130,6 +134,7 @@ struct RunOutcome: Sendable {
     let result: String
     var problems: [OperatorMessage] = []
     var facts: [String] = []
+    var certificates: CertificateExpiry?
     /// An operator said no when asked.
     var isDeclined = false
 

@@ -64,6 +64,7 @@ struct HealthView {
         if !workers.isEmpty {
             rows.append(("workers", "\(workers.count { $0.failure == nil }) of \(workers.count) answer"))
         }
+        if let first = health.certificates { rows.append(("certificates", first.text)) }
         return rows
     }
 
@@ -113,7 +114,7 @@ struct HealthView {
                 "loadBalancers": health.spareBalancers.map(integer) ?? .null,
             ]),
             "outages": .array(health.outages.map { .string($0) }), "down": list(health.down),
-            "wrong": list(health.wrong),
+            "wrong": list(health.wrong), "certificates": (try? JSONValue(encoding: health.certificates)) ?? .null,
             "etcd": .object([
                 "voters": integer(etcd.voters), "healthy": integer(etcd.healthyVoters),
                 "needed": integer(Quorum.needed(voters: etcd.voters)),

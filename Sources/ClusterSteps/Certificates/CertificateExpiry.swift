@@ -1,0 +1,45 @@
+package import ClusterModel
+import RunEngine
+
+/// The certificate of the masters that ends first, authorities included.
+package struct CertificateExpiry: Codable, Sendable, Hashable {
+    package let host: HostName
+    package let path: String
+    package let end: UTCMoment
+    /// Whole days, rounded up, by the host's clock; 0 or less once it has expired.
+    package let daysLeft: Int64
+    /// The command that renews it.
+    package let next: String
+
+    /// Days before the end at which a notification goes out.
+    private static let reminders: [Int64] = [30, 14, 7, 3, 1, 0]
+
+    /// The last reminder that is due; nil while none is.
+    package var reminder: Int64? { Self.reminders.last { daysLeft <= $0 } }
+
+    package var text: String {
+        let when = daysLeft > 0 ? "ends in \(daysLeft) day\(daysLeft == 1 ? "" : "s")" : "has expired"
+        return "\(path) on \(host) \(when) (\(end.date)); renew with: \(next)"
+    }
+
+    /// Leaves out the kubelet's, which may be short-lived and renews itself.
+    static func first(of masters: [(host: Host, value: HostCertificates.Value)], _ paths: ClusterPaths) -> Self? {
+        masters.flatMap { host, found in
+            found.certificates.filter { $0.place != .served && !$0.path.hasPrefix("/var/lib/kubelet/") }.compactMap {
+                certificate in
+                certificate.notAfter.map {
+                    Self(
+                        host: host.name,
+                        path: certificate.path,
+                        end: $0,
+                        daysLeft: ($0.seconds - found.now.seconds + 86399) / 86400,
+                        next: CheckCertificates.Renewal(found, paths).remedy(for: [certificate]) ?? ""
+                    )
+                }
+            }
+        }.min { $0.end < $1.end }
+    }
+
+    /// What the backup of a run has noted, from the output of any of its steps.
+    package static func noted(in output: JSONValue) -> Self? { try? output["certificates"]?.decode(Self.self) }
+}

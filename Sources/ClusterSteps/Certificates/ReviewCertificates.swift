@@ -1,0 +1,21 @@
+import ClusterModel
+import RunEngine
+
+/// `certificates.review`: names the certificates of a worker or a load balancer that end soon; renewing them is up to their issuers.
+struct ReviewCertificates: RepeatableStep {
+    static let kind = "certificates.review"
+    static let summary = "Name the certificates of a kubelet or a load balancer that end soon"
+    static let stepClass = StepClass.read
+
+    func facts(on target: StepTarget) -> [FactRequest] { CheckCertificates().facts(on: target) }
+
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        switch try? await CheckCertificates().assess(facts, on: target.requiredHost) {
+        case .ok(let finding): .noop(finding)
+        case .warn(let finding, let remedy), .fail(let finding, let remedy): .warning(finding, next: remedy)
+        default: .warning("its certificates cannot be read", next: "rollbook health")
+        }
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote { StepNote() }
+}

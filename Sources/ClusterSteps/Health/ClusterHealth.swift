@@ -30,6 +30,10 @@ package struct ClusterHealth: Sendable {
     package let outages: [String]
     package let down: [Finding]
     package let wrong: [Finding]
+    /// Those of `wrong` that say that the VIP would not move.
+    let failoverFaults: [Finding]
+    /// Checks that would make a failover take long; they do not change the verdict.
+    package let slow: [Finding]
     /// Masters with an API server that is ready.
     package let readyMasters: [HostName]
     /// Load balancers that forward, and would hold the VIP if they had to.
@@ -69,7 +73,8 @@ package struct ClusterHealth: Sendable {
         var findings = HealthFindings(cluster, observations, inner)
         findings.judgeVIP(vipHolders, observations)
         down = findings.down
-        wrong = findings.wrong
+        (failoverFaults, slow) = findings.failover(observations)
+        wrong = findings.wrong + failoverFaults
         outages = Self.outages(
             cluster,
             observations,

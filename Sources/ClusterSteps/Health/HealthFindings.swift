@@ -62,6 +62,25 @@ struct HealthFindings {
         }
     }
 
+    func failover(_ observations: [HostObservation]) -> (faults: [ClusterHealth.Finding], slow: [ClusterHealth.Finding])
+    {
+        let instances = observations.compactMap { seen in
+            seen.balancer?.vrrp.instance(of: cluster.vip ?? "").map { (seen.host, $0) }
+        }
+        // keepalived that balances with IPVS has no proxy to check.
+        let proxies = observations.filter { $0.balancer.flatMap(CheckLoadBalancer.balancer)?.state.isActive == true }
+            .map(\.host)
+        let faults = instances.filter { proxies.contains($0.0) }.flatMap { host, instance in
+            FailoverReview(host, instance, peers: instances.filter { $0.0 != host }).faults.map {
+                ClusterHealth.Finding(host: host.name, what: $0.followed(by: FailoverReview.remedy))
+            }
+        }
+        let slow =
+            instances.map { ($0, $1.slowness) }
+            + observations.map { ($0.host, $0.balancer?.backends.slowness(behind: cluster.loadBalancerPort)) }
+        return (faults, slow.compactMap { host, text in text.map { ClusterHealth.Finding(host: host.name, what: $0) } })
+    }
+
     private mutating func add(_ host: HostName, _ what: String) {
         down.append(ClusterHealth.Finding(host: host, what: what))
     }

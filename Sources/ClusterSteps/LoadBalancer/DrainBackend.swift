@@ -37,6 +37,7 @@ struct DrainBackend: Step {
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        if let lease = await KubeVIP.lease(on: target.host, facts) { return KubeVIP.drain(lease) }
         if let idle = Balancers.idle(target) { return idle }
         let found = try await Balancers(facts, for: target, areNeeded: required)
         if let remark = found.remark { return remark }
@@ -93,6 +94,7 @@ struct DrainBackend: Step {
     private func drain(_ context: StepContext) async throws -> Output {
         let (target, configuration) = (context.target, context.target.cluster.paths.haproxy)
         guard let master = target.host else { throw StepFault("a step about a master's servers is on the master") }
+        try await KubeVIP.move(context)
         var before = try await look(context)
         if !before.passed.isEmpty {
             // It may be in the middle of a reload.
@@ -170,6 +172,9 @@ struct DrainBackend: Step {
     }
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
+        if let lease = await KubeVIP.lease(on: context.target.host, context.facts), lease.holder == lease.node {
+            return .notDone(detail: "it has kube-vip's lease")
+        }
         let now = try await look(context)
         var records: [BalancerRecord] = []
         for member in now.members {

@@ -55,7 +55,7 @@ struct CheckLoadBalancer: PreflightCheck {
     }
 
     /// The program that passes connections on: the one that runs, else the one that is configured.
-    private static func balancer(_ state: LoadBalancerState.Value) -> LoadBalancerState.Unit? {
+    static func balancer(_ state: LoadBalancerState.Value) -> LoadBalancerState.Unit? {
         let both = [state[.haproxy], state[.nginx]].compactMap { $0 }
         return both.first(where: \.state.isActive) ?? both.first { $0.isInstalled && $0.isConfigured }
             ?? both.first(where: \.isInstalled)
@@ -149,6 +149,7 @@ struct CheckLoadBalancer: PreflightCheck {
                 report.doubt("\(place) has no check: it gets connections when it is dead")
             }
         }
+        if let slow = state.backends.slowness(behind: cluster.loadBalancerPort) { report.doubt(slow) }
         if missing.isEmpty { report.fine.append("\(name) has the \(masters.count) masters") }
     }
 
@@ -194,6 +195,7 @@ struct CheckLoadBalancer: PreflightCheck {
         )
         for text in failover.disagreements { report.fail("keepalived's \(text): each would hold the VIP", edit) }
         for text in failover.doubts { report.doubt(text) }
+        if let slow = instance.slowness { report.doubt(slow) }
         guard !instance.tracks.isEmpty else {
             report.doubt(
                 "keepalived's \(instance.name) tracks no script or process: the VIP stays on a dead \(balancer(state)?.program.rawValue ?? "haproxy")"

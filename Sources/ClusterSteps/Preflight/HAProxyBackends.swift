@@ -9,6 +9,8 @@ package struct HAProxyBackends: Codable, Sendable, Hashable {
         package var port: Int?
         package var isChecked: Bool
         package var isDisabled: Bool
+        /// How long its check takes to find it dead; nil without a check.
+        package var seconds: Int?
     }
 
     /// A `bind` line's address and port.
@@ -43,8 +45,8 @@ package struct HAProxyBackends: Codable, Sendable, Hashable {
 
     /// Reads the lines that head sections, and those about binds, servers and backends; others may be missing.
     package init(_ lines: [String]) {
-        var commonCheck = false
-        var ownCheck: Bool?
+        // The options of `default-server`.
+        var (common, own) = ([String](), [String]())
         for line in lines {
             let words = line.prefix { $0 != "#" }.split(whereSeparator: \.isWhitespace).map(String.init)
             guard let key = words.first else { continue }
@@ -52,12 +54,11 @@ package struct HAProxyBackends: Codable, Sendable, Hashable {
             switch key {
             case "global", "defaults", "frontend", "backend", "listen":
                 sections.append(Section(kind: key, name: words.count > 1 ? words[1] : ""))
-                ownCheck = nil
-                if key == "defaults" { commonCheck = false }
+                own = []
+                if key == "defaults" { common = [] }
             case _ where last < 0: continue
             case "default-server":
-                guard let check = Self.check(words) else { continue }
-                if sections[last].kind == "defaults" { commonCheck = check } else { ownCheck = check }
+                if sections[last].kind == "defaults" { common += words } else { own += words }
             case "bind" where words.count > 1:
                 let isTransparent = words.contains("transparent")
                 sections[last].binds += words[1].split(separator: ",").compactMap { part in
@@ -66,13 +67,16 @@ package struct HAProxyBackends: Codable, Sendable, Hashable {
                 }
             case "server" where words.count > 2:
                 let (address, port) = Self.endpoint(words[2])
+                let options = common + own + words.dropFirst(3)
+                let isChecked = Self.check(options) ?? false
                 sections[last].servers.append(
                     Server(
                         name: words[1],
                         address: address,
                         port: port,
-                        isChecked: Self.check(words.dropFirst(3)) ?? ownCheck ?? commonCheck,
-                        isDisabled: words.dropFirst(3).contains("disabled")
+                        isChecked: isChecked,
+                        isDisabled: words.dropFirst(3).contains("disabled"),
+                        seconds: isChecked ? Self.detection(options) : nil
                     )
                 )
             case "server-template": sections[last].hasTemplate = true

@@ -27,6 +27,8 @@ package struct KeepalivedConfiguration: Codable, Sendable, Hashable {
         package var name: String
         /// 0 takes the instance to the FAULT state, others change its priority.
         package var weight: Int
+        /// How long a script takes to fail; nil for other checks.
+        package var seconds: Int?
     }
 
     package var instances: [Instance] = []
@@ -52,21 +54,26 @@ package struct KeepalivedConfiguration: Codable, Sendable, Hashable {
         }
         var reader = tokens[...]
         root.read(&reader)
-        let weights = root.blocks.reduce(into: [String: Int]()) { weights, block in
+        let checks = root.blocks.reduce(into: [String: Track]()) { checks, block in
             guard ["vrrp_script", "vrrp_track_process", "vrrp_track_file"].contains(block.kind) else { return }
-            weights[block.name] = block.number("weight") ?? (block.kind == "vrrp_track_file" ? 1 : 0)
+            let seconds = ["interval", "fall"].map { Int(UInt16(clamping: block.number($0) ?? 1)) }.reduce(1, *)
+            checks[block.name] = Track(
+                name: block.name,
+                weight: block.number("weight") ?? (block.kind == "vrrp_track_file" ? 1 : 0),
+                seconds: block.kind == "vrrp_script" ? seconds : nil
+            )
         }
-        instances = root.blocks.filter { $0.kind == "vrrp_instance" }.map { Self.instance($0, weights) }
+        instances = root.blocks.filter { $0.kind == "vrrp_instance" }.map { Self.instance($0, checks) }
         for group in root.blocks where group.kind == "vrrp_sync_group" {
             let members = group.blocks.first { $0.kind == "group" }?.lines.flatMap { $0 } ?? []
-            let tracks = Self.tracks(group, weights)
+            let tracks = Self.tracks(group, checks)
             for index in instances.indices where members.contains(instances[index].name) {
                 instances[index].tracks += tracks
             }
         }
     }
 
-    private static func instance(_ block: Block, _ weights: [String: Int]) -> Instance {
+    private static func instance(_ block: Block, _ checks: [String: Track]) -> Instance {
         var instance = Instance(name: block.name)
         instance.state = block.value("state") ?? instance.state
         instance.routerID = block.number("virtual_router_id")
@@ -84,17 +91,17 @@ package struct KeepalivedConfiguration: Codable, Sendable, Hashable {
             default: break
             }
         }
-        instance.tracks = tracks(block, weights)
+        instance.tracks = tracks(block, checks)
         return instance
     }
 
-    private static func tracks(_ block: Block, _ weights: [String: Int]) -> [Track] {
+    private static func tracks(_ block: Block, _ checks: [String: Track]) -> [Track] {
         let kinds = ["track_script", "track_process", "track_file"]
         return block.blocks.filter { kinds.contains($0.kind) }.flatMap { tracking in
             tracking.lines.compactMap { words -> Track? in
                 guard let name = words.first else { return nil }
                 let own = words.firstIndex(of: "weight").flatMap { words.count > $0 + 1 ? Int(words[$0 + 1]) : nil }
-                return Track(name: name, weight: own ?? weights[name] ?? 0)
+                return Track(name: name, weight: own ?? checks[name]?.weight ?? 0, seconds: checks[name]?.seconds)
             }
         }
     }

@@ -13,7 +13,8 @@ struct HealthView {
     var text: String {
         var parts = [headline.escapedOnOneLine]
         if !overview.isEmpty { parts += [""] + aligned(overview) }
-        for (title, findings) in [("down", health.down), ("wrong", health.wrong)] where !findings.isEmpty {
+        for (title, findings) in [("down", health.down), ("wrong", health.wrong), ("slow", health.slow)]
+        where !findings.isEmpty {
             parts += ["", title] + aligned(findings.map { ($0.host?.text ?? "cluster", $0.what) })
         }
         return parts.joined(separator: "\n")
@@ -59,6 +60,8 @@ struct HealthView {
         let balancers = health.cluster.hosts(in: .loadBalancer)
         if !balancers.isEmpty {
             rows.append(("load balancers", "\(health.servingBalancers.count) of \(balancers.count) serve\(vip)"))
+        } else if let mover = health.observations.lazy.compactMap(\.addresses?.mover).first {
+            rows.append(("load balancers", "none: \(mover.name)\(vip)"))
         }
         let workers = health.observations.filter { $0.host.role == .worker }
         if !workers.isEmpty {
@@ -114,7 +117,8 @@ struct HealthView {
                 "loadBalancers": health.spareBalancers.map(integer) ?? .null,
             ]),
             "outages": .array(health.outages.map { .string($0) }), "down": list(health.down),
-            "wrong": list(health.wrong), "certificates": (try? JSONValue(encoding: health.certificates)) ?? .null,
+            "wrong": list(health.wrong), "slow": list(health.slow),
+            "certificates": (try? JSONValue(encoding: health.certificates)) ?? .null,
             "etcd": .object([
                 "voters": integer(etcd.voters), "healthy": integer(etcd.healthyVoters),
                 "needed": integer(Quorum.needed(voters: etcd.voters)),

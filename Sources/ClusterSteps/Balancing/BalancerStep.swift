@@ -1,0 +1,133 @@
+import ClusterModel
+import RunEngine
+
+/// A step that changes the configuration of one program on a load balancer.
+///
+/// The host checks the new files with the program, reloads it, watches it, and rolls back, all in one operation: a controller that dies
+/// cannot leave file and process apart.
+protocol BalancerStep: RepeatableStep {
+    func program(in state: LoadBalancerState.Value) -> LoadBalancerState.Program
+    /// The files as they should be, and what is to be said if they stay as they are.
+    func edit(
+        _ files: BalancerFiles,
+        _ facts: any FactReader,
+        on target: StepTarget
+    ) async throws -> (BalancerFiles, otherwise: Decision)
+}
+
+extension BalancerStep {
+    static var stepClass: StepClass { .guarded }
+    static var reversal: Reversal { .undoable }
+
+    func facts(on target: StepTarget) -> [FactRequest] {
+        [
+            FactRequest(LoadBalancerState(target.cluster.paths), on: target.name),
+            FactRequest(HostAddresses(target.cluster.paths), on: target.name),
+        ]
+    }
+
+    func reasonToBeLast(_ facts: any FactReader, on target: StepTarget) async -> String? {
+        await facts.holdsVIP(target.name) ? "it holds the VIP" : nil
+    }
+
+    func files(of host: HostName, _ facts: any FactReader, isReliedOn: Bool = true) async throws -> BalancerFiles {
+        let command = RemoteCommand(Script.balancerFiles, try await programAndFiles(on: host, facts))
+        return BalancerFiles(try await facts.read(FileTexts(command: command, isReliedOn: isReliedOn), on: host))
+    }
+
+    private func programAndFiles(on host: HostName, _ facts: any FactReader) async throws -> [String] {
+        let state = try await facts.balancer(on: host)
+        return switch program(in: state) {
+        case .haproxy:
+            ["haproxy"]
+                + (state.haproxyOptions.isEmpty
+                    ? [facts.cluster.paths.haproxy] : state.haproxyOptions.words.filter { $0 != "-f" })
+        case .nginx: ["nginx", facts.cluster.paths.nginx]
+        case .keepalived: ["keepalived", facts.cluster.paths.keepalived]
+        }
+    }
+
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        let state = try await facts.balancer(on: target.name)
+        let program = program(in: state)
+        if program == .keepalived, facts.cluster.vip == nil { return .noop("the inventory has no VIP") }
+        if let other = state.substitute(for: program, on: try target.requiredHost) {
+            return .warning("\(other.displayName) is not managed here: configure it by hand")
+        }
+        guard state[program]?.isInstalled == true else {
+            return .blockedUntil(
+                kind: InstallBalancer.kind,
+                .refusal("\(program) is not installed", next: "rollbook run load-balancers-configure")
+            )
+        }
+        let (wanted, otherwise) = try await edit(files(of: target.name, facts), facts, on: target)
+        guard !wanted.edited.isEmpty else { return otherwise }
+        return .change(
+            wanted.changes + [
+                PlannedChange("have \(program) check it, reload, and roll back if it is worse than before")
+            ]
+        )
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote {
+        let (wanted, _) = try await edit(
+            files(of: context.target.name, context.facts),
+            context.facts,
+            on: context.target
+        )
+        try await context.stage(wanted.edited)
+        let said = try await reload("new", context)
+        return StepNote(said.lines.last.map { "\(context.target.name): \($0)" })
+    }
+
+    func undo(_ output: StepNote, _ context: StepContext) async throws { _ = try await reload("old", context) }
+
+    private func reload(_ version: String, _ context: StepContext) async throws -> String {
+        let (cluster, host) = (context.cluster, try context.target.requiredHost)
+        let arguments =
+            [cluster.paths.haproxy, context.changeName, version, cluster.vip ?? "", "\(cluster.apiPort)"]
+            + [host.clusterAddress, cluster.vip ?? host.clusterAddress].map { $0.withPort(cluster.loadBalancerPort) }
+        let command = RemoteCommand(
+            Script.reloadBalancer,
+            arguments + (try await programAndFiles(on: host.name, context.facts))
+        )
+        let outcome = try await context.guardedOutcome(command, deadline: .minutes(3))
+        guard outcome.exitCode == 0 else {
+            throw OperatorMessage(
+                outcome.exitCode == 4 ? .refused : .stepFailed,
+                outcome.reason,
+                next: "rollbook abandon \(context.run), fix the cause, and run it again"
+            )
+        }
+        return outcome.text
+    }
+}
+
+extension FactReader {
+    func balancer(on host: HostName) async throws -> LoadBalancerState.Value {
+        try await read(LoadBalancerState(cluster.paths), on: host)
+    }
+
+    func holdsVIP(_ host: HostName) async -> Bool {
+        guard let vip = cluster.vip.flatMap({ IPAddress($0) }) else { return false }
+        return (try? await read(HostAddresses(cluster.paths), on: host))?.holds(vip) != nil
+    }
+
+    /// Among the load balancers, or among the masters where there are none.
+    func vipHolders() async -> [HostName] {
+        var holders: [HostName] = []
+        for host in cluster.hosts(in: cluster.hosts(in: .loadBalancer).isEmpty ? .master : .loadBalancer)
+        where await holdsVIP(host.name) { holders.append(host.name) }
+        return holders
+    }
+}
+
+extension LoadBalancerState.Value {
+    var proxy: LoadBalancerState.Program { CheckLoadBalancer.balancer(self)?.program ?? .haproxy }
+
+    /// What does this program's work without being its unit, such as a container.
+    func substitute(for program: LoadBalancerState.Program, on host: Host) -> BalancingProcess? {
+        guard self[program]?.state.isActive != true else { return nil }
+        return program == .keepalived ? otherMover : otherBalancers(on: host).first
+    }
+}

@@ -1,0 +1,108 @@
+import ClusterModel
+import RunEngine
+
+/// `loadBalancer.configure-vip`: makes keepalived hold the VIP, and release it when the proxy beside it stops.
+struct ConfigureVRRP: BalancerStep {
+    static let kind = "loadBalancer.configure-vip"
+    static let summary = "Configure the VIP's instance of keepalived, with automatic rollback"
+
+    @Parameter("a file of the controller with the block to use instead of Rollbook's") var template = ""
+    @Parameter("true: replace what was written or changed by hand") var overwrite = false
+    /// Filled in when the plan is made.
+    var templateText: String?
+
+    static func completed(
+        _ parameters: [String: JSONValue],
+        at location: SourceLocation,
+        _ views: StepServices
+    ) throws -> [String: JSONValue] {
+        try views.embedding(["template"], in: parameters, at: location)
+    }
+
+    func program(in state: LoadBalancerState.Value) -> LoadBalancerState.Program { .keepalived }
+
+    func edit(
+        _ files: BalancerFiles,
+        _ facts: any FactReader,
+        on target: StepTarget
+    ) async throws -> (BalancerFiles, otherwise: Decision) {
+        let (host, vip, balancers) = (try target.requiredHost, facts.cluster.vip ?? "", Balancers.hosts(target))
+        var own = VRRPConfiguration(files: files, vip: vip)
+        var peers: [(host: Host, configuration: VRRPConfiguration)] = []
+        for peer in balancers where peer.name != host.name {
+            peers.append(
+                (
+                    peer,
+                    VRRPConfiguration(files: try await self.files(of: peer.name, facts, isReliedOn: false), vip: vip)
+                )
+            )
+        }
+        func review() -> FailoverReview {
+            FailoverReview(host, own.instance, peers: peers.map { ($0.host, $0.configuration.instance) })
+        }
+        if own.instance != nil, files.managed == nil, !overwrite {
+            guard templateText == nil else {
+                throw OperatorMessage.refusal(
+                    "the template would replace a configuration written by hand",
+                    next: "--set overwrite=true"
+                )
+            }
+            if let fault = review().faults.first { throw OperatorMessage.refusal(fault, next: FailoverReview.remedy) }
+            return (
+                files,
+                own.instance?.slowness.map { .warning($0, next: FailoverReview.remedy) }
+                    ?? .noop("its configuration is sound, and stays")
+            )
+        }
+        try own.write(
+            templateText,
+            main: facts.cluster.paths.keepalived,
+            proxy: try await facts.balancer(on: host.name).proxy.rawValue,
+            interface: try await facts.read(HostAddresses(facts.cluster.paths), on: host.name).addresses.first {
+                $0.isInNetwork(with: vip)
+            }?.link,
+            rank: balancers.firstIndex(of: host) ?? 0,
+            peer: peers.map(\.configuration).first { $0.instance != nil }
+        )
+        if !overwrite { try files.requireUnchanged(toward: own.files) }
+        if let fault = review().faults.first {
+            throw OperatorMessage.refusal(
+                "in the new configuration \(fault)",
+                next: "fix it in a template: --set keepalived=FILE"
+            )
+        }
+        return (own.files, .noop("its configuration is up to date"))
+    }
+}
+
+extension HostAddresses.Address {
+    fileprivate func isInNetwork(with text: String) -> Bool {
+        guard let address = IPAddress(text), link != "lo" else { return false }
+        do throws(CIDR.Problem) { return try CIDR(prefix).contains(address) } catch {
+            if case .hostBitsSet(let network) = error { return (try? CIDR("\(network)"))?.contains(address) == true }
+            return false
+        }
+    }
+}
+
+/// `loadBalancer.vip-held`: exactly one host has the VIP.
+struct VIPHeldGate: Gate {
+    static let kind = "loadBalancer.vip-held"
+    static let summary = "Exactly one load balancer holds the VIP"
+
+    func facts(in cluster: Cluster) -> [FactRequest] {
+        cluster.hosts(in: .loadBalancer).map { FactRequest(HostAddresses(cluster.paths), on: $0.name) }
+    }
+
+    func evaluate(_ facts: any FactReader) async throws -> GateVerdict {
+        guard let vip = facts.cluster.vip else { return .open(detail: "the inventory has no VIP", remarks: []) }
+        let holders = await facts.vipHolders().map(\.text)
+        if holders.isEmpty, await CheckVIP.isAnswering(facts) {
+            return .open(detail: "the VIP \(vip) answers from another device", remarks: [])
+        }
+        let detail = "the VIP \(vip) is on \(holders.isEmpty ? "no host" : holders.listed)"
+        return holders.count == 1
+            ? .open(detail: detail, remarks: [])
+            : .closed(OperatorMessage(.refused, detail, next: "rollbook plan preflight --only vip"))
+    }
+}

@@ -1,0 +1,24 @@
+import ClusterModel
+import RunEngine
+
+/// `loadBalancer.review`: says what carries the API where the inventory has no load balancers to configure.
+struct ReviewVIP: RepeatableStep {
+    static let kind = "loadBalancer.review"
+    static let summary = "Say what carries the VIP in a cluster without load balancers"
+    static let stepClass = StepClass.read
+
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        guard facts.cluster.hosts(in: .loadBalancer).isEmpty else { return .noop("the inventory has load balancers") }
+        guard let lease = await KubeVIP.lease(on: target.otherMasters.first, facts) else {
+            return .warning(
+                "the inventory has no load balancers, so there is nothing to configure",
+                next: "list hosts, or masters, under loadBalancers"
+            )
+        }
+        return .warning(
+            "kube-vip carries the VIP\(lease.holder.isEmpty ? "" : ", now on \(lease.holder)"); its manifest is not managed"
+        )
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote { StepNote() }
+}

@@ -1,0 +1,101 @@
+import ClusterModel
+import RunEngine
+
+/// The VIP's instance in keepalived's configuration.
+struct VRRPConfiguration {
+    private(set) var files: BalancerFiles
+    let vip: String
+
+    /// Without a weight, a failed check always releases the VIP (keepalived 2599); two failures, so that a restart does not move it.
+    private static let template = """
+        vrrp_script rollbook_proxy {
+            script "/bin/systemctl is-active --quiet {{proxy}}"
+            user root
+            interval 1
+            fall 2
+            rise 2
+        }
+
+        vrrp_instance {{instance}} {
+        {{settings}}
+            track_script {
+                rollbook_proxy
+            }
+        }
+        """
+
+    /// With its password in place of the digest: it is only compared, in memory.
+    var instance: KeepalivedConfiguration.Instance? {
+        KeepalivedConfiguration(files.lines.map { $0.replacing(/auth_pass\s+(\S{1,8})\S*/) { "auth_digest \($0.1)" } })
+            .instance(of: vip)
+    }
+
+    private var span: BalancerFiles.Span? {
+        files.blocks("vrrp_instance").first { $0.words.dropFirst().first == instance?.name }
+    }
+
+    /// All that the instance says besides its checks.
+    ///
+    /// It is kept: peers that differ in router id, interval or password ignore each other, and both take the VIP.
+    private var settings: [String]? {
+        guard let span else { return nil }
+        var inner = BalancerFiles(["": files[span].drop { !$0.contains("{") }.dropFirst().dropLast().asText])
+        while let track = (inner.blocks("track_script") + inner.blocks("track_process")).first { inner[track] = [] }
+        return inner.lines
+    }
+
+    /// Replaces the instance, and the checks that only it uses, with a managed block.
+    ///
+    /// A new instance takes its settings from `peer`, or gets defaults; `rank` is the host's place among the load balancers.
+    mutating func write(
+        _ template: String?,
+        main: String,
+        proxy: String,
+        interface: String?,
+        rank: Int,
+        peer: Self?
+    ) throws {
+        let priority = instance?.priority ?? max(1, (peer?.instance?.priority ?? 200) - 10 * (rank + 1))
+        guard settings != nil || interface != nil || template != nil else {
+            throw OperatorMessage.refusal(
+                "no interface is in a network with the VIP \(vip), so nothing would reach it",
+                next: "check cluster.vip in the inventory"
+            )
+        }
+        guard settings != nil || template != nil || peer?.instance?.unicastPeers.isEmpty != false else {
+            throw OperatorMessage.refusal(
+                "the other load balancers use unicast_peer",
+                next: "add this host there, and give it a template: --set keepalived=FILE"
+            )
+        }
+        let own = ["state BACKUP", "nopreempt", "interface \(interface ?? "")", "priority \(priority)"]
+        let routerID = 1 + (Int(Array(vip.utf8).sha256.prefix(4), radix: 16) ?? 0) % 255
+        let shared =
+            peer?.settings?.filter { line in !own.contains { $0.words.first == line.words.first } }
+            ?? [
+                "    virtual_router_id \(routerID)", "    advert_int 1", "    virtual_ipaddress {", "        \(vip)",
+                "    }",
+            ]
+        let block = try BalancerFiles.render(
+            template ?? Self.template,
+            [
+                "instance": instance?.name ?? "kubernetes_api", "interface": interface ?? "", "priority": "\(priority)",
+                "proxy": proxy, "vip": vip,
+                "settings": (settings ?? own.map { "    " + $0 } + shared).joined(separator: "\n"),
+            ]
+        )
+        let all = KeepalivedConfiguration(files.lines).instances
+        let unshared = (instance?.tracks ?? []).map(\.name).filter { name in
+            all.count { $0.tracks.contains { $0.name == name } } == 1
+        }
+        let checks = (files.blocks("vrrp_script") + files.blocks("vrrp_track_process")).filter {
+            $0.words.contains(where: unshared.contains)
+        }
+        if files.lines.isEmpty {
+            files[files.end(of: main)] = [
+                "global_defs {", "    script_user root", "    enable_script_security", "}", "",
+            ]
+        }
+        files.manage(block, replacing: [span ?? files.end(of: main)] + checks)
+    }
+}

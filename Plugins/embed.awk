@@ -9,7 +9,7 @@ function contents(file, is_script,    line, text, status, in_header) {
     while ((status = (getline line <file)) > 0) {
         if (in_header && line ~ /^#/) continue
         in_header = 0
-        if (is_script && line ~ /^\. [A-Za-z]+\/[a-z-]+\.sh$/) text = text contents(root "/" substr(line, 3), 1)
+        if (is_script && line ~ /^\. [A-Za-z]+\/[a-z0-9-]+\.sh$/) text = text contents(root "/" substr(line, 3), 1)
         else text = text line "\n"
     }
     if (status < 0) { print ARGV[i] ": error: cannot read " file >"/dev/stderr"; exit 1 }
@@ -28,7 +28,7 @@ BEGIN {
     for (i = 1; i < ARGC; i++) {
         split("", included)
         name = ARGV[i]; sub(/.*\//, "", name)
-        if (sub(/\.sh$/, "", name)) scripts = scripts "static let " camel_case(name) ": StaticString = " literal(contents(ARGV[i], 1)) "\n"
+        if (sub(/\.(py|sh)$/, "", name)) scripts = scripts "static let " camel_case(name) ": StaticString = " literal(contents(ARGV[i], 1)) "\n"
         else if (sub(/\.yaml$/, "", name)) yaml = yaml "\"" name "\": " literal(contents(ARGV[i], 0)) ",\n"
     }
     if (scripts) print "enum Script {\n" scripts "}" >output

@@ -6,7 +6,7 @@ import PackagePlugin
 struct EmbedFiles: BuildToolPlugin {
     func createBuildCommands(context: PluginContext, target: any Target) -> [Command] {
         let all = target.sourceModule?.sourceFiles.map(\.url) ?? []
-        let files = all.filter { ["sh", "yaml"].contains($0.pathExtension) }
+        let files = all.filter { ["py", "sh", "yaml"].contains($0.pathExtension) }
         let program = context.package.directoryURL.appending(path: "Plugins/embed.awk")
         let output = context.pluginWorkDirectoryURL.appending(path: "EmbeddedFiles.swift")
         let options = ["-v", "root=\(target.directoryURL.path)", "-v", "output=\(output.path)", "-f", program.path]

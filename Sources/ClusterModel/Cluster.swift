@@ -66,7 +66,7 @@ package struct Cluster: Sendable, Hashable, Codable {
     private enum CodingKeys: String, CodingKey {
         case id, topology, vip, apiPort
         case balancerPort = "loadBalancerPort"
-        case networks, paths, backup, preflight, hosts
+        case networks, paths, backup, preflight, drills, hosts
     }
 
     package let id: ClusterID
@@ -81,6 +81,8 @@ package struct Cluster: Sendable, Hashable, Codable {
     package private(set) var backup: BackupPolicy
     /// What is wanted of checks, where it is not the usual; nil for nothing special.
     package let preflight: [String: CheckPolicy]?
+    /// Nil for the defaults.
+    package var drills: DrillPolicy?
     package private(set) var hosts: [Host]
 
     package init(

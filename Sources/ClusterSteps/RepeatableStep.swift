@@ -4,6 +4,8 @@ import RunEngine
 /// What a step has to say in the summary of its run, in `show` and on the run's page.
 package struct StepNote: Codable, Sendable {
     package var note: String?
+    /// More lines, for `show` and the page only.
+    package var details: [String]?
 
     init(_ note: String? = nil) { self.note = note }
 }
@@ -20,4 +22,25 @@ protocol ChangingFact: Fact {}
 
 extension ChangingFact {
     func bound(_ value: Value) throws -> JSONValue? { nil }
+}
+
+/// Reads facts without making the plan rely on them.
+struct UnboundFacts: FactReader {
+    private struct Unbound<Base: Fact>: ChangingFact {
+        static var name: String { Base.name }
+        let base: Base
+        var command: RemoteCommand { base.command }
+
+        func parse(_ answer: ProbeBatch.Answer) throws -> Base.Value { try base.parse(answer) }
+    }
+
+    private let reader: any FactReader
+
+    init(_ reader: any FactReader) { self.reader = reader }
+
+    var cluster: Cluster { reader.cluster }
+    func view<View>(_ type: View.Type) throws -> View { try reader.view(type) }
+    func read<F: Fact>(_ fact: F, on host: HostName) async throws(FactFailure) -> F.Value {
+        try await reader.read(Unbound(base: fact), on: host)
+    }
 }

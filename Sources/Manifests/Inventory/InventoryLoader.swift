@@ -39,6 +39,7 @@ package enum InventoryLoader {
         var (backup, copies) = BackupReader(log: log, paths: paths).read(top)
         let preflight = readChecks(top, known: context.checks)
         let notify = NotifyReader(log: log, paths: paths).read(top)
+        let drills = top.section("drills").map(readDrills)
         top.finish()
 
         checkHosts(groups.drafts, log: log)
@@ -49,7 +50,7 @@ package enum InventoryLoader {
         let hosts = Array(all.prefix(groups.drafts.count))
         backup.copies = copies.map { $0.resolved(among: all.dropFirst(hosts.count)) }
         guard let id = shape.id else { return nil }
-        let cluster = Cluster(
+        var cluster = Cluster(
             id: id,
             topology: shape.topology,
             vip: shape.vip?.value.description,
@@ -61,7 +62,23 @@ package enum InventoryLoader {
             preflight: preflight,
             hosts: hosts
         )
+        cluster.drills = drills
         return (cluster, notify)
+    }
+
+    private static func readDrills(_ section: Section) -> DrillPolicy {
+        func read(_ key: String) -> Int64? {
+            section.duration(key, in: .seconds(1) ... .minutes(10))?.value.milliseconds
+        }
+        var policy = DrillPolicy()
+        policy.budget = read("budget") ?? policy.budget
+        policy.keptBudget = read("keptBudget") ?? policy.keptBudget
+        policy.limit = read("limit") ?? max(policy.limit, policy.budget)
+        if policy.limit < policy.budget {
+            section.log.error("'drills.limit' is below the budget", at: section.keyMark("limit"))
+        }
+        section.finish()
+        return policy
     }
 
     private static func readChecks(_ top: Section, known: [String]?) -> [String: CheckPolicy]? {

@@ -15,9 +15,16 @@ enum InventorySchema {
             SchemaField("paths", .mapping(paths), "Where files are on the hosts."),
             SchemaField("backup", .mapping(backup), "What the nightly backup saves and keeps."),
             SchemaField("notify", .mapping(notify), "Where to send notifications about runs."),
+            SchemaField("drills", .mapping(drills), "What a failover may cost clients."),
             SchemaField("preflight", .mapping(checks), "Exceptions for preflight checks, by name."),
         ]
     }
+
+    static let drills = [
+        SchemaField("budget", .duration, "The longest gap for new connections that passes, by default 5s."),
+        SchemaField("keptBudget", .duration, "The same for open connections, by default 10s."),
+        SchemaField("limit", .duration, "The gap at which a drill is aborted, by default 15s."),
+    ]
 
     static let check = [
         SchemaField("severity", words(CheckPolicy.Severity.self), "How severe its findings are, by default fail."),

@@ -1,3 +1,4 @@
+import ClusterSteps
 import ArgumentParser
 import ClusterModel
 import HTMLReport
@@ -64,5 +65,13 @@ struct RunFinder {
             let recorded = try? JournalReader.verify(place)
         else { return nil }
         return EarlierPace(of: recorded, for: plan.steps.map(\.id))
+    }
+}
+
+extension RunFinder: EarlierOutputs {
+    func outputs(of runbook: String, on cluster: ClusterID, before run: RunID) -> [JSONValue] {
+        ((try? earlier(of: runbook, on: cluster, than: run)) ?? []).flatMap {
+            (try? JournalReader.verify(folder.folder(of: $0.run)))?.state.steps.values.compactMap(\.output) ?? []
+        }
     }
 }

@@ -27,6 +27,7 @@ extension RunSession {
         var services = try views()
         services.add(RunOutputs(folder: folder) as any FetchedFiles)
         services.add(RunbookFolder(surroundings: surroundings) as any OperatorFiles)
+        services.add(RunFinder(state) as any EarlierOutputs)
         let time = surroundings.time
         let newID: @Sendable () -> BackupID = { BackupID(moment: time.now, random: .random(in: .min ... .max)) }
         services.add(BackupPlaces(connections: context.connections, time: time) as any CopyPlaces)

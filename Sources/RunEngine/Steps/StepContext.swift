@@ -51,6 +51,13 @@ package struct StepContext: Sendable {
         return RecordingFactReader(cluster: target.cluster, cache: cache, views: services)
     }
 
+    /// Facts read again, these of them at once and in one round trip for each host.
+    package func freshFacts(readingAhead wanted: [FactRequest]) async -> any FactReader {
+        let cache = FactCache(cluster: target.cluster, connections: connections, parallel: 32, time: time)
+        await cache.prefetch(wanted)
+        return RecordingFactReader(cluster: target.cluster, cache: cache, views: services)
+    }
+
     /// What is known of the steps of these kinds in all stages, in plan order: when a run is resumed, a later stage may have its
     /// outcomes before this one.
     ///

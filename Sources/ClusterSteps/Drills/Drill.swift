@@ -1,0 +1,102 @@
+import ClusterModel
+import RunEngine
+
+/// The two ends of a running drill: the host with the fault, and the master whose clients measure.
+struct Drill {
+    private let fault: Fault
+    private let duration: Duration
+    private let context: StepContext
+    private let observer: Host
+
+    init(_ fault: Fault, _ duration: Duration, _ context: StepContext) throws {
+        guard let observer = context.target.otherMasters.first else {
+            throw OperatorMessage.refusal("there is no master to measure from")
+        }
+        (self.fault, self.duration, self.context, self.observer) = (fault, duration, context, observer)
+    }
+
+    /// The time since the fault started; nil if it has not.
+    func age() async throws -> Duration? {
+        try await tellHost("age").words.first.flatMap { Int($0) }.map { .seconds($0) }
+    }
+
+    func start() async throws {
+        for host in context.cluster.hosts where host.roles != [.worker] {
+            try await context.output(of: RemoteCommand(Script.drillAbsent), on: host)
+        }
+        try await tellClients(
+            "start",
+            [
+                context.cluster.vip ?? "", "\(context.cluster.loadBalancerPort)",
+                "\(duration.components.seconds + 300)", Script.drillClients.description,
+            ]
+        )
+        try await tellClients("note", ["before: \(await holders())"])
+        do { try await tellHost("start") } catch let refusal as OperatorMessage {
+            try await tellClients("stop")
+            throw refusal
+        }
+    }
+
+    /// Waits until the host has healed itself, and heals it sooner when new connections have had no answer for `limit` milliseconds.
+    func watch(limit: Int64) async throws {
+        var hasLooked = false
+        try await context.wait(
+            within: duration + .minutes(2),
+            next: "on \(context.target.name): journalctl -u rollbook-drill"
+        ) {
+            guard try await tellHost("look").contains("armed") else { return nil }
+            let gap = DrillResult.Client.all(in: try await tellClients("look")).gap("new")
+            if gap > limit {
+                try await tellHost("heal")
+            } else if !hasLooked, try await age() ?? .zero >= duration * 0.6 {
+                hasLooked = true
+                try await tellClients(
+                    "note",
+                    ["meanwhile: \(await holders(besides: fault == .master ? [context.target.name] : []))"]
+                )
+            }
+            return "\(fault) is away; longest gap \(Duration.milliseconds(gap).brief)"
+        }
+    }
+
+    /// Who held what, and when all was well again.
+    func course() async throws -> String {
+        let seconds = try await age()?.components.seconds ?? 0
+        // The VIP may move back, which clients notice too, and the next drill must find it where it stays.
+        if context.target.host?.has(.loadBalancer) == true { try await context.time.sleep(for: .seconds(6)) }
+        return try await tellClients("note", ["whole again within \(seconds) s: \(await holders())"]).lines.joined(
+            separator: "; "
+        )
+    }
+
+    func finish() async throws -> [DrillResult.Client] { DrillResult.Client.all(in: try await tellClients("stop")) }
+
+    private func holders(besides silent: [HostName] = []) async -> String {
+        let facts = context.freshFacts()
+        let holders = await facts.vipHolders().map(\.text)
+        let vip = "VIP on \(holders.isEmpty ? "no host" : holders.listed)"
+        return fault.isOfVIP ? vip : "\(vip), etcd led by \(await EtcdHealth.read(facts, except: silent).leaderName)"
+    }
+
+    @discardableResult
+    private func tellHost(_ action: String) async throws -> String {
+        let ports = Set(context.cluster.hosts.map(\.ssh.port) + [22]).sorted().map(String.init).listed
+        let arguments = [
+            action, context.changeName, context.cluster.paths.kubernetes, fault.rawValue,
+            "\(duration.components.seconds)", ports,
+        ]
+        return try await context.output(of: RemoteCommand(Script.drillFault, arguments))
+    }
+
+    @discardableResult
+    private func tellClients(_ action: String, _ arguments: [String] = []) async throws -> String {
+        try await context.output(
+            of: RemoteCommand(
+                Script.drillObserver,
+                [action, context.changeName, context.cluster.paths.kubernetes] + arguments
+            ),
+            on: observer
+        )
+    }
+}

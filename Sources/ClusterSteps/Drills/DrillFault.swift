@@ -1,0 +1,137 @@
+import ClusterModel
+import RunEngine
+
+/// `drill.fault`: takes one thing away for a while, and measures what clients notice.
+///
+/// The host arms its own way back before the fault, and another master does the measuring. So neither needs the controller, and a resumed
+/// step collects the result without causing the fault again.
+struct DrillFault: Step {
+    static let kind = "drill.fault"
+    static let summary = "Take one part of the cluster away for a while, and measure what clients notice"
+    static let stepClass = StepClass.idempotent
+    var traits: StepTraits { StepTraits(Self.stepClass, isDisruptive: true) }
+
+    @Parameter("what is taken away") var fault: Fault
+    @Parameter("the faults to drill; none for all") var only: [String] = []
+    @Parameter("the master or etcd host to drill (default: etcd's leader)") var host = ""
+    @Parameter("how long the fault lasts, 5s to 10m") var duration = Duration.seconds(30)
+
+    static func completed(
+        _ parameters: [String: JSONValue],
+        at location: SourceLocation,
+        _ views: StepServices
+    ) throws -> [String: JSONValue] {
+        let step = try Self(parameters: parameters)
+        if let unknown = step.only.first(where: { Fault(rawValue: $0) == nil }) {
+            throw OperatorMessage(
+                .usage,
+                "there is no fault '\(unknown)'",
+                next: "one or more of \(Fault.allCases.map(\.rawValue).listed)"
+            )
+        }
+        guard (.seconds(5) ... .minutes(10)).contains(step.duration) else {
+            throw OperatorMessage(.usage, at: "duration", "a fault lasts 5s to 10m")
+        }
+        return parameters
+    }
+
+    func facts(on target: StepTarget) -> [FactRequest] { HostObservation.facts(in: target.cluster) }
+
+    func decide(_ reader: any FactReader, on target: StepTarget) async throws -> Decision {
+        // Earlier drills change who leads and who answers, so `perform` looks again instead.
+        let facts = UnboundFacts(reader)
+        guard only.isEmpty || only.contains(fault.rawValue) else { return .noop("it was not asked for") }
+        if !fault.isOfVIP, try await chosen(facts) != target.name { return .noop("another host is drilled") }
+        if let obstacle = await obstacle(facts, target) {
+            throw OperatorMessage.refusal(obstacle, next: "rollbook health")
+        }
+        let condition =
+            fault.isOfVIP ? await facts.holdsVIP(target.name) ? "" : "only if it holds the VIP by then: " : ""
+        return .change([
+            PlannedChange(
+                "\(condition)\(fault.action); it heals itself after \(duration.brief). Clients notice: \(fault.effect)"
+            )
+        ])
+    }
+
+    private func chosen(_ facts: any FactReader) async throws -> HostName? {
+        let (masters, members) = (facts.cluster.hosts(in: .master), facts.cluster.etcdHosts)
+        guard host.isEmpty || (masters + members).contains(where: { $0.isCalled(host) }) else {
+            throw OperatorMessage(.usage, at: "host", "'\(host)' is not a master or an etcd host")
+        }
+        let name = host.isEmpty ? await EtcdHealth.read(facts).leaderName : host
+        let candidates = fault == .etcd ? members : masters
+        return (candidates.first { $0.isCalled(name) } ?? candidates.first)?.name
+    }
+
+    /// Why this host cannot be lost now; a failover that is expected to fail may still be drilled.
+    private func obstacle(_ facts: any FactReader, _ target: StepTarget) async -> String? {
+        guard facts.cluster.vip != nil, !target.otherMasters.isEmpty else {
+            return "a drill needs a VIP, and another master to measure from"
+        }
+        let health = await ClusterHealth.read(facts)
+        if let finding = (health.down + health.wrong).first(where: { !health.failoverFaults.contains($0) }) {
+            return "the cluster is not whole: \(finding.host?.text ?? "cluster"): \(finding.what)"
+        }
+        let isCutOff = fault == .holder || fault == .master
+        if fault.isOfVIP || isCutOff && target.host?.has(.loadBalancer) == true, health.spareBalancers ?? 0 < 1 {
+            return "the cluster cannot lose a load balancer"
+        }
+        let spare = fault == .etcd ? health.spareMembers : health.spareMasters
+        if !fault.isOfVIP || isCutOff && target.host?.has(.master) == true, spare < 1 {
+            return "the cluster cannot lose a master or an etcd member"
+        }
+        return nil
+    }
+
+    func perform(_ context: StepContext) async throws -> DrillResult? {
+        let drill = try Drill(fault, duration, context)
+        let policy = context.cluster.drills ?? DrillPolicy()
+        if try await drill.age() == nil {
+            guard try !context.drills().contains(where: { $0.fault == fault || $0.verdict == .aborted }) else {
+                return nil
+            }
+            if fault.isOfVIP, await !context.facts.holdsVIP(context.target.name) { return nil }
+            try await waitUntilWhole(context)
+            try await drill.start()
+        }
+        try await drill.watch(limit: policy.limit)
+        try await waitUntilWhole(context)
+        let course = try await drill.course()
+        let earlier = try context.service((any EarlierOutputs).self).outputs(
+            of: context.plan.runbook,
+            on: context.cluster.id,
+            before: context.run
+        )
+        let result = DrillResult(
+            fault,
+            on: context.target.name,
+            try await drill.finish(),
+            policy,
+            course: course,
+            earlier: earlier.compactMap { try? $0.decode(DrillResult.self) }
+        )
+        for line in result.details { context.progress(line) }
+        return result
+    }
+
+    private func waitUntilWhole(_ context: StepContext) async throws {
+        try await context.wait(within: .minutes(5)) {
+            let facts = await context.freshFacts(
+                readingAhead: HostObservation.facts(in: context.cluster) + Balancers.facts(on: context.target)
+            )
+            for balancer in Balancers.hosts(context.target) {
+                let state = try await facts.read(HAProxyServers(context.cluster.paths), on: balancer.name)
+                let servers = context.cluster.hosts(in: .master).flatMap { state.servers(of: $0, context.cluster) }
+                if let out = servers.first(where: { !$0.isServing }) {
+                    return "\(balancer.name) has \(out.path) as \(out.displayName)"
+                }
+            }
+            return await obstacle(facts, context.target)
+        }
+    }
+
+    func probe(_ context: StepContext) async throws -> Probe<DrillResult?> {
+        .notDone(detail: "the host heals itself, and the result is collected again")
+    }
+}

@@ -1,0 +1,32 @@
+import ClusterModel
+import RunEngine
+
+/// What a drill takes away.
+enum Fault: String, ParameterValue, CaseIterable {
+    case proxy, keepalived, holder, apiserver, etcd, kubelet, master
+
+    var isOfVIP: Bool { [.proxy, .keepalived, .holder].contains(self) }
+
+    var action: String {
+        switch self {
+        case .proxy: "stop HAProxy or nginx"
+        case .keepalived: "stop keepalived"
+        case .holder, .master: "cut the host off by firewall rules, except for SSH"
+        case .apiserver: "kill the API server"
+        case .etcd: "kill the etcd member"
+        case .kubelet: "stop the kubelet"
+        }
+    }
+
+    /// What clients notice where all is well.
+    var effect: String {
+        switch self {
+        case .proxy: "connections are reset, and refused for about 3 s"
+        case .keepalived: "connections are reset, and new ones wait about 1 s"
+        case .holder: "connections are reset, and new ones wait about 4 s"
+        case .apiserver: "its connections are reset"
+        case .etcd, .master: "its clients hang until the load balancers notice; writes wait about 2 s if it leads etcd"
+        case .kubelet: "nothing, for its pods keep running"
+        }
+    }
+}

@@ -95,10 +95,11 @@ stages:
       - { uses: controlplane.ready, with: { version: "${inputs.version}" } }
       - etcd.healthy
 
-  # One first. If that goes well, a fifth of them at a time.
+  # One first. If that goes well, a fifth of them at a time, and of each group (the label `group` in the inventory).
   - name: Workers
     on: workers
     serial: [1, 20%]
+    per: group
     steps:
       - { uses: kubeadm.upgrade, with: { version: "${inputs.version}", ignorePreflightErrors: "${inputs.ignorePreflightErrors}" } }
       - uses: node.cordon

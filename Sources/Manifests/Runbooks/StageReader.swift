@@ -24,6 +24,11 @@ struct StageReader {
         let purpose = section.choice("purpose", StagePurpose.self)?.value
         let selector = section.string("on")
         let pace = readPace()
+        let groupLabel = section.string("per")
+        if let groupLabel, !section.has("serial") {
+            log.error("'\(section.name("per"))' needs 'serial'", at: groupLabel.mark)
+        }
+        let isDeferred = section.boolean("deferred")?.value ?? false
         let onFailure = section.choice("onFailure", RunbookStage.FailurePolicy.self)?.value ?? .hold
         let maxFailures = readBudget(onFailure)
         let require = readCalls("require", .gate)
@@ -43,7 +48,7 @@ struct StageReader {
             }
         }
         guard let name, isStageName(name) else { return nil }
-        return RunbookStage(
+        var stage = RunbookStage(
             name: name.value,
             selector: selector?.value ?? "all",
             pace: pace,
@@ -56,6 +61,8 @@ struct StageReader {
             isPreparation: purpose == .preparation,
             location: log.source.location(section.mark)
         )
+        (stage.isDeferred, stage.groupLabel) = (isDeferred, groupLabel?.value)
+        return stage
     }
 
     private func checkInclude(_ include: Located<String>) {
@@ -87,7 +94,8 @@ struct StageReader {
     /// A stage may run where an input says, so that an operator can name the host of a repair.
     private func checkReference(_ selector: Located<String>) {
         guard let found = calls.references.find(in: selector.value, at: selector.mark) else { return }
-        guard calls.references.isWhole(selector.value), case .input(let input) = found.first else {
+        let narrowed = selector.value.replacing(/:&(masters|workers|loadBalancers|etcd)$/, with: "")
+        guard calls.references.isWhole(narrowed), case .input(let input) = found.first else {
             log.error("'\(section.name("on"))' is a selector, or one ${inputs.…} alone", at: selector.mark)
             return
         }

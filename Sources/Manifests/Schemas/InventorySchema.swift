@@ -56,7 +56,11 @@ enum InventorySchema {
         SchemaField("address", .text, required: true, "Where to connect to: IPv4, IPv6 or a DNS name."),
         SchemaField("clusterAddress", .text, "The address that other hosts use for it, if different."),
         SchemaField("ssh", .mapping(ssh + [hostKeyAlias]), "How to log in to this host; overrides the common section."),
-        SchemaField("labels", .entries(.word), "Free text, for your own use."),
+        SchemaField(
+            "labels",
+            .entries(.word),
+            "Free text; batches of workers count for each value of the label group."
+        ),
     ]
 
     static let hostKeyAlias = SchemaField("hostKeyAlias", .text, "The name to look for in known hosts.")

@@ -39,6 +39,8 @@ enum RunbookSchema {
             ),
             SchemaField("on", .text, "A selector of hosts."),
             SchemaField("serial", .either([batch, .list(batch)]), "Takes the hosts in batches."),
+            SchemaField("per", .text, "A label of hosts; serial also counts for each of its values."),
+            SchemaField("deferred", .boolean, "Decides the stage at its turn, for what earlier stages create."),
             SchemaField(
                 "parallel",
                 .either([.number(1...10_000), .raw(["const": .bool(true)])]),

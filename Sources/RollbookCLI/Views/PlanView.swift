@@ -80,7 +80,7 @@ struct PlanView {
             if let closed = gate.closed {
                 lines.append("   gate      \(gate.kind) is CLOSED: \(closed.event)")
             } else {
-                lines.append("   gate      \(gate.kind): \(gate.detail ?? "")")
+                lines.append("   gate      \(gate.kind): \(gate.detail ?? "asked when its turn comes")")
             }
             lines += gate.remarks.map { "             note: \($0)" }
         }

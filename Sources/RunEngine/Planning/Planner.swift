@@ -76,7 +76,9 @@ package struct Planner: Sendable {
             skipped: request.skipped
         )
         let identities = drafts.flatMap(\.hosts).map { FactRequest(HostIdentity(), on: $0.name) }
-        let wanted = drafts.flatMap { $0.steps.flatMap { $0.step.facts(on: $0.target) } + $0.requireFacts }
+        let wanted = drafts.filter { !$0.source.isDeferred }.flatMap {
+            $0.steps.flatMap { $0.step.facts(on: $0.target) } + $0.requireFacts
+        }
         await facts.prefetch(identities + wanted)
         for index in drafts.indices {
             await drafts[index].putLast(RecordingFactReader(cluster: cluster, cache: facts, views: views))
@@ -98,13 +100,18 @@ package struct Planner: Sendable {
                     order: draft.order,
                     parallel: draft.cap,
                     maxFailures: draft.maxFailures,
-                    require: try await gates(draft.require, evaluate: occasion),
+                    require: try await gates(draft.require, evaluate: draft.source.isDeferred ? nil : occasion),
                     gates: try await gates(draft.gates, evaluate: nil)
                 )
             )
             var decided: [PlannedStep] = []
             for step in draft.steps {
-                decided.append(changes.judge(try await decide(step, after: changes.kinds), step.step))
+                decided.append(
+                    changes.judge(
+                        try await decide(step, after: changes.kinds, isDeferred: draft.source.isDeferred),
+                        step.step
+                    )
+                )
             }
             steps += Self.pruningUnneededPreparations(decided, draft.steps.map(\.step.traits.purpose))
         }
@@ -148,9 +155,10 @@ package struct Planner: Sendable {
     }
 
     /// A step as facts read now decide it; `fixed` are the kinds of which the plan has a step with something to do already.
-    private func decide(_ draft: StepDraft, after fixed: Set<String>) async throws -> PlannedStep {
+    private func decide(_ draft: StepDraft, after fixed: Set<String>, isDeferred: Bool) async throws -> PlannedStep {
         let reader = RecordingFactReader(cluster: cluster, cache: facts, views: views)
-        let decision = await Self.decision(of: draft.step, reader, draft.target)
+        let decision: Decision =
+            isDeferred ? .unknown(until: "its turn comes") : await Self.decision(of: draft.step, reader, draft.target)
         let traits = draft.step.traits
         let outlook: PlannedStep.Outlook =
             switch decision {

@@ -36,7 +36,7 @@ struct StageDraft {
             }
             + (selected.controller ? [StepTarget(host: nil, cluster: cluster, without: without)] : [])
         maxFailures = stage.maxFailures?.hosts(of: targets.count)
-        (batches, cap) = Self.batches(of: targets.map(\.name), pace: stage.pace)
+        (batches, cap) = Self.batches(of: targets.map(\.name), in: stage, hosts)
 
         var drafts: [StepDraft] = []
         for target in targets {
@@ -88,7 +88,7 @@ struct StageDraft {
         let turns = names.filter { reasons[$0] == nil } + last
         guard turns != names else { return }
         order = last.map { "\($0) last: \(reasons[$0] ?? "")" }.joined(separator: ", ")
-        (batches, _) = Self.batches(of: turns, pace: source.pace)
+        (batches, _) = Self.batches(of: turns, in: source, hosts)
         let own = Dictionary(grouping: steps, by: \.target.name)
         steps = turns.flatMap { own[$0] ?? [] }
         for index in steps.indices { steps[index].target.isFirst = steps[index].target.name == turns.first }
@@ -109,19 +109,27 @@ struct StageDraft {
         }
     }
 
-    private static func batches(of names: [HostName], pace: RunbookStage.Pace) -> ([[HostName]], Int) {
-        switch pace {
+    private static func batches(of names: [HostName], in stage: RunbookStage, _ hosts: [Host]) -> ([[HostName]], Int) {
+        switch stage.pace {
         case .parallel(let cap):
             return (names.isEmpty ? [] : [names], cap ?? 0)
         case .serial(let sizes):
             var batches: [[HostName]] = []
-            var rest = names[...]
+            let groups = hosts.reduce(into: [HostName: String]()) { $0[$1.name] = $1.labels[stage.groupLabel ?? ""] }
+            let totals = Dictionary(grouping: names) { groups[$0] }.mapValues(\.count)
+            var rest = names
             var remaining = sizes[...]
             while !rest.isEmpty {
-                let size = max(1, (remaining.first ?? sizes.last ?? .count(1)).hosts(of: names.count))
-                remaining = remaining.dropFirst()
-                batches.append(Array(rest.prefix(size)))
-                rest = rest.dropFirst(size)
+                let share = remaining.popFirst() ?? sizes.last ?? .count(1)
+                var room = totals.mapValues { max(1, share.hosts(of: $0)) }
+                var batch: [HostName] = []
+                for name in rest where room[groups[name]] != 0 {
+                    room[groups[name], default: 0] -= 1
+                    batch.append(name)
+                    if batch.count >= share.hosts(of: names.count) { break }
+                }
+                batches.append(batch)
+                rest.removeAll(where: Set(batch).contains)
             }
             return (batches, 0)
         }

@@ -2,13 +2,14 @@ package import ClusterModel
 
 /// Text that picks hosts: `masters`, `etcd`, `all`, `masters[0]`, `workers[1:]`, `master2`, `workers:!worker3`, `controller`.
 ///
-/// Terms are joined by `:`; a term that begins with `!` takes its hosts away. The result is in inventory order.
+/// Terms are joined by `:`; a term that begins with `!` takes its hosts away, and one with `&` keeps only its hosts. The result is in inventory order.
 package struct HostSelector: Sendable, Hashable {
     package let text: String
     private let terms: [Term]
 
     private struct Term: Sendable, Hashable {
         let isExclusion: Bool
+        var isIntersection = false
         let base: String
         let slice: Slice?
     }
@@ -28,7 +29,10 @@ package struct HostSelector: Sendable, Hashable {
         self.text = text
         var parsed: [Term] = []
         for part in Self.split(text) {
-            parsed.append(try Self.term(String(part), in: text))
+            let isIntersection = part.hasPrefix("&") && !parsed.isEmpty
+            var term = try Self.term(String(part.dropFirst(isIntersection ? 1 : 0)), in: text)
+            term.isIntersection = isIntersection
+            parsed.append(term)
         }
         guard let first = parsed.first else { throw Problem(description: "an empty selector picks no host") }
         guard !first.isExclusion else {
@@ -45,6 +49,10 @@ package struct HostSelector: Sendable, Hashable {
         var picked: Set<HostName> = []
         for term in terms where !(term.base == "controller") {
             let hosts = try resolve(term, in: cluster)
+            if term.isIntersection {
+                picked.formIntersection(hosts.map(\.name))
+                continue
+            }
             for host in hosts {
                 if term.isExclusion { picked.remove(host.name) } else { picked.insert(host.name) }
             }

@@ -81,6 +81,10 @@ package struct RunbookStage: Sendable, Hashable {
     package let include: String?
     /// Whether it is there for the sake of the other stages alone: where none of them has anything to do, neither has it.
     package private(set) var isPreparation: Bool
+    /// Whether it is about something that earlier stages create, so that nothing of it is decided before its turn.
+    package var isDeferred = false
+    /// A label of hosts: batches count for each of its values, as well as for the whole stage.
+    package var groupLabel: String?
     package let location: SourceLocation
 
     package init(
@@ -117,6 +121,7 @@ extension RunbookStage {
         var stage = self
         stage.name = "\(outer.name): \(name)"
         stage.isPreparation = isPreparation || outer.isPreparation
+        stage.isDeferred = isDeferred || outer.isDeferred
         if outer.onFailure == .continue { (stage.onFailure, stage.maxFailures) = (.continue, nil) }
         return stage
     }

@@ -29,7 +29,7 @@ restore_drains() {
   printf '%s\n' "$before" | while read -r address name _ bits; do
     case $((${bits:-0} & 9)) in 0) continue ;; 8) state=drain ;; *) state=maint ;; esac
     [ "${address##*:}" != "$port" ] || name=$(servers | awk -v wanted="$address" '$1 == wanted { print $2; exit }')
-    ask "set server $name state $state; shutdown sessions server $name" >/dev/null
+    ask "set server $name state $state" >/dev/null
   done
   for note in "$held"/*,*; do servers | grep -qF " $(echo "${note##*/}" | tr , /) " || rm -f -- "$note"; done
 }
@@ -70,7 +70,9 @@ held_before=$(holds); answered=; was_active=
 ! answers || answered=yes
 ! systemctl is-active -q "$program" || was_active=yes
 start=$(date +%s); found=
-if put_new && load; then within 6 is_harmed; else found="$program does not load it"; fi
+# Long enough for a silent peer or a failing check to show; a proxy that served no one cannot get worse.
+watch=6; [ -n "$answered$before" ] || [ "$program" = keepalived ] || watch=0
+if put_new && load; then within "$watch" is_harmed; else found="$program does not load it"; fi
 if [ -z "$found" ] && [ "$program" = keepalived ] && in_fault; then found='its check fails, so it could not take the VIP'; fi
 if [ -n "$found" ]; then
   put_old || fail "$found; the old files cannot be put back from $staged/old"
@@ -78,4 +80,8 @@ if [ -n "$found" ]; then
   rm -rf "$staged"
   fail "with the new configuration $found; rolled back after $(($(date +%s) - start)) s"
 fi
+# A connection may have reached a drained API server in the moment after the reload; short requests are over by now.
+servers | while read -r address name _ bits; do
+  [ "${address##*:}" != "$port" ] || [ "$bits" = 0 ] || ask "shutdown sessions server $name" >/dev/null
+done
 if [ -d "/proc/${old_worker#Pid: }/fd" ]; then echo "HAProxy's old worker ${old_worker#Pid: } still serves earlier sessions"; fi

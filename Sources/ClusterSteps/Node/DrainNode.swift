@@ -16,6 +16,7 @@ struct DrainNode: Step {
     @Parameter("how long evictions may take") var timeout = Duration.minutes(10)
     @Parameter("pods with emptyDir volumes may go, and their data with them") var deleteLocalData = false
     @Parameter("pods without a controller may be deleted; they are not recreated") var allowUnmanaged = false
+    @Parameter("false: a host that is not a node is skipped") var required = true
 
     struct Output: Codable, Sendable {
         /// By this run; else it was before.
@@ -34,6 +35,12 @@ struct DrainNode: Step {
     func facts(on target: StepTarget) -> [FactRequest] { NodeFacts.requests(target) }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        if !required {
+            let api = try await KubernetesAPI.chosen(facts, avoiding: target.name)
+            if try await facts.read(ClusterNodes(api), on: api.master.name).node(of: target.requiredHost) == nil {
+                return .noop("it is not a node")
+            }
+        }
         let (api, node) = try await NodeFacts.node(facts, target)
         let pods = try await facts.read(ClusterPods(api), on: api.master.name).pods(on: node.name)
         let workloads = try await facts.read(ClusterWorkloads(api), on: api.master.name)

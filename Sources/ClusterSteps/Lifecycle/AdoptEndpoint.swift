@@ -1,0 +1,67 @@
+import ClusterModel
+import RunEngine
+
+/// `cluster.adopt-endpoint`: moves a cluster that knows only its one master's address to the VIP, so that more masters can join.
+struct AdoptEndpoint: RepeatableStep {
+    static let kind = "cluster.adopt-endpoint"
+    static let summary = "Move a single-master cluster to the VIP: certificate, kubeadm-config and kubeconfigs"
+    static let stepClass = StepClass.idempotent
+
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        let (host, cluster) = (try target.requiredHost, facts.cluster)
+        var masters: [Host] = []
+        for master in target.present(cluster.hosts(in: .master))
+        where try await !facts.traces(on: master.name).files.isEmpty { masters.append(master) }
+        guard masters.count == 1, cluster.hosts(in: .master).count > 1, try await facts.isNode(host, creating: false)
+        else { return .noop("it needs no other address") }
+        let known = BlockYAML(try await ConfigMapText.kubeadm(.chosen(facts)).read(facts))["controlPlaneEndpoint"] ?? ""
+        let endpoint = EtcdSurvivors.host(ofURL: known)
+        let own = try await facts.read(
+            EndpointAddress(command: RemoteCommand(Script.endpointAddress, [endpoint])),
+            on: host.name
+        )
+        guard endpoint.isEmpty || own.contains(where: masters[0].hasAddress) || masters[0].isCalled(endpoint) else {
+            return .noop("it uses \(known)")
+        }
+        guard let vip = cluster.vip else {
+            throw OperatorMessage.refusal(
+                "several masters need one address",
+                next: "set cluster.vip and loadBalancers, then: rollbook run load-balancers-configure"
+            )
+        }
+        let first =
+            host.has(.master)
+            ? "add \(vip) to the API server's certificate, kubeadm-config, cluster-info and kube-proxy; " : ""
+        return .change([
+            PlannedChange(
+                "\(first)restart the kubelet with the VIP. Pods and the API keep running; but from the second master's join until the third's, the loss of either stops the API"
+            )
+        ])
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote {
+        let (host, vip) = (try context.target.requiredHost, context.cluster.vip ?? "")
+        let endpoint = vip.withPort(context.cluster.loadBalancerPort)
+        if host.has(.master) { try await RecoverCertificates.reissue(["apiserver"], adding: [vip], context) }
+        try await context.output(of: context.cluster.paths.command(Script.adoptEndpoint, [endpoint]))
+        guard host.has(.master) else { return StepNote() }
+        let api = KubernetesAPI(on: host, in: context.cluster)
+        for map in [.clusterInfo(api), ConfigMapText(api: api, map: "kube-proxy", key: "kubeconfig.conf")] {
+            try await map.update(in: context) { $0.replacing(/server: \S+/, with: "server: https://\(endpoint)") }
+        }
+        try await ConfigMapText.kubeadm(api).update(in: context) { text in
+            var configuration = BlockYAML(text)
+            configuration.set("controlPlaneEndpoint", to: BlockYAML.quoted(endpoint))
+            return configuration.text
+        }
+        return StepNote("the API is at \(endpoint) now: update other kubeconfigs, and restart kube-proxy")
+    }
+}
+
+/// What a name resolves to on a host.
+struct EndpointAddress: ChangingFact {
+    static let name = "kubernetes.endpoint"
+    let command: RemoteCommand
+
+    func parse(_ answer: ProbeBatch.Answer) throws -> [String] { answer.text.lines.compactMap(\.words.first) }
+}

@@ -1,0 +1,61 @@
+import ClusterModel
+import RunEngine
+
+/// `network.apply`: applies the manifest of a CNI; flannel's gets the inventory's pod range.
+struct ApplyNetwork: RepeatableStep {
+    static let kind = "network.apply"
+    static let summary = "Apply the rendered manifest of a CNI"
+    static let stepClass = StepClass.idempotent
+
+    @Parameter("the file on the controller") var manifest: String
+    /// Filled in when the plan is made; the text is not, for a rendered chart may hold Secrets.
+    var sha256: String?
+
+    static func completed(
+        _ parameters: [String: JSONValue],
+        at location: SourceLocation,
+        _ views: StepServices
+    ) throws -> [String: JSONValue] {
+        let files = try views.get((any RunbookFiles).self)
+        let path = try files.path(of: parameters["manifest"]?.stringValue ?? "", namedIn: location)
+        let bytes = try files.read(path)
+        guard bytes.firstRange(of: "apiVersion".utf8) != nil else {
+            throw OperatorMessage(.invalidInput, at: path, "it is not a Kubernetes manifest")
+        }
+        return ["manifest": .string(path), "sha256": .string(bytes.sha256)]
+    }
+
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        .change([
+            PlannedChange(
+                "apply \(manifest), for pods in \(facts.cluster.podRange)",
+                commands: ["kubectl apply --server-side"]
+            )
+        ])
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote {
+        let bytes = try context.service((any RunbookFiles).self).read(manifest)
+        guard bytes.sha256 == sha256 else {
+            throw OperatorMessage(
+                .stale,
+                at: manifest,
+                "changed since the plan was made",
+                next: "put it back, then rollbook resume \(context.run)"
+            )
+        }
+        let text = String(decoding: bytes, as: UTF8.self).replacing(
+            #""Network": "\#(Cluster.defaultPodRange)""#,
+            with: #""Network": "\#(context.cluster.podRange)""#
+        )
+        let api = KubernetesAPI(on: try context.target.requiredHost, in: context.cluster)
+        // Objects of a kind that the same file defines are accepted only at the second try.
+        try await context.wait(within: .seconds(20)) {
+            do { try await api.kubectl(["apply", "--server-side", "-f", "-"], input: text, in: context) } catch let
+                failure as OperatorMessage
+            { return failure.event }
+            return nil
+        }
+        return StepNote()
+    }
+}

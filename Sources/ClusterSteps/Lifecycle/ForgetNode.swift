@@ -1,0 +1,62 @@
+import ClusterModel
+import RunEngine
+
+/// `node.forget`: takes a host out of etcd and the API, through the other masters.
+struct ForgetNode: RepeatableStep {
+    static let kind = "node.forget"
+    static let summary = "Remove a host's etcd member and its Node"
+    static let stepClass = StepClass.idempotent
+    static let reversal = Reversal.irreversible(reason: "a removed host has to join again")
+
+    @Parameter("its name; it need not be in the inventory") var host: String
+    @Parameter("true: earlier steps drain it, so it may still be running") var drained = false
+
+    private func membership(_ facts: any FactReader, _ target: StepTarget) async throws -> Membership {
+        let known = facts.cluster.hosts.first { $0.isCalled(host) }
+        if drained, known.map(facts.cluster.nodes.contains) != true {
+            throw OperatorMessage(.usage, "'\(host)' is not one master or worker of the inventory")
+        }
+        let found = try await Membership(of: host, UnboundFacts(facts))
+        guard found.api.master != known else { throw OperatorMessage.refusal("\(host) is the only master") }
+        if found.member != nil, let obstacle = found.obstacle { throw obstacle }
+        var isGone = !found.isAlive
+        if let known, !target.without.contains(known.name) {
+            isGone = try await facts.traces(on: known.name).files.isEmpty || drained
+        }
+        guard isGone else {
+            throw OperatorMessage.refusal(
+                "\(host) is still a node",
+                next: "if it has just died, wait a minute; else: rollbook run node-remove --set host=\(host)"
+            )
+        }
+        return found
+    }
+
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        let found = try await membership(facts, target)
+        let changes = [
+            found.member.map {
+                PlannedChange(
+                    "remove the etcd member of \(host); \(found.margin ?? "")",
+                    commands: ["etcdctl member remove \($0.hexID)"]
+                )
+            },
+            found.node.map {
+                PlannedChange(
+                    "delete the Node \($0.name), with its labels and taints",
+                    commands: ["kubectl delete node \($0.name)"]
+                )
+            },
+        ].compactMap(\.self)
+        return changes.isEmpty ? .warning("neither etcd nor the API knows \(host)") : .change(changes)
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote {
+        let found = try await membership(context.facts, context.target)
+        if drained, found.isAlive, found.node?.isCordoned == false {
+            throw OperatorMessage.refusal("\(host) was not drained")
+        }
+        try await found.forget(context)
+        return StepNote()
+    }
+}

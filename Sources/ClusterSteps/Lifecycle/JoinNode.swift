@@ -1,0 +1,90 @@
+import ClusterModel
+import RunEngine
+
+/// `node.join`: makes a prepared host a master or a worker.
+///
+/// Nothing secret is stored in the cluster for it. The host gets a client certificate of one hour instead of a token, and a master gets
+/// the authorities over SSH instead of `--upload-certs`, whose key expires (kubeadm 1988).
+struct JoinNode: RepeatableStep {
+    static let kind = "node.join"
+    static let summary = "Join a prepared host to the cluster, as a master or a worker"
+    static let stepClass = StepClass.guarded
+    static let reversal = Reversal.irreversible(reason: "it may run pods by now; node-remove takes it out")
+
+    @Parameter("true: the cluster is created by the same run") var creating = false
+    @Parameter("kubeadm's own checks that may fail") var ignorePreflightErrors: [String] = []
+
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        let host = try target.requiredHost
+        if try await facts.isNode(host, creating: creating) { return .noop("it is a node already") }
+        var summary = "join it as a \(host.role.displayName)"
+        if !creating {
+            let membership = try await Membership(of: host.name.text, UnboundFacts(facts))
+            guard try await facts.certificates(on: membership.api.master.name)["ca"]?.condition == .sound else {
+                throw OperatorMessage.refusal(
+                    "\(membership.api.master.name) has no ca.key to issue its certificates with",
+                    next: "kubeadm join, by hand"
+                )
+            }
+            if let obstacle = membership.obstacle(toJoining: host) {
+                return .blockedUntil(kind: ForgetNode.kind, obstacle)
+            }
+            if host.has(.master), let margin = membership.margin {
+                summary += ", in etcd as a learner first; \(margin)"
+            }
+        }
+        return .change([PlannedChange(summary, commands: ["kubeadm join"])])
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote {
+        let host = try context.target.requiredHost
+        do {
+            let took = try await context.kubeadm(["join"], ignoring: ignorePreflightErrors) {
+                try await prepare(host, isAgain: $0, context)
+            }
+            if host.has(.master) { try await context.proveAPIServer(of: host, within: .minutes(5)) }
+            return StepNote("\(host.name) joined (kubeadm \(took))")
+        } catch let failure as OperatorMessage where failure.code == .stepFailed && host.has(.master) {
+            // etcd allows one learner, so one that is left would block every later join.
+            if let left = try? await Membership(of: host.name.text, context.freshFacts()),
+                left.member?.isLearner == true
+            {
+                try await left.forget(context)
+            }
+            throw failure
+        }
+    }
+
+    private func prepare(_ host: Host, isAgain: Bool, _ context: StepContext) async throws -> [String: String] {
+        if isAgain {
+            try await Membership(of: host.name.text, context.freshFacts()).forget(context)
+            try await context.resetNode()
+        }
+        if host.has(.master) {
+            try await context.wait(within: .minutes(1)) {
+                try await Membership(of: host.name.text, context.freshFacts()).obstacle(toJoining: host)?.event
+            }
+        }
+        let (api, paths) = (try await KubernetesAPI.chosen(context.facts, avoiding: host.name), context.cluster.paths)
+        if host.has(.master) {
+            try await context.copy(
+                context.output(of: paths.command(Script.sharedFiles), on: api.master).lines,
+                from: api.master
+            )
+        }
+        let known = BlockYAML(try await ConfigMapText.kubeadm(api).read(context.facts))
+        guard let version = known["kubernetesVersion"].flatMap({ KubernetesVersion($0) }) else {
+            throw OperatorMessage.refusal("kubeadm-config has no version")
+        }
+        let server =
+            known["controlPlaneEndpoint"].map { $0.contains(":") ? $0 : $0.withPort(context.cluster.apiPort) }
+            ?? api.master.clusterAddress.withPort(context.cluster.apiPort)
+        return [
+            "config.yaml": KubeadmDocuments(host: host, cluster: context.cluster, version: version).join,
+            "bootstrap.conf": try await context.output(
+                of: paths.command(Script.joinCredentials, [host.name.text, server]),
+                on: api.master
+            ),
+        ]
+    }
+}

@@ -1,0 +1,78 @@
+import ClusterModel
+import RunEngine
+
+/// What the API and etcd know of one host, asked of the other masters; the host may be dead, or gone from the inventory.
+struct Membership {
+    let api: KubernetesAPI
+    let node: NodeEntry?
+    /// Whether its kubelet renews its lease.
+    let isAlive: Bool
+    let member: EtcdMemberEntry?
+    /// Of the other members; nil where the host has nothing to do with etcd.
+    private let etcd: EtcdHealth?
+
+    init(of name: String, _ facts: any FactReader) async throws {
+        let host = facts.cluster.hosts.first { $0.isCalled(name) }
+        api = try await KubernetesAPI.chosen(facts, avoiding: host?.name)
+        let nodes = try await facts.read(ClusterNodes(api), on: api.master.name)
+        node = host.map(nodes.node) ?? nodes.nodes.first { $0.name == name }
+        isAlive = node?.renewed.map { nodes.clock.seconds - $0.seconds <= NodeEntry.leaseSeconds } ?? false
+        let isOfEtcd = facts.cluster.topology == .stacked && host.map(facts.cluster.etcdHosts.contains) != false
+        etcd = isOfEtcd ? await EtcdHealth.read(facts, except: host.map { [$0.name] } ?? []) : nil
+        member = etcd?.members.first {
+            $0.name == name || $0.peerURLs.contains { host?.hasAddress(EtcdSurvivors.host(ofURL: $0)) == true }
+        }
+    }
+
+    /// How many more members may fail while this one is not a voter.
+    var margin: String? {
+        etcd.map { health in
+            let voters = health.members.count { !$0.isLearner && $0 != member }
+            let spare = Quorum.tolerated(voters: voters)
+            return
+                "without it etcd has \(voters) voter\(voters == 1 ? "" : "s"), of which \(spare == 0 ? "NONE" : "\(spare)") may fail"
+        }
+    }
+
+    /// The member list changes only while every other member is a healthy voter.
+    var obstacle: OperatorMessage? {
+        guard let etcd else { return nil }
+        let healthy = Set(etcd.healthy.map(\.status.memberID))
+        guard !healthy.isEmpty, !etcd.members.isEmpty else {
+            return .refusal("no other etcd member is healthy", next: "rollbook health")
+        }
+        if let member, healthy.contains(member.id) {
+            return .refusal("its etcd member runs on another host of the inventory", next: "rollbook health")
+        }
+        return etcd.members.first { $0 != member && ($0.isLearner || !healthy.contains($0.id)) }.map {
+            .refusal(
+                "the etcd member \($0.name.isEmpty ? $0.hexID : $0.name) is not a healthy voter",
+                next: "bring it back, or: rollbook run master-replace --set old=\($0.name)"
+            )
+        }
+    }
+
+    /// kubeadm would wait for ever for a dead member (kubeadm 1432), and refuses a name that is taken.
+    func obstacle(toJoining host: Host) -> OperatorMessage? {
+        guard node != nil || member != nil else { return obstacle }
+        let command =
+            host.has(.master)
+            ? "master-replace --set old=\(host.name)" : "node-remove --set host=\(host.name) --without \(host.name)"
+        return .refusal("the cluster still knows an earlier \(host.name)", next: "rollbook run \(command)")
+    }
+
+    func forget(_ context: StepContext) async throws {
+        if let member {
+            if let obstacle { throw obstacle }
+            let through = etcd?.healthy.first.flatMap { context.cluster.host(named: $0.host) }
+            try await context.output(
+                of: RemoteCommand(
+                    Script.removeEtcdMember,
+                    [context.cluster.paths.pki, member.hexID, String(member.id)]
+                ),
+                on: through
+            )
+        }
+        if let node { try await api.kubectl(["delete", "node", node.name, "--ignore-not-found"], in: context) }
+    }
+}

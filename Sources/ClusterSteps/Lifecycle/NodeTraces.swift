@@ -1,0 +1,104 @@
+import ClusterModel
+import RunEngine
+
+/// What a host has of a cluster, and which run made it.
+struct NodeTraces: ChangingFact {
+    static let name = "node.traces"
+
+    let command: RemoteCommand
+
+    init(_ paths: ClusterPaths) { command = paths.command(Script.nodeTraces, [paths.etcdData]) }
+
+    struct Value: Codable, Sendable, Hashable {
+        let files: [String]
+        /// The run that found the host bare, and its attempt; both empty if none did.
+        let run: String
+        let attempt: String
+        /// Whether that run's kubeadm has succeeded.
+        let isDone: Bool
+
+        /// Refuses a host with traces that `own` did not make.
+        func requireBare(besides own: RunID? = nil) throws {
+            guard !files.isEmpty, run != own?.text else { return }
+            throw OperatorMessage.refusal(
+                "it has traces of a cluster: \(files.prefix(3).listed)",
+                next:
+                    "check the inventory. node-join adds hosts to a running cluster; node-remove cleans up after a join that failed"
+            )
+        }
+    }
+
+    func parse(_ answer: ProbeBatch.Answer) throws -> Value {
+        let output = try SectionedOutput(complete: answer)
+        let claim = try output.line("claim").words
+        return Value(
+            files: try output.lines("files"),
+            run: claim.first ?? "",
+            attempt: claim.dropFirst().first ?? "",
+            isDone: claim.last == "done"
+        )
+    }
+}
+
+extension FactReader {
+    func traces(on host: HostName) async throws -> NodeTraces.Value {
+        try await read(NodeTraces(cluster.paths), on: host)
+    }
+
+    /// Whether a host is a node of the cluster already; one that is not must be bare.
+    func isNode(_ host: Host, creating: Bool) async throws -> Bool {
+        let traces = try await traces(on: host.name)
+        if !creating, traces.files.contains(where: { $0.hasSuffix("/kubelet.conf") }),
+            traces.run.isEmpty || traces.isDone
+        {
+            let api = try await KubernetesAPI.chosen(self)
+            if try await read(ClusterNodes(api), on: api.master.name).node(of: host) != nil { return true }
+        }
+        try traces.requireBare()
+        return false
+    }
+}
+
+extension StepContext {
+    /// Runs `kubeadm init` or `join` once.
+    ///
+    /// What an earlier attempt of this run left is removed first, and nothing else ever is.
+    /// `prepare` is told whether it was so, and returns the files that kubeadm needs, by name.
+    func kubeadm(
+        _ arguments: [String],
+        ignoring: [String],
+        prepare: (Bool) async throws -> [String: String]
+    ) async throws -> String {
+        let traces = try await facts.traces(on: target.name)
+        try traces.requireBare(besides: run)
+        let isOwn = traces.run == run.text
+        if !isOwn || traces.attempt != "\(attempt)" && !traces.isDone {
+            try await claim("preparing")
+            let files = try await prepare(isOwn && !traces.files.isEmpty)
+            try await output(
+                of: RemoteCommand(Script.unpackFiles),
+                input: FileTexts.packed(
+                    files.reduce(into: [:]) { $0["\(KubeadmDocuments.folder)/\($1.key)"] = $1.value }
+                )
+            )
+            try await claim("\(attempt)")
+        }
+        let flags = ignoring.isEmpty ? [] : ["--ignore-preflight-errors=" + ignoring.joined(separator: ",")]
+        return try await guarded(RemoteCommand(Script.runKubeadm, arguments + flags), deadline: .minutes(20)).text.lines
+            .last ?? ""
+    }
+
+    func resetNode() async throws {
+        try await output(
+            of: cluster.paths.command(Script.resetNode, [cluster.paths.etcdData, "\(run).\(attempt)", "attempt"]),
+            deadline: .minutes(10)
+        )
+    }
+
+    private func claim(_ attempt: String) async throws {
+        try await output(
+            of: RemoteCommand(Script.unpackFiles),
+            input: FileTexts.packed(["/var/lib/rollbook-host/node-claim": "\(run) \(attempt)\n"])
+        )
+    }
+}

@@ -1,0 +1,47 @@
+import ClusterModel
+import RunEngine
+
+/// `node.reset`: removes what kubeadm, the kubelet and the CNI made on a host that has left the cluster.
+///
+/// `kubeadm reset` is not used: it deletes etcd's data, and exits with 0 when it could not remove the member (kubernetes 79324).
+struct ResetNode: RepeatableStep {
+    static let kind = "node.reset"
+    static let summary = "Clean a host that has left the cluster; etcd's data and local volumes stay"
+    static let stepClass = StepClass.guarded
+    static let reversal = Reversal.irreversible(reason: "its certificates are deleted; node-join makes it a node again")
+    var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true) }
+
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        guard try await !facts.traces(on: target.name).files.isEmpty else {
+            return .noop("it has nothing of a cluster")
+        }
+        let (authority, unbound) = (CertificateAuthority(pki: facts.cluster.paths.pki), UnboundFacts(facts))
+        let ours = try await unbound.read(authority, on: KubernetesAPI.chosen(facts, avoiding: target.name).master.name)
+        if let own = try await unbound.read(authority, on: target.name).fingerprint, own != ours.fingerprint,
+            ours.retired?.contains(own) != true
+        {
+            throw OperatorMessage.refusal(
+                "it belongs to another cluster: its CA differs",
+                next: "check its address in the inventory"
+            )
+        }
+        return .change([
+            PlannedChange(
+                "delete its containers, certificates, kubeconfigs and network setup; etcd's data is renamed, and local volumes stay"
+            )
+        ])
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote {
+        let left = try await Membership(of: context.target.name.text, context.facts)
+        guard left.node == nil, left.member == nil else {
+            throw OperatorMessage.refusal("it is still part of the cluster", next: "put node.forget before this step")
+        }
+        let paths = context.cluster.paths
+        let said = try await context.guarded(
+            paths.command(Script.resetNode, [paths.etcdData, context.run.text, "all"]),
+            deadline: .minutes(20)
+        ).text
+        return StepNote((said.lines + ["take \(context.target.name) out of the inventory"]).listed)
+    }
+}

@@ -1,0 +1,17 @@
+# Starts a pausing pod on every node, once those of an earlier attempt are gone.
+. Kubernetes/kubectl.sh
+[ -n "$(K -n kube-system get daemonset rollbook-network --ignore-not-found -o name)" ] || K -n kube-system delete pods -l app=rollbook-network || exit
+image=$(crictl images | awk '$1 ~ /\/pause$/ { print $1 ":" $2; exit }')
+K apply -f - <<TEXT
+apiVersion: apps/v1
+kind: DaemonSet
+metadata: { name: rollbook-network, namespace: kube-system }
+spec:
+  selector: { matchLabels: { app: rollbook-network } }
+  template:
+    metadata: { labels: { app: rollbook-network } }
+    spec:
+      terminationGracePeriodSeconds: 1
+      tolerations: [{ key: node-role.kubernetes.io/control-plane, operator: Exists }]
+      containers: [{ name: rollbook-network, image: "$image" }]
+TEXT

@@ -66,7 +66,7 @@ package struct Cluster: Sendable, Hashable, Codable {
     private enum CodingKeys: String, CodingKey {
         case id, topology, vip, apiPort
         case balancerPort = "loadBalancerPort"
-        case networks, paths, backup, preflight, drills, hosts
+        case networks, paths, backup, preflight, drills, timeZone, hosts
     }
 
     package let id: ClusterID
@@ -83,6 +83,8 @@ package struct Cluster: Sendable, Hashable, Codable {
     package let preflight: [String: CheckPolicy]?
     /// Nil for the defaults.
     package var drills: DrillPolicy?
+    /// Of maintenance windows, such as `Asia/Seoul`; nil for UTC.
+    package var timeZone: String?
     package private(set) var hosts: [Host]
 
     package init(

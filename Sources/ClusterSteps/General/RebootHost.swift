@@ -15,6 +15,7 @@ struct RebootHost: Step {
     var subjects: [StepSubject] { [.anything] }
 
     @Parameter("how long to wait until it is back") var timeout = Duration.minutes(15)
+    @Parameter("true: only if updates on the host ask for it") var ifNeeded = false
 
     struct Output: Codable, Sendable {
         /// nil when the host went down before it could tell.
@@ -31,9 +32,12 @@ struct RebootHost: Step {
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         guard target.host != nil else { return .blocked(OperatorMessage(.invalidInput, "it is for hosts only")) }
         _ = try await facts.read(HostIdentity(), on: target.name)
+        let reasons = ifNeeded ? try await facts.read(RebootNeed(), on: target.name) : []
+        if ifNeeded, reasons.isEmpty { return .noop("no reboot is needed") }
         return .change([
             PlannedChange(
                 "restart the host, and wait until it is back, \(timeout.brief) at most",
+                diff: reasons.map { "  \($0)" },
                 commands: ["systemctl reboot"]
             )
         ])
@@ -106,5 +110,16 @@ struct RebootHost: Step {
     /// Only where the operation vanished without a restart.
     func probe(_ context: StepContext) async throws -> Probe<Output> {
         .notDone(detail: "the host has not restarted since it was asked to")
+    }
+}
+
+/// Why a host's updates are not in effect before a reboot.
+struct RebootNeed: ChangingFact {
+    static let name = "host.reboot-need"
+
+    var command: RemoteCommand { RemoteCommand(Script.rebootNeed) }
+
+    func parse(_ answer: ProbeBatch.Answer) throws -> [String] {
+        try SectionedOutput(complete: answer).lines("reasons")
     }
 }

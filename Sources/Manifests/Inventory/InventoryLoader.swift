@@ -62,7 +62,7 @@ package enum InventoryLoader {
             preflight: preflight,
             hosts: hosts
         )
-        cluster.drills = drills
+        (cluster.drills, cluster.timeZone) = (drills, shape.timeZone)
         return (cluster, notify)
     }
 

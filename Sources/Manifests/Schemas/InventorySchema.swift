@@ -37,6 +37,7 @@ enum InventorySchema {
         SchemaField("vip", .text, "The virtual address of the API; not the address of a host."),
         SchemaField("apiPort", port, "The port of the API servers, by default 6443."),
         SchemaField("loadBalancerPort", port, "The port of the VIP and the load balancers, by default apiPort."),
+        SchemaField("timeZone", .text, "The zone of maintenance windows, such as Asia/Seoul; by default UTC."),
         SchemaField(
             "networks",
             .mapping([

@@ -19,6 +19,8 @@ struct ResumeCommand: AsyncParsableCommand {
         )
     )
     var retry: [String] = []
+    @Option(help: "Continue the newest run of this runbook, and do nothing if it is over; for timers.") var runbook:
+        String?
     @OptionGroup var cluster: ClusterOptions
     @OptionGroup var ownership: OwnershipOptions
     @OptionGroup var progress: ProgressOptions
@@ -37,7 +39,8 @@ struct ResumeCommand: AsyncParsableCommand {
             progress: progress,
             id: id,
             takesOver: ownership.takeOver,
-            mayAsk: !yes
+            mayAsk: !yes,
+            runbook: runbook
         ).work(.resume, retry: steps)
     }
 }
@@ -73,6 +76,7 @@ struct ReopenedRun {
     let id: String?
     let takesOver: Bool
     let mayAsk: Bool
+    var runbook: String?
 
     func work(_ purpose: RunResumed.Purpose, retry: Set<StepID> = []) async throws {
         let surroundings = try Surroundings.current()
@@ -81,7 +85,11 @@ struct ReopenedRun {
         let view = RunView(cluster.state, surroundings, progress.progress)
         let person = PersonAtTerminal(surroundings, mayAsk: mayAsk)
         let session = try RunSession(context, stateOption: cluster.state.stateDir, view: view, person: person)
-        let folder = try find(session.state, context.cluster.id)
+        if let runbook { _ = try session.source.find(runbook) }
+        guard let folder = try find(session.state, context.cluster.id) else {
+            if !view.isQuiet { Terminal.error("rollbook: \(runbook ?? "") has no run to resume") }
+            return
+        }
         if purpose == .abandon, mayAsk { try confirm(folder, surroundings) }
         let lock = try session.lock(for: folder.run, runbook: purpose.rawValue)
         defer { lock.release() }
@@ -113,14 +121,16 @@ struct ReopenedRun {
         }
     }
 
-    private func find(_ state: StateDirectory, _ cluster: ClusterID) throws -> RunFolder {
+    private func find(_ state: StateDirectory, _ cluster: ClusterID) throws -> RunFolder? {
         if let text = id { return try state.run(named: text) }
         for id in try state.runs().reversed() {
             guard let folder = try state.existingRun(id), let recorded = try? JournalReader.verify(folder),
-                recorded.state.begin?.cluster == cluster
+                recorded.state.begin?.cluster == cluster, runbook == nil || recorded.state.begin?.runbook == runbook
             else { continue }
             if recorded.state.status == .open || recorded.state.status == .held { return folder }
+            if runbook != nil { break }
         }
+        guard runbook == nil else { return nil }
         throw OperatorMessage(.refused, "cluster \(cluster) has no run to resume", next: "rollbook runs")
     }
 }

@@ -1,0 +1,2 @@
+# $1 start or stop.
+systemctl "$1" keepalived

@@ -8,7 +8,7 @@ package struct HostCertificates: Fact {
     /// Folder of certificates, and the one of kubeconfigs and manifests.
     package let pki: String
     package let kubernetes: String
-    /// Where etcd listens for its peers.
+    /// Where etcd listens for its peers; empty to look at files only.
     package let address: String
 
     package init(paths: ClusterPaths, address: String) {

@@ -72,7 +72,7 @@ struct CheckVIP: PreflightCheck {
     }
 
     /// Whether any master gets an answer through the VIP: then another device may have it, or the loopback of hosts that announce it.
-    private static func isAnswering(_ facts: any FactReader) async -> Bool {
+    static func isAnswering(_ facts: any FactReader) async -> Bool {
         for master in facts.cluster.hosts(in: .master) {
             let answer = try? await facts.read(VIPReadiness(from: master, in: facts.cluster), on: master.name)
             if let answer, answer.problem == nil { return true }

@@ -16,7 +16,7 @@ struct PlanGoldenTests {
 
     private static let inventories = Fixtures.root.appending(path: "Inventory")
 
-    @Test("every shipped runbook is planned over every sample inventory as reviewed", arguments: ["example", "lab"])
+    @Test("shipped runbooks are planned over every sample inventory as reviewed", arguments: ["example", "lab"])
     func plans(inventory: String) async throws {
         let path = Self.inventories.appending(path: "\(inventory).yaml")
         let cluster = try InventoryLoader.load(
@@ -30,7 +30,8 @@ struct PlanGoldenTests {
                 sshDefaults: NoConfiguration()
             )
         ).cluster
-        for (name, text) in ShippedRunbooks.all.sorted(by: { $0.key < $1.key }) {
+        for (name, text) in ShippedRunbooks.all.sorted(by: { $0.key < $1.key })
+        where !ShippedRunbookCase.labOnly.contains(name) {
             var trial = EngineTrial(cluster, registry: .shipped)
             trial.library = ShippedRunbookCase.library
             let etcd = SimulatedEtcd(cluster)
@@ -50,6 +51,9 @@ struct PlanGoldenTests {
             }
             for host in cluster.hosts {
                 trial.answerAsPlanned(host)
+            }
+            for host in cluster.hosts(in: .loadBalancer) {
+                trial.hosts[host.name.text].responder = { ShippedHosts.balancerFiles(&$0, $1, $2) }
             }
             let runbook = try RunbookLoader.load(text, path: "\(name).yaml", catalogue: StepRegistry.shipped)
             var views = StepServices()

@@ -61,19 +61,17 @@ struct RenewCertificatesTests {
     }
 
     @Test(
-        "health names what ends first and the command that renews it; an expired one kubeadm has to renew by hand",
+        "health names what ends first and the command that renews it",
         arguments: [
             ("debian-12-master", nil), ("ends-in-20-days", "Next: rollbook run certificates-renew"),
-            ("expired", "Next: kubeadm certs renew "),
+            ("expired", "Next: rollbook run certificates-recover"),
         ] as [(String, String?)]
     )
     func health(name: String, next: String?) throws {
-        let host = try #require(Cluster.sample().hosts.first)
         let fact = HostCertificates(paths: ClusterPaths(), address: "10.0.1.1")
         let finding = RenewalOutlook.finding(
             try fact.parse(Fixtures.answer(HostCertificates.name, name)),
-            ClusterPaths(),
-            host
+            ClusterPaths()
         )
         if let next { #expect(finding?.contains(next) == true) } else { #expect(finding == nil) }
     }

@@ -45,6 +45,7 @@ enum ShippedHosts {
                             .sorted()
                     }
                 }
+                if let answer = balancerFiles(&host, script, arguments) { return answer }
                 return scene?.answer(&host, name, script, arguments)
                     ?? certificates(&host, name, script, arguments, balancers, etcd)
                     ?? apiServer(&host, name, script, arguments, kubernetes, etcd)
@@ -53,6 +54,18 @@ enum ShippedHosts {
                     ?? preflight(&host, script, arguments, known: known)
             }
         }
+    }
+
+    /// A hand-written HAProxy and no keepalived.
+    static func balancerFiles(_ host: inout SimulatedHost, _ script: String, _ arguments: [String]) -> CommandResult? {
+        if script.has("follow() (") {
+            return CommandResult(
+                text: FileTexts.packed(arguments[0] == "haproxy" ? [arguments[1]: BalancerFilesTests.haproxy] : [:])
+            )
+        }
+        guard script.has("put_old() {") else { return nil }
+        if script.has("restore_drains") { host.values["loaded"] = arguments[2] == "old" ? nil : arguments[7] + " " }
+        return CommandResult(text: "")
     }
 
     private typealias Known = (name: String, command: RemoteCommand, output: [UInt8])

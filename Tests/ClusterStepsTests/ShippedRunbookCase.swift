@@ -15,9 +15,17 @@ struct ShippedRunbookCase: Hashable, CustomTestStringConvertible {
 
     var testDescription: String { "\(runbook), \(masters) masters" }
 
+    /// These do their work with openssl, kubeadm and systemd, which simulated hosts lack; LabTests runs them on real ones.
+    static let labOnly: Set = [
+        "ca-rotate", "ca-rotate-finish", "certificates-install", "certificates-recover", "certificates-request",
+        "cluster-create",
+        "control-plane-settings", "encryption-rotate", "failover-drill", "host-maintenance", "master-replace",
+        "node-join", "node-remove",
+    ]
+
     /// A runbook that needs another member of etcd is only for three masters.
     static func all(masters: Int) -> [ShippedRunbookCase] {
-        ShippedRunbooks.all.keys.sorted()
+        Set(ShippedRunbooks.all.keys).subtracting(labOnly).sorted()
             .filter { masters > 1 || !["etcd-member-", "etcd-save-"].contains(where: $0.hasPrefix) }
             .map { ShippedRunbookCase(runbook: $0, masters: masters) }
     }
@@ -33,6 +41,7 @@ struct ShippedRunbookCase: Hashable, CustomTestStringConvertible {
         case "certificates-renew": ["within": "370d"]
         case "etcd-member-remove", "etcd-save-member": ["member": member]
         case "etcd-member-replace": ["member": member, "reason": "bad-disk"]
+        case "load-balancers-configure": ["overwrite": "true"]
         case "preflight": ["fix": "true"]
         case "etcd-restore": ["backup": CannedRestore.id, "confirm": confirm]
         case "rolling-upgrade": ["version": UpgradeScene.wanted]
@@ -51,7 +60,13 @@ struct ShippedRunbookCase: Hashable, CustomTestStringConvertible {
 
     private var isUpgrade: Bool { runbook == "rolling-upgrade" }
 
-    var cluster: Cluster { ShippedWorld.cluster(masters: masters, workers: isUpgrade ? 2 : 0) }
+    var cluster: Cluster {
+        ShippedWorld.cluster(
+            masters: masters,
+            workers: isUpgrade ? 2 : 0,
+            loadBalancers: runbook == "load-balancers-configure" ? 2 : 1
+        )
+    }
 
     /// A world as the runbook is for.
     func world(_ cluster: Cluster, on image: [String: Data] = [:]) throws -> ShippedWorld {

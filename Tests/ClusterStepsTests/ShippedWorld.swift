@@ -48,8 +48,8 @@ final class ShippedWorld: CrashWorld {
     static let today = UTCMoment(seconds: 1_795_212_800)
 
     /// A cluster that keeps one backup, so that every night removes one.
-    static func cluster(masters: Int, workers: Int = 0) -> Cluster {
-        let sample = Cluster.sample(masters: masters, workers: workers, loadBalancers: 1)
+    static func cluster(masters: Int, workers: Int = 0, loadBalancers: Int = 1) -> Cluster {
+        let sample = Cluster.sample(masters: masters, workers: workers, loadBalancers: loadBalancers)
         var policy = BackupPolicy()
         policy.retention.last = 1
         (policy.retention.daily, policy.retention.weekly, policy.retention.monthly) = (0, 0, 0)

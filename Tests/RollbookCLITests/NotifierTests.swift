@@ -19,14 +19,14 @@ final class NotifierTests {
 
     deinit { try? FileManager.default.removeItem(at: folder) }
 
-    private func file(_ name: String, _ text: String, mode: Int = 0o600) throws -> String {
+    func file(_ name: String, _ text: String, mode: Int = 0o600) throws -> String {
         let path = folder.appending(path: name).path
         try Data(text.utf8).write(to: URL(filePath: path))
         try FileManager.default.setAttributes([.posixPermissions: mode], ofItemAtPath: path)
         return path
     }
 
-    private func notifier(
+    func notifier(
         _ policy: NotifyPolicy,
         action: String = "run",
         limit: Duration = .seconds(100)

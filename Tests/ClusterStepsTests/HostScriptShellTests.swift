@@ -1,0 +1,79 @@
+import ClusterModel
+import RemoteShell
+import RunEngine
+import TestSupport
+import Testing
+
+@testable import ClusterSteps
+
+@Suite("Windows, signed certificates and kube-vip, in a real shell")
+struct HostScriptShellTests {
+    private func run(_ command: RemoteCommand, _ trial: ShellTrial) async throws -> CommandResult {
+        try await trial.connection(to: Cluster.sample().hosts[0]).run(command)
+    }
+
+    @Test(
+        "the time left of 22:00-05:00",
+        arguments: [
+            ("UTC", "2026-06-01T21:59:59Z", nil), ("UTC", "2026-06-01T22:00:00Z", 420),
+            ("UTC", "2026-06-02T05:00:00Z", nil),
+            ("Asia/Seoul", "2026-06-01T19:30:00Z", 30), ("Europe/Berlin", "2026-03-28T21:00:00Z", 360),
+        ] as [(String, String, Int?)]
+    )
+    func window(zone: String, now: String, minutes: Int?) async throws {
+        let trial = try ShellTrial()
+        defer { trial.remove() }
+        let result = try await run(
+            RemoteCommand(Script.windowLeft, [zone, "22:00", "05:00", "\(try #require(UTCMoment(now)).seconds)"]),
+            trial
+        )
+        #expect(result.succeeded && result.output.text.lines.compactMap { Int($0) }.first == minutes.map { $0 * 60 })
+    }
+
+    @Test(
+        "a signed certificate is checked against key, subject, names, usage and authority",
+        arguments: [
+            ("own /CN=api DNS:a serverAuth ca", nil), ("other /CN=api DNS:a serverAuth ca", "does not fit the key"),
+            ("own /CN=x DNS:a serverAuth ca", "has the subject"),
+            ("own /CN=api DNS:b serverAuth ca", "lacks the name DNS:a"),
+            ("own /CN=api DNS:a clientAuth ca", "purpose"), ("own /CN=api DNS:a serverAuth other", "issuer"),
+        ] as [(String, String?)]
+    )
+    func signed(offer: String, problem: String?) async throws {
+        let trial = try ShellTrial()
+        defer { trial.remove() }
+        let make: StaticString = """
+            cd "$1"; shift
+            for n in ca other own; do openssl req -x509 -newkey ed25519 -nodes -keyout $n.key -out $n.crt -subj /CN=$n; done
+            issue() { openssl req -x509 -key $1.key -subj $2 -addext subjectAltName=$3 -addext extendedKeyUsage=$4 -CA $5.crt -CAkey $5.key; }
+            cp own.key apiserver.key; issue own /CN=api DNS:a serverAuth ca >apiserver.crt; issue "$@"
+            """
+        let certificate = try await run(RemoteCommand(make, [trial.root] + offer.words), trial).output.text
+        let result = try await run(
+            RemoteCommand(Script.signedCertificates, [trial.root, trial.root, "apiserver", certificate]),
+            trial
+        )
+        #expect(
+            result.succeeded == (problem == nil)
+                && (result.errorOutput.text + result.output.text).contains(problem ?? "apiserver"),
+            "\(result.errorOutput.text)"
+        )
+    }
+
+    @Test("kube-vip's lease is the one that its manifest names", arguments: [true, false])
+    func lease(elects: Bool) async throws {
+        let trial = try ShellTrial()
+        defer { trial.remove() }
+        let manifest = String(decoding: try #require(Fixtures.bytes("shell/kube-vip.yaml")), as: UTF8.self)
+        try trial.tree.write(
+            "/manifests/kube-vip.yaml",
+            elects ? manifest : manifest.replacing("vip_leaderelection", with: "bgp_enable")
+        )
+        try trial.tree.program(
+            "kubectl",
+            #"case $* in *'-n kube-system get lease plndr-cp-lock'*) printf master2 ;; *) exit 1 ;; esac"#
+        )
+        let result = try await run(RemoteCommand(Script.kubeVipLease, [trial.root, "10.0.1.1", "6443", "60"]), trial)
+        #expect(result.output.text.hasPrefix("lease\tkube-system\tplndr-cp-lock\t\(elects ? "master2" : "")\t"))
+    }
+}

@@ -1,0 +1,102 @@
+import ClusterModel
+import Foundation
+import Manifests
+import Testing
+
+@testable import ClusterSteps
+
+@Suite("Edits of manifests, kubeadm-config and encryption keys")
+struct SettingsEditTests {
+    private func part(_ text: String) throws -> ControlPlaneSettings.Part {
+        try #require(SettingsLoader.load(Array("format: 1\n\(text)\n".utf8), path: "s.yaml").parts.first)
+    }
+
+    private func labFile(_ name: String) throws -> String {
+        try String(
+            contentsOf: Fixtures.root.appending(path: "Tests/Lab/host/master/etc/kubernetes/\(name).yaml"),
+            encoding: .utf8
+        )
+    }
+
+    @Test("a manifest changes in the wanted lines only, and once")
+    func manifest() throws {
+        let wanted = try part(
+            #"apiServer: { flags: { secure-port: 6443, prefix: "a:", audit-log-maxage: 7 }, remove: [allow-privileged], volumes: [{ name: v, hostPath: /v }] }"#
+        )
+        let old = try labFile("manifests/kube-apiserver")
+        let new = try wanted.applied(toManifest: old)
+        #expect(
+            Set(old.lines).subtracting(new.lines) == ["    - --allow-privileged=true", "    - --audit-log-maxage=30"]
+        )
+        #expect(
+            Set(new.lines).subtracting(old.lines) == [
+                "    - --audit-log-maxage=7", #"    - "--prefix=a:""#, "    - mountPath: /v", "      name: v",
+                "      path: /v", "    name: v",
+            ]
+        )
+        #expect(try wanted.applied(toManifest: new) == new)
+        #expect(throws: OperatorMessage.self) {
+            try wanted.applied(toManifest: "spec:\n  containers:\n  - command: [a]\n")
+        }
+    }
+
+    @Test(
+        "kubeadm's configuration gets the form of its version",
+        arguments: [
+            ("v1beta3", "scheduler: {}", "scheduler:\n  extraArgs:\n    v: \"2\""),
+            (
+                "v1beta3", "scheduler:\n  extraArgs:\n    v: \"1\"\n    w: x",
+                "scheduler:\n  extraArgs:\n    v: \"2\"\n    w: x"
+            ),
+            ("v1beta4", "dns: {}", "dns: {}\nscheduler:\n  extraArgs:\n  - name: v\n    value: \"2\""),
+            (
+                "v1beta4", "scheduler:\n  extraArgs:\n    - value: '2' # why\n      name: v",
+                "scheduler:\n  extraArgs:\n    - value: '2' # why\n      name: v"
+            ),
+        ]
+    )
+    func configuration(version: String, old: String, new: String) throws {
+        let head = "apiVersion: kubeadm.k8s.io/\(version)\n"
+        #expect(try part("scheduler: { flags: { v: 2 } }").applied(toConfiguration: head + old) == head + new + "\n")
+    }
+
+    @Test(
+        "a wrong file is refused",
+        arguments: [
+            "apiserver: {}", "etcd: { flags: { data-dir: /x } }", "etcd: { volumes: [] }",
+            "scheduler: { flags: { --v: 2 } }", "scheduler: { flags: { v: [1] } }",
+            "scheduler: { flags: { v: 2 }, remove: [v] }", "apiServer: { files: { relative: x } }",
+        ]
+    )
+    func refused(text: String) { #expect(throws: InvalidManifest.self) { try part(text) } }
+
+    @Test("a key reads before it writes, exemptions stay, and KMS is refused")
+    func encryption() throws {
+        let exempt = "  - resources: [events]\n    providers:\n      - identity: {}\n"
+        let text = try labFile("enc/encryption") + exempt
+        var file = EncryptionConfiguration(path: "/e", text: text)
+        let (old, new) = (try file.providers, try file.provider(named: "n", secret: "s"))
+        try file.read(with: [new, new])
+        #expect(try file.providers == old + [new])
+        try file.write(with: new)
+        #expect(try file.providers == [new] + old)
+        try file.dropKeys(besides: new)
+        #expect(
+            try file.providers == [new, ["- identity: {}"]] && file.resources == ["secrets"]
+                && file.text.hasSuffix(exempt)
+        )
+        #expect(throws: OperatorMessage.self) {
+            try EncryptionConfiguration(path: "/e", text: text.replacing("aescbc", with: "kms")).requireRotatable()
+        }
+    }
+
+    @Test("the proof finds objects that lack the key")
+    func proof() throws {
+        let found = try ProveEncryption.objects(
+            of: ["secrets", "configmaps", "pods"],
+            in: Fixtures.root.appending(path: "Tests/EtcdSnapshotTests/Fixtures/kubernetes-3.5.30.db").path,
+            without: "new"
+        )
+        #expect(found.all > 0 && found.stale.count == found.all)
+    }
+}

@@ -21,15 +21,15 @@ struct Clients {
             guard words.count == 4, let start = Double(words[0]), let end = Double(words[1]) else { return nil }
             return Event(span: start...max(start, end), kind: words[2], result: words[3])
         }
-        requests = events.filter { $0.kind != "leader" }
+        requests = events.filter { $0.kind != "leader" }.sorted { $0.span.upperBound < $1.span.upperBound }
         elections = events.filter { $0.kind == "leader" }
     }
 
     /// Measures while `body` runs.
-    static func during(_ body: @Sendable @escaping () async throws -> Void) async throws -> Self {
+    static func during(dense: Bool = false, _ body: @Sendable @escaping () async throws -> Void) async throws -> Self {
         let clients = Process(
             program: URL(filePath: Lab.here.tool).deletingLastPathComponent().appending(path: "clients").path,
-            arguments: [],
+            arguments: dense ? ["dense"] : [],
             environment: ProcessInfo.processInfo.environment,
             deadline: .seconds(7200)
         )
@@ -59,7 +59,7 @@ struct Clients {
 
     /// Seconds from the first request to the first successful write.
     var outage: Double? {
-        guard let first = requests.first else { return nil }
+        guard let first = requests.min(by: { $0.span.lowerBound < $1.span.lowerBound }) else { return nil }
         return requests.first { $0.kind == "write" && $0.result == "ok" }.map {
             $0.span.upperBound - first.span.lowerBound
         }
@@ -78,7 +78,10 @@ struct Clients {
 
     private func isAtElection(_ event: Event) -> Bool { elections.contains { $0.span.overlaps(event.span) } }
 
-    private var summary: String {
+    /// In seconds, changes of the leader included.
+    var longestGap: Double { gaps.map(\.seconds).max() ?? .infinity }
+
+    var summary: String {
         let seconds = (requests.last?.span.upperBound ?? 0) - (requests.first?.span.lowerBound ?? 0)
         let gap = gaps.filter { !isAtElection($0) }.map(\.seconds).max() ?? 0
         return "\(Int(seconds)) s, \(failures.count) of \(requests.count) requests failed, "

@@ -93,11 +93,11 @@ extension LabSuite {
             let again = try await drill.controller.rollbook("plan", "etcd-maintenance", "--set", "gain=10", "-v")
             #expect(again.code == 0, "\(again)")
             #expect(
-                again.output.contains("etcd.defragment  nothing to do: a follower, and it would not pay"),
+                again.output.contains("nothing to do: a follower, and it would not pay"),
                 "\(again)"
             )
             #expect(
-                again.output.contains("etcd.defragment  nothing to do: the leader, and it would not pay"),
+                again.output.contains("nothing to do: the leader, and it would not pay"),
                 "\(again)"
             )
             #expect(!again.output.contains("etcdctl defrag"), "\(again)")

@@ -18,7 +18,7 @@ extension PreflightFailure {
             "an expired certificate",
             days: -1,
             "BLOCKED: /etc/kubernetes/pki/apiserver.crt, port 6443: expired 24 hours ago",
-            "Next: kubeadm certs renew apiserver"
+            "Next: rollbook run certificates-recover"
         ),
         Self(
             "a certificate that a manifest names is gone",
@@ -27,7 +27,7 @@ extension PreflightFailure {
             "keep /etc/kubernetes/pki/apiserver.crt; rm /etc/kubernetes/pki/apiserver.crt",
             finds: [
                 "master2 preflight.certificates BLOCKED: /etc/kubernetes/manifests/kube-apiserver.yaml names"
-                    + " /etc/kubernetes/pki/apiserver.crt, which does not exist Next: restore /etc/kubernetes/pki/apiserver.crt"
+                    + " /etc/kubernetes/pki/apiserver.crt, which does not exist Next: rollbook run certificates-recover"
             ]
         ),
         // A disk cannot be made that slow here without harm to the cluster: curl answers in etcd's place.

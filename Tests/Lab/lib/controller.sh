@@ -118,7 +118,7 @@ lab_etcdctl() {
     local pki endpoints="" name
     pki=$(host_dir "${LAB_MASTERS[0]}")/root/etc/kubernetes/pki/etcd
     for name in "${LAB_MASTERS[@]}"; do endpoints+="${endpoints:+,}https://${LAB_ADDRESS[$name]}:2379"; done
-    "$LAB_CACHE/bin/etcdctl" --endpoints="$endpoints" --cacert="$LAB_STATE/pki/etcd/ca.crt" --cert="$pki/healthcheck-client.crt" \
+    "$LAB_CACHE/bin/etcdctl" --endpoints="$endpoints" --cacert="$pki/ca.crt" --cert="$pki/healthcheck-client.crt" \
         --key="$pki/healthcheck-client.key" --dial-timeout=2s --command-timeout=5s "$@" 9>&-
 }
 
@@ -131,8 +131,14 @@ wait_for_etcd() {
 }
 
 # kubectl of the first master, through the VIP.
+first_master() { # that was not removed or reinstalled
+    local name
+    for name in "${LAB_MASTERS[@]}"; do [[ ! -e $(host_dir "$name")/root/etc/kubernetes/admin.conf ]] || break; done
+    printf '%s\n' "$name"
+}
+
 lab_kubectl() {
-    enter_host "${LAB_MASTERS[0]}" kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/rollbook-lab/kubectl \
+    enter_host "$(first_master)" kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/rollbook-lab/kubectl \
         --request-timeout=10s "$@" 9>&-
 }
 
@@ -167,7 +173,7 @@ wait_for_nodes() {
     done
 }
 
-vip_answer() { curl --silent --max-time 3 --cacert "$LAB_STATE/pki/ca.crt" "https://$LAB_VIP:6443/readyz" 9>&- || true; }
+vip_answer() { curl --silent --max-time 3 --cacert "$(host_dir "$(first_master)")/root/etc/kubernetes/pki/ca.crt" "https://$LAB_VIP:6443/readyz" 9>&- || true; }
 
 wait_for_vip() {
     local deadline=$((SECONDS + LAB_WAIT_VIP))

@@ -7,7 +7,7 @@ import os
 import ssl
 
 NET = os.environ.get("ROLLBOOK_LAB_NET", "10.77.0")
-PKI = os.environ.get("ROLLBOOK_LAB_STATE", "/var/lib/rollbook-lab") + "/hosts/master1/root/etc/kubernetes/pki/etcd"
+PKI = os.environ.get("ROLLBOOK_LAB_STATE", "/var/lib/rollbook-lab") + "/hosts/master3/root/etc/kubernetes/pki/etcd"
 
 
 class Etcd:

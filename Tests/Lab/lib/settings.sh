@@ -29,7 +29,9 @@ readonly LAB_JUMP=lb1
 readonly LAB_REPOSITORY=lb1
 
 readonly LAB_MASTERS=(master1 master2 master3)
-readonly LAB_WORKERS=(worker1 worker2)
+# Up to ten; the tests expect two. Set it for every command of that lab.
+mapfile -t LAB_WORKERS < <(seq -f worker%g "${ROLLBOOK_LAB_WORKERS:-2}")
+readonly LAB_WORKERS
 readonly LAB_BALANCERS=(lb1 lb2)
 # A second cluster whose etcd runs on hosts of its own, as a systemd unit; its one master is there for its files. Stand-ins only.
 readonly LAB_EXTERNAL_MASTER=cp1
@@ -45,18 +47,18 @@ readonly LAB_READ_ONLY_MASTER=master2
 readonly LAB_LIB=/usr/local/lib/rollbook-lab
 readonly LAB_IMAGE=/usr/local/lib/rollbook-lab/etcd-image
 
-declare -rA LAB_ADDRESS=(
+declare -A LAB_ADDRESS=(
     [master1]=$LAB_NET.11 [master2]=$LAB_NET.12 [master3]=$LAB_NET.13
-    [worker1]=$LAB_NET.21 [worker2]=$LAB_NET.22
     [lb1]=$LAB_NET.31 [lb2]=$LAB_NET.32
     [etcd1]=$LAB_NET.41 [etcd2]=$LAB_NET.42 [etcd3]=$LAB_NET.43 [cp1]=$LAB_NET.51
 )
-declare -rA LAB_ROLE=(
+declare -A LAB_ROLE=(
     [master1]=master [master2]=master [master3]=master
-    [worker1]=worker [worker2]=worker
     [lb1]=loadbalancer [lb2]=loadbalancer
     [etcd1]=etcd [etcd2]=etcd [etcd3]=etcd [cp1]=master
 )
+for worker in "${LAB_WORKERS[@]}"; do LAB_ADDRESS[$worker]=$LAB_NET.$((20 + ${worker#worker})) LAB_ROLE[$worker]=worker; done
+readonly LAB_ADDRESS LAB_ROLE
 
 # Seconds that `lab up` waits for each thing before it says what is missing. Generous: the machine may be busy.
 readonly LAB_WAIT_SSH=120

@@ -31,7 +31,7 @@ etcdctl_of() { # "MASTER MASTER…" ARGUMENT…
     pki=$(host_dir "${LAB_MASTERS[0]}")/root/etc/kubernetes/pki/etcd
     for name in $1; do endpoints+="${endpoints:+,}https://${LAB_ADDRESS[$name]}:2379"; done
     shift
-    "$LAB_CACHE/bin/etcdctl" --endpoints="$endpoints" --cacert="$LAB_STATE/pki/etcd/ca.crt" --cert="$pki/healthcheck-client.crt" \
+    "$LAB_CACHE/bin/etcdctl" --endpoints="$endpoints" --cacert="$pki/ca.crt" --cert="$pki/healthcheck-client.crt" \
         --key="$pki/healthcheck-client.key" --dial-timeout=2s --command-timeout=3s "$@"
 }
 

@@ -1,0 +1,25 @@
+# A CNI for the lab, installed as others are: a DaemonSet writes the node's configuration. The hosts have the routes.
+apiVersion: apps/v1
+kind: DaemonSet
+metadata: { name: lab-network, namespace: kube-system }
+spec:
+  selector: { matchLabels: { app: lab-network } }
+  template:
+    metadata: { labels: { app: lab-network } }
+    spec:
+      hostNetwork: true
+      terminationGracePeriodSeconds: 1
+      tolerations: [{ operator: Exists }]
+      volumes: [{ name: cni, hostPath: { path: /etc/cni/net.d } }]
+      containers:
+        - name: install
+          image: lab.local/workload:1.0
+          env: [{ name: ADDRESS, valueFrom: { fieldRef: { fieldPath: status.hostIP } } }]
+          volumeMounts: [{ name: cni, mountPath: /cni }]
+          command:
+            - sh
+            - -c
+            - |
+              echo '{"cniVersion": "0.4.0", "name": "lab", "plugins": [{"type": "bridge", "bridge": "cni0", "isGateway": true, "ipam": {
+                "type": "host-local", "ranges": [[{"subnet": "10.244.'"${ADDRESS##*.}"'.0/24"}]], "routes": [{"dst": "0.0.0.0/0"}]}}]}' >/cni/new
+              mv /cni/new /cni/10-lab.conflist; exec sleep 2147483647

@@ -1,0 +1,87 @@
+import Foundation
+import TestSupport
+import Testing
+
+extension Controller {
+    /// `["NAME", "KEY=VALUE", "--option"]` as arguments of `run` or `plan`.
+    static func arguments(_ words: [String]) -> [String] {
+        words.flatMap { $0.contains("=") && !$0.hasPrefix("-") ? ["--set", $0] : [$0] }
+    }
+
+    /// Runs a runbook, killed and resumed so many times; it must end with `code`, and say `saying`.
+    @discardableResult
+    func run(_ words: [String], kills: Int = 0, code: Int = 0, saying: String = "rollbook") async throws -> Answer {
+        var random = SplitMix64(seed: UInt64(kills) &* 77 &+ 5)
+        var arguments = ["run"] + Self.arguments(words) + ["--yes"]
+        var killed = 0
+        while true {
+            var process = process(arguments)
+            process.deadline = .seconds(1800)
+            let moment = Duration.milliseconds(Int.random(in: 0...(250_000 / max(10, kills)), using: &random))
+            let answer = try await process.run { [killed] running in
+                guard killed < kills else { return }
+                try await running.line(withAny: " stage ", "rollbook: ", within: .seconds(300))
+                try await Task.sleep(for: moment)
+                try? running.kill()
+            }
+            guard answer.code == -9 else {
+                let last = answer.lines.last ?? answer.errors.split(separator: "\n").last ?? ""
+                print(kills > 0 ? "killed \(killed) times: \(last)" : "\(last)")
+                try #require(answer.code == code && (answer.output + answer.errors).contains(saying), "\(answer)")
+                return answer
+            }
+            killed += 1
+            arguments = ["resume", "--runbook", words[0]]
+        }
+    }
+
+    /// Continues the last run, which may take minutes.
+    func resume(_ options: String...) async throws -> Answer {
+        var process = process(["resume"] + options)
+        process.deadline = .seconds(600)
+        return try await process.run()
+    }
+
+    /// Its plan has nothing to do.
+    func expectIdle(_ words: String...) async throws {
+        let answer = try await process(["plan"] + Self.arguments(words)).run()
+        #expect(answer.code == 0 && answer.output.firstMatch(of: /[1-9][0-9]* to do/) == nil, "\(answer)")
+    }
+
+    func abandonLast() async throws {
+        guard let last = try await rollbook("runs", "--format", "json").decode(RunList.self).runs.first,
+            last.status == "held"
+        else { return }
+        let answer = try await rollbook("abandon", last.run, "--yes")
+        #expect([0, 13].contains(answer.code), "\(answer)")
+    }
+
+    func write(_ text: String, to name: String) throws {
+        try Data(text.utf8).write(to: URL(filePath: "\(folder.path)/\(name)"))
+    }
+}
+
+extension Lab {
+    /// The path of a file in `Tests/Lab/scenes`.
+    func scene(_ name: String) -> String {
+        URL(filePath: tool).deletingLastPathComponent().appending(path: "scenes/\(name)").path
+    }
+
+    /// Runs a script of that folder on hosts.
+    func play(_ name: String, on hosts: [String], _ arguments: String...) async throws {
+        for host in hosts { try await run(["exec", host, "sh", "-ec", text(of: scene(name)), "-"] + arguments) }
+    }
+
+    @discardableResult
+    func kubectl(_ line: String) async throws -> String {
+        try await run(["kubectl"] + line.split(separator: " ").map(String.init))
+    }
+
+    func apply(_ name: String) async throws {
+        try await shell(
+            "master1",
+            #"printf %s "$1" | kubectl --kubeconfig /etc/kubernetes/admin.conf apply -f -"#,
+            text(of: scene(name))
+        )
+    }
+}

@@ -1,0 +1,181 @@
+import Foundation
+import Testing
+
+extension LabSuite {
+    @Suite("creating, joining, patching and removing nodes")
+    struct NodeTests {
+        private let lab = Lab.here
+        /// The lab's hosts cannot read their kernel's configuration.
+        private let lenient = "ignorePreflightErrors=SystemVerification"
+        private let all = UpgradeDrill.nodes + ["lb1", "lb2"]
+
+        private func expectWhole() async throws {
+            #expect(try await lab.kubectl("get nodes").ranges(of: " Ready ").count == 5)
+            let members = try await lab.run("etcdctl", "member", "list").split(separator: "\n")
+            #expect(members.count == 3 && members.allSatisfy { $0.contains(", started,") && $0.hasSuffix("false") })
+        }
+
+        private func creation(_ controller: Controller) throws -> [String] {
+            try controller.write("localStorageCapacityIsolation: false\n", to: "kubelet.yaml")
+            return [
+                "cluster-create", "version=\(Lab.versions[0])", "network=\(lab.scene("network.yaml"))", lenient,
+                "kubelet=kubelet.yaml",
+                "repository=http://packages.lab/core:/stable:/v1.31/deb/", "skipPhases=addon/coredns,addon/kube-proxy",
+            ]
+        }
+
+        @Test("a running cluster is never created again, and a living master is not replaced")
+        func refused() async throws {
+            try await lab.heal()
+            let controller = try Controller()
+            try await controller.run(creation(controller), code: 4, saying: "traces of a cluster")
+            try await controller.run(["master-replace", "old=master2"], code: 4, saying: "is still a node")
+            try await controller.run(
+                ["node-remove", "host=worker1", "--without=worker1"],
+                code: 4,
+                saying: "is still a node"
+            )
+            try await controller.expectIdle("node-join")
+        }
+
+        @Test(
+            "outside the window nothing starts; updates are installed without a needless reboot, and held packages stay"
+        )
+        func patched() async throws {
+            try await lab.heal()
+            let controller = try Controller()
+            try await lab.play("security-updates.sh", on: ["lb2"])
+            let look = "cat /proc/sys/kernel/random/boot_id; dpkg-query -W lab-kernel lab-held"
+            let before = try await lab.shell("lb2", look)
+            let closed = Int(Date.now.timeIntervalSince1970) % 86400 < 43200 ? "15:00-18:00" : "03:00-06:00"
+            let held = try await controller.rollbook(
+                "run",
+                "host-maintenance",
+                "--yes",
+                "--on",
+                "lb2",
+                "--set",
+                "between=\(closed)"
+            )
+            #expect(held.code != 0 && held.errors.contains("It was not started"), "\(held)")
+            #expect(try await lab.shell("lb2", look) == before)
+            try await controller.run(["host-maintenance", "--on=lb2"])
+            #expect(try await lab.shell("lb2", look) == before.replacing("kernel\t1", with: "kernel\t2"))
+            #expect(try await controller.rollbook("resume", "--runbook", "host-maintenance").code == 0)
+            try await lab.shell("lb2", "dpkg -P lab-kernel lab-held; rm /etc/apt/sources.list.d/security.list")
+        }
+
+        @Test("all seven hosts are patched and rebooted, with every budget kept", .enabled(if: Lab.isReal))
+        func rebooted() async throws {
+            try await lab.heal()
+            let controller = try Controller()
+            try await lab.play("security-updates.sh", on: all, "reboot")
+            let budgets = Task {
+                var looks = 0
+                while (try? await Task.sleep(for: .seconds(3))) != nil {
+                    guard
+                        let text = try? await lab.kubectl(
+                            "-n demo get pdb --no-headers -o custom-columns=A:.status.currentHealthy,B:.status.desiredHealthy"
+                        )
+                    else { continue }
+                    looks += 1
+                    for row in text.split(separator: "\n").map({ $0.split(separator: " ") }) {
+                        #expect(row[0] >= row[1])
+                    }
+                }
+                return looks
+            }
+            defer { budgets.cancel() }
+            try await Clients.undisturbed(by: "patching the nodes") {
+                try await controller.run(["host-maintenance", "--on=masters:workers"])
+            }
+            let seen = try await Clients.during(dense: true) { try await controller.run(["host-maintenance"]) }
+            budgets.cancel()
+            print("clients, patching the load balancers: \(seen.summary); \(await budgets.value) looks at the budgets")
+            #expect(seen.longestGap <= 1.5)
+            for host in all {
+                try await lab.shell(host, "dpkg-query -W lab-kernel | grep -q 2; test ! -e /run/reboot-required")
+            }
+            try await expectWhole()
+        }
+
+        @Test("the first master is destroyed and replaced; a worker is removed and joined", .enabled(if: Lab.isReal))
+        func replaced() async throws {
+            try await lab.heal()
+            let controller = try Controller()
+            try await lab.apply("network.yaml")
+            try await lab.run("reinstall", "master1")
+            try await controller.run(["node-join", lenient], code: 4, saying: "master-replace --set old=master1")
+            try await Clients.undisturbed(by: "master-replace") {
+                let took = try await ContinuousClock().measure {
+                    try await controller.run(["master-replace", "old=master1", lenient])
+                }
+                #expect(took <= .seconds(120))
+            }
+            try await lab.shell(
+                "worker2",
+                "mkdir -p /srv/volume /var/lib/kubelet/plugins/own; touch /srv/volume/data; mount --bind /srv/volume /var/lib/kubelet/plugins/own"
+            )
+            try await controller.run(["node-remove", "host=worker2"])
+            try await lab.shell(
+                "worker2",
+                "test -e /srv/volume/data; test ! -e /var/lib/kubelet/pods; test ! -e /sys/class/net/cni0"
+            )
+            try await lab.run("reinstall", "worker2")
+            let took = try await ContinuousClock().measure { try await controller.run(["node-join", lenient]) }
+            #expect(took <= .seconds(60))
+            try await expectWhole()
+        }
+
+        @Test("a join that dies leaves no learner, and can be tried again", .enabled(if: Lab.isReal))
+        func retried() async throws {
+            try await lab.heal()
+            let controller = try Controller()
+            try await lab.apply("network.yaml")
+            try await controller.run(["node-remove", "host=master3"])
+            try await lab.shell(
+                "master3",
+                "systemd-run sh -c 'until [ -e /etc/kubernetes/manifests/etcd.yaml ]; do sleep 0.05; done; pkill -KILL kubead[m]'"
+            )
+            try await Clients.undisturbed(by: "a join that dies") {
+                let failed = try await controller.run(["node-join", lenient], code: 5)
+                #expect(try await lab.run("etcdctl", "member", "list").split(separator: "\n").count == 2)
+                let step = try #require(failed.errors.firstMatch(of: /--retry ([A-Za-z0-9.-]+)/), "\(failed)").1
+                let answer = try await controller.resume("--retry", String(step))
+                #expect(answer.code == 0, "\(answer)")
+            }
+            try await expectWhole()
+        }
+
+        @Test("three masters shrink to one without an endpoint, and grow to three", .enabled(if: Lab.isReal))
+        func grown() async throws {
+            try await lab.heal()
+            let controller = try Controller()
+            try await lab.apply("network.yaml")
+            try await controller.run(["node-remove", "host=master1"], saying: "etcd.removed-")
+            try await lab.shell("master2", "kubeadm reset --force")
+            try await lab.shell(
+                "master3",
+                "until kubectl --kubeconfig /etc/kubernetes/admin.conf delete node master2 --ignore-not-found; do sleep 1; done"
+            )
+            try await lab.play("single-master.sh", on: ["worker1", "worker2", "master3"])
+            try await controller.run(["node-join", lenient], saying: "the API is at")
+            try await expectWhole()
+        }
+
+        @Test(
+            "bare hosts become a cluster in one command, however often it is killed",
+            .enabled(if: Lab.isReal),
+            arguments: [0, 50]
+        )
+        func created(kills: Int) async throws {
+            try await lab.run(["reinstall"] + all)
+            let controller = try Controller()
+            try await controller.run(creation(controller), kills: kills, saying: "backup proven")
+            try await expectWhole()
+            #expect(try await lab.kubectl("get secrets -A -o name") == "")
+            #expect(try await controller.bash("grep -rE 'PRIVATE KEY|key-data' \(controller.state)/runs").code == 1)
+            if kills > 0 { try await UpgradeDrill.recreate() }
+        }
+    }
+}

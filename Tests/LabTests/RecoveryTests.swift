@@ -1,0 +1,108 @@
+import Testing
+
+extension LabSuite {
+    @Suite("recovering and replacing certificates")
+    struct RecoveryTests {
+        private let lab = Lab.here
+
+        @Test(
+            "everything expired, the API dead: all nodes are Ready within five minutes",
+            arguments: Lab.variants(["", "and the CA"])
+        )
+        func expired(authority: String) async throws {
+            try await lab.heal()
+            let controller = try Controller()
+            try await controller.expectIdle("certificates-recover")
+            try await lab.play(
+                "expire.sh",
+                on: UpgradeDrill.nodes,
+                lab.shell("master1", "cat /etc/kubernetes/pki/ca.key"),
+                authority
+            )
+            await #expect(throws: (any Error).self) { try await lab.kubectl("get --raw /readyz") }
+            let took = try await ContinuousClock().measure { try await controller.run(["certificates-recover"]) }
+            #expect(took < .seconds(300))
+            #expect(try await lab.kubectl("get nodes").ranges(of: " Ready").count == 5)
+            try await controller.expectIdle("certificates-recover")
+        }
+
+        @Test(
+            "an empty file, a wrong key, a lost authority and a missing name",
+            .enabled(if: Lab.isThorough, "make endurance")
+        )
+        func damaged() async throws {
+            try await lab.heal()
+            let controller = try Controller()
+            try await controller.backup()
+            for master in UpgradeDrill.masters {
+                try await lab.shell(master, ": >/etc/kubernetes/pki/front-proxy-ca.key")
+            }
+            try await controller.run(["certificates-recover"])
+            try await lab.shell("master2", ": >/etc/kubernetes/pki/apiserver.crt")
+            try await lab.shell("master3", "cd /etc/kubernetes/pki/etcd; cp server.key peer.key")
+            try await Controller().run(["certificates-recover", "names=new.example"])
+            try await lab.kubectl("--tls-server-name new.example get nodes")
+            try await controller.expectIdle("certificates-recover", "names=new.example")
+        }
+
+        @Test(
+            "with an external CA, wrong certificates are refused, and right ones installed",
+            .enabled(if: Lab.isThorough, "make endurance")
+        )
+        func external() async throws {
+            try await lab.heal()
+            let controller = try Controller()
+            func sign(_ options: String) async throws {
+                let answer = try await controller.bash(
+                    """
+                    for r in out/*/*/*.csr; do ca=$(basename ${r%/*}); ca=\(lab.state)/hosts/master1/root/etc/kubernetes/pki/${ca/etcd-/etcd/}
+                    openssl x509 -req -in $r -out ${r%csr}crt -days 365 -CA $ca.crt -CAkey $ca.key \(options) || exit; done
+                    """
+                )
+                try #require(answer.code == 0, "\(answer)")
+            }
+            let install = ["certificates-install", "folder=out", "--on=master3"]
+            try await lab.shell("master3", "mv /etc/kubernetes/pki/ca.key /root/")
+            try await controller.run(["certificates-renew", "within=370d"], code: 4, saying: "certificates-request")
+            try await controller.run(["certificates-request", "folder=out", "--on=master3"])
+            try await sign("")
+            try await controller.run(install, code: 4, saying: "lacks the name")
+            try await sign("-copy_extensions copy")
+            // kubeadm leaves the controller manager without a signing key on such clusters; this one's needs it.
+            try await lab.shell("master3", "mv /root/ca.key /etc/kubernetes/pki/")
+            try await Clients.undisturbed(by: "certificates-install") { try await controller.run(install) }
+            try await controller.expectIdle("certificates-install", "folder=out", "--on=master3")
+        }
+
+        @Test(
+            "new authorities: clients and a pod notice nothing, and the old ones work until the end",
+            .enabled(if: Lab.isReal)
+        )
+        func rotated() async throws {
+            try await lab.heal()
+            let controller = try Controller()
+            try await lab.apply("api-user.yaml")
+            try await lab.shell("master1", "cp /etc/kubernetes/admin.conf /root/old.conf")
+            try await Clients.undisturbed(by: "ca-rotate") { try await controller.run(["ca-rotate"], kills: 10) }
+            try await lab.kubectl("--kubeconfig /root/old.conf get nodes")
+            try await controller.backup()
+            try await controller.run(["node-join"], code: 4, saying: "a CA rotation is under way")
+            try await expectPodUndisturbed()
+            try await controller.run(["ca-rotate-finish"], code: 4, saying: "demo/api-user-")
+            try await lab.kubectl("--request-timeout 0 delete pods -A -l app")
+            try await Clients.undisturbed(by: "ca-rotate-finish") { try await controller.run(["ca-rotate-finish"]) }
+            try await expectPodUndisturbed()
+            await #expect(throws: (any Error).self) {
+                try await lab.kubectl("--kubeconfig /root/old.conf --insecure-skip-tls-verify get nodes")
+            }
+            try await lab.kubectl("-n demo delete deployment api-user")
+            try await controller.expectIdle("certificates-recover")
+        }
+
+        private func expectPodUndisturbed() async throws {
+            let lines = try await lab.kubectl("-n demo logs deployment/api-user").split(separator: "\n")
+            print("the pod: \(lines.count { $0 != "ok" }) of \(lines.count) requests failed")
+            #expect(Set(lines) == ["ok"])
+        }
+    }
+}

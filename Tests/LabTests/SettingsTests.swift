@@ -1,0 +1,93 @@
+import Testing
+
+extension LabSuite {
+    @Suite("settings of the control plane")
+    struct SettingsTests {
+        private let lab = Lab.here
+        private let inputs = ["control-plane-settings", "file=settings.yaml"]
+
+        private func manifests() async throws -> [String] {
+            var texts: [String] = []
+            for master in UpgradeDrill.masters {
+                texts.append(try await lab.shell(master, "cat /etc/kubernetes/manifests/*"))
+            }
+            return texts
+        }
+
+        @Test("a wrong flag is rolled back within a minute, with its reason, and the other masters are not touched")
+        func wrongFlag() async throws {
+            try await lab.heal()
+            let (controller, before) = (try Controller(), try await manifests())
+            try controller.write(
+                "format: 1\napiServer:\n  flags: { tls-cert-file: /no/such.crt }\n",
+                to: "settings.yaml"
+            )
+            try await Clients.undisturbed(by: "a wrong flag") {
+                let answer = try await controller.run(
+                    inputs + (Lab.isReal ? [] : ["timeout=5s"]),
+                    code: 5,
+                    saying: "It serves again"
+                )
+                let reason = try #require(
+                    answer.errors.firstMatch(of: /does not serve: (.+); rolled back after (\d+) s/)
+                )
+                print(reason.0)
+                #expect(Int(reason.2) ?? .max <= 60)
+                #expect(!Lab.isReal || reason.1.contains("/no/such.crt"))
+            }
+            try await controller.abandonLast()
+            let after = try await manifests()
+            #expect(zip(before, after).count { $0 == $1 } == 2 && !after.joined().contains("/no/such.crt"))
+        }
+
+        @Test("flags, a volume and a file reach every master and kubeadm", .enabled(if: Lab.isReal))
+        func applied() async throws {
+            try await lab.heal()
+            let controller = try Controller()
+            try controller.write(text(of: lab.scene("settings.yaml")), to: "settings.yaml")
+            try await Clients.undisturbed(by: "settings") { try await controller.run(inputs, kills: 5) }
+            try await controller.expectIdle(inputs[0], inputs[1])
+            let written = try await lab.shell(
+                "master1",
+                """
+                kubectl --kubeconfig /etc/kubernetes/admin.conf -n kube-system get cm kubeadm-config -o 'jsonpath={.data.ClusterConfiguration}' >/run/own.yaml
+                kubeadm config validate --config /run/own.yaml; kubeadm config migrate --old-config /run/own.yaml
+                """
+            )
+            for text in try await manifests() + [written] {
+                #expect(
+                    ["4294967296", "oidc:", "mountPath: /etc/kubernetes/more", "profiling"].allSatisfy {
+                        text.contains($0)
+                    } && !text.contains("maxsize")
+                )
+            }
+        }
+
+        @Test(
+            "a new encryption key is proven in a snapshot, and a backup from before can be restored",
+            .enabled(if: Lab.isReal)
+        )
+        func encryptionKey() async throws {
+            try await lab.heal()
+            let controller = try Controller()
+            try await lab.kubectl("-n demo create secret generic early --from-literal a=b")
+            let backup = try await controller.backup()
+            try await Clients.undisturbed(by: "encryption-rotate") {
+                try await controller.run(["encryption-rotate"], kills: 10, saying: "use the key rollbook-")
+            }
+            for master in UpgradeDrill.masters {
+                #expect(
+                    try await lab.shell(master, "grep -rl 'name: key1' /etc/kubernetes /var/lib/rollbook-host || :")
+                        == ""
+                )
+            }
+            let key = try await lab.shell(
+                "master1",
+                "awk '$1 == \"secret:\" { printf $2 }' /etc/kubernetes/enc/encryption.yaml"
+            )
+            #expect(try await controller.bash("grep -rF '\(key)' \(controller.state)/runs").code == 1)
+            try await controller.run(["etcd-restore", "backup=\(backup.id)", "confirm=lab"])
+            #expect(try await lab.kubectl("-n demo get secret early -o jsonpath={.data.a}") == "Yg==")
+        }
+    }
+}

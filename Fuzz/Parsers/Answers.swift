@@ -92,7 +92,5 @@ private let cluster: Cluster? = {
 /// Every fact that is asked of a host, by its name.
 private let facts: [String: any Fact] = {
     guard let cluster, let host = cluster.hosts.first else { preconditionFailure("the sample inventory is wrong") }
-    return Dictionary(
-        uniqueKeysWithValues: StepCatalogue.facts(about: host, in: cluster).map { (type(of: $0).name, $0) }
-    )
+    return Dictionary(StepCatalogue.facts(about: host, in: cluster).map { (type(of: $0).name, $0) }) { $1 }
 }()

@@ -85,7 +85,7 @@ struct LoadBalancerShellTests {
         #expect(instance.routerID == 51)
         #expect(instance.unicastPeers == ["10.0.3.2"])
         #expect(instance.authDigest?.utf8.count == 4)
-        #expect(instance.tracks == [KeepalivedConfiguration.Track(name: "chk", weight: -20)])
+        #expect(instance.tracks == [KeepalivedConfiguration.Track(name: "chk", weight: -20, seconds: 1)])
     }
 
     @Test("HAProxy's files are those that the running one was started with, folders too")

@@ -31,7 +31,7 @@ struct ReplayTests {
         var names: [String] = []
         for file in files where file.hasSuffix(".swift") {
             let source = try String(contentsOf: steps.appending(path: file), encoding: .utf8)
-            names += source.matches(of: #/struct (\w+): Fact\b/#).map { String($0.1) }
+            names += source.matches(of: #/struct (\w+): (?:Changing)?Fact\b/#).map { String($0.1) }
         }
         #expect(names.count > 40)
         #expect(names.filter { !fuzzed.contains("\($0)(") }.sorted() == ["ShellProbe"])

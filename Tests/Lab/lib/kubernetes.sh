@@ -38,6 +38,7 @@ build_images() { # ROOT
             case $name in
             kube-apiserver | kube-controller-manager | kube-scheduler)
                 install -D -m 0755 "$LAB_KUBERNETES/v$version/$name" "$work/$name/usr/local/bin/$name"
+                cp -a "$root$LAB_IMAGE"/lib* "$work/$name/" # distributions build programs that need the loader
                 image "$registry/$name" "$tag" "$work/$name"
                 ;;
             etcd) image "$registry/$name" "$tag" "$root$LAB_IMAGE" ;;

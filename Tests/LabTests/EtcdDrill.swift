@@ -160,7 +160,7 @@ struct EtcdDrill: Sendable {
             var arguments = ["run"] + runbook + ["--yes"]
             for attempt in 0..<(kills + 8) {
                 var process = controller.process(arguments)
-                process.deadline = .seconds(400)
+                process.deadline = .seconds(Lab.isReal ? 1500 : 400)
                 // Many kills come sooner, or the run would be over before the last one.
                 let moment = Duration.milliseconds(
                     Int.random(in: 0...min(9000, 80_000 / max(1, kills)), using: &random)

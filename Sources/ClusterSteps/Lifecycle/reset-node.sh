@@ -4,12 +4,13 @@
 . General/shell-basics.sh
 . Etcd/etcd-data-folder.sh
 kubelet=$(readlink -m /var/lib/kubelet)
-mounts() { findmnt -ln -o TARGET | grep "^$kubelet/" | sort -r; }
+mounts() { all=$(findmnt -ln -o TARGET) && printf '%s\n' "$all" | grep "^$kubelet/" | sort -r; }
 has_no_pods() { timeout 120 crictl -t 60s rmp -fa >/dev/null 2>&1; left=$(crictl pods -q --state ready) && [ -z "$left" ]; }
 systemctl disable -q --now kubelet || exit 1
 within 120 has_no_pods || fail 'its containers do not stop: crictl pods'
 mounts | while IFS= read -r place; do timeout 30 umount "$place"; done
-[ -z "$(mounts)" ] || fail "$(mounts | head -n 1) is still mounted; nothing was deleted"
+mounted=$(mounts) || fail 'findmnt cannot list the mounts; nothing was deleted'
+[ -z "$mounted" ] || fail "$(mounts | head -n 1) is still mounted; nothing was deleted"
 data=$(etcd_data "$2" "$3")
 if [ -e "$2/manifests/etcd.yaml" ] && [ -e "$data/member" ]; then
   (umask 077; mkdir -p "$data.removed-$4") && find "$data/" -mindepth 1 -maxdepth 1 ! -name lost+found -exec mv -t "$data.removed-$4" {} + || exit 1

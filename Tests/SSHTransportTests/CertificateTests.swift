@@ -4,23 +4,18 @@ import Testing
 
 @testable import SSHTransport
 
-@Suite("Certificates of users", .sshd(["TrustedUserCAKeys /tmp/rollbook-test-user-ca-\(getpid()).pub"]))
+@Suite("Certificates of users", .sshd())
 struct CertificateTests {
     /// Signs a new key by the authority that the server trusts; the key alone logs nobody in.
     private func certified(_ type: String) throws -> URL {
         let server = try TestServer.shared
-        let authority = server.folder.appending(path: "ca-\(UUID().uuidString)")
-        try TestServer.makeKey(authority, type: "ed25519")
+        let authority = server.folder.appending(path: "authority")
         let key = server.folder.appending(path: UUID().uuidString)
         try TestServer.makeKey(key, type: type)
         try ChildProcess.run([
             "/usr/bin/ssh-keygen", "-q", "-s", authority.path, "-I", "ops", "-n", NSUserName(), "-V", "+1h",
             key.path + ".pub",
         ])
-        // sshd reads the file for every login.
-        let trusted = URL(filePath: "/tmp/rollbook-test-user-ca-\(getpid()).pub")
-        let known = (try? Data(contentsOf: trusted)) ?? Data()
-        try (known + Data(contentsOf: authority.appendingPathExtension("pub"))).write(to: trusted)
         return key
     }
 

@@ -40,7 +40,7 @@ struct TestServer: Sendable {
             attributes: [.posixPermissions: 0o700]
         )
         for type in hostKeys { try makeKey(folder.appending(path: "host_\(type)"), type: type) }
-        try makeKey(folder.appending(path: "user"), type: "ed25519")
+        for name in ["user", "authority"] { try makeKey(folder.appending(path: name), type: "ed25519") }
         try FileManager.default.copyItem(
             at: folder.appending(path: "user.pub"),
             to: folder.appending(path: "authorized")
@@ -52,7 +52,7 @@ struct TestServer: Sendable {
                 "AuthorizedKeysFile \(folder.path)/authorized", "ListenAddress \(address):\(port)", "PidFile none",
                 "PermitRootLogin prohibit-password", "PasswordAuthentication no", "KbdInteractiveAuthentication no",
                 "StrictModes no", "UsePAM no", "UseDNS no", "MaxStartups 200",
-                "AllowTcpForwarding yes",
+                "AllowTcpForwarding yes", "TrustedUserCAKeys \(folder.path)/authority.pub",
                 "PrintMotd no", "PrintLastLog no", "SetEnv HOME=\(folder.path)", "LogLevel VERBOSE",
             ]
         let config = folder.appending(path: "sshd_config")
@@ -77,10 +77,13 @@ struct TestServer: Sendable {
 
     /// Lets the holder of a key log in.
     func authorize(_ publicKey: URL) throws {
-        let file = try FileHandle(forWritingTo: folder.appending(path: "authorized"))
-        try file.seekToEnd()
-        try file.write(contentsOf: Data(contentsOf: publicKey))
-        try file.close()
+        // Tests of one suite run side by side, and two that seek to the same end would overwrite each other.
+        try Self.authorizing.withLock { _ in
+            let file = try FileHandle(forWritingTo: folder.appending(path: "authorized"))
+            try file.seekToEnd()
+            try file.write(contentsOf: Data(contentsOf: publicKey))
+            try file.close()
+        }
     }
 
     func hostKey(_ type: String) throws -> [UInt8] {
@@ -116,6 +119,7 @@ struct TestServer: Sendable {
     }
 
     private static let counter = Atomic(0)
+    private static let authorizing = Mutex(())
 }
 
 /// Starts one sshd for a suite and ends it afterwards.

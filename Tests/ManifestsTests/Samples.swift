@@ -39,7 +39,9 @@ struct SampleSSHConfig: SSHDefaults {
 func describe(inventory bytes: [UInt8], path: String) -> String {
     do {
         let inventory = try InventoryLoader.load(bytes, path: path, context: .sample)
-        return (inventory.warnings.map(\.rendered) + describe(inventory.cluster) + describe(inventory.notify))
+        return
+            (inventory.warnings.map(\.rendered) + describe(inventory.cluster) + describeTimes(inventory.cluster)
+            + describe(inventory.notify))
             .joined(separator: "\n") + "\n"
     } catch {
         return error.description + "\n"
@@ -64,6 +66,11 @@ private func describe(_ cluster: Cluster) -> [String] {
             return ["copy \(copy.name) \(copy.location) config \(copy.rcloneConfig ?? "-") \(keep)"]
                 + (copy.ssh.map { [describe(Host(name: copy.name, role: .worker, ssh: $0))] } ?? [])
         } + cluster.hosts.map(describe)
+}
+
+private func describeTimes(_ cluster: Cluster) -> [String] {
+    let drills = cluster.drills.map { "drills \($0.budget) kept \($0.keptBudget) limit \($0.limit)" }
+    return [drills, cluster.timeZone.map { "time zone \($0)" }].compactMap(\.self)
 }
 
 private func describe(_ policy: NotifyPolicy) -> [String] {

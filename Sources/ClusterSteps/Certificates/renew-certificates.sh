@@ -1,10 +1,10 @@
 # $1 folder of certificates, $2 of kubeconfigs, then names as kubeadm has them.
 #
 # kubeadm ends with 0 also where it renewed nothing, for want of an authority's key or of the file.
+. General/shell-basics.sh
 . Certificates/renewal-folder.sh
 
 pki=$1 kubernetes=$2; shift 2
-fail() { printf '%s\n' "$1" >&2; exit 1; }
 save_certificates
 printf '%s\n' "$run" >"$own/unfinished" && sync "$own/unfinished" "$own" || exit 1
 folder=; [ "$pki" = /etc/kubernetes/pki ] || folder="--cert-dir=$pki"
@@ -18,5 +18,5 @@ for name in "$@"; do
 done
 copy=/root/.kube/config
 if [ -f "$copy" ] && [ ! -L "$copy" ] && cmp -s "$saved/admin.conf" "$copy"; then
-    cp -- "$kubernetes/admin.conf" "$copy.new" && sync "$copy.new" && mv -T -- "$copy.new" "$copy" || exit 1
+    replace "$copy" <"$kubernetes/admin.conf"
 fi

@@ -27,12 +27,7 @@ struct Clients {
 
     /// Measures while `body` runs.
     static func during(dense: Bool = false, _ body: @Sendable @escaping () async throws -> Void) async throws -> Self {
-        let clients = Process(
-            program: URL(filePath: Lab.here.tool).deletingLastPathComponent().appending(path: "clients").path,
-            arguments: dense ? ["dense"] : [],
-            environment: ProcessInfo.processInfo.environment,
-            deadline: .seconds(7200)
-        )
+        let clients = Lab.here.helper("clients", dense ? ["dense"] : [])
         let answer = try await clients.run { running in
             try await running.line(with: " write ")
             try await body()
@@ -57,11 +52,10 @@ struct Clients {
         }
     }
 
-    /// Seconds from the first request to the first successful write.
-    var outage: Double? {
-        guard let first = requests.min(by: { $0.span.lowerBound < $1.span.lowerBound }) else { return nil }
-        return requests.first { $0.kind == "write" && $0.result == "ok" }.map {
-            $0.span.upperBound - first.span.lowerBound
+    /// When the first write succeeded.
+    var firstWrite: Date? {
+        requests.first { $0.kind == "write" && $0.result == "ok" }.map {
+            Date(timeIntervalSince1970: $0.span.upperBound)
         }
     }
 

@@ -1,4 +1,5 @@
 import Foundation
+import Synchronization
 import Testing
 
 extension LabSuite {
@@ -43,13 +44,55 @@ extension LabSuite {
 
         /// Runs a restore, and reports how long it took and how long clients waited.
         private func restore(_ title: String, _ process: Process) async throws {
+            let stopped = Mutex(Date.now)
+            let started = Date.now
             let clients = try await Clients.during {
-                let answer = try await process.run()
+                let answer = try await process.run { running in
+                    try await running.line(with: "controlplane.park begins", within: process.deadline)
+                    stopped.withLock { $0 = .now }
+                }
                 try #require(answer.code == 0, "\(answer)")
                 print("\(title): \(answer.output)")
             }
-            let outage = try #require(clients.outage, "no write succeeded")
-            print("clients, \(title): the first write succeeded after \(Int(outage)) s")
+            let served = try #require(clients.firstWrite, "no write succeeded")
+            print(
+                "clients, \(title): the first write succeeded \(Int(served.timeIntervalSince(started))) s after the start,"
+                    + " \(Int(served.timeIntervalSince(stopped.withLock { $0 }))) s after the API was stopped"
+            )
+        }
+
+        private static let megabytes = ProcessInfo.processInfo.environment["ROLLBOOK_ETCD_MEGABYTES"]
+
+        @Test(
+            "a large database is backed up unnoticed, and restored",
+            .enabled(if: Lab.isReal && megabytes != nil, "ROLLBOOK_ETCD_MEGABYTES, on real Kubernetes")
+        )
+        func large() async throws {
+            let (drill, size) = (try await EtcdDrill(), try #require(Self.megabytes))
+            let filled = try await Lab.here.helper("large-cluster", ["ballast", "megabytes=\(size)"]).run()
+            try #require(filled.code == 0, "\(filled)")
+            try await Clients.undisturbed(by: "a backup of \(size) MB") {
+                try await drill.controller.run(["nightly-backup"])
+            }
+            let backup = try #require(try await drill.controller.backups().backups.first).id
+            func ballast() async throws -> Substring {
+                let fields = try await drill.etcdctl(
+                    "get",
+                    "/ballast/",
+                    "--prefix",
+                    "--keys-only",
+                    "--limit=1",
+                    "-w",
+                    "fields"
+                )
+                return try #require(fields.firstMatch(of: /"Count" : ([1-9][0-9]*)/)).1
+            }
+            let before = try await ballast()
+            try await destroy(drill)
+            try await restore("\(size) MB", drill.process("etcd-restore", "backup=\(backup)", "confirm=lab"))
+            #expect(try await ballast() == before)
+            try await drill.expectWhole()
+            try await UpgradeDrill.recreate()
         }
 
         @Test(

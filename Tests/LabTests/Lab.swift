@@ -74,6 +74,16 @@ struct Lab: Sendable {
         return answer.output
     }
 
+    /// One of the programs beside the lab's tool.
+    func helper(_ name: String, _ arguments: [String]) -> Process {
+        Process(
+            program: URL(filePath: tool).deletingLastPathComponent().appending(path: name).path,
+            arguments: arguments,
+            environment: ProcessInfo.processInfo.environment,
+            deadline: .seconds(7200)
+        )
+    }
+
     /// Runs a shell script as root on a host, without the network.
     @discardableResult
     func shell(_ host: String, _ script: String, _ arguments: String...) async throws -> String {

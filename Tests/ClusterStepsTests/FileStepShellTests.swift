@@ -95,6 +95,21 @@ struct FileStepShellTests {
         #expect(trial.text("/etc/keepalived.conf") == "auth_pass hunter2\npriority 90\n")
     }
 
+    @Test(
+        "a diff hides what looks like a credential, without being asked",
+        arguments: [
+            ("  auth_pass hunter2", "  auth_pass (hidden)"), ("stats auth ops:hunter2", "stats auth (hidden)"),
+            ("- --oidc-client-secret=hunter2", "- --oidc-client-secret (hidden)"),
+            (#""secretKey": "-hunter2""#, #""secretKey (hidden)"#),
+            ("PasswordAuthentication no", "PasswordAuthentication no"),
+            ("- --authorization-mode=Node,RBAC", "- --authorization-mode=Node,RBAC"),
+        ]
+    )
+    func hidden(line: String, shown: String) {
+        let diff = LineDiff(Array("\(line)\nold\n".utf8), Array("\(line)\nnew\n".utf8))
+        #expect(diff.lines == ["  \(shown)", "- old", "+ new"])
+    }
+
     @Test("a check that fails leaves the old file, no copy beside it, and says why")
     func check() async throws {
         let trial = try ShellTrial()

@@ -39,18 +39,12 @@ extension FileTexts {
         texts.sorted { $0.key < $1.key }.map { "\(mode) \(Data($0.value.utf8).base64EncodedString()) \($0.key)" }.asText
     }
 
-    /// One change for each file that differs, without the values on lines that look like credentials.
+    /// One change for each file that differs.
     static func changes(from old: [String: String], to new: [String: String]) -> [PlannedChange] {
         new.filter { old[$0.key] != $0.value }.sorted { $0.key < $1.key }.map { path, text in
             let lines = LineDiff(old[path].map { Array($0.utf8) }, Array(text.utf8)).lines
-            return PlannedChange("\(old[path] == nil ? "create" : "change") \(path)", diff: lines.map(hidingSecret))
+            return PlannedChange("\(old[path] == nil ? "create" : "change") \(path)", diff: lines)
         }
-    }
-
-    private static func hidingSecret(_ line: String) -> String {
-        line.replacing(
-            /(?i)(auth_pass|password|stats\s+auth|authorization\s|secret|token|key-data)["':=\s]?\s*[^-\s].*/
-        ) { "\($0.1) (hidden)" }
     }
 }
 

@@ -1,4 +1,6 @@
 /// What differs between two texts, as lines that begin with `+`, `-` or a space.
+///
+/// Values that look like credentials are hidden, since a diff goes into plans, terminals and reports.
 struct LineDiff {
     private static let context = 2
     private static let longest = 200
@@ -28,11 +30,17 @@ struct LineDiff {
             }
             if skipped { shown.append("  …") }
             skipped = false
-            shown.append(line.mark + " " + line.text)
+            shown.append(line.mark + " " + Self.hidingSecret(line.text))
         }
         lines =
             shown.count <= Self.longest
             ? shown : shown.prefix(Self.longest) + ["  (\(shown.count - Self.longest) more lines)"]
+    }
+
+    private static func hidingSecret(_ line: String) -> String {
+        line.replacing(
+            /(?i)((?:auth_pass|password|stats\s+auth|authorization|secret|token|key-data)\w*)["':=\s]++(?!(?:yes|no|true|false)\b).+/
+        ) { "\($0.1) (hidden)" }
     }
 
     private static func split(_ bytes: [UInt8]?) -> [String]? {

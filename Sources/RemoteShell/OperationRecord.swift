@@ -124,7 +124,8 @@ package struct OperationRecord: Sendable, Hashable {
         read -r had <"$d/command.sha256"; [ "$had" = "$sum" ] || { echo conflict; exit 0; }
         if [ ! -e "$d/run" ] && [ ! -e "$d/rc" ]; then
             # Some hosts end all that a login has begun when it is over, in whatever session of processes that is.
-            apart=; if grep -Eqs '^KillUserProcesses=(1|yes|true|on)' /etc/systemd/logind.conf /etc/systemd/logind.conf.d/*.conf; then
+            apart=; if grep -Eqs '^KillUserProcesses=(1|yes|true|on)' /etc/systemd/logind.conf /usr/lib/systemd/logind.conf \\
+                /etc/systemd/logind.conf.d/*.conf /run/systemd/logind.conf.d/*.conf /usr/lib/systemd/logind.conf.d/*.conf; then
                 apart='systemd-run -q --scope --slice=system.slice'
                 # Later versions would replace variables in the script by default.
                 ! systemd-run --help 2>/dev/null | grep -q -- --expand-environment || apart="$apart --expand-environment=no"

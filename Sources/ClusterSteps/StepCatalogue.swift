@@ -157,7 +157,7 @@ package enum StepCatalogue {
             DiskSpace(paths: paths),
             EncryptionConfiguration.fact(paths),
             EndpointAddress(command: RemoteCommand(Script.endpointAddress, ["localhost"])),
-            EtcdDiskLatency(),
+            EtcdDiskLatency(paths: paths),
             EtcdInstallation(paths: paths),
             EtcdStatus(pki: paths.pki),
             FileSize("/etc/motd"),

@@ -53,6 +53,18 @@ struct EtcdInstallationShellTests {
         if form == .manifest { #expect(value.version == "3.5.24-0" && value.clientURL == "https://10.78.0.11:2379") }
     }
 
+    @Test(
+        "preflight looks at the disk that holds etcd's data, not at the default",
+        arguments: EtcdHostTree.Form.allCases
+    )
+    func disk(form: EtcdHostTree.Form) async throws {
+        let host = try EtcdHostTree(form)
+        defer { host.remove() }
+        let command = RemoteCommand(Script.diskSpace, ["/elsewhere", host.root + "/etc/kubernetes"])
+        let lines = try await host.tree.run(command).text.lines
+        #expect(lines.first { $0.hasPrefix("etcd ") }?.words.last == host.data, "\(lines)")
+    }
+
     @Test("parked, it is found where it was put, and said to be parked", arguments: EtcdHostTree.Form.allCases)
     func parked(form: EtcdHostTree.Form) async throws {
         let host = try EtcdHostTree(form)

@@ -54,7 +54,7 @@ extension PreflightFailure {
             "etcd-disk",
             on: ["master1"],
             "filter accept 'tcp dport 2381 reject'",
-            finds: ["master1 preflight.etcd-disk WARNING: etcd does not answer at 127.0.0.1:2381/metrics"],
+            finds: ["master1 preflight.etcd-disk WARNING: etcd serves no metrics over HTTP"],
             codes: [0]
         ),
     ]

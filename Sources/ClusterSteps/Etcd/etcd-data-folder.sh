@@ -1,9 +1,10 @@
-# Where a member's data is: etcd's manifest says it, and only without one the inventory.
-#
-# Defines `etcd_data KUBERNETES FOLDER`, which prints what the manifest in kubeadm's folder names, also while Rollbook has parked it;
-# else `FOLDER`.
+# Defines `etcd_data KUBERNETES FOLDER`, which prints where the cluster's etcd keeps its data on this host; without one, `FOLDER`.
+# shellcheck disable=SC2154 # the library sets `data`
 etcd_data() {
-    named=$(sed -n "s/^ *- *[\"']*--data-dir=\([^\"' ]*\).*/\1/p" \
-        "$1/manifests/etcd.yaml" "/var/lib/rollbook-host/parked/etcd.yaml" 2>/dev/null | head -n 1)
+    named=$(installed_etcd_data '' "$1" 2>/dev/null)
     printf '%s' "${named:-$2}"
+}
+installed_etcd_data() {
+. Etcd/etcd-access.sh
+    printf '%s' "$data"
 }

@@ -23,16 +23,20 @@ struct CheckEtcdDisk: PreflightCheck {
     /// Measuring may be repeated, and nothing that runs on the host is another afterwards.
     var traits: StepTraits { StepTraits(measure ? .idempotent : .read, changesHost: false) }
 
-    func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(EtcdDiskLatency(), on: target.name)] }
+    func facts(on target: StepTarget) -> [FactRequest] {
+        [FactRequest(EtcdDiskLatency(paths: target.cluster.paths), on: target.name)]
+    }
 
     func concerns(_ host: Host, in cluster: Cluster) -> Bool {
         cluster.etcdHosts.contains { $0.name == host.name }
     }
 
     func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
-        let disk = try await facts.read(EtcdDiskLatency(), on: host.name)
+        let disk = try await facts.read(EtcdDiskLatency(paths: facts.cluster.paths), on: host.name)
         guard let sync = disk.sync, let commit = disk.commit else {
-            return .warn("etcd does not answer at 127.0.0.1:2381/metrics, so the speed of its disk is not known")
+            return .warn(
+                "etcd serves no metrics over HTTP (--listen-metrics-urls), so the speed of its disk is not known"
+            )
         }
         guard sync.samples >= Self.enough else {
             return .ok("etcd has synced \(sync.samples) times since its start, too few to judge its disk")
@@ -109,8 +113,6 @@ struct CheckEtcdDisk: PreflightCheck {
 struct EtcdDiskLatency: Fact {
     static let name = "host.etcd-disk"
 
-    init() {}
-
     struct Measure: Codable, Sendable, Hashable {
         let samples: UInt64
         /// Seconds that 99 % of the samples stay within, between the bounds of a bucket by proportion.
@@ -123,11 +125,9 @@ struct EtcdDiskLatency: Fact {
         let commit: Measure?
     }
 
-    var command: RemoteCommand {
-        RemoteCommand(
-            Script.etcdDiskLatency
-        )
-    }
+    let paths: ClusterPaths
+
+    var command: RemoteCommand { RemoteCommand(Script.etcdDiskLatency, ["", paths.kubernetes]) }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         let output = try SectionedOutput(complete: answer)

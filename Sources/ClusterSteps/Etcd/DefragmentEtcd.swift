@@ -31,6 +31,8 @@ package struct DefragmentEtcd: Step {
 
     /// How long etcd may take; 1 GiB takes some 10 to 30 s.
     private static let patience = Duration.seconds(300)
+    /// On a slow disk this much takes a minute, in which etcd answers no probe (etcd PR 16858).
+    private static let slowBytes: UInt64 = 2 << 30
 
     package func facts(on target: StepTarget) -> [FactRequest] {
         target.cluster.etcdHosts.map { FactRequest(EtcdStatus(pki: target.cluster.paths.pki), on: $0.name) }
@@ -59,7 +61,10 @@ package struct DefragmentEtcd: Step {
         return .change([
             PlannedChange(
                 (name.map { "hand leadership to \($0), then defragment" } ?? "defragment \(who)")
-                    + ": \(space.text); this etcd member is unavailable while it runs",
+                    + ": \(space.text); this etcd member is unavailable while it runs"
+                    + (space.inUse < Self.slowBytes
+                        ? ""
+                        : ". At this size it may outlast a static pod's livenessProbe (80 s): raise its failureThreshold first"),
                 diff: grown.isEmpty ? [] : ["  its database \(grown.dropFirst(2))"],
                 commands: (next.map { ["etcdctl move-leader \(String($0, radix: 16))"] } ?? [])
                     + ["etcdctl defrag --command-timeout=\(Self.patience.components.seconds)s"]

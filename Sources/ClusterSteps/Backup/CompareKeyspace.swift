@@ -51,26 +51,23 @@ package struct CompareKeyspace: Step {
     static func patience(_ bytes: UInt64) -> Duration { .seconds(60 + Int64(clamping: bytes * 60 >> 30)) }
 
     package func perform(_ context: StepContext) async throws -> Output {
-        let without = context.target.without
-        let members = await EtcdHealth.read(context.freshFacts(), except: without, isReliedOn: false).healthy.map(
-            \.status
-        )
-        if let reason = Self.obstacle(members) { return Output(hash: nil, remark: reason) }
-        return try await compare(context)
-    }
-
-    /// Compares databases of any size: for when nobody writes.
-    func compare(_ context: StepContext) async throws -> Output {
-        var unreached: [String] = []
-        var output = try await compare(context, &unreached)
-        if !unreached.isEmpty { output.unreached = unreached }
+        let health = await EtcdHealth.now(context)
+        if let reason = Self.obstacle(health.healthy.map(\.status)) { return Output(hash: nil, remark: reason) }
+        var output = try await compare(health, context)
+        for (name, status) in health.statuses where !status.answers {
+            guard let host = context.cluster.host(named: name), (try? await context.connection(to: host)) == nil else {
+                continue
+            }
+            output.unreached = (output.unreached ?? []) + [name.text]
+        }
         return output
     }
 
-    private func compare(_ context: StepContext, _ unreached: inout [String]) async throws -> Output {
+    /// Compares databases of any size: for when nobody writes.
+    func compare(_ health: EtcdHealth, _ context: StepContext) async throws -> Output {
         var seen: [MemberHash] = []
-        for _ in 0..<3 {
-            (seen, unreached) = try await hashes(context)
+        for attempt in 1...3 {
+            seen = try await hashes(of: attempt == 1 ? health : .now(context), context)
             guard seen.count > 1 else {
                 return Output(hash: nil, remark: "only \(seen.count) member answered; nothing to compare with")
             }
@@ -108,28 +105,14 @@ package struct CompareKeyspace: Step {
         let compactRevision: Int64
     }
 
-    private func hashes(_ context: StepContext) async throws -> (found: [MemberHash], unreached: [String]) {
-        let cluster = context.target.cluster
-        var revisions: [(host: Host, revision: Int64, isLeader: Bool)] = []
-        var unreached: [String] = []
-        var largest: UInt64 = 0
-        for host in context.target.present(cluster.etcdHosts) {
-            guard let connection = try? await context.connection(to: host) else {
-                unreached.append(host.name.text)
-                continue
-            }
-            let fact = EtcdStatus(pki: cluster.paths.pki)
-            let answer = try await connection.run(fact.command)
-            let status = try fact.parse(ProbeBatch.Answer(exitCode: answer.exitCode, output: answer.output.bytes))
-            if status.answers, status.errors.isEmpty, !status.isLearner {
-                revisions.append((host, status.revision, status.isLeader))
-                largest = max(largest, status.databaseInUseBytes)
-            }
-        }
-        guard let revision = revisions.map(\.revision).min() else { return ([], unreached) }
-        let patience = Self.patience(largest)
+    private func hashes(of health: EtcdHealth, _ context: StepContext) async throws -> [MemberHash] {
+        let cluster = context.cluster
+        let members = health.statuses.filter { $0.status.answers && $0.status.errors.isEmpty && !$0.status.isLearner }
+        guard let revision = members.map(\.status.revision).min() else { return [] }
+        let patience = Self.patience(members.map(\.status.databaseInUseBytes).max() ?? 0)
+        let leaderLast = members.filter { !$0.status.isLeader } + members.filter(\.status.isLeader)
         var found: [MemberHash] = []
-        for (host, _, _) in revisions.filter({ !$0.isLeader }) + revisions.filter(\.isLeader) {
+        for host in leaderLast.compactMap({ cluster.host(named: $0.host) }) {
             let command = RemoteCommand(
                 Script.compareKeyspace,
                 [cluster.paths.pki, String(revision), "\(patience.components.seconds)s"]
@@ -154,7 +137,7 @@ package struct CompareKeyspace: Step {
                 )
             )
         }
-        return (cluster.etcdHosts.compactMap { host in found.first { $0.host == host.name } }, unreached)
+        return cluster.etcdHosts.compactMap { host in found.first { $0.host == host.name } }
     }
 
     package func probe(_ context: StepContext) async throws -> Probe<Output> {

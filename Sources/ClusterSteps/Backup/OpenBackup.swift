@@ -48,7 +48,7 @@ struct OpenBackup: Step {
         let workspace = try context.service(BackupWorkspace.self)
         _ = try workspace.store.cleanStaging(now: context.time.now)
         _ = try await AgeEncryption.required(by: cluster.backup, tools: workspace.tools, time: context.time)
-        let health = await EtcdHealth.read(context.facts)
+        let health = await EtcdHealth.now(context)
         try workspace.store.requireSpace(
             databaseBytes: health.healthy.map { Int64(clamping: $0.status.databaseBytes) }
         )

@@ -30,7 +30,8 @@ package struct SaveEtcdSnapshot: Step {
 
     package func facts(on target: StepTarget) -> [FactRequest] {
         if target.name.text == except { return [] }
-        return target.cluster.etcdHosts.map { FactRequest(EtcdStatus(pki: target.cluster.paths.pki), on: $0.name) }
+        let asked = target.cluster.backup.snapshotFrom == .one ? target.cluster.etcdHosts.map(\.name) : [target.name]
+        return asked.map { FactRequest(EtcdStatus(pki: target.cluster.paths.pki), on: $0) }
     }
 
     package func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {

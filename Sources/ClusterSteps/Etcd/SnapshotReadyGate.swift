@@ -71,4 +71,13 @@ extension EtcdHealth {
         }
         return EtcdHealth(statuses)
     }
+
+    /// Asks all members that the run has not left out, now and at the same time.
+    static func now(_ context: StepContext) async -> EtcdHealth {
+        let (fact, hosts) = (
+            EtcdStatus(pki: context.cluster.paths.pki), context.target.present(context.cluster.etcdHosts)
+        )
+        let facts = await context.freshFacts(readingAhead: hosts.map { FactRequest(fact, on: $0.name) })
+        return await read(facts, except: context.target.without)
+    }
 }

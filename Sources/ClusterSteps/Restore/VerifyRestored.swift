@@ -57,7 +57,7 @@ struct VerifyRestored: Step {
             }
             (revision, keys) = (max(revision, found.revision), min(keys, found.keys))
         }
-        do { _ = try await CompareKeyspace().compare(context) } catch let message as OperatorMessage
+        do { _ = try await CompareKeyspace().compare(health, context) } catch let message as OperatorMessage
             where message.code == .integrity
         {
             throw differs(message.event, at: message.place, context)
@@ -83,7 +83,7 @@ struct VerifyRestored: Step {
     private func whenHealthy(_ context: StepContext) async throws -> EtcdHealth {
         let end = context.time.uptime + .seconds(60)
         while true {
-            let health = await EtcdHealth.read(context.freshFacts(), except: context.target.without)
+            let health = await EtcdHealth.now(context)
             guard case .closed(let message) = EtcdHealthyGate().verdict(on: health) else { return health }
             guard context.time.uptime < end else { throw message }
             context.progress("waiting: \(message.event)")

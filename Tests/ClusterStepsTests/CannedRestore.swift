@@ -87,12 +87,15 @@ struct CannedHistory: DatabaseHistory {
 /// A backup that restores, without etcd's tools: what hosts get of it they are told by `SimulatedEtcd`.
 struct CannedRestoreSource: RestoreSource {
     let cluster: ClusterID
+    var hasRoom = true
 
     func manifest(of id: BackupID, ca: String?) throws -> Manifest {
         try CannedRestore(of: cluster).backup(id.text).manifest
     }
 
-    func requireSpace(toRestore id: BackupID, members: Int) throws {}
+    func requireSpace(toRestore id: BackupID, members: Int) throws {
+        guard hasRoom else { throw OperatorMessage(.storage, "no room for \(members) members") }
+    }
 
     func prove(_ id: BackupID, identity: String?, _ time: any TimeSource) async throws -> VerificationReport {
         VerificationReport(id: id, reached: 3, findings: [], notes: [], restore: nil)

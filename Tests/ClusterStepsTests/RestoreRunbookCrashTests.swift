@@ -4,6 +4,8 @@ import RunEngine
 import TestSupport
 import Testing
 
+@testable import ClusterSteps
+
 /// What must be true of a restore of etcd besides that it ends the same (`ShippedRunbookCrashTests`): at every seventh point, or
 /// at all of them with `ROLLBOOK_CRASH_DEPTH2=all`.
 @Suite("Crashes while etcd is restored")
@@ -24,6 +26,19 @@ struct RestoreRunbookCrashTests {
                 + Self.masters.map { "lb1: \($0) serves" }
         )
         #expect(lines.filter { $0.hasPrefix("incident") } == [])
+    }
+
+    @Test("a controller without room for the members' data stops nothing")
+    func noRoom() async throws {
+        let cluster = ShippedWorld.cluster(masters: 3)
+        let world = try Self.runbook.world(cluster, on: try await Self.runbook.lastNight(cluster))
+        defer { world.close() }
+        let (plan, before) = (try await Self.runbook.plan(in: world), try world.endState())
+        var services = try world.services()
+        services.add(CannedRestoreSource(cluster: cluster.id, hasRoom: false) as any RestoreSource)
+        let ending = try await world.trial.execute(plan, on: try world.trial.foldJournal(for: plan), services: services)
+        #expect(ending.problems.map(\.event) == ["no room for 3 members"])
+        #expect(try world.endState() == before)
     }
 
     @Test("a worker that is away does not keep etcd from being restored; its kubelet is told of at the end")

@@ -53,15 +53,7 @@ remove_cgroups() { # [NAME]
 }
 
 nspawn_pid() { # NAME: nothing when the host is off. Looked up in the process table, so no pid file can be stale
-    local pid argument
-    for pid in $(pgrep -x systemd-nspawn); do
-        while IFS= read -r -d '' argument; do
-            if [[ $argument == "--directory=$(host_dir "$1")/root" ]]; then
-                printf '%s\n' "$pid"
-                return 0
-            fi
-        done 2>/dev/null <"/proc/$pid/cmdline" || true # it may end meanwhile
-    done
+    { pgrep -ax systemd-nspawn || true; } | awk -v own=" --directory=$LAB_RUNTIME/$1/root " '!found && index($0, own) { print $1; found = 1 }'
 }
 
 leader_pid() { # NAME: the host's own systemd
@@ -106,7 +98,8 @@ start_host() { # NAME
 start_hosts() {
     local name
     for name in "${LAB_HOSTS[@]}"; do
-        [[ -n $(nspawn_pid "$name") ]] || forget_volatile_faults "$name"
+        [[ -z $(nspawn_pid "$name") ]] || continue
+        forget_volatile_faults "$name"
         start_host "$name"
     done
     on_all_hosts wait_for_leader

@@ -4,7 +4,7 @@ import RunEngine
 
 /// Files that stand beside a runbook on the controller; the composition root provides it.
 package protocol RunbookFiles: Sendable {
-    /// The absolute path of what a runbook names, relative to the folder of its own file.
+    /// The absolute path of what a runbook names, relative to the folder of its own file; of a name from `--set`, to the current folder.
     func path(of name: String, namedIn runbook: SourceLocation) throws -> String
     /// Its bytes, `PutFile.longestFile` at most.
     func read(_ path: String) throws -> [UInt8]

@@ -9,13 +9,13 @@ import SystemPackage
 /// What a run's steps may use of the controller, and who is told of it.
 extension RunSession {
     /// Read-only views for planning.
-    func views() throws -> StepServices {
+    func views(inputs: [String: String] = [:]) throws -> StepServices {
         var views = StepServices()
         let local = LocalBackups(state: state.path.string, cluster: context.cluster, time: surroundings.time)
         views.add(local as any BackupOutlook)
         views.add(local as any RestoreOutlook)
         if let kept = KeptDatabases(local) { views.add(kept as any DatabaseHistory) }
-        views.add(RunbookFolder(surroundings: surroundings) as any RunbookFiles)
+        views.add(RunbookFolder(surroundings: surroundings, given: Set(inputs.values)) as any RunbookFiles)
         views.add(surroundings.time as any TimeSource)
         views.add(RunbookFolder(surroundings: surroundings) as any SettingsFiles)
         views.add(person as any Attendance)

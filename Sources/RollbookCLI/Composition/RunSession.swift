@@ -72,7 +72,7 @@ struct RunSession: Sendable {
         )
         let find: @Sendable (String) throws -> Runbook = { [source] in try source.find($0).runbook }
         let skipped = try checks.skipped(of: try WholeRunbook(entry.runbook, including: find).kinds)
-        let views = try self.views()
+        let views = try self.views(inputs: inputs)
         let request = Planner.Request(
             runbook: entry.runbook,
             inputs: inputs,

@@ -3,14 +3,17 @@ import ClusterModel
 import ClusterSteps
 import FoundationEssentials
 
-/// Files beside a runbook, named by its steps.
+/// Files that steps name: beside their runbook, or in the current folder when the name comes from the command line.
 struct RunbookFolder: RunbookFiles {
     let surroundings: Surroundings
+    /// The values of `--set`.
+    var given: Set<String> = []
 
     func path(of name: String, namedIn runbook: SourceLocation) throws -> String {
         if name.hasPrefix("/") { return name }
-        // A shipped runbook gets file names from `--set`.
-        if runbook.file.hasSuffix(RunbookSource.builtInMark) { return surroundings.absolute(name) }
+        if given.contains(name) || runbook.file.hasSuffix(RunbookSource.builtInMark) {
+            return surroundings.absolute(name)
+        }
         let folder = surroundings.absolute(runbook.file).split(separator: "/").dropLast().joined(separator: "/")
         return "/\(folder)/\(name)"
     }

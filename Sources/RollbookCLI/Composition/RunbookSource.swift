@@ -50,7 +50,9 @@ struct RunbookSource: Sendable {
     }
 
     private func entry(_ name: String, _ bytes: [UInt8], path: String?) throws -> Entry {
-        let runbook = try load(bytes, path: path ?? "\(name).yaml\(Self.builtInMark)")
+        // An unchanged copy, as in a checkout, behaves like the original.
+        let own = bytes == ShippedRunbooks.all[name] ? nil : path
+        let runbook = try load(bytes, path: own ?? "\(name).yaml\(Self.builtInMark)")
         return Entry(name: name, path: path, runbook: runbook, bytes: bytes)
     }
 

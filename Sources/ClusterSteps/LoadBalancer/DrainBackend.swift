@@ -96,12 +96,12 @@ struct DrainBackend: Step {
         guard let master = target.host else { throw StepFault("a step about a master's servers is on the master") }
         try await KubeVIP.move(context)
         var before = try await look(context)
-        if !before.passed.isEmpty {
-            // It may be in the middle of a reload.
-            try await context.time.sleep(for: .seconds(2))
+        let needed = needed(in: target.cluster)
+        // A load balancer may be in the middle of a reload, and a busy API server may have failed a single check.
+        for _ in 1...2 where !before.passed.isEmpty || before.obstacle(toLeaving: needed) != nil {
+            try await context.time.sleep(for: .seconds(3))
             before = try await look(context)
         }
-        let needed = needed(in: target.cluster)
         if let obstacle = before.obstacle(toLeaving: needed) { throw obstacle }
         let served = try await context.served(besides: master)
         var records: [BalancerRecord] = []

@@ -39,7 +39,7 @@ struct MoveEtcdLeader: Step {
         if atItsTurn, target.cluster.etcdHosts.count > 1 { return .unknown(until: "its turn comes") }
         guard own.answers else { return .noop("its etcd does not answer, so it leads nothing") }
         guard own.isLeader else { return .noop("it is not the leader") }
-        guard let next = await Self.successor(facts, of: target.name) else {
+        guard let next = Self.successor(await .read(facts, except: [target.name]), of: target.name) else {
             return .noop("there is no other healthy voter to lead")
         }
         return .change([
@@ -52,11 +52,11 @@ struct MoveEtcdLeader: Step {
 
     /// The first healthy voter; in a stage where hosts take `turns` the one whose turn was just before, or, for the first, is the last.
     private static func successor(
-        _ facts: any FactReader,
+        _ health: EtcdHealth,
         of host: HostName,
         turns: [HostName] = []
-    ) async -> (host: HostName, status: EtcdStatus.Value)? {
-        let healthy = await EtcdHealth.read(facts, except: [host]).healthy.filter { !$0.status.isLearner }
+    ) -> (host: HostName, status: EtcdStatus.Value)? {
+        let healthy = health.healthy.filter { $0.host != host && !$0.status.isLearner }
         let own = turns.firstIndex(of: host) ?? 0
         let preferred = Array(turns.prefix(own).reversed()) + turns.dropFirst(own).reversed()
         return preferred.lazy.compactMap { name in healthy.first { $0.host == name } }.first ?? healthy.first
@@ -66,7 +66,7 @@ struct MoveEtcdLeader: Step {
         let fact = EtcdStatus(pki: context.target.cluster.paths.pki)
         let own = try await context.facts.read(fact, on: context.target.name)
         let turns = atItsTurn ? context.turns : []
-        guard own.isLeader, let next = await Self.successor(context.facts, of: context.target.name, turns: turns) else {
+        guard own.isLeader, let next = Self.successor(await .now(context), of: context.target.name, turns: turns) else {
             return Output(leader: "")
         }
         let command = RemoteCommand(

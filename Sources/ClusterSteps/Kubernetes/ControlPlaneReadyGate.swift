@@ -20,10 +20,7 @@ struct ControlPlaneReadyGate: Gate {
 
     @Parameter("the version that all components must have") var version: KubernetesVersion?
 
-    func facts(in cluster: Cluster) -> [FactRequest] {
-        KubernetesAPI.facts(in: cluster)
-            + cluster.hosts(in: .master).map { FactRequest(ControlPlaneState(of: $0, in: cluster), on: $0.name) }
-    }
+    func facts(in cluster: Cluster) -> [FactRequest] { KubernetesAPI.facts(in: cluster) }
 
     func evaluate(_ facts: any FactReader) async throws -> GateVerdict {
         try await evaluate(facts, on: GateOccasion())
@@ -44,6 +41,7 @@ struct ControlPlaneReadyGate: Gate {
                     APIServerReadiness(of: master, in: cluster),
                     on: master.name
                 )
+                guard judged.contains(master) else { continue }
                 states[master.name] = try await facts.read(ControlPlaneState(of: master, in: cluster), on: master.name)
             } catch {
                 let text = "\(master.name): \(error.message.event)"

@@ -73,7 +73,10 @@ enum NodeCordon {
 
 /// What steps on nodes read before they decide.
 enum NodeFacts {
-    static func requests(_ target: StepTarget) -> [FactRequest] { KubernetesAPI.facts(in: target.cluster) }
+    /// Only of the master that is asked first; the others matter when that one does not serve.
+    static func requests(_ target: StepTarget) -> [FactRequest] {
+        Array(KubernetesAPI.facts(in: target.cluster).filter { $0.host != target.name }.prefix(1))
+    }
 
     /// The node of the target's host, and the way to its API.
     static func node(

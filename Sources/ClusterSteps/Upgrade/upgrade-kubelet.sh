@@ -3,16 +3,17 @@
 # A kubelet that is the installed program already is not restarted again: an attempt before this one did it.
 . Upgrade/kubernetes-packages-running.sh
 
-version=$1; least=$2
+version=$1; least=$2; verified=
 process() { p=$(systemctl show -p MainPID --value kubelet); echo "${p:-0}"; }
 current() {
     p=$(process); lacks='it does not run'; [ "$p" != 0 ] || return 1
     lacks='the program that runs is not the one that is installed'
     case $(readlink "/proc/$p/exe") in *' (deleted)' | '') return 1 ;; esac
-    said=$(running_version "$p"); lacks="it is '$said'"; [ "$said" = "Kubernetes v$version" ]
+    [ "$p" != "$verified" ] || return 0
+    said=$(running_version "$p"); lacks="it is '$said'"; [ "$said" = "Kubernetes v$version" ] && verified=$p
 }
 healthy() {
-    lacks="systemd says $(systemctl is-active kubelet)"; systemctl is-active -q kubelet || return 1
+    systemctl is-active -q kubelet || { lacks="systemd says $(systemctl is-active kubelet)"; return 1; }
     current || return 1
     port=$(sed -n 's/^healthzPort: *//p' "/var/lib/kubelet/config.yaml" 2>/dev/null)
     [ "${port:-10248}" != 0 ] && command -v curl >/dev/null 2>&1 || return 0

@@ -31,6 +31,8 @@ join_cgroup() { # NAME: the calling process
             cat "$base/cpuset.mems" >"$base/$LAB_CGROUP/cpuset.mems"
             printf '1\n' >"$base/$LAB_CGROUP/cgroup.clone_children"
         fi
+        # By default all hosts together would get the processor time of one busy process of the controller.
+        [[ ! -e $base/cpu.shares ]] || echo $((1024 * ${#LAB_HOSTS[@]})) >"$base/$LAB_CGROUP/cpu.shares"
         mkdir -p "$base/$LAB_CGROUP/$1"
         printf '%s\n' "$BASHPID" >"$base/$LAB_CGROUP/$1/cgroup.procs"
     done < <(cgroup_bases)

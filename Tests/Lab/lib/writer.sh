@@ -3,27 +3,11 @@
 
 # Numbered keys through the members of some masters, over one connection each; every acknowledged number goes to FILE.
 command_write() { # FILE [MASTER…]: until it is told to stop
-    local file=${1-} number=0 ask
+    local file=${1-} name numbers=()
     [[ -n $file ]] || fail "no file given" "lab write" "lab write /tmp/acknowledged master1 master3"
     shift
-    trap 'exit 0' TERM INT
-    : >"$file"
-    while :; do
-        number=$((number + 1))
-        ask=("${@:-${LAB_MASTERS[@]}}")
-        # Never the same one first, so that one that is away costs every client something, not one of them everything.
-        if etcdctl_of "$(rotated "$number" "${ask[@]}")" put "/lab/written/$number" "$number" >/dev/null 2>&1; then
-            printf '%s\n' "$number" >>"$file"
-        fi
-        # Without a pause it takes a whole processor, which real Kubernetes needs most.
-        if [[ -n $LAB_KUBERNETES ]]; then sleep 0.25; else sleep 0.03; fi
-    done
-}
-
-rotated() { # NUMBER NAME…
-    local -i start=$(($1 % ($# - 1)))
-    shift
-    printf '%s ' "${@:start+1}" "${@:1:start}"
+    for name in "${@:-${LAB_MASTERS[@]}}"; do numbers+=($((${LAB_ADDRESS[$name]##*.} - 10))); done
+    exec /usr/bin/python3 -B "$LAB_HOME/lib/writer.py" "${numbers[@]}" >"$file"
 }
 
 etcdctl_of() { # "MASTER MASTER…" ARGUMENT…

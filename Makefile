@@ -78,7 +78,7 @@ kubernetes-test: build
 	@$(LAB) down >/dev/null 2>&1 || true
 	@$(LAB) up --kubernetes "$(KUBERNETES)"
 	@trap '$(LAB) down' EXIT; eval "$$($(LAB) env)" && ROLLBOOK_LAB=1 ROLLBOOK_LAB_ALL=1 swift test --skip-build \
-		--filter 'LabSuite/(BackupTests|HealthTests|EtcdReplaceTests|EtcdRestoreTests|EtcdMaintenanceTests|CertificatesTests|RecoveryTests|SettingsTests|BalancerTests|NodeTests|UpgradeTests)'
+		--filter 'LabSuite/(BackupTests|HealthTests|EtcdReplaceTests|EtcdRestoreTests|EtcdMaintenanceTests|CertificatesTests|RecoveryTests|SettingsTests|BalancerTests|NodeTests|UpgradeTests|UpgradeKillTests)'
 
 test: build lint unit-test lab-test
 

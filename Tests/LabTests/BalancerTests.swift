@@ -162,10 +162,25 @@ extension LabSuite {
                         told.withLock { $0 = gap }
                     }
                     let gap = told.withLock { $0 }
-                    print("drill \(fault): healed itself; told \(gap) s, independent \(seen.longestGap) s")
-                    #expect(!Lab.isReal || abs(gap - seen.longestGap) <= 0.1)
+                    let independent = seen.longestGap(in: try await lastDrill())
+                    print("drill \(fault): healed itself; told \(gap) s, independent \(independent) s")
+                    #expect(!Lab.isReal || abs(gap - independent) <= 0.1)
                 }
             }
+        }
+
+        /// From when to when its clients measured, in seconds since 1970.
+        private func lastDrill() async throws -> ClosedRange<Double> {
+            var spans: [ClosedRange<Double>] = []
+            for master in UpgradeDrill.masters {
+                let times = try await lab.shell(
+                    master,
+                    "stat -c %.3Y /run/rollbook-drill/*/clients.py /run/rollbook-drill/*/counts || :"
+                )
+                .split(separator: "\n").compactMap { Double($0) }
+                if times.count == 2 { spans.append(times[0]...times[1]) }
+            }
+            return try #require(spans.max { $0.lowerBound < $1.lowerBound })
         }
 
         private func interrupt(_ fault: String, _ controller: Controller) async throws -> Answer {

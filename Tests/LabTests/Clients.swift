@@ -72,8 +72,15 @@ struct Clients {
 
     private func isAtElection(_ event: Event) -> Bool { elections.contains { $0.span.overlaps(event.span) } }
 
-    /// In seconds, changes of the leader included.
-    var longestGap: Double { gaps.map(\.seconds).max() ?? .infinity }
+    /// Of writes that end in this span, in seconds, changes of the leader included.
+    func longestGap(in span: ClosedRange<Double> = 0...Double.infinity) -> Double {
+        gaps.filter { $0.kind == "write" && span.contains($0.span.upperBound) }.map(\.seconds).max() ?? .infinity
+    }
+
+    /// How many requests of a kind failed, as `1 of 517`.
+    func failed(_ kind: String) -> String {
+        "\(failures.count { $0.kind == kind }) of \(requests.count { $0.kind == kind })"
+    }
 
     var summary: String {
         let seconds = (requests.last?.span.upperBound ?? 0) - (requests.first?.span.lowerBound ?? 0)

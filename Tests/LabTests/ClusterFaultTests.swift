@@ -30,7 +30,7 @@ extension LabSuite {
         func memberDownRefused() async throws {
             let controller = try Controller(backup: ["whenDegraded: refuse"])
             try await controller.lab.with("service stop master3 etcd") {
-                let run = try await controller.rollbook("run", "nightly-backup", "--yes", "--quiet")
+                let run = try await controller.rollbook("run", "nightly-backup", "--quiet")
                 #expect(run.code == 4, "\(run)")
                 #expect(
                     run.errors.contains("rollbook: refused: etcd.snapshot-ready: etcd is degraded: master3"),
@@ -65,6 +65,16 @@ extension LabSuite {
             try await controller.lab.with("network cut lb2") {
                 try await expectPartial(controller, "no answer within 10 s")
             }
+        }
+
+        @Test("a file that a configuration names is gone: published as partial, with 13, and the file is named")
+        func namedFileGone() async throws {
+            let (controller, file) = (try Controller(), "/etc/kubernetes/audit/policy.yaml")
+            try await controller.lab.shell("master2", "mv \(file) /root/")
+            let run = try await controller.rollbook("run", "nightly-backup", "--yes", "--quiet")
+            try await controller.lab.shell("master2", "mv /root/policy.yaml \(file)")
+            #expect(run.code == 13 && run.errors.contains("partial: master2: \(file)"), "\(run)")
+            #expect(try await controller.backups().backups.map(\.good) == [false])
         }
 
         private func expectPartial(_ controller: Controller, _ why: String) async throws {

@@ -77,6 +77,18 @@ extension Lab {
         try await run(["kubectl"] + line.split(separator: " ").map(String.init))
     }
 
+    /// Runs `body` while the cluster has an aggregated API.
+    func withAggregatedAPI(_ body: @Sendable @escaping () async throws -> Void) async throws {
+        _ = try await helper("aggregated-api", []).run { running in
+            try await running.line(with: "available")
+            var failure: (any Error)?
+            do { try await body() } catch { failure = error }
+            try await kubectl("delete apiservice v1.lab.example")
+            try running.kill()
+            if let failure { throw failure }
+        }
+    }
+
     func apply(_ name: String) async throws {
         try await shell(
             "master1",

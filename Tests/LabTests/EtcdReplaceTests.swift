@@ -98,6 +98,20 @@ extension LabSuite {
                 "\(topology), the leader: \((ContinuousClock.now - began)), \(written) acknowledged writes, none lost"
             )
             try await expectReplaced(leader, drill, before: before, written: written)
+            if topology == .stacked { try await expectStoredAsLearner(leader, drill.controller) }
+        }
+
+        /// The lab's etcd is one of those that forget a promotion in their database (etcd 19557).
+        private func expectStoredAsLearner(_ member: String, _ controller: Controller) async throws {
+            try controller.write(
+                """
+                { format: 1, runbook: gate, summary: s, stages: [{ name: b, include: nightly-backup },
+                  { name: g, on: controller, require: [{ uses: etcd.stored-members, with: { version: 1.34.0 } }], steps: [{ uses: backup.prove }] }] }
+                """,
+                to: "gate.yaml"
+            )
+            try await controller.run(["./gate.yaml"], code: 4, saying: "\(member) is stored as a learner, and votes")
+            #expect(try await controller.rollbook("backups", "inspect").output.contains("voter, stored as a learner"))
         }
 
         private func expectReplaced(
@@ -143,11 +157,13 @@ extension LabSuite {
         @Test("what would endanger the others, or is not what was said, is refused before anything is changed")
         func refused() async throws {
             let drill = try await EtcdDrill()
+            // Without --yes a closed gate refuses at once; with it, only after a minute.
             func expect(_ code: Int32, _ words: String, _ inputs: String...) async throws {
                 let answer = try await drill.controller.process(
-                    ["run", "etcd-member-replace"] + inputs.flatMap { ["--set", $0] } + ["--yes"]
+                    ["run", "etcd-member-replace"] + Controller.arguments(inputs)
                 ).run()
                 #expect(answer.code == code && answer.errors.contains(words), "\(answer)")
+                #expect(!answer.errors.contains("not confirmed"), "\(answer)")
             }
             try await expect(4, "it is not dead", "member=master2", "reason=dead")
             try await expect(4, "this is not a new host", "member=master2", "reason=new-host")

@@ -43,7 +43,7 @@ extension LabSuite {
         }
 
         /// Runs a restore, and reports how long it took and how long clients waited.
-        private func restore(_ title: String, _ process: Process) async throws {
+        private func restore(_ title: String, isSmall: Bool = true, _ process: Process) async throws {
             let stopped = Mutex(Date.now)
             let started = Date.now
             let clients = try await Clients.during {
@@ -55,10 +55,13 @@ extension LabSuite {
                 print("\(title): \(answer.output)")
             }
             let served = try #require(clients.firstWrite, "no write succeeded")
-            print(
-                "clients, \(title): the first write succeeded \(Int(served.timeIntervalSince(started))) s after the start,"
-                    + " \(Int(served.timeIntervalSince(stopped.withLock { $0 }))) s after the API was stopped"
+            let (outage, took) = (
+                Int(served.timeIntervalSince(stopped.withLock { $0 })), Int(-started.timeIntervalSinceNow)
             )
+            print(
+                "clients, \(title): the first write succeeded \(outage) s after the API was stopped; the run took \(took) s"
+            )
+            #expect(!isSmall || outage <= 60 && took <= 120)
         }
 
         private static let megabytes = ProcessInfo.processInfo.environment["ROLLBOOK_ETCD_MEGABYTES"]
@@ -89,7 +92,11 @@ extension LabSuite {
             }
             let before = try await ballast()
             try await destroy(drill)
-            try await restore("\(size) MB", drill.process("etcd-restore", "backup=\(backup)", "confirm=lab"))
+            try await restore(
+                "\(size) MB",
+                isSmall: false,
+                drill.process("etcd-restore", "backup=\(backup)", "confirm=lab")
+            )
             #expect(try await ballast() == before)
             try await drill.expectWhole()
             try await UpgradeDrill.recreate()

@@ -55,6 +55,22 @@ extension LabSuite {
             print("health of 7 hosts took \(took)")
         }
 
+        @Test("an API server that cannot reach an aggregated API does not count", .enabled(if: Lab.isReal))
+        func aggregated() async throws {
+            try await Lab.here.withAggregatedAPI {
+                try await Lab.here.shell(
+                    "master2",
+                    "nft 'table ip own { chain out { type filter hook output priority 0; tcp dport 8443 reject with tcp reset; }; }'"
+                )
+                let answer = try await Controller().rollbook("health")
+                try await Lab.here.shell("master2", "nft delete table ip own")
+                #expect(
+                    answer.code == 13 && answer.output.firstMatch(of: /master2 .*lab[.]example/) != nil,
+                    "\(answer)"
+                )
+            }
+        }
+
         @Test("one member stopped: 13, no more member and so no master can be lost")
         func member() async throws {
             try await Lab.here.with("service stop master3 etcd") {

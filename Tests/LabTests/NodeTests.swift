@@ -91,8 +91,11 @@ extension LabSuite {
             }
             let seen = try await Clients.during(dense: true) { try await controller.run(["host-maintenance"]) }
             budgets.cancel()
-            print("clients, patching the load balancers: \(seen.summary); \(await budgets.value) looks at the budgets")
-            #expect(seen.longestGap <= 1.5)
+            print(
+                "clients, patching the load balancers: \(seen.failed("write")) failed over new connections, with a gap of \(seen.longestGap()) s,"
+                    + " and \(seen.failed("kept")) over a kept one; \(await budgets.value) looks at the budgets"
+            )
+            #expect(seen.longestGap() <= 1.5)
             for host in all {
                 try await lab.shell(host, "dpkg-query -W lab-kernel | grep -q 2; test ! -e /run/reboot-required")
             }

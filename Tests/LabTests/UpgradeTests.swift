@@ -194,7 +194,7 @@ extension LabSuite {
             let versions = Array(Lab.versions.dropFirst())
             for number in 0..<UpgradeDrill.upgrades {
                 if number % versions.count == 0 { try await UpgradeDrill.makeOld() }
-                try await upgrade(to: versions[number % versions.count])
+                try await Lab.here.withAggregatedAPI { try await upgrade(to: versions[number % versions.count]) }
             }
         }
 

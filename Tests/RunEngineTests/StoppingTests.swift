@@ -205,6 +205,9 @@ struct StoppingTests {
             .toy([.toy(on: "masters", pace: .serial([.count(1)]), onFailure: .continue, [Self.away])])
         )
         #expect(plan.obstacles.first?.event.contains("master3 is away already") == true)
+        // A repair of that very host takes nothing more away.
+        let repair = try await trial.plan(.toy([.toy(on: "master3", [Self.away])]))
+        #expect(BlastRadius(of: repair).risk == nil)
     }
 
     private static let away = StepCall.toy(

@@ -3,7 +3,7 @@ package import ClusterModel
 /// How much of the cluster a plan takes out of service at the same time: arithmetic on the plan alone.
 ///
 /// Counted are steps that say so of themselves (`takesHostAway`). Hosts that were left out, or that did not answer when the
-/// plan was made, count as away already.
+/// plan was made, count as away already, and cannot be lost again.
 package struct BlastRadius: Sendable, Hashable {
     /// The most hosts that are away at once by the plan's doing, by what they are above all; roles without any are absent.
     package let atOnce: [Role: Int]
@@ -13,6 +13,7 @@ package struct BlastRadius: Sendable, Hashable {
     package let risk: OperatorMessage?
 
     package init(of plan: Plan) {
+        let gone = Set(plan.without ?? []).union(plan.hosts.filter { $0.unreachable != nil }.map(\.name))
         var atOnce: [Role: Int] = [:]
         // A master that is also a load balancer is one host out, and one less of both.
         var lost: [Role: Int] = [:]
@@ -28,12 +29,12 @@ package struct BlastRadius: Sendable, Hashable {
                     }
                 }
                 note(hosts.map(\.role), in: &atOnce)
-                note(hosts.flatMap(\.roles), in: &lost)
+                note(hosts.filter { !gone.contains($0.name) }.flatMap(\.roles), in: &lost)
             }
         }
         self.atOnce = atOnce
         isOutage = plan.steps.contains { $0.outage == true }
-        risk = isOutage ? nil : Self.risk(in: plan, lost)
+        risk = isOutage ? nil : Self.risk(in: plan, lost, gone: gone)
     }
 
     /// One line for people: `at most 1 master and 1 load balancer out at a time`.
@@ -47,8 +48,7 @@ package struct BlastRadius: Sendable, Hashable {
         return "at most \(list) out at a time"
     }
 
-    private static func risk(in plan: Plan, _ lost: [Role: Int]) -> OperatorMessage? {
-        let gone = Set(plan.without ?? []).union(plan.hosts.filter { $0.unreachable != nil }.map(\.name))
+    private static func risk(in plan: Plan, _ lost: [Role: Int], gone: Set<HostName>) -> OperatorMessage? {
         for role in [Role.master, .etcd, .loadBalancer] {
             guard let together = lost[role] else { continue }
             let all = plan.cluster.hosts(in: role)

@@ -5,11 +5,15 @@ extension LabSuite {
     /// Plans: they change nothing, and a saved one is executed as it is, once, or not at all.
     @Suite("a plan")
     struct PlanTests {
+        private static let hosts = ["master1", "master2", "master3", "worker1", "worker2", "lb1", "lb2"]
+
         @Test("changes nothing on any host: no file and no unit")
         func changesNothing() async throws {
             let controller = try Controller()
             // A first login makes what every login makes.
             try await controller.rollbook("facts")
+            // An earlier test may have asked for the time. The service that answers ends by itself 30 s later.
+            for host in Self.hosts { try await Lab.here.shell(host, "systemctl stop systemd-timedated") }
             let before = try await Self.listing()
             let plan = try await controller.rollbook("plan", "nightly-backup")
             #expect(plan.code == 0, "\(plan)")
@@ -35,7 +39,7 @@ extension LabSuite {
                     grep -v -e '^session-' -e '^user' -e '^run-'
                 """
             var listings: [String: Set<Substring>] = [:]
-            for host in ["master1", "master2", "master3", "worker1", "worker2", "lb1", "lb2"] {
+            for host in hosts {
                 listings[host] = Set(try await Lab.here.shell(host, script).split(separator: "\n"))
             }
             return listings

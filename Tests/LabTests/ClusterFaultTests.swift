@@ -30,7 +30,7 @@ extension LabSuite {
         func memberDownRefused() async throws {
             let controller = try Controller(backup: ["whenDegraded: refuse"])
             try await controller.lab.with("service stop master3 etcd") {
-                let run = try await controller.rollbook("run", "nightly-backup", "--quiet")
+                let run = try await controller.rollbook("run", "nightly-backup", "--yes", "--quiet")
                 #expect(run.code == 4, "\(run)")
                 #expect(
                     run.errors.contains("rollbook: refused: etcd.snapshot-ready: etcd is degraded: master3"),

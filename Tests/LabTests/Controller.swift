@@ -63,6 +63,13 @@ final class Controller: Sendable {
         ).run()
     }
 
+    /// Tries a runbook that is to be refused.
+    ///
+    /// A run gives a closed gate a minute to open, so `make test` asks for the plan, which has the same refusal.
+    func refusal(of arguments: [String]) async throws -> Answer {
+        try await process(Lab.isThorough ? ["run", "--yes"] + arguments : ["plan"] + arguments).run()
+    }
+
     /// Takes the backup that a test needs to begin with.
     @discardableResult
     func backup() async throws -> BackupEntry {

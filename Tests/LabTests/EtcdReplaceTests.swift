@@ -157,13 +157,11 @@ extension LabSuite {
         @Test("what would endanger the others, or is not what was said, is refused before anything is changed")
         func refused() async throws {
             let drill = try await EtcdDrill()
-            // Without --yes a closed gate refuses at once; with it, only after a minute.
             func expect(_ code: Int32, _ words: String, _ inputs: String...) async throws {
-                let answer = try await drill.controller.process(
-                    ["run", "etcd-member-replace"] + Controller.arguments(inputs)
-                ).run()
+                let answer = try await drill.controller.refusal(
+                    of: ["etcd-member-replace"] + Controller.arguments(inputs)
+                )
                 #expect(answer.code == code && answer.errors.contains(words), "\(answer)")
-                #expect(!answer.errors.contains("not confirmed"), "\(answer)")
             }
             try await expect(4, "it is not dead", "member=master2", "reason=dead")
             try await expect(4, "this is not a new host", "member=master2", "reason=new-host")

@@ -180,7 +180,7 @@ extension LabSuite {
             try await UpgradeDrill.makeOld()
             let controller = try Controller()
             try await Lab.here.with("service stop master2 \(unit)") {
-                let answer = try await controller.process(["run", "rolling-upgrade"] + UpgradeDrill.inputs).run()
+                let answer = try await controller.refusal(of: ["rolling-upgrade"] + UpgradeDrill.inputs)
                 #expect(answer.code == 4, "\(answer)")
                 let said = answer.errors.split(separator: "\n").filter { $0.hasPrefix("rollbook: refused: ") }
                 #expect(said.contains { $0.contains("\(gate): master2: ") }, "\(answer)")

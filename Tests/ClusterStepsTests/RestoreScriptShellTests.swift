@@ -244,7 +244,7 @@ struct RestoreScriptShellTests {
         #expect(try fact.parse(try await tree.run(fact.command)).running == [])
     }
 
-    @Test("an API server that has closed its port and only waits for watches is ended, others are not")
+    @Test("an API server that waits for watches or for a dead etcd is killed, others are not")
     func watched() async throws {
         let master = try await Master()
         defer { master.remove() }
@@ -253,7 +253,6 @@ struct RestoreScriptShellTests {
         try tree.program(
             "sleep",
             """
-            : >@/proc/net/tcp
             for i in 5002 5003; do /usr/bin/rm -rf @/proc/$i; done
             [ ! -e @/killed ] || /usr/bin/rm -rf @/proc/5001
             """

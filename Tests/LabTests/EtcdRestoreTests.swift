@@ -52,7 +52,7 @@ extension LabSuite {
                     stopped.withLock { $0 = .now }
                 }
                 try #require(answer.code == 0, "\(answer)")
-                print("\(title): \(answer.output)")
+                print("\(title): \(answer.errors)\(answer.output)")
             }
             let served = try #require(clients.firstWrite, "no write succeeded")
             let (outage, took) = (

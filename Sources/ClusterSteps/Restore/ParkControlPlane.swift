@@ -4,10 +4,9 @@ import RunEngine
 /// `controlplane.park`: stops a master's API server, controller manager and scheduler in order.
 ///
 /// All of them on every master, before etcd's data is replaced: an API server that goes on would serve what it has cached, and
-/// write it. Their manifests are moved out of the kubelet's folder. An API server that is told to end closes its port, then waits for
-/// its clients' watches, which never end, until the kubelet kills it after 30 s. Here it is killed 3 s after it closed: short
-/// requests are over by then, and etcd has all that it acknowledged. So is one that had no port open to begin with, as where etcd is
-/// gone and the kubelet was just restarting it.
+/// write it. Their manifests are moved out of the kubelet's folder. An API server that is told to end waits for its clients'
+/// watches, which never end, and for etcd, which may be gone: up to 30 s of outage. Here it is killed after 3 s. Short requests are
+/// over by then, and etcd has all that it acknowledged.
 struct ParkControlPlane: Step {
     static let kind = "controlplane.park"
     static let summary = "Stop a master's API server, controller manager and scheduler"

@@ -1,12 +1,7 @@
 # Moves the manifests of the control plane away, and waits until its processes have ended.
 . Kubernetes/control-plane-manifests.sh
 
-umask 077; mkdir -p "$kept"; manifest=$kubernetes/manifests/kube-apiserver.yaml
-port=$(sed -n 's/^ *- --secure-port=//p' "$manifest" 2>/dev/null); port=$(printf :%04X "${port:-6443}")
-listens() {
-    cat /proc/net/tcp /proc/net/tcp6 2>/dev/null \
-        | awk -v port="$port" '$4 == "0A" && substr($2, length($2) - 4) == port { found = 1 } END { exit !found }'
-}
+umask 077; mkdir -p "$kept"
 for p in $pods; do
     from=$kubernetes/manifests/$p.yaml
     [ -f "$from" ] || continue
@@ -17,11 +12,7 @@ sync "$kubernetes/manifests"; i=0
 for p in $pods; do
     while is_running "$p"; do
         i=$((i + 1)); [ "$i" -lt 900 ] || { echo "$p still runs 90 s after its manifest left" >&2; exit 1; }
-        if [ "$p" = kube-apiserver ] && ! listens; then
-            left=30
-            while [ -d "$process" ] && [ "$left" -gt 0 ]; do left=$((left - 1)); i=$((i + 1)); sleep 0.1; done
-            [ ! -d "$process" ] || env kill -KILL "${process##*/}"
-        fi
+        if [ "$p" = kube-apiserver ] && [ "$i" -ge 30 ]; then env kill -KILL "${process##*/}" 2>/dev/null; fi
         sleep 0.1
     done
 done

@@ -46,6 +46,8 @@ struct RestoreScriptShellTests {
                 done
                 """
             )
+            // The process ids are made up, and may be those of real processes.
+            try host.tree.program("kill", "echo \"$*\" >>@/killed")
             let made = host.root + ".made"
             try FileManager.default.createDirectory(atPath: made + "/member/snap", withIntermediateDirectories: true)
             try FileManager.default.createDirectory(atPath: made + "/member/wal", withIntermediateDirectories: true)
@@ -227,6 +229,28 @@ struct RestoreScriptShellTests {
         #expect(started.placed == Self.pods && started.parked == [] && started.running == Self.pods)
     }
 
+    @Test("a kubelet that holds crashed pods back is restarted, and no other is", arguments: [true, false])
+    func backOff(isHeldBack: Bool) async throws {
+        let master = try await Master()
+        defer { master.remove() }
+        let tree = master.host.tree
+        try await master.host.do(master.command(.park))
+        try await master.host.do(master.etcd(Script.parkEtcd))
+        // Without the restart, the stand-in of the kubelet does nothing.
+        if isHeldBack { try tree.program("sleep", ":") }
+        try tree.program(
+            "systemctl",
+            """
+            case $1 in try-restart) echo "$2" >>@/restarted ;; kubelet) ;; *) exit 0 ;; esac
+            mkdir -p @/proc/4711; echo etcd >@/proc/4711/comm; cp @/cmdline @/proc/4711/cmdline; : >@/proc/4711/environ
+            """
+        )
+        try await master.host.do(master.etcd(Script.startEtcd))
+        try await master.host.do(master.command(.start))
+        let restarted = try? String(contentsOfFile: master.root + "/restarted", encoding: .utf8)
+        #expect(restarted == (isHeldBack ? "kubelet\nkubelet\n" : nil))
+    }
+
     @Test("pods of others that are called alike are neither waited for nor taken for the control plane")
     func othersPods() async throws {
         let master = try await Master()
@@ -257,7 +281,6 @@ struct RestoreScriptShellTests {
             [ ! -e @/killed ] || /usr/bin/rm -rf @/proc/5001
             """
         )
-        try tree.program("kill", "echo \"$*\" >>@/killed")
         try await master.host.do(master.command(.park))
         #expect(try String(contentsOfFile: master.root + "/killed", encoding: .utf8) == "-KILL 5001\n")
     }

@@ -12,6 +12,15 @@ extension LabSuite {
             }
         }
 
+        /// Nobody restores at once. By then the kubelet waits minutes before it starts etcd again.
+        private func waitForLongBackOff() async throws {
+            let script = """
+                timeout 60 journalctl -q -u kubelet -f --since -1min | grep -m1 -E 'back-off [2-5]m.* container=etcd pod=etcd-' || :
+                """
+            for _ in 0..<6 where try await !Lab.here.shell("master1", script).isEmpty { return }
+            Issue.record("the kubelet does not hold etcd back")
+        }
+
         /// What a cluster that works changes by itself all the time.
         private static let moving = [
             "masterleases", "events", "leases", "pods", "endpointslices", "services/endpoints", "csinodes", "minions",
@@ -205,6 +214,7 @@ extension LabSuite {
             _ = try await drill.etcdctl("put", "/lab/later", "lost")
             let revision = try await drill.revision
             try await destroy(drill)
+            if Lab.isReal { try await waitForLongBackOff() }
 
             let plan = try await drill.controller.rollbook("plan", "etcd-restore", "--set", "backup=\(backup)")
             #expect(plan.code == 0, "\(plan)")

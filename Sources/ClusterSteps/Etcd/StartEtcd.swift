@@ -30,7 +30,8 @@ struct StartEtcd: Step {
                 PlannedChange(
                     "start etcd, and wait until it knows a leader (up to \(Self.patience.brief))",
                     commands: [
-                        "mv /var/lib/rollbook-host/parked/etcd.yaml \(facts.cluster.paths.kubernetes)/manifests/etcd.yaml"
+                        "mv /var/lib/rollbook-host/parked/etcd.yaml \(facts.cluster.paths.kubernetes)/manifests/etcd.yaml",
+                        StaticPodRestart.endOfBackOff,
                     ]
                 )
             ])

@@ -1,5 +1,6 @@
 # The manifest appears in the kubelet's folder by a rename from a dot file, which the kubelet does not look at.
 . Etcd/installed-etcd.sh
+. Kubernetes/end-back-off.sh
 
 case $form in
 static-pod)
@@ -8,7 +9,7 @@ static-pod)
         cp -p -- "$parked" "$new" && sync "$new" && mv -T -- "$new" "$kubernetes/manifests/etcd.yaml" \
             && sync "$kubernetes/manifests" || exit 1
     fi
-    rm -f -- "$parked" ;;
+    rm -f -- "$parked"; end_back_off running ;;
 unit)
     if [ -e "${parked%/*}/etcd.was-enabled" ]; then
         systemctl enable -q etcd && rm -f "${parked%/*}/etcd.was-enabled" || exit 1

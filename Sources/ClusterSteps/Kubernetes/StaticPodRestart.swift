@@ -16,4 +16,6 @@ enum StaticPodRestart {
     /// How long an API server may take: it waits up to 30 s for watches that never end.
     static let patience = Duration.seconds(240)
 
+    /// What plans say of `end-back-off.sh`.
+    static let endOfBackOff = "systemctl try-restart kubelet (only if it holds a pod back after crashes)"
 }

@@ -31,7 +31,7 @@ struct StartControlPlane: Step {
                 "start \(found.all.joined(separator: ", ")), and wait until objects can be read and written through the API server",
                 commands: found.all.map {
                     "mv /var/lib/rollbook-host/parked/\($0).yaml \(facts.cluster.paths.kubernetes)/manifests/"
-                }
+                } + [StaticPodRestart.endOfBackOff]
             )
         ])
     }

@@ -12,7 +12,7 @@ extension LabSuite {
             }
         }
 
-        /// Nobody restores at once. By then the kubelet waits minutes before it starts etcd again.
+        /// Waits until the kubelet holds etcd back for minutes, since nobody restores at once.
         private func waitForLongBackOff() async throws {
             let script = """
                 timeout 60 journalctl -q -u kubelet -f --since -1min | grep -m1 -E 'back-off [2-5]m.* container=etcd pod=etcd-' || :

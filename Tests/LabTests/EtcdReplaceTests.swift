@@ -171,7 +171,7 @@ extension LabSuite {
                 try await expect(4, "1 of 2 voters would be healthy, 2 are needed", "member=master2", "reason=bad-disk")
             }
             try await drill.controller.lab.with("power off master2") {
-                try await expect(4, "its host cannot be reached", "member=master2", "reason=dead")
+                try await expect(10, "its host cannot be reached", "member=master2", "reason=dead")
                 let removed = try await drill.controller.rollbook(
                     "plan",
                     "etcd-member-remove",

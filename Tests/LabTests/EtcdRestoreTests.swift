@@ -234,6 +234,21 @@ extension LabSuite {
             try await drill.tidy()
         }
 
+        @Test("API servers that refuse anonymous requests are backed up and restored", .enabled(if: Lab.isReal))
+        func notAnonymous() async throws {
+            try await Lab.here.heal()
+            try await Lab.here.play("no-anonymous.sh", on: UpgradeDrill.balancers + UpgradeDrill.masters)
+            try await UpgradeDrill.waitForMasters(outOfService: [])
+            let drill = try await EtcdDrill()
+            let backup = try await drill.controller.backup().id
+            let before = try await keys(drill)
+            try await destroy(drill)
+            try await restore("no anonymous requests", drill.process("etcd-restore", "backup=\(backup)", "confirm=lab"))
+            #expect(try await keys(drill) == before)
+            try await drill.expectWhole()
+            try await UpgradeDrill.recreate()
+        }
+
         @Test(
             "abandoned before the API servers start, everything is as it was, with what was written after the backup",
             .enabled(if: Lab.isThorough, "make endurance")

@@ -229,26 +229,23 @@ struct RestoreScriptShellTests {
         #expect(started.placed == Self.pods && started.parked == [] && started.running == Self.pods)
     }
 
-    @Test("a kubelet that holds crashed pods back is restarted, and no other is", arguments: [true, false])
-    func backOff(isHeldBack: Bool) async throws {
+    @Test("a pod that the kubelet holds back after crashes is relabelled, and no other is")
+    func backOff() async throws {
         let master = try await Master()
         defer { master.remove() }
         let tree = master.host.tree
+        let manifests = "/etc/kubernetes/manifests/"
+        for pod in Self.pods { try tree.write("\(manifests)\(pod).yaml", "metadata:\n  labels:\n    tier: a\n") }
         try await master.host.do(master.command(.park))
-        try await master.host.do(master.etcd(Script.parkEtcd))
-        // Without the restart, the stand-in of the kubelet does nothing.
-        if isHeldBack { try tree.program("sleep", ":") }
-        try tree.program(
-            "systemctl",
-            """
-            case $1 in try-restart) echo "$2" >>@/restarted ;; kubelet) ;; *) exit 0 ;; esac
-            mkdir -p @/proc/4711; echo etcd >@/proc/4711/comm; cp @/cmdline @/proc/4711/cmdline; : >@/proc/4711/environ
-            """
-        )
-        try await master.host.do(master.etcd(Script.startEtcd))
+        try tree.process(5002, "kube-controller", ["kube-controller-manager", "--v=2"])
+        try tree.process(5003, "kube-scheduler", ["kube-scheduler", "--v=2"])
+        try tree.program("sleep", "exec /usr/bin/sleep 0.5")
         try await master.host.do(master.command(.start))
-        let restarted = try? String(contentsOfFile: master.root + "/restarted", encoding: .utf8)
-        #expect(restarted == (isHeldBack ? "kubelet\nkubelet\n" : nil))
+        let relabelled = try Self.pods.filter {
+            try String(contentsOfFile: "\(master.root)\(manifests)\($0).yaml", encoding: .utf8)
+                .contains("rollbook.io/restarted")
+        }
+        #expect(relabelled == ["kube-apiserver"])
     }
 
     @Test("pods of others that are called alike are neither waited for nor taken for the control plane")
@@ -273,7 +270,6 @@ struct RestoreScriptShellTests {
         let master = try await Master()
         defer { master.remove() }
         let tree = master.host.tree
-        try tree.write("/proc/net/tcp", "   0: 00000000:192B 00000000:0000 0A 00000000:00000000\n")
         try tree.program(
             "sleep",
             """

@@ -8,8 +8,9 @@ static-pod)
         new=$kubernetes/manifests/.rollbook-etcd.yaml
         cp -p -- "$parked" "$new" && sync "$new" && mv -T -- "$new" "$kubernetes/manifests/etcd.yaml" \
             && sync "$kubernetes/manifests" || exit 1
+        source=$kubernetes/manifests/etcd.yaml
     fi
-    rm -f -- "$parked"; end_back_off running ;;
+    rm -f -- "$parked"; end_back_off "$source" running ;;
 unit)
     if [ -e "${parked%/*}/etcd.was-enabled" ]; then
         systemctl enable -q etcd && rm -f "${parked%/*}/etcd.was-enabled" || exit 1

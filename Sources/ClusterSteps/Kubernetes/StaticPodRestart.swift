@@ -17,5 +17,5 @@ enum StaticPodRestart {
     static let patience = Duration.seconds(240)
 
     /// What plans say of `end-back-off.sh`.
-    static let endOfBackOff = "systemctl try-restart kubelet (only if it holds a pod back after crashes)"
+    static let endOfBackOff = "set the label rollbook.io/restarted in a manifest whose pod does not run after 5 s"
 }

@@ -8,5 +8,6 @@ for p in $pods; do
     cp -p -- "$from" "$new" && sync "$new" && mv -T -- "$new" "$kubernetes/manifests/$p.yaml" && rm -f -- "$from" || exit 1
 done
 sync "$kubernetes/manifests" || exit 1
-all_run() { for p in $pods; do [ ! -f "$kubernetes/manifests/$p.yaml" ] || is_running "$p" || return 1; done; }
-end_back_off all_run
+for p in $pods; do
+    [ ! -f "$kubernetes/manifests/$p.yaml" ] || end_back_off "$kubernetes/manifests/$p.yaml" is_running "$p"
+done

@@ -248,6 +248,24 @@ struct RestoreScriptShellTests {
         #expect(relabelled == ["kube-apiserver"])
     }
 
+    @Test("so is etcd, only if it is held back", arguments: [true, false])
+    func etcdBackOff(isHeldBack: Bool) async throws {
+        let master = try await Master()
+        defer { master.remove() }
+        let (tree, path) = (master.host.tree, "/etc/kubernetes/manifests/etcd.yaml")
+        func manifest() throws -> String { try String(contentsOfFile: master.root + path, encoding: .utf8) }
+        try tree.write(path, "metadata:\n  labels:\n    tier: a\n" + manifest())
+        try await master.host.do(master.etcd(Script.parkEtcd))
+        if isHeldBack {
+            try tree.program(
+                "sleep",
+                "if grep -q restarted @\(path); then systemctl kubelet; else /usr/bin/sleep 0.1; fi"
+            )
+        }
+        try await master.host.do(master.etcd(Script.startEtcd))
+        #expect(try manifest().contains("rollbook.io/restarted") == isHeldBack)
+    }
+
     @Test("pods of others that are called alike are neither waited for nor taken for the control plane")
     func othersPods() async throws {
         let master = try await Master()

@@ -6,20 +6,21 @@ STATE := $(CURDIR)/.rollbook
 # C sources keep their file names for assertions. These start at this folder, so that the program does not contain its path.
 PLACELESS := -Xcc -ffile-prefix-map=$(CURDIR)/= -Xcxx -ffile-prefix-map=$(CURDIR)/=
 
-.PHONY: help build release test unit-test lab-test kubernetes-test lint format demo deb deb-test editor-test bench endurance fuzz lab-up lab-down \
-	clean
+.PHONY: help build release test unit-test download-test lab-test kubernetes-test lint format demo deb deb-test editor-test \
+	bench endurance fuzz lab-up lab-down clean
 
 help:
 	@echo "make demo       install, build, boot the practice cluster, back it up, destroy its etcd, restore it"
 	@echo "make test       install, build with warnings as errors, lint, unit tests, practice cluster tests"
-	@echo "make kubernetes-test KUBERNETES=FOLDER  backups, etcd and upgrades on real Kubernetes (Tests/Lab/README.md)"
+	@echo "make kubernetes-test [KUBERNETES=FOLDER]  backups, etcd and upgrades on real Kubernetes (Tests/Lab/README.md)"
 	@echo "make release    the program, including the Swift runtime: $(RELEASE)"
 	@echo "make deb        its Debian package, in .build; make deb-test tries it on a bare Debian (Docs/Install.md)"
 	@echo "make editor-test  tries the schemas in a YAML language server (Docs/Tutorial.md)"
 	@echo "make bench      speed, compared with other tools (Benchmarks/README.md)"
 	@echo "make endurance  500 kills, 10,000 runs with faults, 100 silent connections (Docs/Reliability.md)"
 	@echo "make fuzz       every parser fuzzed, FUZZ_SECONDS=300 each (Fuzz/README.md)"
-	@echo "make lab-up, make lab-down, make unit-test, make lab-test, make lint, make format, make clean"
+	@echo "make lab-up, make lab-down, make unit-test, make download-test, make lab-test"
+	@echo "make lint, make format, make clean"
 
 build:
 	@.ci/install packages
@@ -58,6 +59,11 @@ unit-test: build
 	swift test --skip-build --filter '$(TIMED)'
 	swift test --skip-build --skip LabTests --skip '$(TIMED)'
 
+# How the lab gets the official releases, against a server on loopback.
+download-test:
+	@.ci/install lab-packages
+	Tests/Lab/check-downloads
+
 lab-up:
 	@.ci/install lab-packages
 	@$(LAB) up
@@ -72,7 +78,8 @@ lab-test: build
 	@$(LAB) up
 	@trap '$(LAB) down' EXIT; eval "$$($(LAB) env)" && ROLLBOOK_LAB=1 swift test --skip-build --filter LabTests
 
-# The suites that gain from real Kubernetes, on a cluster that kubeadm sets up with the programs in the folder KUBERNETES.
+# The suites that gain from real Kubernetes, on a cluster that kubeadm sets up. The lab gets the programs itself,
+# unless KUBERNETES names a folder of them.
 kubernetes-test: build
 	@.ci/install lab-packages
 	@$(LAB) down >/dev/null 2>&1 || true
@@ -80,7 +87,7 @@ kubernetes-test: build
 	@trap '$(LAB) down' EXIT; eval "$$($(LAB) env)" && ROLLBOOK_LAB=1 ROLLBOOK_LAB_ALL=1 swift test --skip-build \
 		--filter 'LabSuite/(BackupTests|HealthTests|EtcdReplaceTests|EtcdRestoreTests|EtcdMaintenanceTests|CertificatesTests|RecoveryTests|SettingsTests|BalancerTests|NodeTests|UpgradeTests|UpgradeKillTests)'
 
-test: build lint unit-test lab-test
+test: build lint unit-test download-test lab-test
 
 # The numbers of Docs/Reliability.md: every variant of every test, and hours of faults in an hour or two. `make test` takes one variant
 # of each kind of the long tests of the practice cluster.

@@ -83,9 +83,7 @@ fault_service_stop() { # HOST UNIT
     record_fault "service.$1.$2" "$2 stopped on $1" fault_service_start "$1" "$2"
     if is_static_pod "$1" "$2"; then
         enter_host "$1" systemctl stop kubelet # which would start it again
-        # shellcheck disable=SC2016 # expanded inside the host
-        enter_host "$1" sh -c 'crictl ps --quiet --label "io.kubernetes.container.name=$1" --label io.kubernetes.pod.namespace=kube-system |
-            xargs -r crictl --timeout 60s stop --timeout 10' - "$2" >/dev/null
+        enter_host "$1" "$LAB_LIB/stop-container" "$2"
         return
     fi
     enter_host "$1" systemctl stop "$2"

@@ -1,24 +1,7 @@
 # shellcheck shell=bash
-# `lab up --kubernetes FOLDER`: a cluster that the real kubeadm makes of the lab's hosts. FOLDER has what Kubernetes and cri-tools release:
-# vX.Y.Z/{kubeadm,kubelet,kubectl,kube-apiserver,kube-controller-manager,kube-scheduler} for each version, and crictl. From it come the
-# packages (lib/packages.sh) and, here, the images, which nodes pull from http://packages.lab/v2/: to be read, a registry is files.
-
-readonly KUBERNETES_PROGRAMS=(kubeadm kubelet kubectl kube-apiserver kube-controller-manager kube-scheduler)
-
-kubernetes_versions() { # FOLDER: those that are whole, the oldest first
-    local version program
-    while read -r version; do
-        for program in "${KUBERNETES_PROGRAMS[@]}"; do
-            [[ -x $1/v$version/$program ]] || continue 2
-        done
-        printf '%s\n' "$version"
-    done < <(find "$1/" -mindepth 1 -maxdepth 1 -name 'v[0-9]*' -printf '%f\n' 2>/dev/null | sed 's/^v//' | sort -V)
-}
-
-expect_programs() { # FOLDER
-    [[ -x $1/crictl && -n $(kubernetes_versions "$1") ]] || fail "the programs of Kubernetes are not all there" \
-        "$1/crictl, $1/vX.Y.Z/{$(tr ' ' , <<<"${KUBERNETES_PROGRAMS[*]}")}" "Tests/Lab/README.md says where they come from"
-}
+# `lab up --kubernetes`: a cluster that the real kubeadm makes of the lab's hosts. From the releases (lib/releases.sh)
+# come the packages (lib/packages.sh) and, here, the images, which nodes pull from http://packages.lab/v2/: to be read,
+# a registry is files.
 
 build_images() { # ROOT
     local root=$1 registry=$1$LAB_PACKAGES/v2 version name tag work
@@ -149,6 +132,7 @@ apiServer:
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
 cgroupDriver: cgroupfs
+failCgroupV1: false
 localStorageCapacityIsolation: false
 TEXT
 }

@@ -3,7 +3,8 @@
 # core:/stable:/vMINOR/deb/. They are built into the cached root, served by lb1 (packages.service) as http://packages.lab/…; nodes have
 # KUBERNETES_INSTALLED of them installed and held, other hosts none.
 #
-# With real Kubernetes (lib/kubernetes.sh) the programs are those of its folder, in the same packages. Else kubeadm and kubelet are the
+# With real Kubernetes (lib/releases.sh) the programs are those of its folder, in the same packages; cri-tools exists
+# only if the folder has crictl. Else kubeadm and kubelet are the
 # stand-ins, and kubectl is the real one in all versions, a link to the program of Debian's package; cri-tools is empty, for crictl is the lab's own
 # in /usr/local/bin. kubernetes-cni is always empty. No package has maintainer scripts, nothing is restarted by an installation. Of the real dependencies those on conntrack, ethtool, iptables are left out.
 
@@ -11,7 +12,7 @@ if [[ -z $LAB_KUBERNETES ]]; then
     KUBERNETES_VERSIONS=(1.31.13 1.31.14 1.32.12 1.32.13)
     KUBERNETES_INSTALLED=1.31.14
 else
-    mapfile -t KUBERNETES_VERSIONS < <(kubernetes_versions "$LAB_KUBERNETES")
+    mapfile -t KUBERNETES_VERSIONS < <(used_versions "$LAB_KUBERNETES")
     KUBERNETES_INSTALLED=${KUBERNETES_VERSIONS[0]-}
 fi
 readonly KUBERNETES_VERSIONS KUBERNETES_INSTALLED
@@ -20,7 +21,19 @@ readonly LAB_PACKAGES=$LAB_LIB/packages
 
 package_sources() { # what the packages depend on
     cat "$LAB_HOME/lib/packages.sh" "$LAB_HOME"/standins/{kubeadm,kubelet} "$LAB_HOME/host/node/lib/systemd/system/kubelet.service"
-    [[ -z $LAB_KUBERNETES ]] || { cat "$LAB_HOME/lib/kubernetes.sh" && find "$LAB_KUBERNETES/" -type f -printf '%P %s %T@\n' | sort; }
+    [[ -z $LAB_KUBERNETES ]] || real_sources
+}
+
+real_sources() {
+    cat "$LAB_HOME/lib/kubernetes.sh"
+    printf '%s\n' "${KUBERNETES_VERSIONS[@]}"
+    find -L "$LAB_KUBERNETES/" -type f -printf '%P %s %T@\n' | sort
+}
+
+has_cri_tools() { [[ -z $LAB_KUBERNETES || -x $LAB_KUBERNETES/crictl ]]; }
+
+kubeadm_dependencies() { # VERSION
+    if [[ -z $LAB_KUBERNETES ]] || needs_crictl "$1"; then printf 'cri-tools (>= 1.30.0)\n'; fi
 }
 
 add_kubernetes_packages() { # TARGET
@@ -51,7 +64,8 @@ build_packages() { # WORK DIRECTORY
         mkdir -p "$repository/$architecture"
 
         program kubeadm "$version" "$tree/usr/bin/kubeadm"
-        package "$tree" "$repository" kubeadm "$version" "Command-line utility for administering a Kubernetes cluster" "cri-tools (>= 1.30.0)"
+        package "$tree" "$repository" kubeadm "$version" "Command-line utility for administering a Kubernetes cluster" \
+            "$(kubeadm_dependencies "$version")"
 
         program kubelet "$version" "$tree/usr/bin/kubelet"
         install -D -m 0644 "$LAB_HOME/host/node/lib/systemd/system/kubelet.service" "$tree/usr/lib/systemd/system/kubelet.service"
@@ -63,10 +77,11 @@ build_packages() { # WORK DIRECTORY
         package "$tree" "$repository" kubectl "$version" "Command-line utility for interacting with a Kubernetes cluster" ""
 
         case $minor in 1.31) cri_tools=1.31.1 cni=1.5.1 ;; *) cri_tools=1.32.0 cni=1.6.0 ;; esac
-        [[ ! -e $repository/$architecture/cri-tools_$cri_tools-1.1_$architecture.deb ]] || continue
+        [[ ! -e $repository/$architecture/kubernetes-cni_$cni-1.1_$architecture.deb ]] || continue
+        package "$tree" "$repository" kubernetes-cni "$cni" "Container network plug-ins (empty in the lab)" ""
+        has_cri_tools || continue
         [[ -z $LAB_KUBERNETES ]] || install -D -m 0755 "$LAB_KUBERNETES/crictl" "$tree/usr/bin/crictl"
         package "$tree" "$repository" cri-tools "$cri_tools" "Command-line utility for interacting with a container runtime" ""
-        package "$tree" "$repository" kubernetes-cni "$cni" "Container network plug-ins (empty in the lab)" ""
     done
 }
 
@@ -144,7 +159,8 @@ install_packages() { # TARGET
     local root=$1 minor=v${KUBERNETES_INSTALLED%.*} debs=()
     local path="$LAB_PACKAGES/core:/stable:/$minor/deb"
     cp "$root/var/lib/dpkg/status" "$root$LAB_LIB/dpkg-status"
-    debs=("$root$path"/*/{cri-tools,kubernetes-cni}_*.deb "$root$path"/*/{kubeadm,kubelet,kubectl}_"$KUBERNETES_INSTALLED"-*.deb)
+    if has_cri_tools; then debs=("$root$path"/*/cri-tools_*.deb); fi
+    debs+=("$root$path"/*/kubernetes-cni_*.deb "$root$path"/*/{kubeadm,kubelet,kubectl}_"$KUBERNETES_INSTALLED"-*.deb)
     in_namespace chroot "$root" dpkg --install "${debs[@]#"$root"}"
     in_namespace chroot "$root" apt-mark hold kubeadm kubelet kubectl
     install -d -m 0755 "$root/etc/apt/keyrings"

@@ -6,7 +6,7 @@
 
 command_reinstall() {
     local name
-    [[ -n $LAB_KUBERNETES ]] || fail "only hosts with real Kubernetes can join again" "lab reinstall" "lab up --kubernetes FOLDER"
+    [[ -n $LAB_KUBERNETES ]] || fail "only hosts with real Kubernetes can join again" "lab reinstall" "lab up --kubernetes"
     for name; do known_host "$name"; done
     take_lock
     on_hosts wipe_host "$@"

@@ -49,6 +49,10 @@ on_hosts() { # FUNCTION NAME…: runs it for these hosts at the same time, and f
     ((bad == 0)) || exit 1 # the job said what failed
 }
 
+with_deadline() { # COMMAND…: one that downloads. It stays in the foreground, where Ctrl-C reaches it
+    timeout --foreground --verbose --kill-after=10 "$LAB_WAIT_DOWNLOAD" "$@" 9>&- </dev/null
+}
+
 need_root() {
     [[ $(id -u) == 0 ]] || fail "the lab makes network devices and mounts, so it must run as root" "$(id -un)" "sudo lab …"
 }

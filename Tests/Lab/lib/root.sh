@@ -117,24 +117,30 @@ bootstrap_root() { # TARGET
         fail "debootstrap failed: $(tail -n1 "$LAB_CACHE/build.log")" "$LAB_CACHE/build.log" "lab up"
 }
 
-# A private apt root, so that the machine's own apt state is neither used nor changed. apt checks the suite's signature and the hashes.
 add_newer_packages() { # TARGET
+    local packages
+    mapfile -t packages < <(package_list newer)
+    unpack_debian_packages "$(newer_suite)" "$1/newer" "${packages[@]}"
+}
+
+# A private apt root, so that the machine's own apt state is neither used nor changed. apt checks the suite's signature and the hashes.
+unpack_debian_packages() { # SUITE DIRECTORY PACKAGE…
     local apt=$LAB_CACHE/apt option=()
     rm -rf "$apt"
     mkdir -p "$apt"/etc/apt/{sources.list.d,preferences.d,apt.conf.d,trusted.gpg.d} \
         "$apt"/var/lib/{dpkg,apt/lists/partial} "$apt/var/cache/apt/archives/partial" "$apt/debs"
     : >"$apt/var/lib/dpkg/status"
-    printf 'deb [signed-by=%s] %s %s main\n' "$(apt_source keyring)" "$(apt_source uri)" "$(newer_suite)" >"$apt/etc/apt/sources.list"
+    printf 'deb [signed-by=%s] %s %s main\n' "$(apt_source keyring)" "$(apt_source uri)" "$1" >"$apt/etc/apt/sources.list"
     option=(-qq -o "Dir=$apt" -o "Dir::State::status=$apt/var/lib/dpkg/status" -o APT::Sandbox::User=root
         -o APT::Update::Error-Mode=any -o Acquire::AllowInsecureRepositories=false -o APT::Get::AllowUnauthenticated=false)
     {
-        apt-get "${option[@]}" update
-        # shellcheck disable=SC2046 # one word per package is wanted
-        (cd "$apt/debs" && apt-get "${option[@]}" download $(package_list newer))
+        with_deadline apt-get "${option[@]}" update &&
+            (cd "$apt/debs" && with_deadline apt-get "${option[@]}" download "${@:3}")
     } >>"$LAB_CACHE/build.log" 2>&1 ||
-        fail "packages of the newer suite could not be fetched: $(tail -n1 "$LAB_CACHE/build.log")" "$LAB_CACHE/build.log" "lab up"
-    mkdir "$1/newer"
-    for deb in "$apt"/debs/*.deb; do dpkg-deb -x "$deb" "$1/newer"; done
+        fail "packages of Debian's suite $1 could not be fetched: $(tail -n1 "$LAB_CACHE/build.log")" \
+            "$LAB_CACHE/build.log" "check this machine's apt mirror, then repeat the command"
+    mkdir "$2"
+    for deb in "$apt"/debs/*.deb; do dpkg-deb -x "$deb" "$2"; done
     rm -rf "$apt"
 }
 

@@ -20,6 +20,12 @@ readonly LAB_FAULTS=$LAB_STATE/faults
 # The folder of `lab up --kubernetes FOLDER`: the hosts have real Kubernetes then, not stand-ins. Nothing for the usual lab.
 if [[ -d $LAB_STATE ]]; then LAB_KUBERNETES=$(cat "$LAB_STATE/kubernetes" 2>/dev/null || true); else LAB_KUBERNETES=${ROLLBOOK_LAB_KUBERNETES-}; fi
 readonly LAB_KUBERNETES
+# That folder when none is given: the lab fills it itself.
+readonly LAB_RELEASES=$LAB_CACHE/releases
+# What is being downloaded, until it is whole.
+readonly LAB_DOWNLOAD=$LAB_CACHE/download.building
+# How many of the newest minor versions the lab uses; it starts on the oldest of them. Set it for every command.
+readonly LAB_MINORS=${ROLLBOOK_LAB_MINORS:-2}
 # One for the machine: bridge, devices and cgroups have fixed names. It is never deleted, a lock that may vanish locks nothing.
 readonly LAB_LOCK=/run/lock/rollbook-lab
 
@@ -66,3 +72,4 @@ readonly LAB_WAIT_ETCD=60
 readonly LAB_WAIT_VIP=60
 readonly LAB_WAIT_NODES=60
 readonly LAB_WAIT_PODS=180
+readonly LAB_WAIT_DOWNLOAD=600

@@ -96,6 +96,7 @@ command_env() {
     printf 'export ROLLBOOK_INVENTORY=%q\nexport ROLLBOOK_LAB=%q\nexport ROLLBOOK_LAB_STATE=%q\nexport ROLLBOOK_LAB_CACHE=%q\n' \
         "$LAB_STATE/inventory.yaml" "$LAB_HOME/lab" "$LAB_STATE" "$LAB_CACHE"
     [[ -z $LAB_KUBERNETES ]] || printf 'export ROLLBOOK_LAB_KUBERNETES=%q\nexport ROLLBOOK_LAB_VERSIONS=%q\n' "$LAB_KUBERNETES" "${KUBERNETES_VERSIONS[*]}"
+    [[ -z $LAB_KUBERNETES ]] || component_exports
     # shellcheck disable=SC2016 # the reader's PATH is meant
     printf 'export PATH=%q:"$PATH"\n' "$LAB_CACHE/bin"
 }
@@ -151,11 +152,17 @@ apply_objects() { # the objects of seed/*.yaml
     local file deadline=$((SECONDS + LAB_WAIT_VIP)) answer
     for file in "$LAB_HOME"/seed/*.yaml; do
         [[ -z $LAB_KUBERNETES || ${file##*/} != kubeadm.yaml ]] || continue # it made its own
-        until answer=$(sed "s|@VIP@|$LAB_VIP|g" "$file" | put_objects "$file" 2>&1); do
+        until answer=$(render_objects "$file" | put_objects "$file" 2>&1); do
             ((SECONDS < deadline)) || fail "objects of the cluster could not be made: $(tail -n1 <<<"$answer")" "$file" "lab kubectl get nodes"
             sleep 0.3
         done
     done
+}
+
+render_objects() { # FILE
+    local edits=(-e "s|@VIP@|$LAB_VIP|g")
+    [[ -z $LAB_KUBERNETES ]] || edits+=(-e "s|lab.local/etcd:1.0|lab.local/etcd:$(newest_tag etcd)|")
+    sed "${edits[@]}" "$1"
 }
 
 put_objects() { # FILE, its text from stdin. What kubeadm keeps is made once: an upgrade changes it, and that is to stay

@@ -13,7 +13,11 @@ build_images() { # ROOT
     # Calico's controllers have this name, and its first 15 letters are those of kube-controller-manager.
     install -m 0755 "$root/bin/sleep" "$work/workload/usr/bin/kube-controllers"
     image "$registry/workload" 1.0 "$work/workload"
-    image "$registry/etcd" 1.0 "$root$LAB_IMAGE"
+    for version in $(component_versions etcd); do
+        cp -a "$root$LAB_IMAGE/." "$work/etcd/"
+        install -m 0755 "$(component_path etcd "$version")"/{etcd,etcdctl,etcdutl} "$work/etcd/usr/local/bin/"
+        image "$registry/etcd" "$(component_tag etcd "$version")" "$work/etcd"
+    done
     for version in "${KUBERNETES_VERSIONS[@]}"; do
         while IFS=: read -r name tag; do
             name=${name#*/}
@@ -24,7 +28,7 @@ build_images() { # ROOT
                 cp -a "$root$LAB_IMAGE"/lib* "$work/$name/" # distributions build programs that need the loader
                 image "$registry/$name" "$tag" "$work/$name"
                 ;;
-            etcd) image "$registry/$name" "$tag" "$root$LAB_IMAGE" ;;
+            etcd) ;; # made above, under the tags of what is at hand
             # pause, which kubeadm's health check runs with -v and expects to end. CoreDNS and kube-proxy are pulled, never run.
             *) image "$registry/$name" "$tag" "$work/busybox" '"/bin/sh", "-c", "[ $0 = -v ] || exec sleep 2147483647"' ;;
             esac
@@ -118,6 +122,7 @@ kubernetesVersion: v$KUBERNETES_INSTALLED
 clusterName: lab
 controlPlaneEndpoint: $LAB_VIP:6443
 networking: { podSubnet: 10.244.0.0/16 }
+etcd: { local: { imageTag: "$(pinned_tag etcd)" } }
 apiServer:
   extraArgs:
     - { name: audit-log-path, value: /var/log/kubernetes/audit/audit.log }

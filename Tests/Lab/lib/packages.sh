@@ -25,9 +25,10 @@ package_sources() { # what the packages depend on
 }
 
 real_sources() {
-    cat "$LAB_HOME/lib/kubernetes.sh"
+    cat "$LAB_HOME"/lib/{kubernetes,components}.sh
     printf '%s\n' "${KUBERNETES_VERSIONS[@]}"
     find -L "$LAB_KUBERNETES/" -type f -printf '%P %s %T@\n' | sort
+    component_exports
 }
 
 has_cri_tools() { [[ -z $LAB_KUBERNETES || -x $LAB_KUBERNETES/crictl ]]; }

@@ -1,0 +1,104 @@
+# shellcheck shell=bash
+# What has versions of its own beside Kubernetes: where the lab finds it, and the tag under which the cluster runs it.
+#
+# A component is a directory NAME-vX.Y.Z/ in the folder of the releases. If that has none, the lab fetches one.
+
+declare -rA COMPONENT_PROGRAMS=([etcd]="etcd etcdctl etcdutl")
+
+component_versions_in() { # FOLDER NAME
+    local programs
+    read -ra programs <<<"${COMPONENT_PROGRAMS[$2]}"
+    versions_in "$1" "$2-v" "${programs[@]}"
+}
+
+component_folder() { # NAME
+    if [[ -n $(component_versions_in "$LAB_KUBERNETES" "$1") ]]; then
+        printf '%s\n' "$LAB_KUBERNETES"
+    else
+        printf '%s\n' "$LAB_RELEASES"
+    fi
+}
+
+component_versions() { component_versions_in "$(component_folder "$1")" "$1"; } # NAME: the oldest first
+
+component_path() { printf '%s/%s-v%s\n' "$(component_folder "$1")" "$1" "$2"; } # NAME VERSION
+
+component_tag() { # NAME VERSION: as registry.k8s.io spells it
+    if [[ $1 == etcd ]]; then printf '%s-0\n' "$2"; else printf 'v%s\n' "$2"; fi
+}
+
+newest_tag() { component_tag "$1" "$(component_versions "$1" | tail -n1)"; } # NAME
+
+default_tags() { # NAME: what the kubeadm of each version asks for
+    local version
+    for version in "${KUBERNETES_VERSIONS[@]}"; do
+        "$LAB_KUBERNETES/v$version/kubeadm" config images list --kubernetes-version "v$version" | sed -n "s|.*/$1:||p"
+    done | uniq
+}
+
+pinned_tag() { # NAME: nothing if all that kubeadm asks for is at hand, else the newest that is
+    local tag version
+    for tag in $(default_tags "$1"); do
+        version=${tag#v}
+        [[ ! -d $(component_path "$1" "${version%-*}") || $tag != "$(component_tag "$1" "${version%-*}")" ]] || continue
+        newest_tag "$1"
+        return
+    done
+}
+
+ensure_component() { # NAME
+    local directory program version
+    for directory in "$LAB_KUBERNETES/$1"-v*/; do
+        [[ -d $directory ]] || continue
+        version=${directory##*/"$1"-v}
+        for program in ${COMPONENT_PROGRAMS[$1]}; do
+            [[ -x $directory$program ]] || fail "a program of $1 is missing or not executable" "$directory$program" \
+                "add it, or remove that directory"
+        done
+        [[ $("$1_version" "$directory") == "${version%/}" ]] ||
+            fail "this $1 does not report the version that its directory names" "$directory" \
+                "run $directory$1 --version, and rename the directory"
+    done
+    [[ -n $(component_versions "$1") ]] || phase "$1 fetched" fetch_component "$1"
+}
+
+fetch_component() { # NAME
+    local version
+    mkdir -p "$LAB_RELEASES"
+    begin_download
+    "fetch_$1" "$LAB_DOWNLOAD"
+    version=$("$1_version" "$LAB_DOWNLOAD") || fail "the $1 that was fetched does not run on this machine" \
+        "$LAB_DOWNLOAD/$1" "put a release of it into $LAB_KUBERNETES/$1-vX.Y.Z/"
+    finish_download "$LAB_RELEASES/$1-v$version"
+}
+
+etcd_version() { "$1/etcd" --version | sed -n 's/^etcd Version: //p'; } # DIRECTORY
+
+# Debian 13 has 3.5.16, and the way to etcd 3.6 leads through 3.5.26 or later. conda-forge has only 3.4.
+fetch_etcd() { # DIRECTORY
+    unpack_debian_packages unstable "$1/unpacked" etcd-server etcd-client
+    mv "$1"/unpacked/usr/bin/{etcd,etcdctl,etcdutl} "$1/"
+    rm -r "$1/unpacked"
+}
+
+ensure_components() {
+    local name tag
+    for name in "${!COMPONENT_PROGRAMS[@]}"; do
+        ensure_component "$name"
+        tag=$(pinned_tag "$name")
+        [[ -z $tag ]] ||
+            note "$name is pinned to $tag: not all that kubeadm asks for is at hand ($(default_tags "$name" | xargs))"
+    done
+}
+
+# A controller proves backups with an etcd that is no older than the cluster's.
+export_newest_etcd() {
+    ln -sf "$(component_path etcd "$(component_versions etcd | tail -n1)")"/{etcd,etcdctl,etcdutl} "$LAB_CACHE/bin/"
+}
+
+component_exports() { # for `lab env`: a test that makes a cluster has to name these tags
+    local name
+    for name in "${!COMPONENT_PROGRAMS[@]}"; do
+        printf 'export ROLLBOOK_LAB_%s_TAG=%q\n' "${name^^}" "$(newest_tag "$name")"
+    done
+}

@@ -3,7 +3,7 @@
 #
 # A component is a directory NAME-vX.Y.Z/ in the folder of the releases. If that has none, the lab fetches one.
 
-declare -rA COMPONENT_PROGRAMS=([etcd]="etcd etcdctl etcdutl")
+declare -rA COMPONENT_PROGRAMS=([etcd]="etcd etcdctl etcdutl" [coredns]=coredns)
 
 component_versions_in() { # FOLDER NAME
     local programs
@@ -79,6 +79,19 @@ fetch_etcd() { # DIRECTORY
     unpack_debian_packages unstable "$1/unpacked" etcd-server etcd-client
     mv "$1"/unpacked/usr/bin/{etcd,etcdctl,etcdutl} "$1/"
     rm -r "$1/unpacked"
+}
+
+coredns_version() { "$1/coredns" --version | sed -n 's/^CoreDNS-//p'; } # DIRECTORY
+
+fetch_coredns() { # DIRECTORY
+    local tag
+    case $(release_source) in
+    conda) conda_programs "$1" coredns coredns ;;
+    official)
+        tag=$(default_tags coredns | sed -n 1p)
+        official_coredns "${tag#v}" "$1"
+        ;;
+    esac
 }
 
 ensure_components() {

@@ -108,6 +108,11 @@ fault_service_thaw() { # HOST UNIT
 fault_service_start() { # HOST UNIT
     need "${2-}" "the unit, such as etcd"
     if is_static_pod "$1" "$2"; then
+        # From 1.33 on a master's kubelet asks its own API server before it starts a pod. Without etcd that one keeps
+        # it waiting for minutes, while one that is stopped refuses at once.
+        if [[ $2 == etcd ]] && ! enter_host "$1" systemctl --quiet is-active kubelet; then
+            enter_host "$1" "$LAB_LIB/stop-container" kube-apiserver
+        fi
         enter_host "$1" systemctl start kubelet
         forget_faults "service.$1.$2"
         return

@@ -1,63 +1,6 @@
 # shellcheck shell=bash
 # `lab up --kubernetes`: a cluster that the real kubeadm makes of the lab's hosts. From the releases (lib/releases.sh)
-# come the packages (lib/packages.sh) and, here, the images, which nodes pull from http://packages.lab/v2/: to be read,
-# a registry is files.
-
-build_images() { # ROOT
-    local root=$1 registry=$1$LAB_PACKAGES/v2 version name tag work
-    work=$(mktemp -d -p "$LAB_CACHE")
-    mkdir -p "$work"/{busybox/bin,workload/usr/bin}
-    for name in $(chroot "$root" /bin/busybox --list); do ln -s busybox "$work/busybox/bin/$name"; done
-    install -m 0755 "$root/bin/busybox" "$work/busybox/bin/busybox" # which is in its list, too
-    cp -a "$work/busybox/." "$root$LAB_IMAGE"/lib* "$work/workload/"
-    # Calico's controllers have this name, and its first 15 letters are those of kube-controller-manager.
-    install -m 0755 "$root/bin/sleep" "$work/workload/usr/bin/kube-controllers"
-    image "$registry/workload" 1.0 "$work/workload"
-    for version in $(component_versions etcd); do
-        cp -a "$root$LAB_IMAGE/." "$work/etcd/"
-        install -m 0755 "$(component_path etcd "$version")"/{etcd,etcdctl,etcdutl} "$work/etcd/usr/local/bin/"
-        image "$registry/etcd" "$(component_tag etcd "$version")" "$work/etcd"
-    done
-    for version in "${KUBERNETES_VERSIONS[@]}"; do
-        while IFS=: read -r name tag; do
-            name=${name#*/}
-            [[ ! -e $registry/$name/manifests/$tag ]] || continue
-            case $name in
-            kube-apiserver | kube-controller-manager | kube-scheduler)
-                install -D -m 0755 "$LAB_KUBERNETES/v$version/$name" "$work/$name/usr/local/bin/$name"
-                cp -a "$root$LAB_IMAGE"/lib* "$work/$name/" # distributions build programs that need the loader
-                image "$registry/$name" "$tag" "$work/$name"
-                ;;
-            etcd) ;; # made above, under the tags of what is at hand
-            # pause, which kubeadm's health check runs with -v and expects to end. CoreDNS and kube-proxy are pulled, never run.
-            *) image "$registry/$name" "$tag" "$work/busybox" '"/bin/sh", "-c", "[ $0 = -v ] || exec sleep 2147483647"' ;;
-            esac
-        done < <("$LAB_KUBERNETES/v$version/kubeadm" config images list --kubernetes-version "v$version")
-    done
-    rm -rf "$work"
-    # The server of the packages tells a file's type by what follows its last dot.
-    find "$registry" -path '*/manifests/*.*' -printf '%f\n' | sed 's/.*\.//' | sort -u |
-        paste -sd' ' | sed 's|^|application/vnd.docker.distribution.manifest.v2+json |' >"$root$LAB_PACKAGES/mime.types"
-}
-
-image() { # REPOSITORY TAG TREE [ENTRYPOINT]
-    local layer config form=application/vnd.docker
-    mkdir -p "$1"/{blobs,manifests}
-    tar --sort=name --mtime=@0 --owner=0 --group=0 --numeric-owner -cf "$1/new" -C "$3" .
-    layer=$(keep_blob "$1" "$form.image.rootfs.diff.tar")
-    printf '{"architecture": "%s", "os": "linux", "config": {"Entrypoint": [%s], "Env": ["PATH=/usr/local/bin:/usr/bin:/bin"]}, "rootfs": {"type": "layers", "diff_ids": ["%s"]}}' \
-        "$(dpkg --print-architecture)" "${4-}" "$(grep -o 'sha256:[0-9a-f]*' <<<"$layer")" >"$1/new"
-    config=$(keep_blob "$1" "$form.container.image.v1+json")
-    printf '{"schemaVersion": 2, "mediaType": "%s.distribution.manifest.v2+json", "config": %s, "layers": [%s]}' "$form" "$config" "$layer" >"$1/manifests/$2"
-    ln -f "$1/manifests/$2" "$1/manifests/sha256:$(sha256sum <"$1/manifests/$2" | cut -d' ' -f1)"
-}
-
-keep_blob() { # REPOSITORY TYPE: its file `new` under its digest; prints the descriptor
-    local digest
-    digest=sha256:$(sha256sum <"$1/new" | cut -d' ' -f1)
-    printf '{"mediaType": "%s", "size": %d, "digest": "%s"}' "$2" "$(stat -c %s "$1/new")" "$digest"
-    mv "$1/new" "$1/blobs/$digest"
-}
+# come the packages (lib/packages.sh) and the images (lib/images.sh).
 
 prepare_kubernetes_node() { # NAME ROOT
     local name=$1 root=$2 kernel
@@ -78,10 +21,12 @@ prepare_kubernetes_node() { # NAME ROOT
 
 form_cluster() {
     local joining
-    cluster_configuration | enter_host "${LAB_MASTERS[0]}" tee /run/kubeadm.yaml >/dev/null
-    phase "kubeadm init on ${LAB_MASTERS[0]}" run_kubeadm "${LAB_MASTERS[0]}" init --config=/run/kubeadm.yaml --skip-phases=addon/coredns,addon/kube-proxy
+    cluster_configuration "${LAB_MASTERS[0]}" "v$KUBERNETES_INSTALLED" |
+        enter_host "${LAB_MASTERS[0]}" tee /run/kubeadm.yaml >/dev/null
+    phase "kubeadm init on ${LAB_MASTERS[0]}" run_kubeadm "${LAB_MASTERS[0]}" init --config=/run/kubeadm.yaml
     joining=$(enter_host "${LAB_MASTERS[0]}" kubeadm token create --print-join-command 2>/dev/null)
     phase "kubeadm join on the others" join_nodes "${joining#kubeadm }"
+    wait_until "CoreDNS has the lab's Corefile" adapt_coredns
 }
 
 run_kubeadm() { # NAME ARGUMENT…
@@ -110,19 +55,20 @@ join_nodes() { # ARGUMENTS: masters one after another, as etcd takes them; then 
 
 join_worker() { run_kubeadm "$1" "${words[@]}"; } # NAME; the words are those of join_nodes
 
-cluster_configuration() {
+cluster_configuration() { # MASTER VERSION
     cat <<TEXT
 apiVersion: kubeadm.k8s.io/v1beta4
 kind: InitConfiguration
-localAPIEndpoint: { advertiseAddress: ${LAB_ADDRESS[${LAB_MASTERS[0]}]} }
+localAPIEndpoint: { advertiseAddress: ${LAB_ADDRESS[$1]} }
 ---
 apiVersion: kubeadm.k8s.io/v1beta4
 kind: ClusterConfiguration
-kubernetesVersion: v$KUBERNETES_INSTALLED
+kubernetesVersion: $2
 clusterName: lab
 controlPlaneEndpoint: $LAB_VIP:6443
 networking: { podSubnet: 10.244.0.0/16 }
 etcd: { local: { imageTag: "$(pinned_tag etcd)" } }
+dns: { imageTag: "$(pinned_tag coredns)" }
 apiServer:
   extraArgs:
     - { name: audit-log-path, value: /var/log/kubernetes/audit/audit.log }
@@ -139,6 +85,12 @@ kind: KubeletConfiguration
 cgroupDriver: cgroupfs
 failCgroupV1: false
 localStorageCapacityIsolation: false
+---
+apiVersion: kubeproxy.config.k8s.io/v1alpha1
+kind: KubeProxyConfiguration
+# A host in a container may neither change these settings of the kernel nor protect a process from being killed.
+conntrack: { maxPerCore: 0, tcpEstablishedTimeout: 0s, tcpCloseWaitTimeout: 0s }
+oomScoreAdj: 0
 TEXT
 }
 

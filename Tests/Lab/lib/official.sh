@@ -2,6 +2,7 @@
 # The official release binaries, each checked against the SHA-256 sum that is published beside it.
 
 readonly KUBERNETES_URL=${ROLLBOOK_LAB_KUBERNETES_URL:-https://dl.k8s.io/release}
+readonly COREDNS_URL=${ROLLBOOK_LAB_COREDNS_URL:-https://github.com/coredns/coredns/releases/download}
 
 download() { # URL FILE
     local error
@@ -47,4 +48,10 @@ official_kubernetes() { # VERSION DIRECTORY
     for program in "${KUBERNETES_PROGRAMS[@]}"; do
         download_checked "$KUBERNETES_URL/v$1/bin/linux/$(dpkg --print-architecture)/$program" "$2/$program"
     done
+}
+
+official_coredns() { # VERSION DIRECTORY
+    download_checked "$COREDNS_URL/v$1/coredns_$1_linux_$(dpkg --print-architecture).tgz" "$2/archive"
+    tar --extract --gzip --no-same-owner --file "$2/archive" --directory "$2" coredns
+    rm "$2/archive"
 }

@@ -25,7 +25,7 @@ package_sources() { # what the packages depend on
 }
 
 real_sources() {
-    cat "$LAB_HOME"/lib/{kubernetes,components}.sh
+    cat "$LAB_HOME"/lib/{images,components}.sh "$LAB_HOME/host/kubernetes/etc/containerd/config.toml"
     printf '%s\n' "${KUBERNETES_VERSIONS[@]}"
     find -L "$LAB_KUBERNETES/" -type f -printf '%P %s %T@\n' | sort
     component_exports

@@ -6,7 +6,8 @@
 
 command_reinstall() {
     local name
-    [[ -n $LAB_KUBERNETES ]] || fail "only hosts with real Kubernetes can join again" "lab reinstall" "lab up --kubernetes"
+    [[ -n $LAB_KUBERNETES ]] ||
+        fail "only hosts with real Kubernetes can join again" "lab reinstall" "lab up --kubernetes"
     for name; do known_host "$name"; done
     take_lock
     on_hosts wipe_host "$@"

@@ -14,6 +14,7 @@ command_status() {
     fi
     status_hosts || bad=1
     status_vip || bad=1
+    [[ -z $LAB_KUBERNETES ]] || status_addons || bad=1
     status_faults
     exit "$bad"
 }

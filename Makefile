@@ -6,8 +6,8 @@ STATE := $(CURDIR)/.rollbook
 # C sources keep their file names for assertions. These start at this folder, so that the program does not contain its path.
 PLACELESS := -Xcc -ffile-prefix-map=$(CURDIR)/= -Xcxx -ffile-prefix-map=$(CURDIR)/=
 
-.PHONY: help build release test unit-test download-test lab-test kubernetes-test lint format demo deb deb-test editor-test \
-	bench endurance fuzz lab-up lab-down clean
+.PHONY: help build release test unit-test download-test lab-test kubernetes-test lint format demo deb deb-test \
+	editor-test bench endurance fuzz lab-up lab-down clean
 
 help:
 	@echo "make demo       install, build, boot the practice cluster, back it up, destroy its etcd, restore it"
@@ -49,6 +49,7 @@ editor-test: build
 lint:
 	swift format lint --strict --parallel --recursive Package.swift Plugins Sources Tests Runbooks Benchmarks Fuzz
 	cd Sources/ClusterSteps && shellcheck --shell=dash */*.sh
+	.ci/lint-tests
 
 format:
 	swift format --in-place --parallel --recursive Package.swift Plugins Sources Tests Runbooks Benchmarks Fuzz

@@ -123,14 +123,16 @@ add_newer_packages() { # TARGET
     unpack_debian_packages "$(newer_suite)" "$1/newer" "${packages[@]}"
 }
 
-# A private apt root, so that the machine's own apt state is neither used nor changed. apt checks the suite's signature and the hashes.
+# A private apt root, so that the machine's own apt state is neither used nor changed.
+# apt checks the suite's signature and the hashes.
 unpack_debian_packages() { # SUITE DIRECTORY PACKAGE…
     local apt=$LAB_CACHE/apt option=()
     rm -rf "$apt"
     mkdir -p "$apt"/etc/apt/{sources.list.d,preferences.d,apt.conf.d,trusted.gpg.d} \
         "$apt"/var/lib/{dpkg,apt/lists/partial} "$apt/var/cache/apt/archives/partial" "$apt/debs"
     : >"$apt/var/lib/dpkg/status"
-    printf 'deb [signed-by=%s] %s %s main\n' "$(apt_source keyring)" "$(apt_source uri)" "$1" >"$apt/etc/apt/sources.list"
+    printf 'deb [signed-by=%s] %s %s main\n' "$(apt_source keyring)" "$(apt_source uri)" "$1" \
+        >"$apt/etc/apt/sources.list"
     option=(-qq -o "Dir=$apt" -o "Dir::State::status=$apt/var/lib/dpkg/status" -o APT::Sandbox::User=root
         -o APT::Update::Error-Mode=any -o Acquire::AllowInsecureRepositories=false -o APT::Get::AllowUnauthenticated=false)
     {

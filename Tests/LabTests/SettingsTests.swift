@@ -64,17 +64,25 @@ extension LabSuite {
         }
 
         @Test(
-            "a new encryption key is proven in a snapshot, and a backup from before can be restored",
+            "a new encryption key is proven in a snapshot, Secrets stay as they are, and a backup from before can be restored",
             .enabled(if: Lab.isReal)
         )
         func encryptionKey() async throws {
             try await lab.heal()
             let controller = try Controller()
             try await lab.kubectl("-n demo create secret generic early --from-literal a=b")
+            try await lab.apply("empty-secret.yaml")
+            try await lab.kubectl(#"-n demo patch secret filled -p {"stringData":{"token":"added"}}"#)
+            let filled = try await lab.kubectl("-n demo get secret filled -o yaml --show-managed-fields")
             let backup = try await controller.backup()
             try await Clients.undisturbed(by: "encryption-rotate") {
                 try await controller.run(["encryption-rotate"], kills: 10, saying: "use the key rollbook-")
             }
+            try await lab.apply("empty-secret.yaml")
+            let rewritten = try await lab.kubectl("-n demo get secret filled -o yaml --show-managed-fields")
+            let version = /resourceVersion: "\d+"/
+            #expect(rewritten != filled && rewritten.contains("token: YWRkZWQ="))
+            #expect(rewritten.replacing(version, with: "") == filled.replacing(version, with: ""))
             for master in UpgradeDrill.masters {
                 #expect(
                     try await lab.shell(master, "grep -rl 'name: key1' /etc/kubernetes /var/lib/rollbook-host || :")

@@ -12,7 +12,7 @@ struct RewriteEncrypted: RepeatableStep {
         return .change([
             PlannedChange(
                 "write all \(resources.listed) again, unchanged",
-                commands: ["kubectl get … | kubectl replace -f -"]
+                commands: ["kubectl get … | kubectl patch -f - --type=merge -p '{}'"]
             )
         ])
     }

@@ -1,7 +1,22 @@
-# Takes resources. An object that another client changed or deleted meanwhile needs no rewriting.
+# Takes resources, and has the API server store every object of them again.
+#
+# An empty patch changes nothing, but the API server writes an object that it read with an old key. `kubectl replace` would
+# put the whole object into its last-applied annotation, and the next `kubectl apply` would then delete every key that a
+# controller has added.
+. General/shell-basics.sh
 . Kubernetes/kubectl.sh
+identities='{{range .items}}{"apiVersion":"{{.apiVersion}}","kind":"{{.kind}}","metadata":{
+{{- with .metadata.namespace}}"namespace":"{{.}}",{{end}}"name":{{printf "%q" .metadata.name}}}}{{"\n"}}{{end}}'
 for resource; do
-  said=$({ K get "$resource" -A -o json | K replace --validate=false -f - >/dev/null; } 2>&1 |
-    grep -vE '[(](Conflict|NotFound)[)]|no objects passed|^Warning:' | head -n 1 | cut -c1-300)
-  [ -z "$said" ] || { printf '%s\n' "$said" >&2; exit 1; }
+    objects=$(K get "$resource" --all-namespaces -o go-template="$identities") || exit
+    [ -n "$objects" ] || continue
+    said=$(printf '%s\n' "$objects" | K patch -f - --type=merge -p '{}' 2>&1 >/dev/null) && continue
+    code=$?
+    # An object that was deleted meanwhile needs no rewriting.
+    deleted='^Error from server (NotFound)'
+    complaint=$(printf '%s\n' "$said" | grep -v -e "$deleted" -e '^Warning:' | head -n 1 | cut -c1-300)
+    [ -z "$complaint" ] || fail "$complaint"
+    if [ "$code" != 1 ] || ! printf '%s\n' "$said" | grep -q "$deleted"; then
+        fail "kubectl ended with $code while it wrote the $resource"
+    fi
 done

@@ -26,6 +26,22 @@ extension LabSuite {
             try await controller.expectIdle("certificates-recover")
         }
 
+        @Test("kubeadm's CAs expired, their leaves did not: these are accepted again", .enabled(if: Lab.isReal))
+        func authorities() async throws {
+            try await lab.heal()
+            let controller = try Controller()
+            let leaves = "cd /etc/kubernetes/pki; cat apiserver*.crt front-proxy-client.crt etcd/server.crt"
+            let before = try await lab.shell("master1", leaves + "; cp ../admin.conf /root/handed-out.conf")
+            let key = try await lab.shell("master1", "cat /etc/kubernetes/pki/ca.key")
+            try await lab.play("expire-authorities.sh", on: UpgradeDrill.nodes, key)
+            await #expect(throws: (any Error).self) { try await lab.kubectl("get --raw /readyz") }
+            try await controller.run(["certificates-recover"], saying: "ca.crt is new")
+            #expect(try await lab.shell("master1", leaves) == before)
+            let nodes = try await lab.kubectl("--kubeconfig /root/handed-out.conf get nodes")
+            #expect(nodes.ranges(of: " Ready").count == 5)
+            try await controller.expectIdle("certificates-recover")
+        }
+
         @Test(
             "an empty file, a wrong key, a lost authority and a missing name",
             .enabled(if: Lab.isThorough, "make endurance")

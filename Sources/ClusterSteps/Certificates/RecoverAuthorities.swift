@@ -3,8 +3,8 @@ import RunEngine
 
 /// `certificates.recover-authorities`: replaces a master's expired or damaged authorities.
 ///
-/// Another master's good one is copied. Without one, a new certificate is made for the same key and name, so that whatever that key signed
-/// and is still valid keeps working. Masters take turns, so only the first makes one.
+/// Another master's good one is copied. Without one, the old certificate is signed again with new dates, so that whatever it
+/// signed and is still valid keeps working. Masters take turns, so only the first signs one.
 struct RecoverAuthorities: RepeatableStep {
     static let kind = "certificates.recover-authorities"
     static let summary = "Replace a master's expired or damaged authorities"
@@ -53,7 +53,16 @@ struct RecoverAuthorities: RepeatableStep {
             )
             if let source { try await context.copy(["key", "crt"].map { "\(paths.pki)/\(name).\($0)" }, from: source) }
         }
+        try await waitUntilValid(repairs.map(\.name), context)
         let isNew = repairs.contains { $0.name == "ca" && $0.source == nil }
         return StepNote(isNew ? "ca.crt is new: hand out kubeconfigs again, and restart pods that use the API" : nil)
+    }
+
+    /// A renewed CA starts by its host's clock, which may be a minute ahead; the next master would not take it before.
+    private func waitUntilValid(_ names: [String], _ context: StepContext) async throws {
+        try await context.wait(within: .seconds(90), next: "rollbook plan certificates-recover") {
+            let state = try await context.freshFacts().certificates(on: context.target.name)
+            return names.lazy.compactMap { state[$0]?.problem(at: context.time.now) }.first
+        }
     }
 }

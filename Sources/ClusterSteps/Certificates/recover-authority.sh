@@ -5,5 +5,10 @@ save_certificates
 restart_later kube-apiserver kube-controller-manager kube-scheduler
 [ "$1" != etcd/ca ] || restart_later etcd
 [ "$2" = new ] || exit 0
-old=$(cat "$pki/$1.crt")
-sign_authority "$pki/$1.key" "$(subject_of "$old")" "$(x509 "$old" -noout -ext subjectKeyIdentifier | sed '1d; s/ //g')" | replace "$pki/$1.crt"
+# The old certificate is signed again, not made like it: Go finds a certificate's issuer by the bytes of its name, and
+# openssl would encode the same name in another way than kubeadm did. Its constraints are kept as well.
+renewed=$(openssl x509 -in "$pki/$1.crt" -signkey "$pki/$1.key" -days 3650 2>/dev/null) ||
+    fail "openssl cannot sign $pki/$1.crt with $pki/$1.key"
+# The file may go on with the CAs above this one, or with the other CA of a rotation.
+others=$(awk 'ended; /-----END CERTIFICATE-----/ { ended = 1 }' "$pki/$1.crt")
+printf '%s\n' "$renewed" ${others:+"$others"} | replace "$pki/$1.crt"

@@ -24,7 +24,19 @@ new_key() { openssl genpkey -algorithm RSA -pkeyopt rsa_keygen_bits:2048 2>/dev/
 verify() {
   pem=$1 trusted=$2; shift 2
   printf '%s\n' "$pem" | { printf '%s\n' "$pem" |
-    openssl verify -no-CApath -partial_chain -CAfile "$trusted" -untrusted /dev/fd/3 "$@" 2>&1; } 3<&0
+    openssl verify -no-CApath -partial_chain -CAfile "$trusted" -untrusted /dev/fd/3 "$@" 2>&1; } 3<&0 || return 1
+  finds_issuer "$pem" "$trusted" || { echo "depth lookup: its issuer's name is encoded unlike the CA's"; return 1; }
+}
+# issuer|subject: prints that name of every certificate on standard input, as it is encoded.
+encoded_names() {
+  awk -v reader="openssl x509 -noout -$1 -nameopt oid,dump_all,dump_der" '
+    /-----BEGIN CERTIFICATE-----/, /-----END CERTIFICATE-----/ { print | reader }
+    /-----END CERTIFICATE-----/ { close(reader) }' | sed 's/^[a-z]*= *//'
+}
+# CERTIFICATE AUTHORITY_FILE: Go, and so all of Kubernetes, compares names byte by byte, while openssl ignores their encoding.
+finds_issuer() {
+  issuers=$(printf '%s\n' "$1" | encoded_names issuer)
+  [ -n "$issuers" ] && encoded_names subject <"$2" | grep -qxF -- "$issuers"
 }
 
 # KUBECONFIG FIELD [TEXT]: reads or replaces what is embedded in a kubeconfig.
@@ -58,8 +70,8 @@ sign_leaf() (
     authorityKeyIdentifier=keyid "extendedKeyUsage=$2" ${3:+"subjectAltName=$3"}); by=$pki/$1; shift 3
   sign 365 "$extensions" -cert "$by.crt" -keyfile "$by.key" "$@"
 )
-# KEY_FILE SUBJECT [KEY_IDENTIFIER]: prints an authority that is valid for ten years.
+# KEY_FILE SUBJECT: prints an authority that is valid for ten years.
 sign_authority() {
-  request "$(cat "$1")" "$2" | sign 3650 "$(printf '%s\n' basicConstraints=critical,CA:TRUE "subjectKeyIdentifier=${3:-hash}" \
+  request "$(cat "$1")" "$2" | sign 3650 "$(printf '%s\n' basicConstraints=critical,CA:TRUE subjectKeyIdentifier=hash \
     keyUsage=critical,digitalSignature,keyEncipherment,keyCertSign)" -selfsign -keyfile "$1"
 }

@@ -7,14 +7,15 @@ package struct BackupCopy: Sendable, Hashable, Codable {
     package var ssh: SSHSettings?
     /// rclone's own configuration file on the controller, which has the credentials.
     package var rcloneConfig: String?
-    package var retention: RetentionPolicy
+    /// Nil where Rollbook never removes anything: `retention: none`.
+    package var retention: RetentionPolicy?
 
     package init(
         name: HostName,
         path: String,
         ssh: SSHSettings? = nil,
         rcloneConfig: String? = nil,
-        retention: RetentionPolicy = RetentionPolicy()
+        retention: RetentionPolicy? = RetentionPolicy()
     ) {
         self.name = name
         self.path = path

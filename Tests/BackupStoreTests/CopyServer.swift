@@ -73,11 +73,11 @@ final class CopyServer {
 
     deinit { if process.isRunning { process.terminate() } }
 
-    func place(_ other: String? = nil) throws(BackupError) -> RclonePlace {
+    func place(_ other: String? = nil, tools: ToolPath = .standard) throws(BackupError) -> RclonePlace {
         try RclonePlace(
             remote: other ?? remote,
             configuration: configuration,
-            tools: .standard,
+            tools: tools,
             time: TestTime()
         )
     }

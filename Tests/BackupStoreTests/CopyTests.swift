@@ -3,62 +3,16 @@ import ClusterModel
 import FoundationEssentials
 import Testing
 
-private let hasPrograms = ["rclone", "age"].allSatisfy { ToolPath.standard.find($0) != nil }
+let hasCopyPrograms = ["rclone", "age"].allSatisfy { ToolPath.standard.find($0) != nil }
 
-@Suite("Copies elsewhere", .enabled(if: hasPrograms))
+@Suite("Copies elsewhere", .enabled(if: hasCopyPrograms))
 struct CopyTests {
-    private let sandbox: Sandbox
-    private let store: BackupStore
-    private let identity: String
+    private let scene: CopyScene
+    private var sandbox: Sandbox { scene.sandbox }
+    private var store: BackupStore { scene.store }
+    private var identity: String { scene.identity }
 
-    init() throws {
-        sandbox = try Sandbox()
-        store = try sandbox.store()
-        identity = sandbox.path + "/key.txt"
-        try Directory.root(at: sandbox.path, create: false).writeFile("key.txt", Array((AgeKeys.identity + "\n").utf8))
-    }
-
-    private func copier(_ place: any CopyPlace) throws -> Copier {
-        Copier(
-            store,
-            to: place,
-            named: ClusterSupply.known(HostName("offsite")),
-            tools: .standard,
-            time: TestTime(),
-            newID: { ClusterSupply.id(0xffff) }
-        )
-    }
-
-    private func update(_ place: any CopyPlace, last: Int = 2) async throws -> Copier.Outcome {
-        var policy = RetentionPolicy()
-        (policy.last, policy.daily, policy.weekly, policy.monthly, policy.minGood) = (last, 0, 0, 0, 1)
-        return try await copier(place).update(policy: policy, interval: .seconds(86400)) { _ in }
-    }
-
-    /// A whole set, encrypted, of some hours before now.
-    private func publish(_ hours: Int64) async throws -> BackupID {
-        let id = ClusterSupply.id(1, hoursLater: -hours)
-        let staged = try store.beginStaging(id)
-        let name = BackupFileName.snapshot(of: ClusterSupply.master1)
-        try ClusterSupply.write(TrailerChecker.snapshot(pages: 300, seed: UInt64(hours)), as: name, to: staged)
-        let facts = try staged.check(snapshot: name, with: TrailerChecker())
-        let file = try await staged.seal(name, with: AgeKeys.encryption(), time: TestTime())
-        let own = try #require(ControllerFiles.name)
-        let files = [(name: "inventory.yaml", content: Array("format: 1\n".utf8)), (name: "keys/1-a", content: [])]
-        try ClusterSupply.write(ControllerFiles.archive(files, at: ClusterSupply.start), as: own, to: staged)
-        let entries = try staged.entries(of: own)
-        let archive = try await staged.seal(own, with: AgeKeys.encryption(), time: TestTime())
-        _ = try staged.publish(
-            ClusterSupply.manifest(
-                id,
-                policy: AgeKeys.policy,
-                snapshots: [StoredSnapshot(host: ClusterSupply.master1, member: "1", file: file, facts: facts)],
-                archives: [StoredArchive(host: nil, kind: .cluster, file: archive, entries: entries)],
-                recipients: [AgeKeys.recipient]
-            )
-        )
-        return id
-    }
+    init() throws { scene = try CopyScene() }
 
     @Test(
         "a place gets what it lacks, keeps what its policy says, and gives it back to a controller that has nothing",
@@ -67,14 +21,16 @@ struct CopyTests {
     func roundTrip(_ kind: CopyServer.Kind) async throws {
         let server = try await CopyServer(kind, in: sandbox.path)
         let place = try server.place()
-        #expect(try await update(place) == .init(sent: [], removed: [], kept: 0, withheld: nil))
-        let (first, second, third) = (try await publish(72), try await publish(48), try await publish(24))
+        #expect(try await scene.update(place) == .init(sent: [], removed: [], kept: 0, withheld: nil))
+        let (first, second, third) = (
+            try await scene.publish(72), try await scene.publish(48), try await scene.publish(24)
+        )
         try await ClusterSupply.publish(ClusterSupply.id(7), in: store)
-        #expect(try await update(place).sent == [third, second])
-        #expect(try await update(place).sent == [])
+        #expect(try await scene.update(place).sent == [third, second])
+        #expect(try await scene.update(place).sent == [])
         #expect(try store.copies(at: ClusterSupply.known(HostName("offsite")))?.sets == [third, second])
-        let newest = try await publish(1)
-        #expect(try await update(place) == .init(sent: [newest], removed: [second], kept: 2, withheld: nil))
+        let newest = try await scene.publish(1)
+        #expect(try await scene.update(place) == .init(sent: [newest], removed: [second], kept: 2, withheld: nil))
         #expect(try await place.folders(in: "prod").sorted() == [third, newest].map(\.text))
         // Nothing leaves in the clear but hashes.
         let files = try await place.digests(in: "prod/\(newest)").keys.sorted()
@@ -118,55 +74,45 @@ struct CopyTests {
     @Test("what an interruption left is no copy: it is sent again, or removed after a day")
     func half() async throws {
         let place = try await CopyServer(.folder, in: sandbox.path).place()
-        let old = try await publish(48)
-        let new = try await publish(1)
-        _ = try await update(place)
-        for id in [old, new] {
-            try FileManager.default.removeItem(atPath: "\(sandbox.path)/place/prod/\(id)/\(CopyRecord.fileName)")
+        let interrupted = WatchedPlace(place) { call, _ in
+            if case .verify = call { throw Failure("the link is lost") }
         }
+        let old = try await scene.publish(48)
+        await #expect(throws: BackupError.self) { try await scene.update(interrupted) }
+        let recent = try await scene.publish(2)
+        await #expect(throws: BackupError.self) { try await scene.update(interrupted) }
+        let new = try await scene.publish(1)
+        await #expect(throws: BackupError.self) { try await scene.update(interrupted) }
         #expect(try await CopyRecord.all(of: Sandbox.cluster, at: place).isEmpty)
-        #expect(try await update(place, last: 1) == .init(sent: [new], removed: [], kept: 1, withheld: nil))
-        #expect(try await place.folders(in: "prod") == [new.text])
+        #expect(try await scene.update(place, last: 1) == .init(sent: [new], removed: [old], kept: 1))
+        #expect(try await place.folders(in: "prod").sorted() == [recent.text, new.text])
     }
 
-    @Test("a file that arrives damaged is found, and the next try begins again")
+    @Test("a file that arrives damaged is found, and the next try replaces it, though its size and time are right")
     func damaged() async throws {
         let place = try await CopyServer(.folder, in: sandbox.path).place()
-        let id = try await publish(1)
-        let error = await #expect(throws: BackupError.self) { try await update(Damaging(place: place)) }
+        let id = try await scene.publish(1)
+        let path = "\(scene.folder)/\(id)/etcd/master1.db.age"
+        let damaging = WatchedPlace(place) { call, _ in
+            guard case .verify = call else { return }
+            let time = try #require(try FileManager.default.attributesOfItem(atPath: path)[.modificationDate] as? Date)
+            try Data(try Data(contentsOf: URL(filePath: path)).reversed()).write(to: URL(filePath: path))
+            try FileManager.default.setAttributes([.modificationDate: time], ofItemAtPath: path)
+        }
+        let error = await #expect(throws: BackupError.self) { try await scene.update(damaging) }
         #expect(error?.code == .integrity && error?.message.description.contains("etcd/master1.db.age") == true)
-        #expect(try await place.folders(in: "prod") == [])
+        #expect(try await CopyRecord.all(of: Sandbox.cluster, at: place).isEmpty)
         #expect(try store.catalogue().staging.isEmpty)
-        #expect(try await update(place).sent == [id])
+        #expect(try await scene.update(place).sent == [id])
     }
 
     @Test("a remote that does not exist, or a readable configuration, is refused with the reason")
     func refused() async throws {
-        _ = try await publish(1)
+        _ = try await scene.publish(1)
         let server = try await CopyServer(.folder, in: sandbox.path)
-        let error = await #expect(throws: BackupError.self) { try await update(try server.place("nowhere:x")) }
+        let error = await #expect(throws: BackupError.self) { try await scene.update(try server.place("nowhere:x")) }
         #expect(error?.message.description.contains("didn't find section in config file") == true)
         try FileManager.default.setAttributes([.posixPermissions: 0o644], ofItemAtPath: server.configuration)
         #expect(throws: BackupError.self) { try server.place() }
     }
-}
-
-/// Says of one file that other bytes arrived.
-private struct Damaging: CopyPlace {
-    let place: any CopyPlace
-
-    func folders(in folder: String) async throws(BackupError) -> [String] { try await place.folders(in: folder) }
-    func contents(of name: String, in folder: String) async throws(BackupError) -> [UInt8] {
-        try await place.contents(of: name, in: folder)
-    }
-    func digests(in folder: String) async throws(BackupError) -> [String: String] {
-        var digests = try await place.digests(in: folder)
-        digests["etcd/master1.db.age"] = String(repeating: "0", count: 64)
-        return digests
-    }
-    func send(_ file: CopiedFile, to path: String) async throws(BackupError) { try await place.send(file, to: path) }
-    func receive(_ path: String, into file: CopiedFile) async throws(BackupError) {
-        try await place.receive(path, into: file)
-    }
-    func remove(_ folder: String) async throws(BackupError) { try await place.remove(folder) }
 }

@@ -62,7 +62,7 @@ private func describe(_ cluster: Cluster) -> [String] {
         "keep last \(keep.last) daily \(keep.daily) weekly \(keep.weekly) monthly \(keep.monthly) good \(keep.minGood)",
     ]
         + backup.copies.flatMap { copy in
-            let keep = "last \(copy.retention.last) monthly \(copy.retention.monthly)"
+            let keep = copy.retention.map { "last \($0.last) monthly \($0.monthly)" } ?? "never removes"
             return ["copy \(copy.name) \(copy.location) config \(copy.rcloneConfig ?? "-") \(keep)"]
                 + (copy.ssh.map { [describe(Host(name: copy.name, role: .worker, ssh: $0))] } ?? [])
         } + cluster.hosts.map(describe)

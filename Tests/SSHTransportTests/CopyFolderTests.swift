@@ -32,8 +32,9 @@ struct CopyFolderTests {
         let target = CopiedFile(try local.createFile("target"), path: local.path(of: "target"))
         try await place.receive("prod/b/etcd/m1.db.age", into: target)
         #expect(try local.digest(of: "target").sha256 == sha256)
-        try await place.remove("prod/a")
-        try await place.remove("prod/a")
+        #expect(try await place.files(in: "prod/a").sorted() == ["copy.json", "etcd/m1.db.age"])
+        try await place.remove(["copy.json", "etcd/m1.db.age"], in: "prod/a")
+        try await place.remove(["copy.json", "etcd/m1.db.age"], in: "prod/a")
         #expect(try await place.folders(in: "prod") == ["b"])
         await #expect(throws: BackupError.self) { try await place.digests(in: "prod/a") }
         let mode = try FileManager.default.attributesOfItem(atPath: root.path + "/prod/b/copy.json")[.posixPermissions]

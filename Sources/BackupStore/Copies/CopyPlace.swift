@@ -1,20 +1,23 @@
-package import ClusterModel
 import Synchronization
 import SystemPackage
 
 /// Somewhere that keeps copies of sets, by paths like those below the store's root (Format.md §7).
+///
+/// An answer is whole or an error. Only a folder that does not exist is answered with nothing.
 package protocol CopyPlace: Sendable {
-    /// The names of the folders in `folder`; none where there is no such folder.
+    /// The names of the folders in `folder`.
     func folders(in folder: String) async throws(BackupError) -> [String]
+    /// The paths of all files below `folder`, from there.
+    func files(in folder: String) async throws(BackupError) -> [String]
     /// The contents of every `folder/*/name`, one after another.
     func contents(of name: String, in folder: String) async throws(BackupError) -> [UInt8]
     /// SHA-256 of every file below `folder` by its path there: as the place tells it, or of the bytes read back.
     func digests(in folder: String) async throws(BackupError) -> [String: String]
-    /// Stores `file` under `path`, whole or not at all.
+    /// Stores `file` under `path`, whole or not at all, in place of what is there.
     func send(_ file: CopiedFile, to path: String) async throws(BackupError)
     func receive(_ path: String, into file: CopiedFile) async throws(BackupError)
-    /// Removes a folder with all in it; one that is not there counts as removed.
-    func remove(_ folder: String) async throws(BackupError)
+    /// Removes these files of `folder` in this order, and stops at the first that stays; then the folders left empty.
+    func remove(_ paths: [String], in folder: String) async throws(BackupError)
 }
 
 /// Reads lines as `sha256sum` and rclone print them, `hash  path`; a path may begin with `./`.
@@ -52,45 +55,4 @@ package final class CopiedFile: Sendable {
     }
 
     package func append(_ bytes: RawSpan) throws { try descriptor.writeCompletely(bytes) }
-}
-
-/// What a copy consists of.
-///
-/// It is written last: a folder without it is no copy, however many files it has.
-package struct CopyRecord: Sendable, Hashable, Codable {
-    package static let fileName = "copy.json"
-
-    package struct File: Sendable, Hashable, Codable {
-        package var path: String
-        package var stored: FileDigest
-    }
-
-    package var format = 1
-    package var id: BackupID
-    package var cluster: ClusterID
-    package var result: BackupResult.Kind
-    /// The level at which the set was verified when it was copied.
-    package var level: Int
-    /// All files but this one, as they lie in the copy.
-    package var files: [File]
-
-    package var summary: BackupSummary {
-        BackupSummary(
-            id: id,
-            result: result,
-            level: level,
-            encrypted: true,
-            bytes: files.reduce(0) { $0 + $1.stored.bytes },
-            files: files.count
-        )
-    }
-
-    /// The copies of a cluster at a place; what is no record of it is passed over.
-    package static func all(of cluster: ClusterID, at place: any CopyPlace) async throws(BackupError) -> [CopyRecord] {
-        try await place.contents(of: fileName, in: cluster.text)
-            .split(separator: UInt8(ascii: "\n"))
-            .compactMap { try? JSONFile.value(CopyRecord.self, from: Array($0)) }
-            .filter { $0.format == 1 && $0.cluster == cluster }
-            .sorted { $0.id > $1.id }
-    }
 }

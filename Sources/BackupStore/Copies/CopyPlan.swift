@@ -9,16 +9,24 @@ package struct CopyPlan: Sendable, Hashable {
     package let withheld: String?
 
     /// The place keeps what its policy keeps of all sets that exist here or there; only encrypted ones go there.
+    ///
+    /// Without a policy it gets all of them, and loses none.
     package init(
         here: [BackupSummary],
         there: [BackupSummary],
-        policy: RetentionPolicy,
+        policy: RetentionPolicy?,
         interval: Duration,
         now: UTCMoment
     ) {
-        let plan = RetentionPlan(policy: policy, interval: interval, now: now, occasion: .asked)
         let known = Set(there.map(\.id))
         let new = here.filter { $0.encrypted && !known.contains($0.id) }
+        guard let policy else {
+            send = new.map(\.id).sorted(by: >)
+            remove = []
+            withheld = nil
+            return
+        }
+        let plan = RetentionPlan(policy: policy, interval: interval, now: now, occasion: .asked)
         let wanted = plan.decide(there + new).keep.filter { !$0.rules.isEmpty }.map(\.id)
         send = wanted.filter { !known.contains($0) }
         let sent = Set(send)

@@ -36,6 +36,10 @@ package struct RclonePlace: CopyPlace {
         try await list(["lsf", "--dirs-only", remote + folder]).split(separator: "\n").map { String($0.dropLast()) }
     }
 
+    package func files(in folder: String) async throws(BackupError) -> [String] {
+        try await list(["lsf", "--recursive", "--files-only", remote + folder]).split(separator: "\n").map(String.init)
+    }
+
     package func contents(of name: String, in folder: String) async throws(BackupError) -> [UInt8] {
         Array(try await list(["cat", "--include", "/*/\(name)", remote + folder]).utf8)
     }
@@ -49,7 +53,8 @@ package struct RclonePlace: CopyPlace {
     }
 
     package func send(_ file: CopiedFile, to path: String) async throws(BackupError) {
-        _ = try succeed(try await run(["copyto", file.path, remote + path]))
+        // By size and time alone, a file that arrived damaged would count as sent.
+        _ = try succeed(try await run(["copyto", "--ignore-times", file.path, remote + path]))
     }
 
     package func receive(_ path: String, into file: CopiedFile) async throws(BackupError) {
@@ -61,10 +66,13 @@ package struct RclonePlace: CopyPlace {
         _ = try succeed(try await child(["cat", remote + path]).run(from: nothing, to: file.descriptor, time: time))
     }
 
-    package func remove(_ folder: String) async throws(BackupError) {
-        // First what makes it a copy: an interruption leaves none that looks whole.
-        _ = try await run(["deletefile", "\(remote)\(folder)/\(CopyRecord.fileName)"])
-        _ = try await list(["purge", remote + folder])
+    /// Never `purge`: in a bucket with versions it destroys all of them, while `deletefile` leaves a way back.
+    package func remove(_ paths: [String], in folder: String) async throws(BackupError) {
+        for path in paths {
+            _ = try succeed(try await run(["deletefile", "\(remote)\(folder)/\(path)"]))
+        }
+        // Buckets have no folders, and elsewhere an empty one does no harm.
+        _ = try await run(["rmdirs", remote + folder])
     }
 
     private func child(_ arguments: [String]) -> ChildProcess {
@@ -84,9 +92,12 @@ package struct RclonePlace: CopyPlace {
     }
 
     /// The answer about a folder, empty where it is not there: rclone's exit code 3.
+    ///
+    /// rclone ends with the same code when it misses one folder below, after it has printed the others.
     private func list(_ arguments: [String]) async throws(BackupError) -> String {
         let result = try await run(arguments)
-        return result.exitCode == 3 ? "" : try succeed(result)
+        if result.exitCode == 3, result.output.isEmpty { return "" }
+        return try succeed(result)
     }
 
     private func succeed(_ result: ChildProcess.Result) throws(BackupError) -> String {

@@ -23,22 +23,32 @@ struct CopyBackup: Step {
             let removed: [String]
             let kept: Int
             let withheld: String?
+            /// Nil for none.
+            let leftAlone: [Copier.Outcome.Remark]?
         }
         let places: [Place]
+        /// For the run's summary, as in `StepNote`.
+        let note: String?
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let copies = facts.cluster.backup.copies
         guard !copies.isEmpty else { return .noop("the inventory names no further place for backups") }
-        return .change(copies.map { PlannedChange("copy to \($0.name) what it lacks: \($0.location)") })
+        return .change(copies.flatMap(Self.changes))
+    }
+
+    private static func changes(at copy: BackupCopy) -> [PlannedChange] {
+        let sending = PlannedChange("copy to \(copy.name) what it lacks: \(copy.location)")
+        guard let keep = copy.retention else { return [sending] }
+        let kept = "last \(keep.last), daily \(keep.daily), weekly \(keep.weekly), monthly \(keep.monthly)"
+        return [sending, PlannedChange("remove Rollbook's own copies from \(copy.name), except \(kept)")]
     }
 
     func perform(_ context: StepContext) async throws -> Output {
         let workspace = try context.service(BackupWorkspace.self)
         let places = try context.service((any CopyPlaces).self)
         let policy = context.target.cluster.backup
-        var done: [Output.Place] = []
-        var failures: [String] = []
+        var report = CopyReport()
         for copy in policy.copies {
             do {
                 let copier = Copier(
@@ -54,38 +64,19 @@ struct CopyBackup: Step {
                     interval: policy.interval,
                     progress: context.progress
                 )
-                done.append(Output.Place(copy.name, outcome))
+                report.add(outcome, at: copy.name)
             } catch BackupError.cancelled(let what) {
                 throw BackupError.cancelled(what)
             } catch {
                 let message = (error as? any OperatorMessageConvertible)?.operatorMessage.event ?? "\(error)"
-                failures.append("\(copy.name): \(message)")
+                report.addFailure(message, at: copy.name)
             }
         }
-        guard failures.isEmpty else {
-            throw OperatorMessage(
-                .partial,
-                "backups were not copied to every place: \(failures.joined(separator: "; "))",
-                state: "The backup is published here; the next one brings those places up to date",
-                next: "rollbook backups list"
-            )
-        }
-        return Output(places: done)
+        if let problem = report.problem { throw problem }
+        return report.output
     }
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
         .notDone(detail: "each place is compared again with the store")
-    }
-}
-
-extension CopyBackup.Output.Place {
-    fileprivate init(_ name: HostName, _ outcome: Copier.Outcome) {
-        self.init(
-            name: name,
-            sent: outcome.sent.map(\.text),
-            removed: outcome.removed.map(\.text),
-            kept: outcome.kept,
-            withheld: outcome.withheld
-        )
     }
 }

@@ -13,15 +13,17 @@ package struct FolderPlace: CopyPlace {
     }
 
     package func folders(in folder: String) async throws(BackupError) -> [String] {
-        let script: StaticString =
-            "cd \"$1/$2\" 2>/dev/null || exit 0; for d in */; do [ ! -d \"$d\" ] || printf '%s\\n' \"${d%/}\"; done"
-        return try await ask(script, [folder]).split(separator: "\n").map(String.init)
+        try await ask(Script.placeList, [folder, "folders"]).split(separator: "\n").map(String.init)
+    }
+
+    package func files(in folder: String) async throws(BackupError) -> [String] {
+        try await ask(Script.placeList, [folder, "files"]).split(separator: "\n").map {
+            String($0.trimmingPrefix("./"))
+        }
     }
 
     package func contents(of name: String, in folder: String) async throws(BackupError) -> [UInt8] {
-        let script: StaticString =
-            "cd \"$1/$2\" 2>/dev/null || exit 0; for f in */\"$3\"; do [ ! -f \"$f\" ] || cat -- \"$f\" || exit 1; done"
-        return Array(try await ask(script, [folder, name]).utf8)
+        Array(try await ask(Script.placeList, [folder, "contents", name]).utf8)
     }
 
     package func digests(in folder: String) async throws(BackupError) -> [String: String] {
@@ -45,20 +47,19 @@ package struct FolderPlace: CopyPlace {
         })
     }
 
-    package func remove(_ folder: String) async throws(BackupError) {
-        // First what makes it a copy: an interruption leaves none that looks whole.
-        let script: StaticString = "rm -f -- \"$1/$2/$3\" && rm -rf -- \"$1/$2\""
-        _ = try await ask(script, [folder, CopyRecord.fileName])
+    package func remove(_ paths: [String], in folder: String) async throws(BackupError) {
+        _ = try await ask(Script.placeRemove, [folder] + paths)
     }
 
     private func command(_ script: StaticString, _ arguments: [String]) -> RemoteCommand {
         RemoteCommand(script, [folder] + arguments, as: .login)
     }
 
+    /// As a download: a place that keeps years of copies says more than a command's result holds.
     private func ask(_ script: StaticString, _ arguments: [String]) async throws(BackupError) -> String {
-        let answer = try await perform(on: { try await $0.run(command(script, arguments), limits: .transfer) }).output
-        guard !answer.isTruncated else { throw .toolFailed("ssh", why: "\(folder) has too many files to list") }
-        return answer.text
+        let answer = CollectingSink(limit: 64 << 20)
+        _ = try await perform(on: { try await $0.download(command(script, arguments), to: answer, limits: .transfer) })
+        return String(decoding: answer.bytes, as: UTF8.self)
     }
 
     private func perform(

@@ -6,7 +6,7 @@ struct CopyDraft {
     let path: String
     let host: HostDraft?
     let rcloneConfig: String?
-    let retention: RetentionPolicy
+    let retention: RetentionPolicy?
 
     func resolved(among hosts: some Sequence<Host>) -> BackupCopy {
         var ssh = host.flatMap { _ in hosts.first { $0.name == name.value }?.ssh }
@@ -42,10 +42,27 @@ struct CopyReader {
         let config = section.string("rcloneConfig").flatMap {
             paths.resolve($0, section.name("rcloneConfig"), log: log)
         }
-        let retention = section.section("retention").map { RetentionPolicy($0) } ?? RetentionPolicy()
+        let retention = retention(of: section)
         section.finish()
         guard let name, let to else { return nil }
         return Self.draft(name, to, section.name("to"), ssh: ssh, config: config, retention, log)
+    }
+
+    /// Nil for `retention: none`.
+    private func retention(of copy: Section) -> RetentionPolicy? {
+        guard let node = copy.node("retention") else { return RetentionPolicy() }
+        let key = copy.name("retention")
+        guard case .scalar(let word, _) = node.content else {
+            return Section(node, path: key, log: log).map { RetentionPolicy($0) }
+        }
+        if word != "none" {
+            log.error(
+                "'\(key)' expects a mapping or 'none', found \(node.word)",
+                at: node.mark,
+                suggestion: "write '{ daily: 30 }', or 'none' if Rollbook must never remove anything there"
+            )
+        }
+        return nil
     }
 
     /// `ssh://[user@]host[:port]/folder` or `rclone:remote:path`.
@@ -55,7 +72,7 @@ struct CopyReader {
         _ key: String,
         ssh: SSHDraft?,
         config: String?,
-        _ retention: RetentionPolicy,
+        _ retention: RetentionPolicy?,
         _ log: ProblemLog
     ) -> CopyDraft? {
         func refuse(_ why: String, _ suggestion: String) -> CopyDraft? {

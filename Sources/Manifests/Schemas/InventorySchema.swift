@@ -131,7 +131,11 @@ enum InventorySchema {
         ),
         SchemaField("ssh", .mapping(ssh + [hostKeyAlias]), "How to log in there; overrides the common section."),
         SchemaField("rcloneConfig", .text, "rclone's configuration file, with the credentials."),
-        SchemaField("retention", retention, "How long copies are kept there."),
+        SchemaField(
+            "retention",
+            .either([retention, .words(["none"])]),
+            "How long copies are kept there; with none, Rollbook never removes anything."
+        ),
     ]
 
     static let notify = [

@@ -157,7 +157,7 @@ extension TransportError {
 }
 
 /// Collects bytes in memory up to a limit; more is an error, never a silent cut.
-final class CollectingSink: ByteSink {
+package final class CollectingSink: ByteSink {
     private struct Held {
         var bytes: [UInt8] = []
         /// How many bytes were there at which uptime.
@@ -168,22 +168,22 @@ final class CollectingSink: ByteSink {
     private let limit: Int
     private let time: (any TimeSource)?
 
-    init(limit: Int, time: (any TimeSource)? = nil) {
+    package init(limit: Int, time: (any TimeSource)? = nil) {
         self.limit = limit
         self.time = time
     }
 
-    var bytes: [UInt8] { collected.withLock { $0.bytes } }
+    package var bytes: [UInt8] { collected.withLock { $0.bytes } }
 
     /// The uptime at which the first `count` bytes were there; nil when they are not, or without a clock.
     func arrival(of count: Int) -> Duration? {
         collected.withLock { held in held.arrivals.first { $0.count >= count }?.at }
     }
 
-    func write(_ bytes: RawSpan) throws {
+    package func write(_ bytes: RawSpan) throws {
         try collected.withLock { held in
             guard held.bytes.count + bytes.byteCount <= limit else {
-                throw StepFault("more than \(limit) bytes of facts")
+                throw StepFault("more than \(limit) bytes in one answer")
             }
             unsafe bytes.withUnsafeBytes { unsafe held.bytes.append(contentsOf: $0) }
             if let time { held.arrivals.append((held.bytes.count, time.uptime)) }

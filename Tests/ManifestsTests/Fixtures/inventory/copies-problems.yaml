@@ -11,5 +11,6 @@ backup:
     - { name: near, to: "ssh://host/a" }
     - { name: near, to: "ssh://host/b", retention: { last: 0, daily: 0, weekly: 0, monthly: 0 } }
     - { to: "ssh://host/c", folder: /x }
+    - { name: f, to: "ssh://host/d", retention: never }
 masters:
   - { name: master1, address: 10.77.0.11 }

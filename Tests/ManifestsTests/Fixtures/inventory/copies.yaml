@@ -14,5 +14,6 @@ backup:
       to: "rclone:offsite:bucket/rollbook"
       rcloneConfig: rclone.conf
       retention: { last: 30, daily: 0, weekly: 0, monthly: 24 }
+    - { name: locked, to: "rclone:offsite:locked", rcloneConfig: rclone.conf, retention: none }
 masters:
   - { name: master1, address: 10.77.0.11 }

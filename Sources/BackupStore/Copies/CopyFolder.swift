@@ -1,0 +1,96 @@
+import ClusterModel
+
+/// A folder at a place that is named like a set, and what its files prove about who made it (Format.md §7).
+///
+/// Its name proves nothing: operators mirror the store with rsync, and later versions write records of their own.
+struct CopyFolder: Sendable {
+    enum Kind: Sendable, Hashable {
+        /// A whole copy, and nothing else.
+        case copy(CopyRecord)
+        /// A whole copy with a file beside it that Rollbook did not put there: it counts, and is never removed.
+        case shared(CopyRecord, stranger: String)
+        /// What Rollbook left when it was interrupted while it sent or removed a copy.
+        case unfinished(CopyRecord)
+        /// Anything else; it is no copy, and is never removed.
+        case unknown(why: String)
+    }
+
+    let id: BackupID
+    let files: Set<String>
+    /// Its `copy.json` and `unfinished.json`, where they are understood.
+    let record: CopyRecord?
+    let marker: CopyRecord?
+
+    var kind: Kind {
+        if files.contains(CopyRecord.fileName) { return kindWithRecord }
+        guard let marker, files.contains(CopyRecord.markerName) else {
+            return .unknown(why: "it has no \(CopyRecord.fileName)")
+        }
+        if let stranger = stranger(to: marker) { return .unknown(why: Self.isStranger(stranger)) }
+        return .unfinished(marker)
+    }
+
+    private var kindWithRecord: Kind {
+        guard let record else { return .unknown(why: Self.unreadableRecord) }
+        if let marker, marker != record { return .unknown(why: "it was being sent again, and that was interrupted") }
+        if let missing = record.files.first(where: { !files.contains($0.path) }) {
+            return .unknown(why: "it lacks \(missing.path)")
+        }
+        if let stranger = stranger(to: record) { return .shared(record, stranger: stranger) }
+        return .copy(record)
+    }
+
+    /// What retention sees of it; nil unless it is a whole copy.
+    var summary: BackupSummary? {
+        switch kind {
+        case .copy(let record): record.summary
+        case .shared(let record, _): record.summary(isPinned: true)
+        case .unfinished, .unknown: nil
+        }
+    }
+
+    /// Why Rollbook will never remove it; nil where it may.
+    var reasonToLeaveAlone: String? {
+        switch kind {
+        case .copy, .unfinished: nil
+        case .shared(_, let stranger): Self.isStranger(stranger)
+        case .unknown(let why): why
+        }
+    }
+
+    /// Why this copy must not be sent here: the folder would become Rollbook's, with all that is in it.
+    func obstacle(toSending copy: CopyRecord) -> String? {
+        if files.contains(CopyRecord.fileName), record == nil { return Self.unreadableRecord }
+        return stranger(to: copy).map(Self.isStranger)
+    }
+
+    private func stranger(to record: CopyRecord) -> String? { files.sorted().first { !record.accounts(for: $0) } }
+
+    private static let unreadableRecord = "its \(CopyRecord.fileName) cannot be read by this version"
+
+    private static func isStranger(_ path: String) -> String { "Rollbook did not put \(path) there" }
+
+    /// The folders of a cluster at a place, newest first.
+    static func all(of cluster: ClusterID, at place: any CopyPlace) async throws(BackupError) -> [CopyFolder] {
+        var files: [BackupID: Set<String>] = [:]
+        for path in try await place.files(in: cluster.text) {
+            let parts = path.split(separator: "/", maxSplits: 1).map(String.init)
+            guard parts.count == 2, let id = BackupID(parts[0]) else { continue }
+            files[id, default: []].insert(parts[1])
+        }
+        func records(named name: String) async throws(BackupError) -> [CopyRecord] {
+            guard files.values.contains(where: { $0.contains(name) }) else { return [] }
+            return try await CopyRecord.all(of: cluster, at: place, named: name)
+        }
+        let finished = try await records(named: CopyRecord.fileName)
+        let markers = try await records(named: CopyRecord.markerName)
+        return files.sorted { $0.key > $1.key }.map { id, files in
+            CopyFolder(
+                id: id,
+                files: files,
+                record: finished.first { $0.id == id },
+                marker: markers.first { $0.id == id }
+            )
+        }
+    }
+}

@@ -38,4 +38,4 @@ stages:
     on: loadBalancers
     serial: 1
     steps:
-      - { uses: loadBalancer.configure-proxy, with: { serversOnly: true, prune: true } }
+      - { uses: loadBalancer.configure-proxy, with: { serversOnly: true, replaced: "${inputs.old}" } }

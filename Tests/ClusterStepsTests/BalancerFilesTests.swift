@@ -54,14 +54,14 @@ struct BalancerFilesTests {
         try second.write(nil, masters: masters)
         #expect(second.files.edited == [:])
         #expect(proxy(new.replacing("4h", with: "5h")).files.isChangedByHand)
-        second.list(masters.dropLast(), removing: [masters[2]], pruning: false)
+        _ = second.list(removing: .init(leaving: [masters[2]]))
         #expect(second.faults(masters: masters).count == 1 && !second.files.isChangedByHand)
     }
 
     @Test("a configuration written by hand gets missing masters, and nothing else", arguments: [haproxy, nginx])
     func listed(old: String) {
         var own = proxy(old)
-        own.list(masters, removing: [], pruning: true)
+        _ = own.list(removing: .init(prunes: true))
         #expect(own.faults(masters: masters) == [] && own.files.lines.filter(old.lines.contains) == old.lines)
     }
 
@@ -69,12 +69,12 @@ struct BalancerFilesTests {
     func judged() {
         var own = proxy(Self.haproxy.replacing("10.0.9.1:6443", with: ":6443,:80"))
         #expect(throws: OperatorMessage.self) { try own.write(nil, masters: masters) }
-        #expect(HAProxyBackends(Self.haproxy.lines).slowness(behind: 6443)?.hasSuffix("20 s") == true)
+        #expect(HAProxyBackends(Self.haproxy.lines).slowness(for: cluster)?.hasSuffix("20 s") == true)
     }
 
     @Test("a new load balancer agrees with its peer, and needs an interface that reaches the VIP")
     func peer() throws {
-        var first = VRRPConfiguration(files: BalancerFiles([:]), vip: "10.0.9.1")
+        var first = VRRPConfiguration(files: BalancerFiles([:]), vip: "10.0.9.1", cluster: cluster.id)
         var second = first
         #expect(throws: OperatorMessage.self) {
             try first.write(nil, main: "/k", proxy: "haproxy", interface: nil, rank: 0, peer: nil)

@@ -20,7 +20,7 @@ extension LabSuite {
             for host in hosts {
                 try await lab.shell(
                     host,
-                    "tar -C /etc -xf /root/own.tar; ip link del spare0 || :; systemctl restart haproxy keepalived"
+                    "rm -f /etc/haproxy/conf.d/*; tar -C /etc -xf /root/own.tar; ip link del spare0 || :; systemctl restart haproxy keepalived"
                 )
             }
             try await lab.shell("lb1", "timeout 30 sh -c 'until ip -4 addr | grep -q /32; do sleep 0.5; done'")
@@ -63,6 +63,31 @@ extension LabSuite {
                 try await controller.expectIdle(configure[0])
                 try await lab.shell("lb1", "sed -i 's/retries 3/retries 9/' /etc/haproxy/conf.d/*.cfg")
                 try await controller.run([configure[0]], code: 4, saying: "- retries 9")
+            }
+        }
+
+        @Test("behind a shared HAProxy, a master is replaced in this cluster's backend, and the other's stays")
+        func shared() async throws {
+            try await restoring { controller in
+                try await lab.play("shared-proxy.sh", on: hosts)
+                let staging = "cat /etc/haproxy/conf.d/05-staging.cfg"
+                let before = try await lab.shell("lb1", staging)
+                try await controller.run(configure, code: 4, saying: "also serves other traffic")
+                try controller.write(
+                    """
+                    { format: 1, runbook: one, summary: s, stages: [{ name: s, on: loadBalancers, serial: 1,
+                      steps: [{ uses: loadBalancer.configure-proxy, with: { serversOnly: true, replaced: old } }] }] }
+                    """,
+                    to: "one.yaml"
+                )
+                try await controller.run(["./one.yaml"])
+                for host in hosts { #expect(try await lab.shell(host, staging) == before) }
+                let loaded = try await ask("show servers state").matches(of: /\n\d+ (\S+) \d+ (\S+)/)
+                #expect(
+                    loaded.map { "\($0.1)/\($0.2)" }.sorted()
+                        == (1...3).map { "k8s-api-backend/master\($0)" } + ["staging/master1", "staging/old"]
+                )
+                try await controller.expectIdle(configure[0])
             }
         }
 

@@ -1,9 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// The configuration files of HAProxy, nginx or keepalived, of which Rollbook manages one block.
-///
-/// The block's first line has a digest of the rest, so a change by hand is found without any record elsewhere.
+/// The configuration files of HAProxy, nginx or keepalived, in which Rollbook manages one block for each cluster.
 struct BalancerFiles {
     /// Lines of one file.
     struct Span {
@@ -11,18 +9,25 @@ struct BalancerFiles {
         let range: Range<Int>
         /// Of its first line.
         let words: [String]
+
+        func contains(_ other: Span) -> Bool {
+            path == other.path && range.lowerBound <= other.range.lowerBound
+                && other.range.upperBound <= range.upperBound
+        }
     }
 
-    private static let begin = "# BEGIN rollbook: Kubernetes API"
-    private static let end = "# END rollbook"
-    private static let sectionKinds =
-        "backend cache crt-store defaults fcgi-app frontend global http-errors listen log-forward mailers peers program resolvers ring traces userlist"
-        .words
-
+    /// Whose block is managed; without one, none is.
+    var owner: BlockOwner?
     private let original: [String: String]
     private var files: [String: [String]]
 
-    init(_ texts: [String: String]) { (original, files) = (texts, texts.mapValues(\.lines)) }
+    init(_ texts: [String: String]) {
+        original = texts
+        files = texts.mapValues(\.lines)
+    }
+
+    /// The files as they were read.
+    var unedited: Self { Self(original) }
 
     var lines: [String] { files.sorted { $0.key < $1.key }.flatMap(\.value) }
     /// The files that were edited; one that lost all its lines keeps an empty one.
@@ -39,17 +44,9 @@ struct BalancerFiles {
     /// The words of a line, without its comment.
     static func code(_ line: String) -> [String] { String(line.prefix { $0 != "#" && $0 != "!" }).words }
 
-    var managed: Span? {
-        spans { lines, index in
-            lines[index].hasPrefix(Self.begin) ? lines[index...].firstIndex(of: Self.end).map { $0 + 1 } : nil
-        }.first
-    }
-
-    var isChangedByHand: Bool { managed.map { self[$0] != Self.marked(self[$0].dropFirst().dropLast()) } ?? false }
-
     /// HAProxy's sections, without the comments before the next one.
     var sections: [Span] {
-        func isHead(_ line: String) -> Bool { Self.sectionKinds.contains(Self.code(line).first ?? "") }
+        func isHead(_ line: String) -> Bool { HAProxyBackends.sectionKinds.contains(Self.code(line).first ?? "") }
         return spans { lines, index in
             guard isHead(lines[index]) else { return nil }
             let next = lines[(index + 1)...].firstIndex(where: isHead) ?? lines.count
@@ -78,27 +75,6 @@ struct BalancerFiles {
         return Span(path: path, range: count..<count, words: [])
     }
 
-    /// Writes the managed block: where it is, or else in place of the first of `spans`, and removes the others.
-    mutating func manage(_ block: [String], replacing spans: [Span]) {
-        let places = managed.map { [$0] } ?? spans
-        for (index, span) in places.enumerated().sorted(by: { $0.1.range.lowerBound > $1.1.range.lowerBound }) {
-            self[span] = index == 0 ? Self.marked(block) : []
-        }
-    }
-
-    /// Refuses to lose what an operator changed inside the block; `wanted` has the block that would replace it.
-    func requireUnchanged(toward wanted: Self) throws {
-        guard isChangedByHand, let managed else { return }
-        let lost = wanted.changes.flatMap(\.diff).filter { !$0.hasPrefix(" ") && !$0.contains(Self.begin) }.map {
-            $0.words.joined(separator: " ")
-        }
-        guard !lost.isEmpty else { return }
-        throw OperatorMessage.refusal(
-            "Rollbook's block in \(managed.path) was changed by hand; a run would do this: \(lost.joined(separator: " | "))",
-            next: "keep the change in a template of your own, or drop it with --set overwrite=true"
-        )
-    }
-
     /// Fills in `{{name}}`; a line with `{{master}}` or `{{server}}` is repeated for each of `servers`.
     static func render(
         _ template: String,
@@ -119,11 +95,8 @@ struct BalancerFiles {
         }.asText.lines
     }
 
-    private static func marked(_ block: some Sequence<String>) -> [String] {
-        ["\(begin) \(Array(block.asText.utf8).sha256.prefix(12))"] + block + [end]
-    }
-
-    private func spans(endingAt end: ([String], Int) -> Int?) -> [Span] {
+    /// Every run of lines for whose first `end` gives the index behind its last.
+    func spans(endingAt end: ([String], Int) -> Int?) -> [Span] {
         files.sorted { $0.key < $1.key }.flatMap { path, lines in
             lines.indices.compactMap { index in
                 end(lines, index).map {

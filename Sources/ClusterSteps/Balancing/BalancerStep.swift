@@ -7,12 +7,24 @@ import RunEngine
 /// cannot leave file and process apart.
 protocol BalancerStep: RepeatableStep {
     func program(in state: LoadBalancerState.Value) -> LoadBalancerState.Program
-    /// The files as they should be, and what is to be said if they stay as they are.
-    func edit(
-        _ files: BalancerFiles,
-        _ facts: any FactReader,
-        on target: StepTarget
-    ) async throws -> (BalancerFiles, otherwise: Decision)
+    func edit(_ files: BalancerFiles, _ facts: any FactReader, on target: StepTarget) async throws -> BalancerEdit
+}
+
+/// The files of a load balancer as they should be.
+struct BalancerEdit {
+    let files: BalancerFiles
+    /// What the difference means, for the plan.
+    let meaning: [String]
+    /// What is to be said if the files stay as they are.
+    let otherwise: Decision
+
+    /// Refuses an edit of another cluster's block.
+    init(_ files: BalancerFiles, saying meaning: [String] = [], otherwise: Decision) throws {
+        try files.requireOthersUntouched()
+        self.files = files
+        self.meaning = meaning
+        self.otherwise = otherwise
+    }
 }
 
 extension BalancerStep {
@@ -60,22 +72,15 @@ extension BalancerStep {
                 .refusal("\(program) is not installed", next: "rollbook run load-balancers-configure")
             )
         }
-        let (wanted, otherwise) = try await edit(files(of: target.name, facts), facts, on: target)
-        guard !wanted.edited.isEmpty else { return otherwise }
-        return .change(
-            wanted.changes + [
-                PlannedChange("have \(program) check it, reload, and roll back if it is worse than before")
-            ]
-        )
+        let wanted = try await edit(files(of: target.name, facts), facts, on: target)
+        guard !wanted.files.edited.isEmpty else { return wanted.otherwise }
+        let reload = PlannedChange("have \(program) check it, reload, and roll back if it is worse than before")
+        return .change(wanted.meaning.map { PlannedChange($0) } + wanted.files.changes + [reload])
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
-        let (wanted, _) = try await edit(
-            files(of: context.target.name, context.facts),
-            context.facts,
-            on: context.target
-        )
-        try await context.stage(wanted.edited)
+        let wanted = try await edit(files(of: context.target.name, context.facts), context.facts, on: context.target)
+        try await context.stage(wanted.files.edited)
         let said = try await reload("new", context)
         return StepNote(said.lines.last.map { "\(context.target.name): \($0)" })
     }

@@ -10,7 +10,9 @@ struct ConfigureProxy: BalancerStep {
     @Parameter("true: replace what was written or changed by hand") var overwrite = false
     @Parameter("true: change only the list of servers") var serversOnly = false
     @Parameter("a master that has left the cluster, but is still in the inventory") var leaving = ""
-    @Parameter("true: remove servers that are not masters of the inventory") var prune = false
+    @Parameter("a master whose place in the inventory another host has taken") var replaced = ""
+    @Parameter("true: remove servers that are not masters of the inventory, unless they are the majority") var prune =
+        false
     /// Filled in when the plan is made.
     var templateText: String?
 
@@ -24,48 +26,68 @@ struct ConfigureProxy: BalancerStep {
 
     func program(in state: LoadBalancerState.Value) -> LoadBalancerState.Program { state.proxy }
 
-    func edit(
-        _ files: BalancerFiles,
-        _ facts: any FactReader,
-        on target: StepTarget
-    ) async throws -> (BalancerFiles, otherwise: Decision) {
-        let cluster = facts.cluster
-        let masters = cluster.hosts(in: .master).filter { !$0.isCalled(leaving) }
-        var proxy = ProxyConfiguration(
-            files: files,
-            isNginx: try await facts.balancer(on: target.name).proxy == .nginx,
-            cluster: cluster
-        )
-        let isHandWritten = files.managed == nil && !overwrite
-        if serversOnly || isHandWritten && !proxy.frontends.isEmpty {
-            guard templateText == nil else {
-                throw OperatorMessage.refusal(
-                    "the template would replace a configuration written by hand",
-                    next: "--set overwrite=true"
-                )
-            }
-            proxy.list(masters, removing: cluster.hosts.filter { $0.isCalled(leaving) }, pruning: prune)
-            let faults =
-                proxy.faults(masters: masters)
-                + (HAProxyBackends(files.lines).slowness(behind: cluster.loadBalancerPort).map { [$0] } ?? [])
-            return (
-                proxy.files,
-                faults.isEmpty
-                    ? .noop("its configuration is sound, and stays")
-                    : .warning(faults.joined(separator: "; "), next: FailoverReview.remedy)
-            )
-        }
-        if proxy.frontends.isEmpty, try target.requiredHost.has(.master), cluster.loadBalancerPort == cluster.apiPort {
+    func edit(_ files: BalancerFiles, _ facts: any FactReader, on target: StepTarget) async throws -> BalancerEdit {
+        let isNginx = try await facts.balancer(on: target.name).proxy == .nginx
+        return try edit(files, isNginx: isNginx, on: try target.requiredHost, in: facts.cluster)
+    }
+
+    func edit(_ files: BalancerFiles, isNginx: Bool, on host: Host, in cluster: Cluster) throws -> BalancerEdit {
+        let proxy = ProxyConfiguration(files: files, isNginx: isNginx, cluster: cluster)
+        let isHandWritten = proxy.files.managed == nil && proxy.ownership != .free
+        if serversOnly || isHandWritten && !overwrite { return try listServers(of: proxy, in: cluster) }
+        if proxy.ownership == .free, host.has(.master), cluster.loadBalancerPort == cluster.apiPort {
             throw OperatorMessage.refusal(
                 "its API server has port \(cluster.apiPort) already",
                 next: "set cluster.loadBalancerPort in the inventory"
             )
         }
-        try proxy.write(templateText, masters: masters)
-        if !overwrite { try files.requireUnchanged(toward: proxy.files) }
-        if let fault = proxy.faults(masters: masters).first {
+        return try writeBlock(of: proxy, in: cluster)
+    }
+
+    private func masters(of cluster: Cluster) -> [Host] { cluster.hosts(in: .master).filter { !$0.isCalled(leaving) } }
+
+    private func listServers(of old: ProxyConfiguration, in cluster: Cluster) throws -> BalancerEdit {
+        if case .unproven(let why) = old.ownership {
+            let refusal = old.unproven(why)
+            guard serversOnly else { throw refusal }
+            // A master's replacement must not wait for this; its end says what is left to do.
+            return try BalancerEdit(old.files, otherwise: .warning("\(why); its servers stay", next: refusal.next))
+        }
+        guard templateText == nil else {
+            throw OperatorMessage.refusal(
+                "the template would replace a configuration written by hand",
+                next: "--set overwrite=true"
+            )
+        }
+        var proxy = old
+        let removal = ServerList.Removal(
+            leaving: cluster.hosts.filter { $0.isCalled(leaving) },
+            replaced: replaced.isEmpty ? nil : replaced,
+            prunes: prune
+        )
+        let (changes, strangers) = proxy.list(removing: removal)
+        let remarks = strangers + [proxy.misdirection].compactMap(\.self)
+        let slowness = HAProxyBackends(proxy.files.lines).slowness(for: cluster)
+        let faults = proxy.faults(masters: masters(of: cluster)) + [slowness].compactMap(\.self)
+        let otherwise: Decision =
+            if !faults.isEmpty {
+                .warning((faults + remarks).joined(separator: "; "), next: FailoverReview.remedy)
+            } else if !remarks.isEmpty {
+                .warning(remarks.joined(separator: "; "))
+            } else {
+                .noop("its configuration is sound, and stays")
+            }
+        return try BalancerEdit(proxy.files, saying: changes + remarks, otherwise: otherwise)
+    }
+
+    private func writeBlock(of old: ProxyConfiguration, in cluster: Cluster) throws -> BalancerEdit {
+        if !overwrite { try old.files.requireRecognisedBlock(lacking: "most of its servers are not in the inventory") }
+        var proxy = old
+        try proxy.write(templateText, masters: masters(of: cluster))
+        if !overwrite { try old.files.requireUnchanged(toward: proxy.files) }
+        if let fault = proxy.faults(masters: masters(of: cluster)).first {
             throw OperatorMessage.refusal("in the new configuration \(fault)", next: "fix the template")
         }
-        return (proxy.files, .noop("its configuration is up to date"))
+        return try BalancerEdit(proxy.files, otherwise: .noop("its configuration is up to date"))
     }
 }

@@ -21,26 +21,19 @@ struct ConfigureVRRP: BalancerStep {
 
     func program(in state: LoadBalancerState.Value) -> LoadBalancerState.Program { .keepalived }
 
-    func edit(
-        _ files: BalancerFiles,
-        _ facts: any FactReader,
-        on target: StepTarget
-    ) async throws -> (BalancerFiles, otherwise: Decision) {
+    func edit(_ files: BalancerFiles, _ facts: any FactReader, on target: StepTarget) async throws -> BalancerEdit {
         let (host, vip, balancers) = (try target.requiredHost, facts.cluster.vip ?? "", Balancers.hosts(target))
-        var own = VRRPConfiguration(files: files, vip: vip)
+        var own = VRRPConfiguration(files: files, vip: vip, cluster: facts.cluster.id)
+        let old = own.files
         var peers: [(host: Host, configuration: VRRPConfiguration)] = []
         for peer in balancers where peer.name != host.name {
-            peers.append(
-                (
-                    peer,
-                    VRRPConfiguration(files: try await self.files(of: peer.name, facts, isReliedOn: false), vip: vip)
-                )
-            )
+            let theirs = try await self.files(of: peer.name, facts, isReliedOn: false)
+            peers.append((peer, VRRPConfiguration(files: theirs, vip: vip, cluster: facts.cluster.id)))
         }
         func review() -> FailoverReview {
             FailoverReview(host, own.instance, peers: peers.map { ($0.host, $0.configuration.instance) })
         }
-        if own.instance != nil, files.managed == nil, !overwrite {
+        if own.instance != nil, old.managed == nil, !overwrite {
             guard templateText == nil else {
                 throw OperatorMessage.refusal(
                     "the template would replace a configuration written by hand",
@@ -48,12 +41,13 @@ struct ConfigureVRRP: BalancerStep {
                 )
             }
             if let fault = review().faults.first { throw OperatorMessage.refusal(fault, next: FailoverReview.remedy) }
-            return (
-                files,
-                own.instance?.slowness.map { .warning($0, next: FailoverReview.remedy) }
+            return try BalancerEdit(
+                old,
+                otherwise: own.instance?.slowness.map { .warning($0, next: FailoverReview.remedy) }
                     ?? .noop("its configuration is sound, and stays")
             )
         }
+        if !overwrite { try old.requireRecognisedBlock(lacking: "does not have the VIP \(vip)") }
         try own.write(
             templateText,
             main: facts.cluster.paths.keepalived,
@@ -64,14 +58,14 @@ struct ConfigureVRRP: BalancerStep {
             rank: balancers.firstIndex(of: host) ?? 0,
             peer: peers.map(\.configuration).first { $0.instance != nil }
         )
-        if !overwrite { try files.requireUnchanged(toward: own.files) }
+        if !overwrite { try old.requireUnchanged(toward: own.files) }
         if let fault = review().faults.first {
             throw OperatorMessage.refusal(
                 "in the new configuration \(fault)",
                 next: "fix it in a template: --set keepalived=FILE"
             )
         }
-        return (own.files, .noop("its configuration is up to date"))
+        return try BalancerEdit(own.files, otherwise: .noop("its configuration is up to date"))
     }
 }
 

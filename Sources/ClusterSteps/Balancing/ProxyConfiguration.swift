@@ -4,14 +4,26 @@ import RunEngine
 /// The API's part of HAProxy's or nginx's configuration: what listens on its port, and the servers behind that.
 struct ProxyConfiguration {
     private(set) var files: BalancerFiles
-    let isNginx: Bool
-    let cluster: Cluster
+    private let isNginx: Bool
+    private let cluster: Cluster
+
+    init(files: BalancerFiles, isNginx: Bool, cluster: Cluster) {
+        self.files = files
+        self.isNginx = isNginx
+        self.cluster = cluster
+        self.files.owner = BlockOwner(cluster: cluster.id) { lines in
+            let block = ProxySections(BalancerFiles(["": lines.asText]), isNginx: isNginx)
+            let servers = block.sections.flatMap(\.servers)
+            let own = servers.count { server in cluster.hosts(in: .master).contains { server.likeness(to: $0) != nil } }
+            return own * 2 > servers.count
+        }
+    }
 
     /// A dead API server is out after 3 s; until then a refused or silent connection goes to the next one.
     ///
     /// With `--anonymous-auth=false`, /readyz answers 401. Source of the options: OpenShift's machine-config-operator 6400.
     private static let haproxy = """
-        frontend kubernetes-api
+        frontend {{frontend}}
             bind {{bind}}
             mode tcp
             option tcplog
@@ -45,126 +57,167 @@ struct ProxyConfiguration {
         """
 
     private var port: Int { cluster.loadBalancerPort }
-    private var candidates: [BalancerFiles.Span] { isNginx ? files.blocks("server") : files.sections }
+    private var parts: ProxySections { ProxySections(files, isNginx: isNginx) }
+    private var route: APIRoute { APIRoute(parts.sections, of: cluster) }
 
-    var frontends: [BalancerFiles.Span] { candidates.filter { ports(of: $0).contains(port) } }
+    var ownership: APIRoute.Ownership { route.ownership }
 
-    private var backends: [BalancerFiles.Span] {
-        let names = frontends.flatMap(targets)
-        return (isNginx ? files.blocks("upstream") : files.sections.filter { $0.words[0] == "backend" }).filter {
-            names.contains($0.words.dropFirst().first ?? "")
+    /// The sections that a block replaces: those of the one that is there, or else those that are proven this cluster's.
+    private func replaced() throws -> (listeners: [Int], pools: [Int]) {
+        let (spans, route) = (parts.spans, route)
+        if let managed = files.managed {
+            let listeners = route.listeners.filter { managed.contains(spans[$0]) }
+            return (listeners, route.pools(behind: listeners))
+        }
+        switch route.ownership {
+        case .free: return ([], [])
+        case .own(let pools):
+            return (route.listeners.filter { route.pools(behind: [$0]).contains(where: pools.contains) }, pools)
+        case .unproven(let why): throw unproven(why)
         }
     }
 
-    /// Where the servers are listed.
-    private var pool: BalancerFiles.Span? { backends.first ?? frontends.first { $0.words[0] == "listen" } }
+    /// The refusal to change what may be another cluster's.
+    func unproven(_ why: String) -> OperatorMessage {
+        .refusal(
+            why,
+            next: "if that is this cluster's, list only its masters there, by address; "
+                + "if not, set another cluster.loadBalancerPort in the inventory"
+        )
+    }
 
-    private func values(_ keywords: String..., in span: BalancerFiles.Span) -> [String] {
-        files[span].map(BalancerFiles.code).filter { $0.count > 1 && keywords.contains($0[0]) }.map {
-            $0[1].filter { $0 != ";" }
+    /// Refuses to replace sections that other traffic passes through as well.
+    private func requireUnshared(_ listeners: [Int], _ pools: [Int]) throws {
+        let route = route
+        let all = route.sections
+        let leadsElsewhere = route.pools(behind: listeners).count > 1
+        let hasOtherPorts = listeners.flatMap { all[$0].binds }.contains { $0.port != port || $0.lastPort != nil }
+        let hasOtherUsers = all.indices.contains { index in
+            !listeners.contains(index) && pools.contains { all[index].backends.contains(all[$0].name) }
         }
-    }
-
-    private func targets(of span: BalancerFiles.Span) -> [String] {
-        values("default_backend", "use_backend", "proxy_pass", in: span)
-    }
-
-    private func ports(of span: BalancerFiles.Span) -> [Int] {
-        values(isNginx ? "listen" : "bind", in: span).flatMap { $0.split(separator: ",") }.compactMap {
-            $0.split(separator: ":").last.flatMap { Int($0) }
-        }
-    }
-
-    /// The name and `ADDRESS:PORT` of a `server` line.
-    private func server(_ line: String) -> (name: String, address: String)? {
-        let words = BalancerFiles.code(line.replacing(";", with: ""))
-        return words.first == "server" && words.count > (isNginx ? 1 : 2) ? (words[1], words[isNginx ? 1 : 2]) : nil
-    }
-
-    private func isServer(_ line: String, of master: Host) -> Bool {
-        guard let address = server(line)?.address, let colon = address.lastIndex(of: ":") else { return false }
-        let host = address[..<colon].filter { $0 != "[" && $0 != "]" }
-        return address[colon...] == ":\(cluster.apiPort)"
-            && (master.hasAddress(host) || master.isCalled(host) || master.isCalled(String(host.prefix { $0 != "." })))
+        guard leadsElsewhere || hasOtherPorts || hasOtherUsers else { return }
+        throw OperatorMessage.refusal(
+            "the API's frontend or backend also serves other traffic",
+            next: "give port \(port) sections of its own"
+        )
     }
 
     /// Replaces the API's part with a managed block; backend and servers keep their names, which drains and dashboards go by.
     mutating func write(_ template: String?, masters: [Host]) throws {
-        let used = frontends.flatMap(targets)
-        let isShared =
-            Set(used).count > 1
-            || candidates.contains {
-                ports(of: $0).contains { $0 != port }
-                    && (ports(of: $0).contains(port) || targets(of: $0).contains(where: used.contains))
-            }
-        guard !isShared else {
-            throw OperatorMessage.refusal(
-                "the API's frontend or backend also serves other traffic",
-                next: "give port \(port) sections of its own"
-            )
-        }
-        let known = pool.map { files[$0] } ?? []
-        let bind = frontends.flatMap { values(isNginx ? "listen" : "bind", in: $0) }
-        let everywhere = cluster.vip?.contains(":") == true ? "[::]:\(port)" : "*:\(port)"
-        var block = try BalancerFiles.render(
-            template ?? (isNginx ? Self.nginx : Self.haproxy),
-            [
-                "backend": pool?.words.dropFirst().first ?? "kubernetes-api-servers",
-                "bind": bind.count == 1 ? bind[0] : everywhere, "port": "\(port)", "vip": cluster.vip ?? "",
-            ],
-            servers: masters.map { master in
-                (
-                    known.first { isServer($0, of: master) }.flatMap(server)?.name ?? master.name.text,
-                    master.clusterAddress.withPort(cluster.apiPort)
-                )
-            }
-        )
-        let main = isNginx ? cluster.paths.nginx : cluster.paths.haproxy
-        var outside = files
-        if let managed = files.managed { outside[managed] = [] }
-        if !isNginx,
-            !(outside.lines + block).map(BalancerFiles.code).contains(where: {
-                $0.starts(with: ["stats", "socket"]) && $0.contains("admin")
-            })
-        {
-            block = ["global", "    stats socket /run/haproxy-admin.sock mode 600 level admin", ""] + block
-        }
-        if isNginx, files.blocks("stream").isEmpty { files[files.end(of: main)] = ["stream {", "}"] }
-        let inside = files.blocks("stream").first.map {
-            BalancerFiles.Span(path: $0.path, range: $0.range.upperBound - 1..<$0.range.upperBound - 1, words: [])
-        }
-        files.manage(block, replacing: frontends.isEmpty ? [inside ?? files.end(of: main)] : frontends + backends)
+        let (listeners, pools) = try replaced()
+        try requireUnshared(listeners, pools)
+        let old = Set(listeners + pools).sorted()
+        let block = try rendered(template, masters: masters, listeners: listeners, pool: pools.first, replacing: old)
+        let spans = old.map { parts.spans[$0] }
+        let places = spans.isEmpty && files.managed == nil ? newPlace() : spans
+        files.manage(isNginx ? block : adminSocket(besides: block) + block, replacing: places)
+        try requireOnlyListener()
     }
 
-    /// Adds a line like the last one for each master that has none, and with `pruning` removes the servers that are not among `masters`.
-    mutating func list(_ masters: [Host], removing gone: [Host], pruning: Bool) {
-        guard let pool, let last = files[pool].lastIndex(where: { server($0) != nil }),
-            let model = server(files[pool][last])
-        else { return }
-        let (lines, wasIntact) = (files[pool], !files.isChangedByHand)
-        let options =
-            String(lines[last].prefix { $0 != "#" }).split(separator: model.address, omittingEmptySubsequences: false)
-            .last ?? ""
-        let added = masters.filter { master in !lines.contains { isServer($0, of: master) } }.map { master in
-            "\(lines[last].prefix(while: \.isWhitespace))server \(isNginx ? "" : "\(master.name) ")\(master.clusterAddress.withPort(cluster.apiPort))"
-                + options.replacing(/\s(disabled|down|backup|id \d+)\b/, with: "")
+    private func rendered(
+        _ template: String?,
+        masters: [Host],
+        listeners: [Int],
+        pool: Int?,
+        replacing old: [Int]
+    ) throws -> [String] {
+        let parts = parts
+        let staying = parts.spans.indices.filter {
+            !old.contains($0) && files.managed?.contains(parts.spans[$0]) != true
         }
-        let kept = lines[...last].filter { line in
-            (!pruning && !gone.contains { isServer(line, of: $0) }) || server(line) == nil
-                || masters.contains { isServer(line, of: $0) }
+        func unused(_ name: String) -> String {
+            staying.contains { parts.sections[$0].name == name } ? "\(name)-\(cluster.id)" : name
         }
-        files[pool] = kept + added + lines[(last + 1)...]
-        if wasIntact, let managed = files.managed { files.manage(files[managed].dropFirst().dropLast(), replacing: []) }
+        let known = pool.map { parts.sections[$0] }
+        let knownName = isNginx && known?.kind == "listen" ? nil : known?.name
+        let servers = masters.map { master in
+            let name = isNginx ? nil : known?.servers.first { $0.isAPIServer(of: master, in: cluster) }?.name
+            return (name ?? master.name.text, master.clusterAddress.withPort(cluster.apiPort))
+        }
+        let values = [
+            "frontend": unused("kubernetes-api"),
+            "backend": knownName ?? unused("kubernetes-api-servers"),
+            "bind": bind(of: listeners),
+            "port": "\(port)",
+            "vip": cluster.vip ?? "",
+        ]
+        return try BalancerFiles.render(template ?? (isNginx ? Self.nginx : Self.haproxy), values, servers: servers)
+    }
+
+    /// The one address that the listeners have, as it is written; else every address.
+    private func bind(of listeners: [Int]) -> String {
+        let keyword = isNginx ? "listen" : "bind"
+        let lines = listeners.flatMap { files[parts.spans[$0]] }.map(BalancerFiles.code)
+        let written = lines.filter { $0.count > 1 && $0[0] == keyword }.map { $0[1].filter { $0 != ";" } }
+        if written.count == 1 { return written[0] }
+        return cluster.vip?.contains(":") == true ? "[::]:\(port)" : "*:\(port)"
+    }
+
+    /// Draining needs one; no lines where HAProxy has one anyway.
+    private func adminSocket(besides block: [String]) -> [String] {
+        var outside = files
+        if let managed = files.managed { outside[managed] = [] }
+        let hasOne = (outside.lines + block).map(BalancerFiles.code).contains {
+            $0.starts(with: ["stats", "socket"]) && $0.contains("admin")
+        }
+        return hasOne ? [] : ["global", "    stats socket /run/haproxy-admin.sock mode 600 level admin", ""]
+    }
+
+    /// Where a block goes that replaces nothing: at the end of the main file, or of nginx's `stream`.
+    private mutating func newPlace() -> [BalancerFiles.Span] {
+        guard isNginx else { return [files.end(of: cluster.paths.haproxy)] }
+        if files.blocks("stream").isEmpty { files[files.end(of: cluster.paths.nginx)] = ["stream {", "}"] }
+        return files.blocks("stream").prefix(1).map { stream in
+            let brace = stream.range.upperBound - 1
+            return BalancerFiles.Span(path: stream.path, range: brace..<brace, words: [])
+        }
+    }
+
+    /// HAProxy accepts two frontends on one address, and the kernel then deals the clients of both out to both.
+    private func requireOnlyListener() throws {
+        let (spans, route) = (parts.spans, route)
+        let rivals = route.reached.filter { files.managed?.contains(spans[$0]) != true }
+        guard !rivals.isEmpty else { return }
+        throw OperatorMessage.refusal(
+            "\(route.names(rivals)) would get connections to port \(port) too",
+            next: "set another cluster.loadBalancerPort in the inventory"
+        )
+    }
+
+    /// Adds the missing masters to this cluster's pools, and removes what `removal` names; returns what a plan says of it.
+    mutating func list(removing removal: ServerList.Removal) -> (changes: [String], strangers: [String]) {
+        guard case .own(let pools) = ownership else { return ([], []) }
+        var changes: [String] = []
+        var strangers: [String] = []
+        for pool in pools {
+            let (span, section, name) = (parts.spans[pool], parts.sections[pool], route.names([pool]))
+            let result = ServerList(section, of: cluster, isNginx: isNginx, removing: removal).applied(to: files[span])
+            files.replace(span, with: result.lines)
+            changes += result.added.map { "add \($0.name) (\($0.clusterAddress)) to \(name)" }
+            changes += result.removed.map { "remove \($0.displayName) from \(name)" }
+            strangers += result.strangers.map {
+                "\($0.displayName) stays in \(name), and is not a master of the inventory"
+            }
+        }
+        return (changes, strangers)
     }
 
     /// What the program's own check would let pass, and clients would suffer from.
     func faults(masters: [Host]) -> [String] {
-        guard let pool else { return ["nothing passes port \(port) on to a list of servers"] }
-        let servers = isNginx ? [] : HAProxyBackends(files.lines).behind(port).flatMap(\.servers)
-        return masters.filter { master in !files[pool].contains { isServer($0, of: master) } }.map {
+        // Read as a whole, HAProxy's sections get the options of `defaults`.
+        let pools = APIRoute(isNginx ? parts.sections : HAProxyBackends(files.lines).sections, of: cluster).judged
+        guard !pools.isEmpty else { return ["nothing passes port \(port) on to a list of servers"] }
+        let servers = pools.flatMap(\.servers)
+        let missing = masters.filter { master in !servers.contains { $0.isAPIServer(of: master, in: cluster) } }
+        var faults = missing.map {
             "\($0.clusterAddress.withPort(cluster.apiPort)) (\($0.name)) is not among the servers"
         }
-            + servers.filter { !$0.isChecked }.map { "\($0.name) has no health check" }
-            + servers.filter(\.isDisabled).map { "\($0.name) is disabled" }
+        guard !isNginx else { return faults }
+        faults += servers.filter { !$0.isChecked }.map { "\($0.name) has no health check" }
+        faults += servers.filter(\.isDisabled).map { "\($0.name) is disabled" }
+        return faults
     }
+
+    /// What is wrong beside this cluster's part; nil for nothing.
+    var misdirection: String? { route.misdirection }
 }

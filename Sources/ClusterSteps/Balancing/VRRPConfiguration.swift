@@ -4,11 +4,19 @@ import RunEngine
 /// The VIP's instance in keepalived's configuration.
 struct VRRPConfiguration {
     private(set) var files: BalancerFiles
-    let vip: String
+    private let vip: String
+    private let cluster: ClusterID
+
+    init(files: BalancerFiles, vip: String, cluster: ClusterID) {
+        self.files = files
+        self.vip = vip
+        self.cluster = cluster
+        self.files.owner = BlockOwner(cluster: cluster) { KeepalivedConfiguration($0).instance(of: vip) != nil }
+    }
 
     /// Without a weight, a failed check always releases the VIP (keepalived 2599); two failures, so that a restart does not move it.
     private static let template = """
-        vrrp_script rollbook_proxy {
+        vrrp_script {{check}} {
             script "/bin/systemctl is-active --quiet {{proxy}}"
             user root
             interval 1
@@ -19,7 +27,7 @@ struct VRRPConfiguration {
         vrrp_instance {{instance}} {
         {{settings}}
             track_script {
-                rollbook_proxy
+                {{check}}
             }
         }
         """
@@ -79,7 +87,8 @@ struct VRRPConfiguration {
         let block = try BalancerFiles.render(
             template ?? Self.template,
             [
-                "instance": instance?.name ?? "kubernetes_api", "interface": interface ?? "", "priority": "\(priority)",
+                "instance": instance?.name ?? unused("kubernetes_api"), "check": unused("rollbook_proxy"),
+                "interface": interface ?? "", "priority": "\(priority)",
                 "proxy": proxy, "vip": vip,
                 "settings": (settings ?? own.map { "    " + $0 } + shared).joined(separator: "\n"),
             ]
@@ -96,6 +105,26 @@ struct VRRPConfiguration {
                 "global_defs {", "    script_user root", "    enable_script_security", "}", "",
             ]
         }
+        let addresses = instance?.addresses ?? []
         files.manage(block, replacing: [span ?? files.end(of: main)] + checks)
+        try requireKept(addresses.filter { !IPAddress.areSame($0, vip) })
+    }
+
+    /// The name, with the cluster's id where something outside of its block has it already.
+    private func unused(_ name: String) -> String {
+        let named = (files.blocks("vrrp_instance") + files.blocks("vrrp_script")).filter { $0.words.contains(name) }
+        let isTaken = named.contains { files.managed?.contains($0) != true }
+        return isTaken ? "\(name)_\(cluster)" : name
+    }
+
+    /// An instance may carry the VIPs of other clusters too, which a template does not know.
+    private func requireKept(_ addresses: [String]) throws {
+        let now = KeepalivedConfiguration(files.lines)
+        let lost = addresses.filter { now.instance(of: $0) == nil }
+        guard !lost.isEmpty else { return }
+        throw OperatorMessage.refusal(
+            "the VIP's instance also carries \(lost.listed), which the template leaves out",
+            next: "use {{settings}} in the template, or remove that address by hand"
+        )
     }
 }

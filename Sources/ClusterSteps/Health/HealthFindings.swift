@@ -77,7 +77,7 @@ struct HealthFindings {
         }
         let slow =
             instances.map { ($0, $1.slowness) }
-            + observations.map { ($0.host, $0.balancer?.backends.slowness(behind: cluster.loadBalancerPort)) }
+            + observations.map { ($0.host, $0.balancer?.backends.slowness(for: cluster)) }
         return (faults, slow.compactMap { host, text in text.map { ClusterHealth.Finding(host: host.name, what: $0) } })
     }
 

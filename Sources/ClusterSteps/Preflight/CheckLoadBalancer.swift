@@ -108,9 +108,11 @@ struct CheckLoadBalancer: PreflightCheck {
         _ report: inout Report
     ) {
         let edit = "edit the files of haproxy -c \(state.haproxyOptions), then systemctl reload haproxy"
-        let accepting = state.backends.accepting(cluster.loadBalancerPort)
-        guard !accepting.isEmpty else {
-            report.fail("no frontend of haproxy binds port \(cluster.loadBalancerPort)", edit)
+        let route = APIRoute(state.backends.sections, of: cluster)
+        let accepting = route.listeners.map { route.sections[$0] }
+        guard !accepting.isEmpty, route.ownership != .free else {
+            let place = accepting.isEmpty ? "" : " on the VIP"
+            report.fail("no frontend of haproxy binds port \(cluster.loadBalancerPort)\(place)", edit)
             return
         }
         if let vip = cluster.vip, !state.bindsForeignAddresses,
@@ -121,15 +123,11 @@ struct CheckLoadBalancer: PreflightCheck {
                 "sysctl -w net.ipv4.ip_nonlocal_bind=1, and the same in /etc/sysctl.d"
             )
         }
-        let sections = state.backends.behind(cluster.loadBalancerPort)
+        let sections = route.judged
         let servers = sections.flatMap(\.servers)
         let name = sections.first?.name ?? accepting[0].name
         let masters = cluster.hosts(in: .master)
-        func isServer(_ server: HAProxyBackends.Server, for master: Host) -> Bool {
-            [master.clusterAddress, master.ssh.address].contains { IPAddress.areSame($0, server.address) }
-                || (server.address.lowercased() + ".").hasPrefix(master.name.text.lowercased() + ".")
-        }
-        let missing = masters.filter { master in !servers.contains { isServer($0, for: master) } }
+        let missing = masters.filter { master in !servers.contains { $0.likeness(to: master) != nil } }
         if sections.contains(where: \.hasTemplate) {
             report.doubt("haproxy's backend \(name) has a server-template: its servers are not compared")
         } else if !missing.isEmpty {
@@ -141,7 +139,7 @@ struct CheckLoadBalancer: PreflightCheck {
         }
         for server in servers {
             let place = "\(server.name) (\(server.address)) of haproxy's backend \(name)"
-            if !masters.contains(where: { isServer(server, for: $0) }) {
+            if !masters.contains(where: { server.likeness(to: $0) != nil }) {
                 report.doubt("\(place) is not a master of the inventory")
             } else if server.isDisabled {
                 report.doubt("\(place) is disabled")
@@ -149,7 +147,8 @@ struct CheckLoadBalancer: PreflightCheck {
                 report.doubt("\(place) has no check: it gets connections when it is dead")
             }
         }
-        if let slow = state.backends.slowness(behind: cluster.loadBalancerPort) { report.doubt(slow) }
+        if let misdirection = route.misdirection { report.doubt(misdirection) }
+        if let slow = state.backends.slowness(for: cluster) { report.doubt(slow) }
         if missing.isEmpty { report.fine.append("\(name) has the \(masters.count) masters") }
     }
 

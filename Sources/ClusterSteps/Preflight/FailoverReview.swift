@@ -49,9 +49,9 @@ extension KeepalivedConfiguration.Instance {
 
 extension HAProxyBackends {
     /// What slow checks cost clients; nil if they are fast enough.
-    func slowness(behind port: Int) -> String? {
-        guard let seconds = behind(port).flatMap(\.servers).compactMap(\.seconds).max(), seconds > FailoverReview.slow
-        else { return nil }
+    func slowness(for cluster: Cluster) -> String? {
+        let servers = APIRoute(sections, of: cluster).judged.flatMap(\.servers)
+        guard let seconds = servers.compactMap(\.seconds).max(), seconds > FailoverReview.slow else { return nil }
         return "HAProxy's checks send clients to a dead API server for up to \(seconds) s"
     }
 

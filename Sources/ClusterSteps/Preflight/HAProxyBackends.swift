@@ -17,7 +17,18 @@ package struct HAProxyBackends: Codable, Sendable, Hashable {
     package struct Bind: Codable, Sendable, Hashable {
         package var address: String
         package var port: Int
+        /// Nil unless it binds a range of ports.
+        package var lastPort: Int?
         package var isTransparent: Bool
+
+        /// Nil without a port, as for a socket's path.
+        init?(_ text: String, isTransparent: Bool = false) {
+            guard case (let address, let port?) = HAProxyBackends.endpoint(text) else { return nil }
+            self.address = address
+            self.port = port
+            self.isTransparent = isTransparent
+            lastPort = text.firstMatch(of: /:[0-9]+-([0-9]+)$/).flatMap { Int($0.1) }
+        }
     }
 
     package struct Section: Codable, Sendable, Hashable {
@@ -32,16 +43,11 @@ package struct HAProxyBackends: Codable, Sendable, Hashable {
 
     package var sections: [Section] = []
 
-    /// The sections that accept connections on a port.
-    package func accepting(_ port: Int) -> [Section] { sections.filter { $0.binds.contains { $0.port == port } } }
-
-    /// The sections whose servers get what comes in on a port.
-    package func behind(_ port: Int) -> [Section] {
-        let accepting = accepting(port)
-        let names = Set(accepting.flatMap(\.backends))
-        return accepting.filter { $0.kind == "listen" }
-            + sections.filter { $0.kind != "frontend" && names.contains($0.name) && $0.binds.isEmpty }
-    }
+    /// `peers`, `ring` and `log-forward` have `bind` and `server` lines too, which are not those of the section before.
+    static let sectionKinds: Set = [
+        "backend", "cache", "crt-store", "defaults", "fcgi-app", "frontend", "global", "http-errors", "listen",
+        "log-forward", "mailers", "peers", "program", "resolvers", "ring", "traces", "userlist",
+    ]
 
     /// Reads the lines that head sections, and those about binds, servers and backends; others may be missing.
     package init(_ lines: [String]) {
@@ -52,7 +58,7 @@ package struct HAProxyBackends: Codable, Sendable, Hashable {
             guard let key = words.first else { continue }
             let last = sections.count - 1
             switch key {
-            case "global", "defaults", "frontend", "backend", "listen":
+            case _ where Self.sectionKinds.contains(key):
                 sections.append(Section(kind: key, name: words.count > 1 ? words[1] : ""))
                 own = []
                 if key == "defaults" { common = [] }
@@ -61,9 +67,8 @@ package struct HAProxyBackends: Codable, Sendable, Hashable {
                 if sections[last].kind == "defaults" { common += words } else { own += words }
             case "bind" where words.count > 1:
                 let isTransparent = words.contains("transparent")
-                sections[last].binds += words[1].split(separator: ",").compactMap { part in
-                    let (address, port) = Self.endpoint(String(part))
-                    return port.map { Bind(address: address, port: $0, isTransparent: isTransparent) }
+                sections[last].binds += words[1].split(separator: ",").compactMap {
+                    Bind(String($0), isTransparent: isTransparent)
                 }
             case "server" where words.count > 2:
                 let (address, port) = Self.endpoint(words[2])
@@ -93,7 +98,7 @@ package struct HAProxyBackends: Codable, Sendable, Hashable {
     }
 
     /// `*:6443`, `:6443`, `[::]:6443`, `:::6443`, `ipv4@10.1.1.5:6443`; no port for a socket's path.
-    private static func endpoint(_ text: String) -> (address: String, port: Int?) {
+    static func endpoint(_ text: String) -> (address: String, port: Int?) {
         let plain = text.split(separator: "@", maxSplits: 1).last.map(String.init) ?? text
         guard let colon = plain.lastIndex(of: ":") else { return (plain, nil) }
         let address = plain[..<colon].filter { $0 != "[" && $0 != "]" }

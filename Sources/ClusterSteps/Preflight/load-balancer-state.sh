@@ -79,7 +79,7 @@ echo '[backends]'
 for place in $files; do
     [ ! -d "$place" ] || place="$place/*.cfg"
     for file in $place; do
-        grep -hE '^[[:space:]]*(frontend|backend|listen|defaults|global|bind|server|default-server|server-template|default_backend|use_backend)([[:space:]]|$)' "$file" 2>/dev/null
+        grep -hE '^[[:space:]]*(frontend|backend|listen|defaults|global|peers|ring|log-forward|bind|server|default-server|server-template|default_backend|use_backend)([[:space:]]|$)' "$file" 2>/dev/null
     done
 done | head -n 2000
 echo '[nonlocal]'

@@ -1,0 +1,140 @@
+import ClusterModel
+
+/// The way of this cluster's clients through a proxy that may serve other clusters too.
+///
+/// A port proves nothing: clusters share one by address, or by the name that clients ask for. A pool of servers is this
+/// cluster's only if it lists one of its masters. Sections are named by their place in the list that was given.
+struct APIRoute {
+    typealias Section = HAProxyBackends.Section
+
+    enum Ownership: Hashable {
+        /// These pools are this cluster's.
+        case own([Int])
+        /// Nothing listens where its clients connect.
+        case free
+        /// What listens there cannot be shown to be this cluster's.
+        case unproven(why: String)
+    }
+
+    let sections: [Section]
+    private let cluster: Cluster
+
+    init(_ sections: [Section], of cluster: Cluster) {
+        self.sections = sections
+        self.cluster = cluster
+    }
+
+    private var port: Int { cluster.loadBalancerPort }
+
+    /// The sections that accept connections on the API's port, at whatever address.
+    var listeners: [Int] { sections.indices.filter { sections[$0].binds.contains { $0.covers(port) } } }
+
+    /// Those that may get connections to the VIP. The kernel prefers a socket on the VIP to one on every address.
+    var reached: [Int] {
+        guard let vip = cluster.vip else { return listeners }
+        func binding(_ fits: (HAProxyBackends.Bind) -> Bool) -> [Int] {
+            sections.indices.filter { sections[$0].binds.contains { $0.covers(port) && fits($0) } }
+        }
+        let onVIP = binding { IPAddress.areSame($0.address, vip) }
+        return onVIP.isEmpty ? binding { !$0.isOnOneAddress } : onVIP
+    }
+
+    /// The pools that these listeners may pass connections to. A name that is computed may be any pool's.
+    func pools(behind listeners: [Int]) -> [Int] {
+        let names = listeners.flatMap { sections[$0].backends }
+        let isComputed = names.contains { $0.contains("%") || $0.contains("$") }
+        return sections.indices.filter { index in
+            let section = sections[index]
+            guard section.kind == "backend" || section.kind == "listen" else { return false }
+            return listeners.contains(index) || names.contains(section.name) || isComputed
+        }
+    }
+
+    var ownership: Ownership {
+        let claimed = pools(behind: listeners).filter { evidence(in: $0) != nil }
+        let certain = claimed.filter { evidence(in: $0) == .address }
+        let best = certain.isEmpty ? claimed : certain
+        let onTheWay = best.filter(pools(behind: reached).contains)
+        if onTheWay.count == 1 { return .own(onTheWay) }
+
+        // Several pools list its masters, or only pools at other addresses do. Then only one without strangers will do.
+        let contenders = onTheWay.isEmpty ? best : onTheWay
+        let unmixed = contenders.filter { certain.contains($0) && strangers(in: $0).isEmpty }
+        if !unmixed.isEmpty { return .own(unmixed) }
+        if !contenders.isEmpty {
+            return .unproven(
+                why: "\(names(contenders)) may be another cluster's, though masters of this one are listed"
+            )
+        }
+        if reached.isEmpty { return .free }
+        let behind = pools(behind: reached)
+        guard !behind.isEmpty else { return .unproven(why: "nothing passes port \(port) on to a list of servers") }
+        return .unproven(why: "port \(port) leads to \(names(behind)), where no master of the inventory is listed")
+    }
+
+    /// The pools to judge: this cluster's, or else those that its clients would come to.
+    var judged: [Section] {
+        if case .own(let pools) = ownership { return pools.map { sections[$0] } }
+        return pools(behind: reached.isEmpty ? listeners : reached).map { sections[$0] }
+    }
+
+    /// What to say of pools that are not this cluster's, and yet send their clients to its masters; nil for none.
+    var misdirection: String? {
+        guard case .own(let own) = ownership else { return nil }
+        let others = pools(behind: listeners).filter { pool in
+            !own.contains(pool) && evidence(in: pool) == .address && !strangers(in: pool).isEmpty
+        }
+        guard !others.isEmpty else { return nil }
+        return "\(names(others)) has masters of this cluster among other servers: remove them there by hand"
+    }
+
+    /// The servers of a pool that are not API servers of the inventory.
+    private func strangers(in pool: Int) -> [HAProxyBackends.Server] {
+        sections[pool].servers.filter { server in
+            !cluster.hosts(in: .master).contains { server.isAPIServer(of: $0, in: cluster) }
+        }
+    }
+
+    /// As in `backend staging, backend production`.
+    func names(_ indices: [Int]) -> String { indices.map { "\(sections[$0].kind) \(sections[$0].name)" }.listed }
+
+    private func evidence(in pool: Int) -> HAProxyBackends.Server.Likeness? {
+        let found = sections[pool].servers.filter { $0.leadsToAPIPort(of: cluster) }.flatMap { server in
+            cluster.hosts(in: .master).compactMap(server.likeness)
+        }
+        return found.contains(.address) ? .address : found.first
+    }
+}
+
+extension HAProxyBackends.Server {
+    enum Likeness {
+        /// An address or a whole name that the inventory has for the host.
+        case address
+        /// The host's name with a domain. Other clusters have a master1 too.
+        case shortName
+    }
+
+    /// Nil if it is another host.
+    func likeness(to host: Host) -> Likeness? {
+        if host.hasAddress(address) || host.isCalled(address) { return .address }
+        let hasItsName = address.indices.contains { address[$0] == "." && host.isCalled(String(address[..<$0])) }
+        return hasItsName ? .shortName : nil
+    }
+
+    /// A server without a port gets connections on the port that the client chose.
+    func leadsToAPIPort(of cluster: Cluster) -> Bool { (port ?? cluster.loadBalancerPort) == cluster.apiPort }
+
+    func isAPIServer(of master: Host, in cluster: Cluster) -> Bool {
+        leadsToAPIPort(of: cluster) && likeness(to: master) != nil
+    }
+
+    /// As in `master1 (10.0.1.1)`; nginx's servers have no name of their own.
+    var displayName: String { name == address ? address : "\(name) (\(address))" }
+}
+
+extension HAProxyBackends.Bind {
+    func covers(_ wanted: Int) -> Bool { port <= wanted && wanted <= lastPort ?? port }
+
+    /// False for every address, and for a name or a variable, which may mean any.
+    var isOnOneAddress: Bool { IPAddress(address).map { $0.value != 0 } ?? false }
+}

@@ -77,6 +77,28 @@ struct RecoverAuthorityShellTests {
         #expect(try await shell(#"openssl x509 -in "$1/ca.crt" -noout -ext basicConstraints"#).contains("pathlen:0"))
     }
 
+    @Test("a CA that another one has signed is known as such, and that is refused in the plan")
+    func intermediate() async throws {
+        defer { tree.remove() }
+        let fact = PKIState(paths)
+        #expect(try fact.parse(try await tree.run(fact.command)).intermediates == [])
+        try await shell(
+            """
+            cd "$1" && openssl req -x509 -key apiserver.key -subj /CN=root -out root.crt &&
+                openssl x509 -in valid.crt -CA root.crt -CAkey apiserver.key -days -1 -out ca.crt
+            """
+        )
+        let answer = try await tree.run(fact.command)
+        let sample = Cluster.sample(masters: 1, workers: 0, loadBalancers: 0)
+        let trial = EngineTrial(Cluster(id: sample.id, paths: paths, hosts: sample.hosts), registry: .shipped)
+        trial.hosts["master1"].responder = { _, _, _ in CommandResult(text: answer.text) }
+        var views = StepServices()
+        views.add(trial.time as any TimeSource)
+        let step = ShellTrial.call(RecoverAuthorities.kind, [:])
+        let plan = try await trial.plan(.toy([.toy(on: "masters", [step])]), views: views)
+        #expect(plan.summary().hasPrefix("blocked: ca ") && plan.summary().hasSuffix("another CA has signed it"))
+    }
+
     @Test("the other certificates of ca.crt stay")
     func bundle() async throws {
         defer { tree.remove() }

@@ -41,6 +41,8 @@ struct PKIState: ChangingFact {
 
     struct Value: Codable, Sendable, Hashable {
         let certificates: [Certificate]
+        /// The CAs that another CA has signed.
+        let intermediates: [String]
         /// The name in the kubelet's certificate, or else the host name.
         let node: String
         /// The names and addresses in the API server's certificate.
@@ -81,6 +83,7 @@ struct PKIState: ChangingFact {
                     path: row[5]
                 )
             },
+            intermediates: try output.lines("intermediate"),
             node: try output.line("node"),
             names: try output.lines("names"),
             endpoint: try output.line("endpoint"),

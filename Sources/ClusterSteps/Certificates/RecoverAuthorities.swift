@@ -18,7 +18,8 @@ struct RecoverAuthorities: RepeatableStep {
         on target: StepTarget
     ) async throws -> [(name: String, problem: String, source: Host?)] {
         let now = try facts.now
-        let broken = try await facts.certificates(on: target.name).authorities.filter { $0.problem(at: now) != nil }
+        let state = try await facts.certificates(on: target.name)
+        let broken = state.authorities.filter { $0.problem(at: now) != nil }
         guard !broken.isEmpty else { return [] }
         let others = await SharedReading(facts, of: target.otherMasters) { _ in PKIState(facts.cluster.paths) }.known
         return try broken.map { authority in
@@ -28,6 +29,13 @@ struct RecoverAuthorities: RepeatableStep {
                 throw OperatorMessage.refusal(
                     "\(problem), and no master has a good copy or its key",
                     next: "put a valid \(authority.path) on one master"
+                )
+            }
+            // Signed by itself, it would be cut off from its root, and clients that trust the root would reject it.
+            if source == nil, state.intermediates.contains(authority.name) {
+                throw OperatorMessage.refusal(
+                    "\(problem), and another CA has signed it",
+                    next: "have that CA sign the same key again, and put the result at \(authority.path) on one master"
                 )
             }
             return (authority.name, problem, source)

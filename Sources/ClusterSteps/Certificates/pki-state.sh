@@ -17,6 +17,11 @@ for name in $authorities; do row "$name" "$pki/$name.crt" "$name" "$(cat "$pki/$
 conf=$kubernetes/kubelet.conf; cert=$(embedded "$conf" client-certificate); key=$(embedded "$conf" client-key)
 [ -n "$cert" ] || { cert=$(cat "$kubelet_pem" 2>/dev/null); key=$cert; }
 [ ! -e "$conf" ] || row kubelet "$conf" ca "$cert" "$key"
+echo '[intermediate]'
+for name in $authorities; do
+  own=$(openssl x509 -in "$pki/$name.crt" 2>/dev/null) || continue
+  [ "$(x509 "$own" -noout -issuer_hash)" = "$(x509 "$own" -noout -subject_hash)" ] || echo "$name"
+done
 echo '[node]'; subject_of "$cert" | sed -n 's/.*CN=system:node:\([^/]*\).*/\1/p'; echo "$node"
 echo '[names]'; names_of "$(cat "$pki/apiserver.crt" 2>/dev/null)" | cut -d: -f2-
 echo '[endpoint]'; sed -n 's#^ *server: *https://##p' "$kubernetes/admin.conf" 2>/dev/null | sed 's/:[0-9]*$//' | tr -d '[]'

@@ -9,6 +9,6 @@ restart_later kube-apiserver kube-controller-manager kube-scheduler
 # openssl would encode the same name in another way than kubeadm did. Its constraints are kept as well.
 renewed=$(openssl x509 -in "$pki/$1.crt" -signkey "$pki/$1.key" -days 3650 2>/dev/null) ||
     fail "openssl cannot sign $pki/$1.crt with $pki/$1.key"
-# The file may go on with the CAs above this one, or with the other CA of a rotation.
+# The file may go on with other CAs, such as the second one of a rotation.
 others=$(awk 'ended; /-----END CERTIFICATE-----/ { ended = 1 }' "$pki/$1.crt")
 printf '%s\n' "$renewed" ${others:+"$others"} | replace "$pki/$1.crt"

@@ -1,4 +1,5 @@
 # Restarts the components that a recovery noted, and those that are down: the kubelet would wait up to five minutes to try them again.
+# shellcheck disable=SC2086 # lists are split into words on purpose
 . Kubernetes/static-pod.sh
 kubernetes=$2; pending=/var/lib/rollbook-host/certificates/restart; wanted=; old=
 for name in etcd kube-apiserver kube-controller-manager kube-scheduler; do
@@ -8,5 +9,22 @@ for name in etcd kube-apiserver kube-controller-manager kube-scheduler; do
   wanted="$wanted $name"; old="$old $running"
   relabel "$kubernetes/manifests/$name.yaml"
 done
+are_restarted() { for name in $wanted; do is_restarted "$name" "$old" || return 1; done; }
+# Sends a signal to the processes from before, as far as they still are these components; succeeds once none is left.
+end_old() {
+  left=
+  for name in $wanted; do
+    for process in $(processes "$name"); do
+      case "$old" in *" $process "*) left="$left $process" ;; esac
+    done
+  done
+  [ -z "$left" ] || { kill -s "$1" $left 2>/dev/null; return 1; }
+}
+# A kubelet that has not reached an API server since it started stops no pod, and so starts no successor: the API would wait for
+# etcd, and etcd for the API. A new kubelet knows only the new manifests, and leaves the old processes to us.
+if ! within 20 are_restarted; then
+  systemctl restart kubelet || fail 'the kubelet cannot be restarted'
+  end_old TERM || within 10 end_old 0 || end_old KILL
+fi
 for name in $wanted; do within 180 is_restarted "$name" "$old" || fail "$name does not start: see journalctl -u kubelet"; done
 rm -f "$pending"

@@ -74,6 +74,13 @@ struct CopyOwnershipTests {
         #expect(try await contents() == before)
     }
 
+    @Test("the copy of a pinned backup stays")
+    func pinned() async throws {
+        let (surplus, new) = try await withSurplus()
+        try scene.store.published(surplus).writeFile(".keep", Array("audit".utf8))
+        #expect(try await scene.update(place) == .init(sent: [new], kept: 3))
+    }
+
     @Test("a copy that has lost a file does not count, and is sent again")
     func incomplete() async throws {
         let id = try await scene.publish(1)

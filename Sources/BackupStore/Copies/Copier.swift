@@ -55,8 +55,9 @@ package struct Copier: Sendable {
         progress: (String) -> Void
     ) async throws(BackupError) -> Outcome {
         let folders = try await CopyFolder.all(of: store.cluster, at: place)
-        let there = folders.compactMap(\.summary)
         let here = try store.catalogue().sets
+        let pinned = Set(here.filter(\.pinned).map(\.id))
+        let there = folders.compactMap { $0.summary(isPinned: pinned.contains($0.id)) }
         let plan = CopyPlan(here: here, there: there, policy: policy, interval: interval, now: time.now)
         var outcome = Outcome()
         var copies = Set(there.map(\.id))

@@ -40,10 +40,10 @@ struct CopyFolder: Sendable {
         return .copy(record)
     }
 
-    /// What retention sees of it; nil unless it is a whole copy.
-    var summary: BackupSummary? {
+    /// What retention sees of it; nil unless it is a whole copy. `isPinned` tells whether its set is, on the controller.
+    func summary(isPinned: Bool) -> BackupSummary? {
         switch kind {
-        case .copy(let record): record.summary
+        case .copy(let record): record.summary(isPinned: isPinned)
         case .shared(let record, _): record.summary(isPinned: true)
         case .unfinished, .unknown: nil
         }

@@ -18,7 +18,10 @@ folders)
         [ ! -d "$folder" ] || printf '%s\n' "${folder%/}"
     done
     ;;
-files) find . ! -type d ;;
+files)
+    # A folder that belongs to another user must not keep backups from being sent; its made-up file keeps it from being touched.
+    find . ! -type d -print -o ! -exec test -r {} -a -x {} \; -prune -exec printf '%s/(unreadable)\n' {} \;
+    ;;
 contents)
     for file in */"$4"; do
         [ ! -f "$file" ] || cat -- "$file" || exit 1

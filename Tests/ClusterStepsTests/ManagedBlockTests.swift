@@ -39,6 +39,12 @@ struct ManagedBlockTests {
         #expect(try proxy(both, first) == both && proxy(both, second) == both)
     }
 
+    @Test("a block without a cluster is not taken over because its masters have the same short names")
+    func shortNames() throws {
+        let named = try proxy("defaults\n", first).replacing(/10\.0\.1\.(\d)/) { "master\($0.1).prod.example" }
+        #expect(try proxy(unnamed(named), second, overwrite: true).hasPrefix(unnamed(named)))
+    }
+
     @Test("the same goes for keepalived", arguments: [true, false])
     func instances(isNamed: Bool) throws {
         let one = isNamed ? try vrrp("", first) : unnamed(try vrrp("", first))

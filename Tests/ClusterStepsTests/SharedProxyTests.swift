@@ -59,13 +59,16 @@ struct SharedProxyTests {
     static func configure(
         _ text: String,
         in cluster: Cluster = cluster(),
-        with parameters: [String: JSONValue] = [:]
+        with parameters: [String: JSONValue] = [:],
+        resolving addresses: [String: [String]] = [:]
     ) throws -> (text: String, said: String) {
         let step = try ConfigureProxy(parameters: parameters)
         let isNginx = text.hasPrefix("stream")
         let path = isNginx ? cluster.paths.nginx : cluster.paths.haproxy
         let host = try #require(cluster.hosts(in: .loadBalancer).first)
-        let edit = try step.edit(BalancerFiles([path: text]), isNginx: isNginx, on: host, in: cluster)
+        var proxy = ProxyConfiguration(files: BalancerFiles([path: text]), isNginx: isNginx, cluster: cluster)
+        for name in proxy.serverNames { proxy.addresses[name] = addresses[name] }
+        let edit = try step.edit(proxy, on: host, in: cluster)
         guard let new = edit.files.edited[path] else { return (text, "\(edit.otherwise)") }
         return (new, edit.meaning.joined(separator: "; "))
     }
@@ -155,6 +158,17 @@ struct SharedProxyTests {
         #expect(try Self.configure(head + Self.theirs + Self.ours, with: Self.pruning).text == head + Self.ours + third)
         let mostly = head + Self.theirs + third.replacing("master3", with: "c")
         #expect(try Self.configure(mostly, with: Self.pruning).text.hasPrefix(mostly))
+    }
+
+    @Test("a server's name counts by what it resolves to on the load balancer")
+    func names() throws {
+        let head = "listen api\n  bind *:6443\n"
+        let addresses = ["master1.staging.example": ["10.0.7.1"], "cp1.example": ["10.0.1.1"]]
+        let theirs = head + "  server m master1.staging.example:6443 check\n"
+        #expect(throws: OperatorMessage.self) { try Self.configure(theirs, resolving: addresses) }
+        let ours = head + "  server m cp1.example:6443 check\n"
+        let added = "  server master2 10.0.1.2:6443 check\n  server master3 10.0.1.3:6443 check\n"
+        #expect(try Self.configure(ours, resolving: addresses).text == ours + added)
     }
 
     @Test("servers without a port are the masters, and a new one gets none either")

@@ -28,11 +28,16 @@ struct ConfigureProxy: BalancerStep {
 
     func edit(_ files: BalancerFiles, _ facts: any FactReader, on target: StepTarget) async throws -> BalancerEdit {
         let isNginx = try await facts.balancer(on: target.name).proxy == .nginx
-        return try edit(files, isNginx: isNginx, on: try target.requiredHost, in: facts.cluster)
+        var proxy = ProxyConfiguration(files: files, isNginx: isNginx, cluster: facts.cluster)
+        for name in proxy.serverNames {
+            let lookup = EndpointAddress(command: RemoteCommand(Script.endpointAddress, [name]))
+            let found = try await facts.read(lookup, on: target.name)
+            if !found.isEmpty { proxy.addresses[name] = found }
+        }
+        return try edit(proxy, on: try target.requiredHost, in: facts.cluster)
     }
 
-    func edit(_ files: BalancerFiles, isNginx: Bool, on host: Host, in cluster: Cluster) throws -> BalancerEdit {
-        let proxy = ProxyConfiguration(files: files, isNginx: isNginx, cluster: cluster)
+    func edit(_ proxy: ProxyConfiguration, on host: Host, in cluster: Cluster) throws -> BalancerEdit {
         let isHandWritten = proxy.files.managed == nil && proxy.ownership != .free
         if serversOnly || isHandWritten && !overwrite { return try listServers(of: proxy, in: cluster) }
         if proxy.ownership == .free, host.has(.master), cluster.loadBalancerPort == cluster.apiPort {

@@ -7,6 +7,9 @@ struct ProxyConfiguration {
     private let isNginx: Bool
     private let cluster: Cluster
 
+    /// What `serverNames` resolve to on the load balancer.
+    var addresses: [String: [String]] = [:]
+
     init(files: BalancerFiles, isNginx: Bool, cluster: Cluster) {
         self.files = files
         self.isNginx = isNginx
@@ -14,7 +17,9 @@ struct ProxyConfiguration {
         self.files.owner = BlockOwner(cluster: cluster.id) { lines in
             let block = ProxySections(BalancerFiles(["": lines.asText]), isNginx: isNginx)
             let servers = block.sections.flatMap(\.servers)
-            let own = servers.count { server in cluster.hosts(in: .master).contains { server.likeness(to: $0) != nil } }
+            let own = servers.count { server in
+                cluster.hosts(in: .master).contains { server.likeness(to: $0) == .address }
+            }
             return own * 2 > servers.count
         }
     }
@@ -57,8 +62,18 @@ struct ProxyConfiguration {
         """
 
     private var port: Int { cluster.loadBalancerPort }
-    private var parts: ProxySections { ProxySections(files, isNginx: isNginx) }
+    private var parts: ProxySections { ProxySections(files, isNginx: isNginx, addresses: addresses) }
     private var route: APIRoute { APIRoute(parts.sections, of: cluster) }
+
+    /// The names of servers behind the API's port that are neither an address nor a master's own name.
+    var serverNames: [String] {
+        let route = route
+        let all = route.pools(behind: route.listeners).flatMap { route.sections[$0].servers }
+        let unclear = all.filter { server in
+            IPAddress(server.address) == nil && !cluster.hosts.contains { server.likeness(to: $0) == .address }
+        }
+        return Set(unclear.map(\.address)).filter { isSafeName($0.lowercased()) }.sorted()
+    }
 
     var ownership: APIRoute.Ownership { route.ownership }
 
@@ -205,7 +220,8 @@ struct ProxyConfiguration {
     /// What the program's own check would let pass, and clients would suffer from.
     func faults(masters: [Host]) -> [String] {
         // Read as a whole, HAProxy's sections get the options of `defaults`.
-        let pools = APIRoute(isNginx ? parts.sections : HAProxyBackends(files.lines).sections, of: cluster).judged
+        let whole = ProxySections.resolving(HAProxyBackends(files.lines).sections, by: addresses)
+        let pools = APIRoute(isNginx ? parts.sections : whole, of: cluster).judged
         guard !pools.isEmpty else { return ["nothing passes port \(port) on to a list of servers"] }
         let servers = pools.flatMap(\.servers)
         let missing = masters.filter { master in !servers.contains { $0.isAPIServer(of: master, in: cluster) } }

@@ -9,13 +9,26 @@ struct ProxySections {
     /// In the order of `spans`.
     let sections: [Section]
 
-    init(_ files: BalancerFiles, isNginx: Bool) {
+    /// `addresses` has what the names of servers resolve to.
+    init(_ files: BalancerFiles, isNginx: Bool, addresses: [String: [String]] = [:]) {
+        let sections: [Section]
         if isNginx {
             spans = files.blocks("server") + files.blocks("upstream")
             sections = spans.map { Self.nginx(files[$0], head: $0.words) }
         } else {
             spans = files.sections.filter { ["frontend", "backend", "listen"].contains($0.words[0]) }
             sections = spans.map { HAProxyBackends(files[$0]).sections.first ?? Section(kind: $0.words[0], name: "") }
+        }
+        self.sections = Self.resolving(sections, by: addresses)
+    }
+
+    static func resolving(_ sections: [Section], by addresses: [String: [String]]) -> [Section] {
+        sections.map { section in
+            var section = section
+            for index in section.servers.indices {
+                section.servers[index].resolved = addresses[section.servers[index].address]
+            }
+            return section
         }
     }
 

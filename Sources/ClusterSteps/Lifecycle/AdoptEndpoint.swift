@@ -57,11 +57,3 @@ struct AdoptEndpoint: RepeatableStep {
         return StepNote("the API is at \(endpoint) now: update other kubeconfigs, and restart kube-proxy")
     }
 }
-
-/// What a name resolves to on a host.
-struct EndpointAddress: ChangingFact {
-    static let name = "kubernetes.endpoint"
-    let command: RemoteCommand
-
-    func parse(_ answer: ProbeBatch.Answer) throws -> [String] { answer.text.lines.compactMap(\.words.first) }
-}

@@ -108,15 +108,16 @@ struct APIRoute {
 
 extension HAProxyBackends.Server {
     enum Likeness {
-        /// An address or a whole name that the inventory has for the host.
+        /// An address or a whole name that the inventory has for the host, or a name that resolves to such an address.
         case address
-        /// The host's name with a domain. Other clusters have a master1 too.
+        /// The host's name with a domain, where that was not resolved. Other clusters have a master1 too.
         case shortName
     }
 
     /// Nil if it is another host.
     func likeness(to host: Host) -> Likeness? {
         if host.hasAddress(address) || host.isCalled(address) { return .address }
+        if let resolved { return resolved.contains(where: host.hasAddress) ? .address : nil }
         let hasItsName = address.indices.contains { address[$0] == "." && host.isCalled(String(address[..<$0])) }
         return hasItsName ? .shortName : nil
     }

@@ -11,6 +11,8 @@ package struct HAProxyBackends: Codable, Sendable, Hashable {
         package var isDisabled: Bool
         /// How long its check takes to find it dead; nil without a check.
         package var seconds: Int?
+        /// What its address, if that is a name, resolves to on the load balancer; nil where that is not known.
+        package var resolved: [String]?
     }
 
     /// A `bind` line's address and port.

@@ -112,6 +112,25 @@ struct ClusterHealthTests {
         expect(Scene(balancers: "kk", vip: nil), .well, (1, 1, 1), .done)
     }
 
+    @Test("members that could not be asked are not down", arguments: [1, 2, 3])
+    func unasked(count: Int) {
+        var scene = Scene()
+        scene.change = { statuses in
+            for index in statuses.indices.suffix(count) {
+                statuses[index] = EtcdStatus.Value()
+                statuses[index].problem = "no etcdctl"
+                statuses[index].couldNotLook = true
+            }
+        }
+        expect(scene, .degraded, (0, 1, 0), .partial)
+        #expect(scene.health.down == [])
+        #expect(
+            scene.health.wrong.map(\.what) == Array(repeating: "cannot be determined: etcd: no etcdctl", count: count)
+        )
+        // Gates stay closed where quorum is in doubt, and do not call it lost.
+        #expect(scene.health.etcd.refusals.map(\.isOutage) == (count > 1 ? [false] : []))
+    }
+
     @Test("load balancers in containers serve, and a VIP that answers needs no holder among the hosts")
     func balancersOfAllKinds() {
         expect(Scene(balancers: "Cc", through: "ok"), .well, (1, 1, 1), .done)

@@ -142,6 +142,47 @@ struct EtcdAccessShellTests {
         try host.write("/var/lib/etcd/member/snap/db", "data")
     }
 
+    /// A container with an etcdctl of its own, whose process has `file` of the host open.
+    private func contain(holding file: String, flags mode: String = "02100002") throws {
+        try install()
+        try etcdctl("nsenter", "healthy-leader")
+        let peer = "--initial-advertise-peer-urls=https://10.78.0.11:2380"
+        try host.process(4711, "etcd", ["etcd", peer] + flags, environment: ["PATH=/opt/bin:/bin"])
+        try host.write("/proc/4711/root/opt/bin/etcdctl", "", mode: 0o755)
+        try host.write("/var/lib/etcd/member/wal/0.wal", "")
+        try host.write("/elsewhere/member/snap/db", "data")
+        try host.write("/proc/4711/fd/0", "")
+        try host.write("/proc/4711/fdinfo/9", "pos:\t0\nflags:\t\(mode)\n")
+        try FileManager.default.createSymbolicLink(
+            atPath: host.root + "/proc/4711/fd/9",
+            withDestinationPath: host.root + file
+        )
+    }
+
+    @Test(
+        "the installed etcd's own etcdctl is started without crictl",
+        arguments: ["/var/lib/etcd/member/snap/db", "/var/lib/etcd/member/wal/0.wal"]
+    )
+    func withoutCrictl(file: String) async throws {
+        defer { host.remove() }
+        try contain(holding: file)
+        #expect(try await endpoint() == "--endpoints=https://127.0.0.1:2379")
+        #expect(asked.prefix(8) == ["-t", "4711", "-m", "-n", "-r", "-w", "--", "/opt/bin/etcdctl"])
+    }
+
+    @Test(
+        "a pod that only has etcd's flags, or only reads its data, is never entered with the host's privileges",
+        arguments: [("/elsewhere/member/snap/db", "02100002"), ("/var/lib/etcd/member/snap/db", "02100000")]
+    )
+    func impostor(file: String, mode: String) async throws {
+        defer { host.remove() }
+        try contain(holding: file, flags: mode)
+        try host.program("etcdctl", "exit 127")
+        let fact = EtcdStatus(pki: host.root + "/etc/kubernetes/pki")
+        let value = try fact.parse(try await host.run(fact.command))
+        #expect(asked == [] && value.couldNotLook == true)
+    }
+
     private func endpoint() async throws -> String? {
         let fact = EtcdStatus(pki: host.root + "/etc/kubernetes/pki")
         let value = try fact.parse(try await host.run(fact.command))

@@ -75,6 +75,24 @@ struct EtcdMemberGateTests {
         #expect(five.detail == "4 other members are healthy; without master2, 1 more may fail until it is back")
     }
 
+    /// On these hosts, the script finds no etcdctl.
+    private func blind(_ hosts: String...) -> (EngineTrial, SimulatedEtcd) -> Void {
+        { trial, etcd in
+            for host in hosts {
+                trial.hosts[host].responder = { _, script, arguments in
+                    guard script == "\(Script.etcdStatus)" else { return etcd.answer(host, script, arguments) }
+                    return CommandResult(exitCode: 45, output: CapturedBytes([]))
+                }
+            }
+        }
+    }
+
+    @Test("a member that cannot be asked is not taken for dead")
+    func unasked() async throws {
+        let gate = try await replaceable("dead", blind("master2"))
+        #expect(gate.closed?.event.contains("it is not known to be dead") == true)
+    }
+
     @Test("a host that answers with another key is not taken for a lost one")
     func otherKey() async throws {
         let member = HostName("master2")

@@ -54,12 +54,11 @@ package struct SaveEtcdSnapshot: Step {
         if let error = own.errors.first, !withoutQuorum || own.leader != 0 {
             return .blocked(OperatorMessage(.refused, "its etcd is not healthy: \(error)"))
         }
-        let way = own.via == "container" ? "crictl exec etcdctl" : "etcdctl"
         return .change([
             PlannedChange(
                 "snapshot of member \(own.name), about \(byteCount(Int64(clamping: own.databaseBytes))), revision "
                     + "\(own.revision) or later",
-                commands: ["\(way) snapshot save (into a pipe: nothing is stored on the host)"]
+                commands: ["etcdctl snapshot save (into a pipe: nothing is stored on the host)"]
             )
         ])
     }

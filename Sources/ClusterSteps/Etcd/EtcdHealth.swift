@@ -31,6 +31,11 @@ package struct EtcdHealth: Sendable, Hashable {
         statuses.filter { $0.status.answers && $0.status.errors.isEmpty && $0.status.leader != 0 }
     }
 
+    /// Hosts that answer, but on which Rollbook found no way to ask etcd: these members are not known to be down.
+    package var unasked: [(host: HostName, status: EtcdStatus.Value)] {
+        statuses.filter { $0.status.couldNotLook == true }
+    }
+
     package var voters: Int {
         members.isEmpty ? statuses.count : members.count { !$0.isLearner }
     }
@@ -69,9 +74,15 @@ package struct EtcdHealth: Sendable, Hashable {
     /// What makes a snapshot worthless or dangerous now; empty when one can be taken.
     package var refusals: [EtcdProblem] {
         let answering = statuses.filter(\.status.answers)
-        guard !answering.isEmpty else { return [.noAnswer(hosts: statuses.count)] }
         var found: [EtcdProblem] = []
-        if healthy.isEmpty {
+        let isQuorumUnknown =
+            !Quorum.holds(healthy: healthyVoters, of: voters)
+            && Quorum.holds(healthy: healthyVoters + unasked.count, of: voters)
+        if isQuorumUnknown {
+            found.append(.couldNotLook(unasked.map(\.host), why: unasked.first?.status.problem ?? ""))
+        } else if answering.isEmpty {
+            found.append(.noAnswer(hosts: statuses.count))
+        } else if healthy.isEmpty {
             found.append(.noLeader(answering: answering.count, of: statuses.count))
         } else if !Quorum.holds(healthy: healthyVoters, of: voters) {
             found.append(.noQuorum(healthy: healthyVoters, voters: voters))

@@ -4,6 +4,8 @@ import RunEngine
 /// Something that is wrong with an etcd cluster; decisions look at the case, and only output uses the description.
 package enum EtcdProblem: Sendable, Hashable, CustomStringConvertible {
     case noAnswer(hosts: Int)
+    /// Quorum depends on the members of these hosts, which could not be asked; the reason is the first one's.
+    case couldNotLook([HostName], why: String)
     case noLeader(answering: Int, of: Int)
     case noQuorum(healthy: Int, voters: Int)
     /// The cluster id that each host reports.
@@ -31,6 +33,8 @@ package enum EtcdProblem: Sendable, Hashable, CustomStringConvertible {
     package var description: String {
         switch self {
         case .noAnswer(let hosts): "etcd does not answer on any of \(hosts) hosts"
+        case .couldNotLook(let hosts, let why):
+            "whether etcd has quorum cannot be determined on \(hosts.map(\.text).listed): \(why)"
         case .noLeader(let answering, let all): "etcd has no leader (\(answering) of \(all) members answer)"
         case .noQuorum(let healthy, let voters):
             "etcd has no quorum (\(healthy) of \(voters) voters healthy, \(Quorum.needed(voters: voters)) needed)"

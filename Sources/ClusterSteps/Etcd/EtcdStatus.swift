@@ -20,6 +20,8 @@ package struct EtcdStatus: Fact {
     package struct Value: Codable, Sendable, Hashable {
         /// Why this member's etcd cannot be asked, or nil when it answers.
         package var problem: String?
+        /// True where the problem is Rollbook's: it found no way to ask, so etcd may be well. Nil otherwise.
+        package var couldNotLook: Bool?
         package var via = ""
         package var name = ""
         package var dataDirectory = ""
@@ -48,6 +50,9 @@ package struct EtcdStatus: Fact {
         package var answers: Bool { problem == nil }
     }
 
+    /// The script's exit code when there is no etcd process. With any other but 0, it did not get as far as asking.
+    private static let doesNotRun = 44
+
     package var command: RemoteCommand { RemoteCommand(Script.etcdStatus, [pki]) }
 
     package func parse(_ answer: ProbeBatch.Answer) throws -> Value {
@@ -59,6 +64,7 @@ package struct EtcdStatus: Fact {
         }.map(String.init)
         guard answer.exitCode == 0 else {
             value.problem = said ?? "its probe ended with code \(answer.exitCode)"
+            if answer.exitCode != Self.doesNotRun { value.couldNotLook = true }
             return value
         }
         var lines: [Substring: Substring] = [:]

@@ -37,6 +37,9 @@ struct MoveEtcdLeader: Step {
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let own = try await facts.read(EtcdStatus(pki: facts.cluster.paths.pki), on: target.name)
         if atItsTurn, target.cluster.etcdHosts.count > 1 { return .unknown(until: "its turn comes") }
+        if own.couldNotLook == true {
+            return .warning("whether it leads etcd cannot be determined: \(own.problem ?? "")")
+        }
         guard own.answers else { return .noop("its etcd does not answer, so it leads nothing") }
         guard own.isLeader else { return .noop("it is not the leader") }
         guard let next = Self.successor(await .read(facts, except: [target.name]), of: target.name) else {

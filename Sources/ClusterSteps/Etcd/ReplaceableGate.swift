@@ -48,6 +48,11 @@ struct ReplaceableGate: Gate {
         let works =
             own.map { $0.answers && $0.leader != 0 && $0.errors.isEmpty && view.entry?.id == $0.memberID } ?? false
         switch reason {
+        case .dead where own == nil || own?.couldNotLook == true:
+            return closed(
+                "its etcd cannot be asked, so it is not known to be dead: \(own?.problem ?? "no answer")",
+                next: "look again: rollbook facts --only etcd.status"
+            )
         case .dead where works:
             return closed(
                 "its etcd works (revision \(own?.revision ?? 0)); it is not dead",

@@ -83,7 +83,7 @@ struct StartEtcd: Step {
                 throw OperatorMessage(
                     .stepFailed,
                     "etcd was started, but after \(patience.brief): \(lacks)",
-                    next: "look at its log: crictl logs, or journalctl -u etcd"
+                    next: "look at its log: /var/log/pods/kube-system_etcd-*, or journalctl -u etcd"
                 )
             }
             context.progress("waiting: \(lacks)")

@@ -5,8 +5,10 @@
 # by what it works on, never by its name alone. Endpoint, certificates and container are read from that process: its command line,
 # then its environment, or its configuration file, which makes etcd ignore the rest. What the host's shells export has no effect.
 #
-# `etcdctl` is taken from the container where etcd runs in one, else from the host. Streaming `crictl exec`, never `-s`: the sync
-# form drops the output that matters when a member is down (cri-tools 431, and recordings of a kubeadm cluster).
+# `etcdctl` is taken from the container where etcd runs in one, else from the host. It is started in the namespaces of etcd's process,
+# which needs no client of the container runtime. That runs a program of the container with the host's privileges, so it is done only
+# where the process writes this host's database. Any other container is entered with `crictl exec`, which confines it. Never with
+# `-s`: the sync form drops the output that matters when a member is down (cri-tools 431, and recordings of a kubeadm cluster).
 #
 # $1 is the PKI folder of the inventory.
 #
@@ -132,15 +134,46 @@ process() {
         set -- $alone; near=${1-}
         if [ $# -gt 1 ]; then
             echo "$# processes are called etcd, and neither $kubernetes/manifests/etcd.yaml nor etcd.service says which is the cluster's" >&2
-            return 1
+            return 9
         fi
     fi
     [ -n "$near" ] || { echo 'no etcd process' >&2; return 1; }
     printf '%s' "${near#/proc/}"
 }
 running() { (process) >/dev/null 2>&1; [ "$?" != 1 ]; }
+# Whether the process has one of these files open for writing.
+writes_to() {
+    for file; do
+        for descriptor in "/proc/$pid/fd"/*; do
+            [ "$descriptor" -ef "$file" ] || continue
+            ! grep -qs '^flags:.*[12]$' "/proc/$pid/fdinfo/${descriptor##*/}" || return 0
+        done
+    done
+    return 1
+}
+# Whether the process writes the data of the etcd that is installed here. Flags and links can be imitated by any pod; this cannot.
+is_installed_etcd() {
+    [ "$form" != none ] || return 1
+    volumes=
+    [ "$form" != static-pod ] || volumes=$(sed -n "s/^ *path: *[\"']*\(\/[^\"' ]*\).*/\1/p" "$source")
+    for folder in "$data" $volumes; do
+        [ -d "$folder/member" ] || continue
+        # A defragmentation closes the database for a moment, but never the log.
+        ! writes_to "$folder/member/snap/db" "${wal:-$folder/member/wal}"/*.wal || return 0
+    done
+    return 1
+}
+# Sets `inner` to the path of etcdctl in the container of the process.
+find_inner_etcdctl() {
+    command -v nsenter >/dev/null 2>&1 && is_installed_etcd || return 1
+    search=$(printf '%s\n' "$envs" | sed -n 's/^PATH=//p' | tr : ' ')
+    for folder in $search /usr/local/bin /usr/bin /bin; do
+        if [ -x "$root$folder/etcdctl" ]; then inner=$folder/etcdctl; return 0; fi
+    done
+    return 1
+}
 if [ -n "$pki" ]; then
-    pid=$(process) || exit 44
+    pid=$(process) || { [ "$?" = 1 ] || exit 9; exit 44; }
     of "/proc/$pid"; name=$(flag name); [ "$form" != none ] || data=$(flag data-dir)
     ca=$(flag trusted-ca-file); cert=$(flag cert-file); key=$(flag key-file); urls=$(flag listen-client-urls | tr , '\n')
     url=$(printf '%s\n' "$urls" | grep -F '//127.0.0.1:' | head -n 1)
@@ -149,18 +182,20 @@ if [ -n "$pki" ]; then
     for p in "${ca%/*}/healthcheck-client" "$pki/etcd/healthcheck-client" "$pki/apiserver-etcd-client"; do
         if [ -n "$ca" ] && [ -r "$p.crt" ] && [ -r "$p.key" ]; then cert=$p.crt; key=$p.key; break; fi
     done
-    cid=
-    if [ ! "/proc/$pid/root/" -ef / ] && command -v crictl >/dev/null 2>&1; then
+    cid=; inner=
+    if [ ! "/proc/$pid/root/" -ef / ] && ! find_inner_etcdctl && command -v crictl >/dev/null 2>&1; then
         cid=$(sed -n 's/.*kubepods.*[^0-9a-f]\([0-9a-f]\{64\}\).*/\1/p' "/proc/$pid/cgroup" 2>/dev/null | head -n 1)
         [ -n "$cid" ] || cid=$(crictl ps --name '^etcd$' --label io.kubernetes.pod.namespace=kube-system \
             --state running -q 2>/dev/null | head -n 1)
     fi
-    if [ -n "$cid" ]; then via=container; elif command -v etcdctl >/dev/null 2>&1; then via=host
-    else echo "neither a running etcd container nor etcdctl on the host" >&2; exit 45; fi
+    if [ -n "$inner" ] && [ ! -e "$root$cert" ]; then cert=$(flag cert-file); key=$(flag key-file); fi
+    if [ -n "$inner$cid" ]; then via=container; elif command -v etcdctl >/dev/null 2>&1; then via=host
+    else echo "etcd runs, but no etcdctl can be found to ask it: install etcdctl on the host" >&2; exit 45; fi
     LIMIT=5s
     E() {
-        set -- etcdctl --endpoints="$url" --dial-timeout=3s --command-timeout="$LIMIT" \
+        set -- "${inner:-etcdctl}" --endpoints="$url" --dial-timeout=3s --command-timeout="$LIMIT" \
             ${ca:+--cacert="$ca"} ${ca:+--cert="$cert"} ${ca:+--key="$key"} "$@"
-        if [ "$via" = container ]; then crictl exec "$cid" "$@"; else env -i PATH="$PATH" ETCDCTL_API=3 "$@"; fi
+        [ -z "$inner" ] || set -- nsenter -t "$pid" -m -n -r -w -- "$@"
+        if [ -n "$cid" ]; then crictl exec "$cid" "$@"; else env -i PATH="$PATH" ETCDCTL_API=3 "$@"; fi
     }
 fi

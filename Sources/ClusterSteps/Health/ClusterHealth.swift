@@ -137,7 +137,8 @@ package struct ClusterHealth: Sendable {
         guard observations.contains(where: { $0.failure == nil }) else { return [] }
         var found: [String] = []
         let away = observations.count { $0.failure != nil && HostObservation.runsEtcd($0.host, in: cluster) }
-        if !etcd.hasQuorum(outOfSight: away) {
+        let mayHaveQuorum = Quorum.holds(healthy: etcd.healthyVoters + etcd.unasked.count, of: etcd.voters)
+        if !mayHaveQuorum, !etcd.hasQuorum(outOfSight: away + etcd.unasked.count) {
             found.append(
                 "etcd has no quorum (\(etcd.healthyVoters) of \(etcd.voters) members healthy, "
                     + "\(Quorum.needed(voters: etcd.voters)) needed)"

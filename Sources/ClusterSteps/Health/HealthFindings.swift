@@ -30,6 +30,7 @@ struct HealthFindings {
         }
         // What members say of each other; what is of one host is told there.
         for problem in etcd.refusals + etcd.degradations where !problem.isOutage && problem.unhealthyHost == nil {
+            if case .couldNotLook = problem { continue }
             note(nil, problem.description)
         }
         for member in etcd.members where member.isLearner {
@@ -38,7 +39,9 @@ struct HealthFindings {
     }
 
     private mutating func judge(_ status: EtcdStatus.Value, on host: HostName) {
-        if let problem = status.problem ?? status.errors.first {
+        if status.couldNotLook == true {
+            note(host, "cannot be determined: etcd: \(status.problem ?? "no reason is known")")
+        } else if let problem = status.problem ?? status.errors.first {
             add(host, "etcd: \(problem)")
         } else if status.leader == 0 {
             add(host, "etcd: it knows no leader")

@@ -60,6 +60,7 @@ package struct HostObservation: Sendable, Hashable {
             do { etcd = try await facts.read(EtcdStatus(pki: cluster.paths.pki), on: host.name) } catch {
                 etcd = EtcdStatus.Value()
                 etcd?.problem = error.message.event
+                etcd?.couldNotLook = true
             }
         }
         if host.has(.master) {

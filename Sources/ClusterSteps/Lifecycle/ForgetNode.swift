@@ -18,6 +18,7 @@ struct ForgetNode: RepeatableStep {
         }
         let found = try await Membership(of: host, UnboundFacts(facts))
         guard found.api.master != known else { throw OperatorMessage.refusal("\(host) is the only master") }
+        try found.requireListOfMembers()
         if found.member != nil, let obstacle = found.obstacle { throw obstacle }
         var isGone = !found.isAlive
         if let known, !target.without.contains(known.name) {

@@ -24,6 +24,16 @@ struct Membership {
         }
     }
 
+    /// Refuses where no other member told the list of members: `member` is then nil whether the host is one or not.
+    func requireListOfMembers() throws {
+        guard let etcd, etcd.members.isEmpty else { return }
+        let reason = (etcd.degradations + etcd.refusals).first?.description ?? "no member lists the others"
+        throw OperatorMessage.refusal(
+            "whether it is a member of etcd cannot be determined: \(reason)",
+            next: "rollbook health"
+        )
+    }
+
     /// How many more members may fail while this one is not a voter.
     var margin: String? {
         etcd.map { health in
@@ -43,6 +53,12 @@ struct Membership {
         }
         if let member, healthy.contains(member.id) {
             return .refusal("its etcd member runs on another host of the inventory", next: "rollbook health")
+        }
+        if let (host, status) = etcd.unasked.first {
+            return .refusal(
+                "the etcd member on \(host) cannot be asked: \(status.problem ?? "")",
+                next: "rollbook health"
+            )
         }
         return etcd.members.first { $0 != member && ($0.isLearner || !healthy.contains($0.id)) }.map {
             .refusal(

@@ -91,6 +91,11 @@ struct OpenRestore: Step {
                     "- etcd works now (\(health.healthy.count) of \(health.voters) voters healthy): this replaces it"
                 )
             }
+        } else if let (host, status) = health.unasked.first {
+            lines.append(
+                "- etcd on \(host) cannot be asked, and may work (\(status.problem ?? "")): "
+                    + "everything written since the backup is lost, and cannot be counted"
+            )
         } else {
             lines.append("- no etcd answers: everything written since the backup is lost, and cannot be counted")
         }

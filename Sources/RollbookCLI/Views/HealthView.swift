@@ -26,6 +26,8 @@ struct HealthView {
         case .unknown: return "\(name): nothing is known, no host answers"
         case .down: return "\(name) does not work: \(health.outages.joined(separator: "; "))"
         case .well: return "\(name) is well and can lose \(losses)"
+        case .degraded where !health.etcd.unasked.isEmpty:
+            return "\(name) works; what it can lose cannot be determined"
         case .degraded: return "\(name) works and can lose \(losses)"
         }
     }
@@ -46,12 +48,9 @@ struct HealthView {
         guard health.verdict != .unknown else { return [] }
         let etcd = health.etcd
         let leader = etcd.leaderHost.map { ", leader \($0), revision \(etcd.highestRevision)" } ?? ""
-        var rows = [
-            (
-                "etcd",
-                "\(etcd.healthyVoters) of \(etcd.voters) members healthy, \(Quorum.needed(voters: etcd.voters)) needed\(leader)"
-            )
-        ]
+        let unasked = etcd.unasked.isEmpty ? "" : ", \(etcd.unasked.count) could not be asked"
+        let healthy = "\(etcd.healthyVoters) of \(etcd.voters) members healthy\(unasked)"
+        var rows = [("etcd", "\(healthy), \(Quorum.needed(voters: etcd.voters)) needed\(leader)")]
         if let fullest = members.max(by: { $0.1.quotaPercent < $1.1.quotaPercent }) {
             rows.append(("database", "\(fullest.1.text) (\(fullest.0), the fullest)"))
             rows.append(("", growth(near: fullest)))

@@ -142,7 +142,6 @@ struct UpgradeHostTree {
             "case \"$*\" in *healthz*) printf ok; exit ;; esac\n[ ! -e @/state/no-key ] || { echo 'curl: (22) 404' >&2; exit 22; }\n"
                 + "while [ \"$1\" != -o ]; do shift; done; echo '-----BEGIN PGP PUBLIC KEY BLOCK-----' >\"$2\""
         )
-        try program("sleep", "exit 0")
         try program("kubelet", "echo Kubernetes v$(cut -d- -f1 @/state/packages/kubelet)")
         try program("journalctl", "echo 'E1121 run.go:74] \"command failed\" err=\"unknown flag\"'")
         try changing(
@@ -164,15 +163,17 @@ struct UpgradeHostTree {
     }
 
     private func makeKubernetes() throws {
+        // While a script waits, the kubelet starts a process for each manifest, with mounts from the folder of its pod.
         try program(
-            "crictl",
+            "sleep",
             """
-            c=; for a; do case $a in component=*) c=${a#*=} ;; esac; done
-            case $1 in
-            ps) echo 0123456789ab ;;
-            pods) [ -e "@/etc/kubernetes/manifests/$c.yaml" ] || exit 0; h=$(sha256sum <"@/etc/kubernetes/manifests/$c.yaml" | cut -c1-32)
-                printf '    "io.kubernetes.pod.name": "%s-master1",\\n    "kubernetes.io/config.hash": "%s",\\n' "$c" "$h" ;;
-            esac
+            PATH=/usr/bin; p=9000
+            for c in etcd kube-apiserver kube-controller-manager kube-scheduler; do
+                p=$((p + 1)); rm -rf "@/proc/$p"; m=@/etc/kubernetes/manifests/$c.yaml
+                [ -e "$m" ] && [ ! -e "@/state/dead-$c" ] || continue
+                mkdir -p "@/proc/$p"; printf '%.15s\\n' "$c" >"@/proc/$p/comm"; printf '%s\\0' "$c" --data-dir=/ >"@/proc/$p/cmdline"
+                [ -e "@/state/host-$c" ] || echo "1 2 8:1 /var/lib/kubelet/pods/$(sha256sum <"$m" | cut -c1-32)/containers/$c/0 /dev/termination-log" >"@/proc/$p/mountinfo"
+            done
             """
         )
         try program(
@@ -182,9 +183,10 @@ struct UpgradeHostTree {
             case "$*" in *https://10.0.0.12*) echo 'The connection to the server was refused' >&2; exit 1 ;; esac
             case "$*" in
             *configmap*) printf 'apiVersion: kubeadm.k8s.io/v1beta4\\nkubernetesVersion: %s\\n' "$(cat @/state/configmap)" ;;
-            *' pod '*)
-                for a; do case $a in *-master1) c=${a%-master1} ;; esac; done
-                if [ -e @/state/stale ]; then rm @/state/stale; echo 00; else sha256sum <"@/etc/kubernetes/manifests/$c.yaml" | cut -c1-32; fi ;;
+            *' pods '*)
+                for a; do case $a in component=*) c=${a#*=} ;; esac; done
+                printf '%s ' 0123456789abcdef0123456789abcdef
+                if [ -e @/state/stale ] || [ -e "@/state/no-pod-$c" ]; then rm -f @/state/stale; echo 00; else sha256sum <"@/etc/kubernetes/manifests/$c.yaml" | cut -c1-32; fi ;;
             esac
             """
         )
@@ -268,6 +270,7 @@ struct UpgradeHostTree {
                 replacing: [
                     ("PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "PATH=\(root)/bin"),
                     ("\"/etc/", "\"\(root)/etc/"), ("\"/proc/", "\"\(root)/proc/"),
+                    (" /proc/[0-9]", " \(root)/proc/[0-9]"),
                     ("\"/var/lib/kubelet/", "\"\(root)/var/lib/kubelet/"),
                 ]
             ),

@@ -134,23 +134,22 @@ struct UpgradeKubeadmShellTests {
         try host.tree.write("/state/stale", "")
         try await host.do(host.upgrade("1.32.13"))
         #expect(!host.exists("/state/stale") && isWhole(host))
-        try host.program("crictl", "exit 0")
+        try host.tree.write("/state/dead-etcd", "")
+        try await host.do(RemoteCommand("sleep 1"))
         let failed = await #expect(throws: UpgradeHostTree.Failed.self) { try await host.do(host.upgrade("1.32.13")) }
         #expect(failed?.text.contains("have not settled within 5 min: etcd does not run") == true)
     }
 
-    @Test("etcd beside the container runtime is no pod to wait for; a runtime that does not answer does not say so")
+    @Test("etcd beside the container runtime is no pod to wait for; one in a pod that the API lacks is")
     func processOfTheHost() async throws {
         let host = try await prepared()
         defer { host.remove() }
         try host.tree.write("/state/dies", "3")
         await #expect(throws: (any Error).self) { try await host.do(host.upgrade("1.32.13")) }
-        try host.program("pgrep", "[ \"$*\" = '-x etcd' ]")
-        let crictl = host.text("/bin/crictl.text")
-        try host.program("crictl", "exit 1")
+        try host.tree.write("/state/no-pod-etcd", "")
         let failed = await #expect(throws: UpgradeHostTree.Failed.self) { try await host.do(host.upgrade("1.32.13")) }
-        #expect(failed?.text.contains("have not settled within 5 min: etcd does not run") == true)
-        try host.program("crictl", "case \"$*\" in *component=etcd*) exit 0 ;; esac\n" + crictl)
+        #expect(failed?.text.contains("have not settled within 5 min: the API still has another etcd") == true)
+        try host.tree.write("/state/host-etcd", "")
         try await host.do(host.upgrade("1.32.13"))
     }
 

@@ -10,9 +10,9 @@ enum UpgradeDrill {
     static let balancers = ["lb1", "lb2"]
     static let inputs = inputs(to: new)
 
-    /// The lab has no CoreDNS, and its hosts are containers; kubeadm says so.
+    /// The real lab's hosts are containers, and the stand-ins have no CoreDNS; kubeadm says so.
     static func inputs(to version: String) -> [String] {
-        let ignored = "CoreDNSUnsupportedPlugins,CoreDNSMigration" + (Lab.isReal ? ",SystemVerification" : "")
+        let ignored = Lab.isReal ? "SystemVerification" : "CoreDNSUnsupportedPlugins,CoreDNSMigration"
         return ["--set", "version=\(version)", "--set", "ignorePreflightErrors=\(ignored)"]
     }
 

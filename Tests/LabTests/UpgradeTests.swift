@@ -13,7 +13,7 @@ extension LabSuite {
         @Test(
             "what would break the skew rules is refused before anything is changed",
             arguments: [
-                ("1.33.1", "one minor"), ("1.30.9", "downgrade"),
+                (Lab.minor(2) + ".1", "one minor"), (Lab.minor(-1) + ".9", "downgrade"),
             ]
         )
         func refused(version: String, reason: String) async throws {

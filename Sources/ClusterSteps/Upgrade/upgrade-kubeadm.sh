@@ -6,6 +6,7 @@
 # shellcheck disable=SC2012 # these file names have no special characters
 . Upgrade/kubeadm-files.sh
 . Etcd/etcd-data-folder.sh
+. Kubernetes/static-pod.sh
 
 version=$2; role=$3; data=$4; servers=$5; run=$6; shift 6
 fail() { printf '%s\n' "$1" >&2; exit 1; }
@@ -50,24 +51,26 @@ if [ "$role" = master ]; then
         grep -q "image:.*$c:v$version\$" "$manifests/$c.yaml" && again=yes
     done
 fi
+# The hash of a static pod is also its uid, and so the name of the kubelet's folder from which its containers have mounts.
+pod_hashes() {
+    for p; do sed -n 's|.*/pods/\([0-9a-f]\{32\}\)/containers/.*|\1|p' "/proc/$p/mountinfo" 2>/dev/null; done | sort -u
+}
 settled() {
     for c in $pods; do
-        # etcd as a process of the host, beside the container runtime, is no pod of it; what is asked of it comes after.
-        if [ "$c" = etcd ] && any=$(crictl pods -q --namespace kube-system --label component=etcd 2>/dev/null) &&
-            [ -z "$any" ] && pgrep -x etcd >/dev/null; then continue; fi
-        pod=$(crictl pods --namespace kube-system --label "component=$c" --state ready -o json 2>/dev/null)
-        said() { printf '%s\n' "$pod" | sed -n "s|.*\"$1\": \"\([^\"]*\)\".*|\1|p"; }
-        hash=$(said kubernetes.io/config.hash)
-        case $hash in '') lacks="$c does not run"; return 1 ;; *[!0-9a-f]*) lacks="$c runs twice"; return 1 ;; esac
-        name=$(said io.kubernetes.pod.name)
-        [ -n "$(crictl ps -q --state running --label "io.kubernetes.pod.name=$name" 2>/dev/null)" ] ||
-            { lacks="$c has no running container"; return 1; }
-        has=$(api pod "$name" -o 'jsonpath={.metadata.annotations.kubernetes\.io/config\.hash}') ||
-            { lacks="no API server knows $name"; return 1; }
-        [ "$has" = "$hash" ] || { lacks="the API still has another $name than the one that runs"; return 1; }
+        running=$(processes "$c")
+        [ -n "$running" ] || { lacks="$c does not run"; return 1; }
+        # shellcheck disable=SC2086 # a list of processes
+        hash=$(pod_hashes $running)
+        case $hash in
+        '') continue ;; # a process of the host, beside the container runtime: no API server has a pod for it
+        *[!0-9a-f]*) lacks="$c runs twice"; return 1 ;;
+        esac
+        has=$(api pods -l "component=$c" -o 'jsonpath={.items[*].metadata.annotations.kubernetes\.io/config\.hash}') ||
+            { lacks="no API server lists the pods of $c"; return 1; }
+        case " $has " in *" $hash "*) ;; *) lacks="the API still has another $c than the one that runs"; return 1 ;; esac
     done
 }
-if [ "$role" = master ] && [ -n "$again" ] && command -v crictl >/dev/null 2>&1; then
+if [ "$role" = master ] && [ -n "$again" ]; then
     i=0; good=0; while [ "$good" -lt 2 ]; do
         if settled; then good=$((good + 1)); else good=0; say "waits for static pods to settle: $lacks"; fi
         i=$((i + 1)); [ "$i" -lt 60 ] || fail "the static pods have not settled within 5 min: $lacks"

@@ -25,6 +25,14 @@ inputs:
     type: string
     default: registry.k8s.io
     summary: where the Kubernetes images come from
+  etcdImageTag:
+    type: string
+    default: ""
+    summary: the tag of etcd's image, if not kubeadm's default; it stays pinned in upgrades
+  corednsImageTag:
+    type: string
+    default: ""
+    summary: the same for CoreDNS
   kubelet:
     type: string
     default: ""
@@ -46,6 +54,8 @@ stages:
           version: "${inputs.version}"
           repository: "${inputs.repository}"
           registry: "${inputs.registry}"
+          etcdImageTag: "${inputs.etcdImageTag}"
+          corednsImageTag: "${inputs.corednsImageTag}"
           endpoint: "${inputs.endpoint}"
           network: "${inputs.network}"
 
@@ -64,6 +74,8 @@ stages:
         with:
           version: "${inputs.version}"
           registry: "${inputs.registry}"
+          etcdImageTag: "${inputs.etcdImageTag}"
+          corednsImageTag: "${inputs.corednsImageTag}"
           endpoint: "${inputs.endpoint}"
           kubelet: "${inputs.kubelet}"
           skipPhases: "${inputs.skipPhases}"

@@ -193,6 +193,7 @@ package enum StepCatalogue {
             RebootNeed(),
             RootAccess(),
             RotationState(paths),
+            RuntimeClients(),
             ServiceState("kubelet"),
             SignedCertificates(command: paths.command(Script.signedCertificates)),
             StaticPods(api),

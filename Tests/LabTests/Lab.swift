@@ -17,6 +17,15 @@ struct Lab: Sendable {
     static let versions = (ProcessInfo.processInfo.environment["ROLLBOOK_LAB_VERSIONS"] ?? "1.31.14 1.32.13")
         .split(separator: " ").map(String.init)
 
+    /// The inputs of `cluster-create` that name the images which the lab's registry has.
+    static let imageTags = [("etcdImageTag", "ROLLBOOK_LAB_ETCD_TAG"), ("corednsImageTag", "ROLLBOOK_LAB_COREDNS_TAG")]
+        .compactMap { input, name in ProcessInfo.processInfo.environment[name].map { "\(input)=\($0)" } }
+
+    /// The installed minor version with a distance, as `1.31`.
+    static func minor(_ distance: Int = 0) -> String {
+        "1.\((versions[0].split(separator: ".").dropFirst().first.flatMap { Int($0) } ?? 0) + distance)"
+    }
+
     /// The lab's own tool, `Tests/Lab/lab`.
     let tool: String
     let state: String

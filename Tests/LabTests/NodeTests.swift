@@ -20,8 +20,10 @@ extension LabSuite {
             return [
                 "cluster-create", "version=\(Lab.versions[0])", "network=\(lab.scene("network.yaml"))", lenient,
                 "kubelet=kubelet.yaml",
-                "repository=http://packages.lab/core:/stable:/v1.31/deb/", "skipPhases=addon/coredns,addon/kube-proxy",
-            ]
+                "repository=http://packages.lab/core:/stable:/v\(Lab.minor())/deb/",
+                // kube-proxy needs a configuration of its own inside containers, and CoreDNS needs kube-proxy.
+                "skipPhases=addon/coredns,addon/kube-proxy",
+            ] + Lab.imageTags
         }
 
         @Test("a running cluster is never created again, and a living master is not replaced")

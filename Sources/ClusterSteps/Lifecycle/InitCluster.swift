@@ -12,6 +12,8 @@ struct InitCluster: RepeatableStep {
 
     @Parameter("of Kubernetes") var version: KubernetesVersion
     @Parameter("where images come from") var registry = "registry.k8s.io"
+    @Parameter("the tag of a new cluster's etcd image, if not kubeadm's default") var etcdImageTag = ""
+    @Parameter("the same for CoreDNS") var corednsImageTag = ""
     @Parameter("the name of the API (default: api.CLUSTER.internal)") var endpoint = ""
     @Parameter("a file of the controller with keys of the KubeletConfiguration") var kubelet = ""
     @Parameter("phases of kubeadm init to leave out, such as addon/kube-proxy") var skipPhases: [String] = []
@@ -24,14 +26,20 @@ struct InitCluster: RepeatableStep {
         at location: SourceLocation,
         _ views: StepServices
     ) throws -> [String: JSONValue] {
-        try views.embedding(["kubelet"], in: parameters, at: location)
+        try KubeadmImages.requireTags(in: parameters)
+        return try views.embedding(["kubelet"], in: parameters, at: location)
     }
 
     private func configuration(_ target: StepTarget, cgroupDriver: String) throws -> String {
         try KubeadmDocuments(host: target.requiredHost, cluster: target.cluster, version: version)
             .initial(
                 endpoint: target.cluster.endpoint(endpoint),
-                registry: registry,
+                images: KubeadmImages(
+                    version: version,
+                    registry: registry,
+                    etcdTag: etcdImageTag,
+                    dnsTag: corednsImageTag
+                ),
                 cgroupDriver: cgroupDriver,
                 kubelet: kubeletText ?? ""
             )

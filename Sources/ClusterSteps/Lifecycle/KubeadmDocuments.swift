@@ -10,7 +10,11 @@ struct KubeadmDocuments {
     let cluster: Cluster
     let version: KubernetesVersion
 
-    private var apiVersion: String { "apiVersion: kubeadm.k8s.io/\(version.minor >= 31 ? "v1beta4" : "v1beta3")" }
+    static func apiVersion(for version: KubernetesVersion) -> String {
+        "apiVersion: kubeadm.k8s.io/\(version.minor >= 31 ? "v1beta4" : "v1beta3")"
+    }
+
+    private var apiVersion: String { Self.apiVersion(for: version) }
     private var localEndpoint: String {
         "localAPIEndpoint: { advertiseAddress: \"\(host.clusterAddress)\", bindPort: \(cluster.apiPort) }"
     }
@@ -24,11 +28,12 @@ struct KubeadmDocuments {
     }
 
     /// `kubelet` has further keys of the KubeletConfiguration.
-    func initial(endpoint: String, registry: String, cgroupDriver: String, kubelet: String) -> String {
+    func initial(endpoint: String, images: KubeadmImages, cgroupDriver: String, kubelet: String) -> String {
         var own = BlockYAML(kubelet.lines.filter { $0 != "---" })
         own.set("apiVersion", to: "kubelet.config.k8s.io/v1beta1")
         own.set("kind", to: "KubeletConfiguration")
         own.set("cgroupDriver", to: cgroupDriver)
+        let etcd = ["dataDir: \(BlockYAML.quoted(cluster.paths.etcdData))"] + images.etcd.fields
         return """
             \(apiVersion)
             kind: InitConfiguration
@@ -40,10 +45,11 @@ struct KubeadmDocuments {
             clusterName: "\(cluster.id)"
             kubernetesVersion: \(version.tag)
             controlPlaneEndpoint: "\(endpoint.withPort(cluster.loadBalancerPort))"
-            imageRepository: \(BlockYAML.quoted(registry))
+            imageRepository: \(BlockYAML.quoted(images.registry))
             certificatesDir: \(BlockYAML.quoted(cluster.paths.pki))
             apiServer: { certSANs: ["\(cluster.vip ?? endpoint)"] }
-            etcd: { local: { dataDir: \(BlockYAML.quoted(cluster.paths.etcdData)) } }
+            etcd: { local: { \(etcd.listed) } }
+            dns: { \(images.dns.fields.listed) }
             networking: { podSubnet: "\(cluster.podRange)", serviceSubnet: "\(cluster.networks.services ?? "10.96.0.0/12")" }
             ---
             \(own.text)

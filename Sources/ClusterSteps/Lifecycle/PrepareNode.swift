@@ -11,6 +11,8 @@ struct PrepareNode: RepeatableStep {
     @Parameter("address of the package repository (default: the host's, a master's, or the official one)")
     var repository = ""
     @Parameter("where the images of a new cluster come from") var registry = "registry.k8s.io"
+    @Parameter("the tag of a new cluster's etcd image, if not kubeadm's default") var etcdImageTag = ""
+    @Parameter("the same for CoreDNS") var corednsImageTag = ""
     @Parameter("the name of a new cluster's API") var endpoint = ""
     @Parameter("a manifest on the controller whose images the host must be able to pull") var network = ""
     /// Filled in when the plan is made.
@@ -28,6 +30,7 @@ struct PrepareNode: RepeatableStep {
         at location: SourceLocation,
         _ views: StepServices
     ) throws -> [String: JSONValue] {
+        try KubeadmImages.requireTags(in: parameters)
         let manifest = try views.embedding(["network"], in: parameters, at: location)["networkText"]?.stringValue ?? ""
         let images = manifest.lines.filter { $0.contains("image: ") }.compactMap { BlockYAML([$0])["image"] }.filter {
             !$0.isEmpty
@@ -40,18 +43,19 @@ struct PrepareNode: RepeatableStep {
             + (Self.checks + Self.fixes).flatMap { $0.init().facts(on: target) }
     }
 
-    private func wanted(
-        _ facts: any FactReader
-    ) async throws -> (version: KubernetesVersion, registry: String, endpoint: String) {
-        if let version { return (version, registry, try facts.cluster.endpoint(endpoint)) }
-        let known = BlockYAML(try await ConfigMapText.kubeadm(.chosen(facts)).read(facts))
-        guard let version = known["kubernetesVersion"].flatMap({ KubernetesVersion($0) }) else {
-            throw OperatorMessage.refusal("kubeadm-config has no version")
+    private func wanted(_ facts: any FactReader) async throws -> (images: KubeadmImages, endpoint: String) {
+        if let version {
+            let images = KubeadmImages(
+                version: version,
+                registry: registry,
+                etcdTag: etcdImageTag,
+                dnsTag: corednsImageTag
+            )
+            return (images, try facts.cluster.endpoint(endpoint))
         }
-        return (
-            version, known["imageRepository"] ?? registry,
-            EtcdSurvivors.host(ofURL: known["controlPlaneEndpoint"] ?? "")
-        )
+        let known = BlockYAML(try await ConfigMapText.kubeadm(.chosen(facts)).read(facts))
+        let endpoint = EtcdSurvivors.host(ofURL: known["controlPlaneEndpoint"] ?? "")
+        return (try KubeadmImages(known, registry: registry), endpoint)
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
@@ -63,6 +67,7 @@ struct PrepareNode: RepeatableStep {
                 next: "set its clusterAddress in the inventory"
             )
         }
+        try await facts.requireRuntimeClient(on: host.name)
         var changes: [PlannedChange] = []
         for check in try Self.checks.map({ $0.init() })
             + Self.fixes.map({ try $0.init(parameters: ["fix": .bool(true)]) })
@@ -73,7 +78,7 @@ struct PrepareNode: RepeatableStep {
             default: break
             }
         }
-        let wanted = try await wanted(facts)
+        let wanted = try await wanted(facts).images
         return .change(
             changes + [
                 PlannedChange(
@@ -101,11 +106,11 @@ struct PrepareNode: RepeatableStep {
             }
             try await context.output(of: fix, deadline: .minutes(5))
         }
-        try await installPackages(wanted.version, context)
+        try await installPackages(wanted.images.version, context)
         context.progress("sets up the runtime, and pulls images")
         let address = cluster.vip ?? (cluster.hosts(in: .loadBalancer) + cluster.hosts(in: .master))[0].clusterAddress
         let arguments = [
-            wanted.version.tag, wanted.registry, host.role.rawValue,
+            wanted.images.configuration, host.role.rawValue,
             IPAddress(wanted.endpoint) == nil ? wanted.endpoint : "", address,
         ]
         try await context.guarded(RemoteCommand(Script.prepareNode, arguments + (images ?? [])), deadline: .minutes(30))

@@ -25,15 +25,17 @@ struct ResetNode: RepeatableStep {
                 next: "check its address in the inventory"
             )
         }
+        try await facts.requireRuntimeClient(on: target.name)
         return .change([
             PlannedChange(
-                "delete its containers, certificates, kubeconfigs and network setup; etcd's data is renamed, and local volumes stay"
+                "stop its containers, and delete its certificates, kubeconfigs and network setup; etcd's data is renamed, and local volumes stay"
             )
         ])
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
         let left = try await Membership(of: context.target.name.text, context.facts)
+        try left.requireListOfMembers()
         guard left.node == nil, left.member == nil else {
             throw OperatorMessage.refusal("it is still part of the cluster", next: "put node.forget before this step")
         }

@@ -1,7 +1,9 @@
 # Starts a pausing pod on every node, once those of an earlier attempt are gone.
 . Kubernetes/kubectl.sh
+. Lifecycle/runtime-client.sh
 [ -n "$(K -n kube-system get daemonset rollbook-network --ignore-not-found -o name)" ] || K -n kube-system delete pods -l app=rollbook-network || exit
-image=$(crictl images | awk '$1 ~ /\/pause$/ { print $1 ":" $2; exit }')
+image=$(list_images | grep /pause: | head -n 1)
+[ -n "$image" ] || { echo 'the container runtime has no pause image' >&2; exit 1; }
 K apply -f - <<TEXT
 apiVersion: apps/v1
 kind: DaemonSet

@@ -1,12 +1,13 @@
-# $1 version, $2 registry, $3 role, $4 the API's name, $5 its address, then more images. Source: kubernetes.io "Container runtimes".
+# $1 a ClusterConfiguration, $2 role, $3 the API's name, $4 its address, then more images. Source: kubernetes.io "Container runtimes".
 #
 # Packages of containerd come with CRI turned off, or without systemd's cgroups. A configuration that an operator has changed stays.
 . General/shell-basics.sh
 . Packages/package-manager.sh
-images=$(kubeadm config images list --kubernetes-version "$1" --image-repository "$2") || exit 1
-[ "$3" = master ] || images=$(printf '%s\n' "$images" | grep -E '/(pause|kube-proxy|coredns):')
-[ -z "$4" ] || getent hosts "$4" >/dev/null || printf '\n%s %s\n' "$5" "$4" >>/etc/hosts
-shift 5
+. Lifecycle/runtime-client.sh
+images=$(printf '%s\n' "$1" | kubeadm config images list --config /dev/stdin) || exit 1
+[ "$2" = master ] || images=$(printf '%s\n' "$images" | grep -E '/(pause|kube-proxy|coredns):')
+[ -z "$3" ] || getent hosts "$3" >/dev/null || printf '\n%s %s\n' "$4" "$3" >>/etc/hosts
+shift 4
 # dnf's repository file excludes them instead.
 [ "$pm" = dnf ] || hold kubeadm kubelet kubectl || fail 'the packages cannot be held'
 config=/etc/containerd/config.toml
@@ -27,7 +28,7 @@ if [ ! -S /run/crio/crio.sock ] && [ ! -S /run/cri-dockerd.sock ]; then
   [ -e /etc/crictl.yaml ] || echo 'runtime-endpoint: unix:///run/containerd/containerd.sock' >/etc/crictl.yaml
   systemctl enable -q --now containerd || exit 1
 fi
-within 30 crictl info >/dev/null 2>&1 || fail 'the container runtime does not answer: crictl info'
+within 30 runtime_answers || fail 'the container runtime does not answer, or its CRI is off: journalctl -u containerd -u crio'
 for image in $images "$@"; do
-  crictl inspecti -q "$image" >/dev/null 2>&1 || said=$(crictl pull "$image" 2>&1) || fail "cannot pull $image: ${said##*desc = }"
+  said=$(pull_image "$image" 2>&1) || fail "cannot pull $image: ${said##*desc = }"
 done

@@ -3,11 +3,11 @@
 # Volumes are mounted below the kubelet's folder, so nothing there is deleted while anything is mounted.
 . General/shell-basics.sh
 . Etcd/etcd-data-folder.sh
+. Lifecycle/runtime-client.sh
 kubelet=$(readlink -m /var/lib/kubelet)
 mounts() { all=$(findmnt -ln -o TARGET) && printf '%s\n' "$all" | grep "^$kubelet/" | sort -r; }
-has_no_pods() { timeout 120 crictl -t 60s rmp -fa >/dev/null 2>&1; left=$(crictl pods -q --state ready) && [ -z "$left" ]; }
 systemctl disable -q --now kubelet || exit 1
-within 120 has_no_pods || fail 'its containers do not stop: crictl pods'
+within 120 stop_pods || fail 'its containers do not stop, or the container runtime does not answer'
 mounts | while IFS= read -r place; do timeout 30 umount "$place"; done
 mounted=$(mounts) || fail 'findmnt cannot list the mounts; nothing was deleted'
 [ -z "$mounted" ] || fail "$(mounts | head -n 1) is still mounted; nothing was deleted"

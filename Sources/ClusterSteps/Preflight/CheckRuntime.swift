@@ -30,6 +30,12 @@ struct CheckRuntime: PreflightCheck {
             return state.hasKubelet ? .fail(finding, remedy: remedy) : .warn("\(finding), and no kubelet is here yet")
         case .one(let socket): used = socket
         }
+        if used.lacksCRI == true {
+            return .fail(
+                "containerd runs at \(used.path), but its CRI plugin is disabled or did not load",
+                remedy: "look at disabled_plugins in /etc/containerd/config.toml, and at journalctl -u containerd"
+            )
+        }
         if let complaint = used.complaint {
             let isDisabled = complaint.contains("unknown service runtime.v1")
             return .fail(

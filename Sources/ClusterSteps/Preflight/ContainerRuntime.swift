@@ -36,10 +36,12 @@ struct ContainerRuntime: Fact {
     struct Socket: Codable, Sendable, Hashable {
         let path: String
         let kind: Kind
-        /// There is a crictl, and it asked.
+        /// There is a client for it, crictl or containerd's ctr, and that asked.
         let wasAsked: Bool
-        /// What crictl says when it gets no answer.
+        /// What the client says when it gets no answer.
         let complaint: String?
+        /// True where containerd runs, but its CRI plugin is disabled or did not load; else nil.
+        var lacksCRI: Bool?
         let version: ProgramVersion?
         /// `systemd` or `cgroupfs`; nil when the runtime does not say.
         let driver: String?
@@ -99,6 +101,7 @@ struct ContainerRuntime: Fact {
                 kind: kind,
                 wasAsked: row != nil,
                 complaint: isSilent ? (said.isEmpty ? "no answer within 2 s" : Self.message(said)) : nil,
+                lacksCRI: row?[1] == "without-cri" ? true : nil,
                 version: (isSilent ? nil : ProgramVersion(in: said)) ?? versions[kind].flatMap { $0 },
                 driver: drivers[kind].flatMap { $0 }
             )

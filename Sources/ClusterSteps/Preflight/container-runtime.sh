@@ -21,6 +21,17 @@ set -- $sockets
         echo "$s silent $(echo "$said" | tail -n 1)"
     fi
 done
+# Without crictl, containerd's own client tells whether its CRI plugin has loaded.
+s=/run/containerd/containerd.sock
+if ! command -v crictl >/dev/null && [ -S "$s" ] && command -v ctr >/dev/null; then
+    if ! said=$(timeout 3 ctr --address "$s" --connect-timeout 2s plugins list 2>&1); then
+        echo "$s silent $(echo "$said" | tail -n 1)"
+    elif echo "$said" | grep -Eq '^io\.containerd\.grpc\.v1 +cri .* ok *$'; then
+        echo "$s answers"
+    else
+        echo "$s without-cri"
+    fi
+fi
 echo '[units]'
 timeout 1 systemctl show kubelet.service containerd.service crio.service cri-docker.service \
     -p Id,LoadState,ActiveState,UnitFileState 2>/dev/null | awk 'BEGIN { RS = "" } { gsub(/\n/, " "); print }'

@@ -1,0 +1,71 @@
+import ClusterModel
+import RunEngine
+
+/// What decides which images a cluster runs. Where tags are pinned, a registry need not have kubeadm's default ones.
+struct KubeadmImages {
+    /// Where one image differs from kubeadm's default; both parts are empty where it does not.
+    struct Pin {
+        var repository = ""
+        var tag = ""
+
+        /// As fields of a mapping in flow style.
+        var fields: [String] {
+            [("imageRepository", repository), ("imageTag", tag)].filter { !$1.isEmpty }.map {
+                "\($0): \(BlockYAML.quoted($1))"
+            }
+        }
+    }
+
+    let version: KubernetesVersion
+    let registry: String
+    let etcd: Pin
+    let dns: Pin
+
+    /// Of a new cluster; an empty tag is kubeadm's default.
+    init(version: KubernetesVersion, registry: String, etcdTag: String, dnsTag: String) {
+        self.version = version
+        self.registry = registry
+        etcd = Pin(tag: etcdTag)
+        dns = Pin(tag: dnsTag)
+    }
+
+    /// Of a running cluster, from its ClusterConfiguration; `registry` counts if that names none.
+    init(_ known: BlockYAML, registry: String) throws {
+        guard let version = known["kubernetesVersion"].flatMap({ KubernetesVersion($0) }) else {
+            throw OperatorMessage.refusal("kubeadm-config has no version")
+        }
+        self.version = version
+        self.registry = known["imageRepository"] ?? registry
+        etcd = Pin(
+            repository: known["etcd", "local", "imageRepository"] ?? "",
+            tag: known["etcd", "local", "imageTag"] ?? ""
+        )
+        dns = Pin(repository: known["dns", "imageRepository"] ?? "", tag: known["dns", "imageTag"] ?? "")
+    }
+
+    /// A ClusterConfiguration with nothing else, for `kubeadm config images list`.
+    var configuration: String {
+        """
+        \(KubeadmDocuments.apiVersion(for: version))
+        kind: ClusterConfiguration
+        kubernetesVersion: \(version.tag)
+        imageRepository: \(BlockYAML.quoted(registry))
+        etcd: { local: { \(etcd.fields.listed) } }
+        dns: { \(dns.fields.listed) }
+        """
+    }
+
+    /// Refuses parameters that cannot be the tag of an image, before any host is asked.
+    static func requireTags(in parameters: [String: JSONValue]) throws {
+        for name in ["etcdImageTag", "corednsImageTag"] {
+            guard let tag = parameters[name]?.stringValue, !tag.isEmpty else { continue }
+            guard tag.wholeMatch(of: /[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}/) == nil else { continue }
+            throw OperatorMessage(
+                .usage,
+                at: name,
+                "'\(tag)' is not a valid image tag",
+                next: "give only what follows the colon, such as 3.5.30-0"
+            )
+        }
+    }
+}

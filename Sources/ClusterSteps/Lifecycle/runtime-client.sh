@@ -1,0 +1,82 @@
+# How a node's container runtime is asked: with crictl where there is one, else with containerd's own ctr.
+#
+# kubeadm's packages no longer bring crictl. CRI-O and cri-dockerd have no other client, so plans refuse them without it.
+# Defines `runtime_answers`, `list_images`, `pull_image IMAGE` and `stop_pods`.
+has_crictl() { command -v crictl >/dev/null 2>&1; }
+pods_ctr() { ctr --namespace k8s.io "$@"; }
+
+runtime_answers() {
+    if has_crictl; then
+        crictl info >/dev/null 2>&1
+    else
+        # containerd also runs when its CRI plugin is disabled, or has failed to load.
+        timeout 10 ctr plugins list 2>/dev/null | grep -Eq '^io\.containerd\.grpc\.v1 +cri .* ok *$'
+    fi
+}
+
+list_images() {
+    if has_crictl; then
+        crictl images | awk 'NR > 1 { print $1 ":" $2 }'
+    else
+        pods_ctr images list --quiet
+    fi
+}
+
+# Says why on standard error if it fails.
+pull_image() {
+    if has_crictl; then
+        crictl inspecti -q "$1" >/dev/null 2>&1 || crictl pull "$1" >/dev/null
+    else
+        pull_with_ctr "$(full_image_name "$1")"
+    fi
+}
+
+# ctr knows no default registry and no default tag.
+full_image_name() (
+    name=$1
+    case ${name%%/*} in
+    "$name") name=docker.io/library/$name ;;
+    *.* | *:* | localhost) ;;
+    *) name=docker.io/$name ;;
+    esac
+    case ${name##*/} in *:*) ;; *) name=$name:latest ;; esac
+    printf '%s\n' "$name"
+)
+
+# ctr does not read what is configured for CRI, so it is given the same snapshotter and the same folder of registries.
+pull_with_ctr() (
+    image=$1
+    ! list_images | grep -qxF -- "$image" || exit 0
+    configured=$(containerd config dump 2>/dev/null) || { echo 'containerd does not show its configuration' >&2; exit 1; }
+    # Mirrors and credentials in that file itself cannot be passed on; the kubelet will pull through them.
+    ! printf '%s\n' "$configured" | grep -Eq 'registry\.(mirrors|configs)\.' || exit 0
+    setting() { sed -n "s/^ *$1 = [\"']\([^\"':]\{1,\}\).*/\1/p" | head -n 1; }
+    snapshotter=$(printf '%s\n' "$configured" | setting snapshotter)
+    folder=$(printf '%s\n' "$configured" | sed -n '/cri.*\.registry\]/,/config_path/p' | setting config_path)
+    set -- ${snapshotter:+"--snapshotter=$snapshotter"} ${folder:+"--hosts-dir=$folder"}
+    # ctr downloads in its own process, so it needs the proxy that the daemon was given.
+    daemon=$(systemctl show --property=MainPID --value containerd 2>/dev/null)
+    proxies=$({ tr '\0' '\n' <"/proc/${daemon:-0}/environ"; } 2>/dev/null | grep -iE '^(https?|no)_proxy=')
+    while IFS= read -r variable; do
+        [ -z "$variable" ] || export "${variable?}"
+    done <<PROXIES
+$proxies
+PROXIES
+    # From 2.0 on, ctr leaves the pull to the daemon unless it is told not to.
+    ! ctr images pull --help | grep -q -- --local || set -- "$@" --local
+    pods_ctr images pull "$@" "$image" >/dev/null
+)
+
+# Succeeds when no container of Kubernetes runs any more. After ctr, a later kubelet removes their records, as after a reboot.
+stop_pods() {
+    if has_crictl; then
+        timeout 120 crictl -t 60s rmp -fa >/dev/null 2>&1
+        left=$(crictl pods -q --state ready) || return 1
+    else
+        left=$(pods_ctr --timeout 20s tasks list --quiet) || return 1
+        for task in $left; do
+            pods_ctr --timeout 20s tasks kill --all --signal KILL "$task" 2>/dev/null
+        done
+    fi
+    [ -z "$left" ]
+}

@@ -78,6 +78,7 @@ struct Membership {
     }
 
     func forget(_ context: StepContext) async throws {
+        try requireListOfMembers()
         if let member {
             if let obstacle { throw obstacle }
             let through = etcd?.healthy.first.flatMap { context.cluster.host(named: $0.host) }

@@ -30,41 +30,21 @@ struct PlanGoldenTests {
                 sshDefaults: NoConfiguration()
             )
         ).cluster
-        for (name, text) in ShippedRunbooks.all.sorted(by: { $0.key < $1.key })
-        where !ShippedRunbookCase.labOnly.contains(name) {
+        for (name, text) in ShippedRunbooks.all.sorted(by: { $0.key < $1.key }) {
             var trial = EngineTrial(cluster, registry: .shipped)
             trial.library = ShippedRunbookCase.library
-            let etcd = SimulatedEtcd(cluster)
-            for host in cluster.hosts(in: .master) {
-                let own = host.name.text
-                trial.hosts[own].responder = { etcd.answer(own, $1, $2) }
-                trial.answer(CertificateAuthority(pki: cluster.paths.pki), with: "a-ca", on: host.name.text)
-            }
-            for host in cluster.hosts where host.role != .worker {
-                for kind in CollectableFiles.Kind.allCases {
-                    trial.answer(
-                        CollectableFiles(kind: kind, paths: cluster.paths),
-                        with: host.role == .master ? "control-plane" : "path-with-space",
-                        on: host.name.text
-                    )
-                }
-            }
-            for host in cluster.hosts {
-                trial.answerAsPlanned(host)
-            }
-            for host in cluster.hosts(in: .loadBalancer) {
-                trial.hosts[host.name.text].responder = { ShippedHosts.balancerFiles(&$0, $1, $2) }
-            }
+            let scene = PlanScene(runbook: name, cluster: cluster)
+            scene.set(trial)
             let runbook = try RunbookLoader.load(text, path: "\(name).yaml", catalogue: StepRegistry.shipped)
             var views = StepServices()
             views.add(CannedOutlook() as any BackupOutlook)
             views.add(try CannedRestore(of: cluster.id) as any RestoreOutlook)
             views.add(CannedHistory() as any DatabaseHistory)
-            let member = try #require(cluster.etcdHosts.dropFirst().first).name.text
-            if name == "etcd-member-remove" { trial.hosts[member].isUp = false }
-            let inputs = ShippedRunbookCase.inputs(of: name, member: member)
-            let plan = try await trial.plan(runbook, inputs: inputs, views: views)
-            #expect(plan.obstacles == [])
+            views.add(PlanSceneFiles() as any RunbookFiles)
+            views.add(PlanSceneFiles() as any SettingsFiles)
+            views.add(trial.time as any TimeSource)
+            let plan = try await trial.plan(runbook, inputs: scene.inputs, views: views)
+            #expect(plan.obstacles == [], "\(name)")
             let value = try JSONDecoder().decode(JSONValue.self, from: Data(try plan.bytes()))
             let shown = value.replacing("digest", of: "bindings", by: runbook.digest)
             let golden = GoldenFile(Fixtures.folder.appending(path: "plans/\(name)-\(inventory).json"))

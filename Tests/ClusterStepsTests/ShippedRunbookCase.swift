@@ -15,8 +15,9 @@ struct ShippedRunbookCase: Hashable, CustomTestStringConvertible {
 
     var testDescription: String { "\(runbook), \(masters) masters" }
 
-    /// These do their work with openssl, kubeadm and systemd, which simulated hosts lack; LabTests runs them on real ones.
-    static let labOnly: Set = [
+    /// These do their work with openssl, kubeadm and systemd, which simulated hosts lack. So they have a recorded plan, but no
+    /// crash matrix; LabTests runs them on real hosts.
+    static let unsimulated: Set = [
         "ca-rotate", "ca-rotate-finish", "certificates-install", "certificates-recover", "certificates-request",
         "cluster-create",
         "control-plane-settings", "encryption-rotate", "failover-drill", "host-maintenance", "master-replace",
@@ -25,7 +26,7 @@ struct ShippedRunbookCase: Hashable, CustomTestStringConvertible {
 
     /// A runbook that needs another member of etcd is only for three masters.
     static func all(masters: Int) -> [ShippedRunbookCase] {
-        Set(ShippedRunbooks.all.keys).subtracting(labOnly).sorted()
+        Set(ShippedRunbooks.all.keys).subtracting(unsimulated).sorted()
             .filter { masters > 1 || !["etcd-member-", "etcd-save-"].contains(where: $0.hasPrefix) }
             .map { ShippedRunbookCase(runbook: $0, masters: masters) }
     }

@@ -1,0 +1,160 @@
+import ClusterModel
+import Manifests
+import RunEngine
+import TestSupport
+
+@testable import ClusterSteps
+
+/// The situation in which a shipped runbook has its whole job to do, as far as a plan can see it.
+struct PlanScene: Sendable {
+    let runbook: String
+    let cluster: Cluster
+
+    private var lastMaster: String { cluster.hosts(in: .master).last?.name.text ?? "" }
+    private var lastWorker: String { cluster.hosts(in: .worker).last?.name.text ?? "" }
+    private var secondMember: String { cluster.etcdHosts.dropFirst().first?.name.text ?? "" }
+
+    var inputs: [String: String] {
+        switch runbook {
+        case "certificates-install", "certificates-request": ["folder": "requests"]
+        case "cluster-create": ["version": "1.31.14"]
+        case "control-plane-settings": ["file": "settings.yaml"]
+        case "master-replace": ["old": lastMaster]
+        case "node-remove": ["host": lastMaster]
+        default: ShippedRunbookCase.inputs(of: runbook, member: secondMember)
+        }
+    }
+
+    private func isBare(_ host: Host) -> Bool {
+        switch runbook {
+        case "cluster-create": true
+        case "master-replace": host.name.text == lastMaster
+        case "node-join": host.name.text == lastWorker
+        default: false
+        }
+    }
+
+    /// Makes the trial's hosts answer as in this situation.
+    func set(_ trial: EngineTrial) {
+        let etcd = SimulatedEtcd(cluster)
+        for host in cluster.hosts {
+            let name = host.name.text
+            if host.has(.master) { trial.answer(CertificateAuthority(pki: cluster.paths.pki), with: "a-ca", on: name) }
+            for kind in CollectableFiles.Kind.allCases where host.role != .worker {
+                let files = host.role == .master ? "control-plane" : "path-with-space"
+                trial.answer(CollectableFiles(kind: kind, paths: cluster.paths), with: files, on: name)
+            }
+            trial.answerAsPlanned(host)
+            for (command, text) in differences(on: host) {
+                trial.hosts[name].answers[command] = CommandResult(text: text)
+            }
+            trial.hosts[name].responder = { simulated, script, arguments in
+                if let text = answer(script, arguments, on: host) { return CommandResult(text: text) }
+                if host.has(.loadBalancer) { return ShippedHosts.balancerFiles(&simulated, script, arguments) }
+                return host.has(.master) ? etcd.answer(name, script, arguments) : nil
+            }
+        }
+        if runbook == "etcd-member-remove" { trial.hosts[secondMember].isUp = false }
+    }
+
+    /// Where a host differs from one that is in order.
+    private func differences(on host: Host) -> [RemoteCommand: String] {
+        switch runbook {
+        case "ca-rotate-finish": return [RotationState(cluster.paths).command: "[phase]\nissue\n[end]\n"]
+        case "certificates-recover":
+            let recorded = Fixtures.planned(HostClock.name, about: host, in: cluster).text
+            return [
+                HostClock().command: recorded.replacing(/\[clock\]\n\d+/, with: "[clock]\n\(TestTime().now.seconds)")
+            ]
+        case "encryption-rotate":
+            let file = ["/etc/kubernetes/enc/encryption.yaml": Self.encryption]
+            return [EncryptionConfiguration.fact(cluster.paths).command: FileTexts.packed(file)]
+        case "node-join":
+            let before = Cluster(id: cluster.id, vip: cluster.vip, hosts: cluster.hosts.filter { !isBare($0) })
+            let nodes = Fixtures.planned(ClusterNodes.name, about: host, in: before).text
+            return [ClusterNodes(KubernetesAPI(on: host, in: cluster)).command: nodes]
+        default: return [:]
+        }
+    }
+
+    private func answer(_ script: String, _ arguments: [String], on host: Host) -> String? {
+        switch script {
+        case "\(Script.nodeTraces)":
+            "[files]\n\(isBare(host) ? "" : "/etc/kubernetes/kubelet.conf\n")[claim]\n[end]\n"
+        case "\(Script.runtimeClients)": "[clients]\nctr\n[end]\n"
+        case "\(Script.pkiState)": certificates(of: host)
+        case "\(Script.signedCertificates)": "[new]\napiserver\n[end]\n"
+        case "\(Script.clusterStragglers)", "\(Script.hostStragglers)": "end\n"
+        case "\(Script.configMapText)": Self.kubeadmConfiguration + "\nend\n"
+        case "\(Script.packFiles)": FileTexts.packed(Self.manifests(at: arguments))
+        case "\(Script.pendingPatches)": "[packages]\nopenssl 3.0.19-1\n[actors]\n[end]\n"
+        case "\(Script.rebootNeed)": "[reasons]\n/run/reboot-required exists\n[end]\n"
+        case "\(Script.balancerFiles)" where runbook != "load-balancers-configure": balancerFiles(arguments)
+        default: nil
+        }
+    }
+
+    /// For `certificates-recover`, everything ended in 2025.
+    private func certificates(of host: Host) -> String {
+        let end = runbook == "certificates-recover" ? 1_750_000_000 : 2_000_000_000
+        let names = host.has(.master) ? ["ca", "apiserver", "admin.conf", "kubelet"] : ["ca", "kubelet"]
+        let rows = names.map { "\($0) ca sound 1700000000 \(end) /etc/kubernetes/pki/\($0).crt" }
+        let vip = cluster.vip ?? ""
+        return "[certificates]\n\(rows.asText)[intermediate]\n[node]\n\(host.name)\n[names]\n\(vip)\n"
+            + "[endpoint]\n\(vip)\n[pending]\n[end]\n"
+    }
+
+    /// A HAProxy written by hand; a master that is to be replaced is listed at an address of its own.
+    private func balancerFiles(_ arguments: [String]) -> String {
+        guard arguments[0] == "haproxy", runbook != "cluster-create" else { return "" }
+        let servers = cluster.hosts(in: .master).map { master in
+            "  server \(master.name) \(isBare(master) ? "192.0.2.9" : master.clusterAddress):6443 check"
+        }
+        return FileTexts.packed([arguments[1]: "listen api\n  bind *:\(cluster.loadBalancerPort)\n" + servers.asText])
+    }
+
+    private static func manifests(at paths: [String]) -> [String: String] {
+        paths.reduce(into: [:]) { texts, path in
+            texts[path] = Fixtures.bytes("shell" + path).map { String(decoding: $0, as: UTF8.self) }
+        }
+    }
+
+    private static let kubeadmConfiguration = """
+        apiServer: {}
+        apiVersion: kubeadm.k8s.io/v1beta4
+        controlPlaneEndpoint: api.example:6443
+        imageRepository: registry.k8s.io
+        kind: ClusterConfiguration
+        kubernetesVersion: v1.31.14
+
+        """
+
+    private static let encryption = """
+        apiVersion: apiserver.config.k8s.io/v1
+        kind: EncryptionConfiguration
+        resources:
+          - resources: [secrets]
+            providers:
+              - identity: {}
+
+        """
+}
+
+/// The files that the scenes' inputs name on the controller.
+struct PlanSceneFiles: RunbookFiles, SettingsFiles {
+    func path(of name: String, namedIn runbook: SourceLocation) -> String { "/srv/ops/" + name }
+
+    func read(_ path: String) throws -> [UInt8] {
+        if path.hasSuffix("/kube-flannel.yml") {
+            return Array("apiVersion: apps/v1\nkind: DaemonSet\nimage: ghcr.io/flannel-io/flannel:v0.26.1\n".utf8)
+        }
+        guard path.hasSuffix("/ca/apiserver.crt"), let signed = Fixtures.bytes("shell/etc/kubernetes/pki/ca.crt") else {
+            throw OperatorMessage(.invalidInput, at: path, "there is no such file")
+        }
+        return signed
+    }
+
+    func settings(at path: String) throws -> ControlPlaneSettings {
+        try SettingsLoader.load(Array("format: 1\napiServer:\n  flags: { profiling: false }\n".utf8), path: path)
+    }
+}

@@ -36,6 +36,33 @@ struct EtcdScriptShellTests {
         }
     }
 
+    @Test(
+        "an API server is killed only if it waits for this etcd, and the kubelet for it",
+        arguments: [
+            ("10.78.0.11", "https://127.0.0.1:2379", true), ("10.78.0.100", "https://127.0.0.1:2379", false),
+            ("10.78.0.11", "https://127.0.0.1:2379,https://10.78.0.12:2379", false),
+            ("10.78.0.11", "https://10.78.0.12:2379", false),
+        ]
+    )
+    func blockingAPIServer(kubeletUses: String, etcdServers: String, isKilled: Bool) async throws {
+        let host = try EtcdHostTree(.manifest)
+        defer { host.remove() }
+        let path = "/etc/kubernetes/manifests/kube-apiserver.yaml"
+        let manifest = String(decoding: Fixtures.bytes("shell" + path) ?? [], as: UTF8.self)
+        try host.tree.write(path, manifest.replacing("https://127.0.0.1:2379", with: etcdServers))
+        try host.tree.write("/etc/kubernetes/kubelet.conf", "    server: https://\(kubeletUses):6443\n")
+        try host.tree.process(500, "kube-apiserver", ["kube-apiserver"])
+        try host.tree.process(501, "kube-scheduler", ["kube-scheduler"])
+        try host.tree.program("kill", "echo \"$*\" >>@/killed")
+        let kubernetes = host.root + "/etc/kubernetes"
+        try await host.do(RemoteCommand(Script.parkEtcd, [kubernetes]))
+        try await host.do(RemoteCommand(Script.startEtcd, [kubernetes]))
+        // Once etcd runs, starting it again harms nothing.
+        try await host.do(RemoteCommand(Script.startEtcd, [kubernetes]))
+        let killed = try? String(contentsOfFile: host.root + "/killed", encoding: .utf8)
+        #expect(host.isRunning && killed == (isKilled ? "-KILL 500\n" : nil))
+    }
+
     /// What has to be done before an action makes sense.
     private func preparation(of action: Action) -> [Action] {
         switch action {

@@ -34,7 +34,8 @@ struct JoinEtcd: Step {
                     "  \(found.source)", "+ initial-cluster: all members, as member add gives them",
                     "+ initial-cluster-state: existing",
                 ],
-                commands: [found.form == .staticPod ? "mv etcd.yaml back" : "systemctl start etcd"]
+                commands: found.form == .staticPod
+                    ? ["mv etcd.yaml back", StartEtcd.endOfBlockingAPIServer] : ["systemctl start etcd"]
             )
         ])
     }

@@ -21,6 +21,9 @@ struct StartEtcd: Step {
         [FactRequest(EtcdInstallation(paths: target.cluster.paths), on: target.name)]
     }
 
+    /// What `blocking-api-server.sh` does, for plans.
+    static let endOfBlockingAPIServer = "kill its API server, if that waits for this etcd and the kubelet waits for it"
+
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let found = try await facts.read(EtcdInstallation(paths: facts.cluster.paths), on: target.name)
         switch found.form {
@@ -32,6 +35,7 @@ struct StartEtcd: Step {
                     commands: [
                         "mv /var/lib/rollbook-host/parked/etcd.yaml \(facts.cluster.paths.kubernetes)/manifests/etcd.yaml",
                         StaticPodRestart.endOfBackOff,
+                        Self.endOfBlockingAPIServer,
                     ]
                 )
             ])

@@ -1,7 +1,13 @@
 # The manifest appears in the kubelet's folder by a rename from a dot file, which the kubelet does not look at.
 . Etcd/installed-etcd.sh
 . Kubernetes/end-back-off.sh
+. Etcd/blocking-api-server.sh
 
+has_started() {
+    ! running || return 0
+    end_blocking_api_server
+    return 1
+}
 case $form in
 static-pod)
     if [ "$source" = "$parked" ]; then
@@ -10,7 +16,7 @@ static-pod)
             && sync "$kubernetes/manifests" || exit 1
         source=$kubernetes/manifests/etcd.yaml
     fi
-    rm -f -- "$parked"; end_back_off "$source" running ;;
+    rm -f -- "$parked"; end_back_off "$source" has_started ;;
 unit)
     if [ -e "${parked%/*}/etcd.was-enabled" ]; then
         systemctl enable -q etcd && rm -f "${parked%/*}/etcd.was-enabled" || exit 1

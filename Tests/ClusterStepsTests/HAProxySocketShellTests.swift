@@ -94,7 +94,7 @@ struct HAProxySocketShellTests {
     @Test("perl speaks to a real socket; holding leaves a note, which releasing takes away")
     func perl() async throws {
         defer { tree.remove() }
-        guard hasPerl else { return }
+        try #require(hasPerl, "perl is part of every Debian")
         try await serve(6)
         let before = try await read()
         #expect(before.problem == nil, "\(before.problem ?? "")")

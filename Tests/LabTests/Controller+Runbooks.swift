@@ -28,6 +28,8 @@ extension Controller {
                 let last = answer.lines.last ?? answer.errors.split(separator: "\n").last ?? ""
                 print(kills > 0 ? "killed \(killed) times: \(last)" : "\(last)")
                 try #require(answer.code == code && (answer.output + answer.errors).contains(saying), "\(answer)")
+                // A run may be over before the last of its kills, but a test of kills without any shows nothing.
+                #expect(kills == 0 || killed > 0, "\(words[0]) ended before it was killed")
                 return answer
             }
             killed += 1

@@ -171,6 +171,7 @@ struct EtcdDrill: Sendable {
                     try await Task.sleep(for: moment)
                     try? running.kill()
                 }
+                #expect(answer.code != 0 || attempt > 0 || kills == 0, "\(runbook[0]) ended before it was killed")
                 if answer.code == 0 { return print("\(runbook[0]) was killed \(attempt) times") }
                 try #require(answer.code == -9, "\(answer)")
                 let run = try #require(try await controller.runs().first)

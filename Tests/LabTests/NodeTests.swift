@@ -80,9 +80,10 @@ extension LabSuite {
                             "-n demo get pdb --no-headers -o custom-columns=A:.status.currentHealthy,B:.status.desiredHealthy"
                         )
                     else { continue }
-                    looks += 1
+                    if !text.isEmpty { looks += 1 }
                     for row in text.split(separator: "\n").map({ $0.split(separator: " ") }) {
-                        #expect(row[0] >= row[1])
+                        let numbers = row.compactMap { Int($0) }
+                        #expect(numbers.count == 2 && numbers[0] >= numbers[1], "\(row)")
                     }
                 }
                 return looks
@@ -97,6 +98,7 @@ extension LabSuite {
                 "clients, patching the load balancers: \(seen.failed("write")) failed over new connections, with a gap of \(seen.longestGap()) s,"
                     + " and \(seen.failed("kept")) over a kept one; \(await budgets.value) looks at the budgets"
             )
+            #expect(await budgets.value > 0)
             #expect(seen.longestGap() <= 1.5)
             for host in all {
                 try await lab.shell(host, "dpkg-query -W lab-kernel | grep -q 2; test ! -e /run/reboot-required")

@@ -136,7 +136,9 @@ final class WatchedPlace: CopyPlace {
     }
 }
 
-/// A folder of this machine. The order of things is tested on it, since rclone takes a fifth of a second for each call.
+/// A folder of this machine.
+///
+/// The order of things is tested on it, since rclone takes a fifth of a second for each call.
 struct LocalPlace: CopyPlace {
     let root: String
 

@@ -15,7 +15,9 @@ struct ShippedRunbookCase: Hashable, CustomTestStringConvertible {
 
     var testDescription: String { "\(runbook), \(masters) masters" }
 
-    /// These do their work with openssl, kubeadm and systemd, which simulated hosts lack. So they have a recorded plan, but no
+    /// These do their work with openssl, kubeadm and systemd, which simulated hosts lack.
+    ///
+    /// So they have a recorded plan, but no
     /// crash matrix; LabTests runs them on real hosts.
     static let unsimulated: Set = [
         "ca-rotate", "ca-rotate-finish", "certificates-install", "certificates-recover", "certificates-request",

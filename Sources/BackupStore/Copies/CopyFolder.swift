@@ -40,7 +40,9 @@ struct CopyFolder: Sendable {
         return .copy(record)
     }
 
-    /// What retention sees of it; nil unless it is a whole copy. `isPinned` tells whether its set is, on the controller.
+    /// What retention sees of it; nil unless it is a whole copy.
+    ///
+    /// `isPinned` tells whether its set is, on the controller.
     func summary(isPinned: Bool) -> BackupSummary? {
         switch kind {
         case .copy(let record): record.summary(isPinned: isPinned)

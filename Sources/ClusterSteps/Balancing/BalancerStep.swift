@@ -75,7 +75,7 @@ extension BalancerStep {
         let wanted = try await edit(files(of: target.name, facts), facts, on: target)
         guard !wanted.files.edited.isEmpty else { return wanted.otherwise }
         let reload = PlannedChange("have \(program) check it, reload, and roll back if it is worse than before")
-        return .change(wanted.meaning.map { PlannedChange($0) } + wanted.files.changes + [reload])
+        return .change(wanted.files.changes + wanted.meaning.map { PlannedChange($0) } + [reload])
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {

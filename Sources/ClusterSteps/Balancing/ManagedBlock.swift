@@ -112,7 +112,9 @@ extension BalancerFiles {
 
     private func block(at span: Span) -> ManagedBlock { ManagedBlock(lines: self[span]) }
 
-    /// The blocks of all clusters. A first mark whose own last one is missing starts none.
+    /// The blocks of all clusters.
+    ///
+    /// A first mark whose own last one is missing starts none.
     private var marked: [Span] {
         spans { lines, index in
             guard lines[index].hasPrefix(ManagedBlock.begin) else { return nil }

@@ -41,7 +41,9 @@ struct ProxySections {
         return said[0][0] == "server" && said[0].count > 1 ? nginxServer(said[0][1]) : nil
     }
 
-    /// An `upstream` is a backend. A `server` is a frontend, or a `listen` where it passes connections to one address.
+    /// An `upstream` is a backend.
+    ///
+    /// A `server` is a frontend, or a `listen` where it passes connections to one address.
     private static func nginx(_ lines: [String], head: [String]) -> Section {
         let said = statements(lines)
         func values(_ keyword: String) -> [String] { said.filter { $0[0] == keyword && $0.count > 1 }.map { $0[1] } }

@@ -48,7 +48,9 @@ struct ServerList {
     /// A pool that is mostly strangers is more likely another cluster's, into which a master was put by mistake.
     private var pruned: [Server] { strangers.count <= pool.servers.count(where: isMaster) ? strangers : [] }
 
-    /// The inventory no longer has its address. It is known by its name, or as the one stranger beside one missing master.
+    /// The inventory no longer has its address.
+    ///
+    /// It is known by its name, or as the one stranger beside one missing master.
     private var replaced: [Server] {
         guard let name = removal.replaced?.lowercased() else { return [] }
         let candidates = strangers.filter { $0.leadsToAPIPort(of: cluster) }

@@ -20,7 +20,9 @@ package struct EtcdStatus: Fact {
     package struct Value: Codable, Sendable, Hashable {
         /// Why this member's etcd cannot be asked, or nil when it answers.
         package var problem: String?
-        /// True where the problem is Rollbook's: it found no way to ask, so etcd may be well. Nil otherwise.
+        /// True where the problem is Rollbook's: it found no way to ask, so etcd may be well.
+        ///
+        /// Nil otherwise.
         package var couldNotLook: Bool?
         package var via = ""
         package var name = ""
@@ -50,7 +52,9 @@ package struct EtcdStatus: Fact {
         package var answers: Bool { problem == nil }
     }
 
-    /// The script's exit code when there is no etcd process. With any other but 0, it did not get as far as asking.
+    /// The script's exit code when there is no etcd process.
+    ///
+    /// With any other but 0, it did not get as far as asking.
     private static let doesNotRun = 44
 
     package var command: RemoteCommand { RemoteCommand(Script.etcdStatus, [pki]) }

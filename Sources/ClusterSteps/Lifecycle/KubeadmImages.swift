@@ -1,7 +1,9 @@
 import ClusterModel
 import RunEngine
 
-/// What decides which images a cluster runs. Where tags are pinned, a registry need not have kubeadm's default ones.
+/// What decides which images a cluster runs.
+///
+/// Where tags are pinned, a registry need not have kubeadm's default ones.
 struct KubeadmImages {
     /// Where one image differs from kubeadm's default; both parts are empty where it does not.
     struct Pin {

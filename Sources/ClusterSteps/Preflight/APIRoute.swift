@@ -29,7 +29,9 @@ struct APIRoute {
     /// The sections that accept connections on the API's port, at whatever address.
     var listeners: [Int] { sections.indices.filter { sections[$0].binds.contains { $0.covers(port) } } }
 
-    /// Those that may get connections to the VIP. The kernel prefers a socket on the VIP to one on every address.
+    /// Those that may get connections to the VIP.
+    ///
+    /// The kernel prefers a socket on the VIP to one on every address.
     var reached: [Int] {
         guard let vip = cluster.vip else { return listeners }
         func binding(_ fits: (HAProxyBackends.Bind) -> Bool) -> [Int] {
@@ -39,7 +41,9 @@ struct APIRoute {
         return onVIP.isEmpty ? binding { !$0.isOnOneAddress } : onVIP
     }
 
-    /// The pools that these listeners may pass connections to. A name that is computed may be any pool's.
+    /// The pools that these listeners may pass connections to.
+    ///
+    /// A name that is computed may be any pool's.
     func pools(behind listeners: [Int]) -> [Int] {
         let names = listeners.flatMap { sections[$0].backends }
         let isComputed = names.contains { $0.contains("%") || $0.contains("$") }

@@ -136,9 +136,11 @@ struct CheckCertificates: PreflightCheck {
         return served + clients
     }
 
-    /// The kubelet starts a container again by itself when it was stopped; restarting the kubelet does not restart it.
+    /// The kubelet starts a container again when its process has ended; restarting the kubelet does not restart it.
+    ///
+    /// The path keeps an application's etcd or API server out of it.
     static func restart(_ process: String) -> String {
-        process == "kubelet" ? "systemctl restart kubelet" : "crictl stop $(crictl ps -q --name '^\(process)$')"
+        process == "kubelet" ? "systemctl restart kubelet" : "pkill -f '^\(process) .*/kubernetes/'"
     }
 
     /// One text for all that have the same trouble.

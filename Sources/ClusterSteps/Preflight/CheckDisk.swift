@@ -138,7 +138,11 @@ struct CheckDisk: PreflightCheck {
         let purposes = volume.map(\.purpose)
         var commands: [String] = []
         if purposes.contains(.kubernetes) { commands.append("du -sh /etc/kubernetes/tmp/*") }
-        if purposes.contains(.runtime) || purposes.contains(.kubelet) { commands.append("crictl rmi --prune") }
+        if let kubelet = volume.first(where: { $0.purpose == .kubelet }) {
+            commands.append("du -xsh \(kubelet.path)/*")
+        }
+        // Only crictl knows which images no pod uses, and many hosts have none.
+        if purposes.contains(.runtime) { commands.append("crictl rmi --prune || ctr -n k8s.io images list") }
         if purposes.contains(.log) { commands.append("journalctl --vacuum-size=500M") }
         if let etcd = volume.first(where: { $0.purpose == .etcd }), commands.isEmpty {
             commands.append("du -sh \(etcd.path)/*")

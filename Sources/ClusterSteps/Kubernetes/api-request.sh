@@ -2,11 +2,16 @@
 # `APIAnswer`: what `SED` prints of a good answer.
 #
 # Of a failing check kubectl quotes all of a long list; only those that fail are kept.
-. Kubernetes/kubectl.sh
+. Kubernetes/quick-request.sh
 
 command -v kubectl >/dev/null 2>&1 || exit 127
 [ -r "$conf" ] || { echo "there is no $conf" >&2; exit 1; }
 get() {
+    said=$(quick_get "$1" 2>/dev/null)
+    case $? in
+    0) return 0 ;;
+    28) said='(Timeout)'; return 1 ;;
+    esac
     said=$(K get --raw "$1" 2>&1); code=$?
     [ "$code" != 0 ] || return 0
     failing=$(printf '%s\n' "$said" | grep -o '\[-\][^ ]*' | tr '\n' ' ')

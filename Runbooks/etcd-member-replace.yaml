@@ -57,7 +57,7 @@ stages:
     steps:
       - uses: etcd.set-aside
 
-  - name: Add it as a learner
+  - name: Add it to the member list
     on: etcd
     steps:
       - { uses: etcd.member-add, with: { member: "${inputs.member}" } }

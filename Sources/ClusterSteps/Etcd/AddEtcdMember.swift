@@ -1,13 +1,13 @@
 import ClusterModel
 import RunEngine
 
-/// `etcd.member-add`: puts a host on the member list as a learner, through another member.
+/// `etcd.member-add`: puts a host on the member list, through another member; as a learner unless clients would suffer.
 ///
 /// A learner does not count for quorum, so one that never starts costs nothing (etcd "Learner", 3.4 and later). Source of the
 /// order: kubeadm's `join phase control-plane-join etcd`.
 struct AddEtcdMember: MemberStep {
     static let kind = "etcd.member-add"
-    static let summary = "Put a host on etcd's member list as a learner"
+    static let summary = "Put a host on etcd's member list, usually as a learner"
     static let reversal = Reversal.undoable
 
     @Parameter("the host of the etcd member") var member: String
@@ -19,8 +19,29 @@ struct AddEtcdMember: MemberStep {
         let initialCluster: String
     }
 
-    func decide(_ view: EtcdSurvivors, about host: Host) throws -> Decision {
-        .change([
+    /// Whether the member votes from the start.
+    ///
+    /// API servers ask all members of an external etcd in turn, and a learner fails every request that it gets (etcd 12789). A new
+    /// voter takes no request until it has caught up. It is only added where it asks nothing of quorum: the others all work, and as
+    /// many are needed with it as without it. So it can be removed again if it never starts.
+    static func joinsAsVoter(_ view: EtcdSurvivors, in topology: EtcdTopology) -> Bool {
+        let others = view.health.members.count { !$0.isLearner && $0 != view.entry }
+        let areAllHealthy = view.health.healthyVoters == others
+        let isQuorumTheSame = Quorum.needed(voters: others + 1) == Quorum.needed(voters: others)
+        return topology == .external && others > 0 && areAllHealthy && isQuorumTheSame
+    }
+
+    func decide(_ view: EtcdSurvivors, about host: Host, in cluster: Cluster) throws -> Decision {
+        if Self.joinsAsVoter(view, in: cluster.topology) {
+            return .change([
+                PlannedChange(
+                    "add \(view.name) at \(view.peerURL) as a voter: a learner would fail the API servers' requests, "
+                        + "and quorum stays at \(Quorum.needed(voters: view.health.healthyVoters))",
+                    commands: ["etcdctl member add \(view.name) --peer-urls=\(view.peerURL)"]
+                )
+            ])
+        }
+        return .change([
             PlannedChange(
                 "add \(view.name) at \(view.peerURL) as a learner, which does not count for quorum",
                 commands: ["etcdctl member add \(view.name) --peer-urls=\(view.peerURL) --learner"]
@@ -38,7 +59,7 @@ struct AddEtcdMember: MemberStep {
             )
         }
         let list = try await MemberChange.perform(
-            Script.addEtcdMember,
+            Self.joinsAsVoter(view, in: context.cluster.topology) ? Script.addEtcdVoter : Script.addEtcdMember,
             [view.name, view.peerURL, present == nil ? "add" : "is-there"],
             context
         )
@@ -67,10 +88,12 @@ struct AddEtcdMember: MemberStep {
         )
     }
 
-    /// Takes a learner off the list; one that votes by now is part of the cluster, and stays.
+    /// Takes a learner off the list, or a voter that never started; one that has voted is part of the cluster, and stays.
     func undo(_ output: Output, _ context: StepContext) async throws {
         let view = try await survivors(context)
-        guard let entry = try view.entry(in: try await MemberChange.members(context)), entry.isLearner else { return }
+        guard let entry = try view.entry(in: try await MemberChange.members(context)) else { return }
+        let hasNeverStarted = entry.name.isEmpty
+        guard entry.isLearner || hasNeverStarted else { return }
         _ = try await MemberChange.perform("again member remove \"$1\" || exit 1", [entry.hexID], context)
     }
 }

@@ -7,7 +7,7 @@ protocol MemberStep: Step {
     /// The host it is about, as runbooks give it.
     var member: String { get }
     /// Decides on the survivor that is to act.
-    func decide(_ view: EtcdSurvivors, about host: Host) throws -> Decision
+    func decide(_ view: EtcdSurvivors, about host: Host, in cluster: Cluster) throws -> Decision
 }
 
 extension MemberStep {
@@ -22,7 +22,8 @@ extension MemberStep {
         guard let chosen = view.chosen else {
             return .blocked(OperatorMessage(.refused, "no other member of etcd is healthy"))
         }
-        return chosen == target.name ? try decide(view, about: host) : .noop("it is done on \(chosen)")
+        return chosen == target.name
+            ? try decide(view, about: host, in: target.cluster) : .noop("it is done on \(chosen)")
     }
 
     /// The others' view of the member, as the step's own host has it.

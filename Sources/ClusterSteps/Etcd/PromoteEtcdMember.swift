@@ -19,8 +19,13 @@ struct PromoteEtcdMember: MemberStep {
         let voters: Int
     }
 
-    func decide(_ view: EtcdSurvivors, about host: Host) throws -> Decision {
+    func decide(_ view: EtcdSurvivors, about host: Host, in cluster: Cluster) throws -> Decision {
         let voters = view.health.members.count { !$0.isLearner && $0 != view.entry } + 1
+        if AddEtcdMember.joinsAsVoter(view, in: cluster.topology) {
+            return .change([
+                PlannedChange("check that \(member) is one of \(voters) voters, and promote it if it is not")
+            ])
+        }
         return .change([
             PlannedChange(
                 "promote \(member) to the last of \(voters) voters when it has caught up (asked every 2 s, for up to 10 min)",

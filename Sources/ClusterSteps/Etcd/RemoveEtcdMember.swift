@@ -21,7 +21,7 @@ struct RemoveEtcdMember: MemberStep {
         let left: Int
     }
 
-    func decide(_ view: EtcdSurvivors, about host: Host) throws -> Decision {
+    func decide(_ view: EtcdSurvivors, about host: Host, in cluster: Cluster) throws -> Decision {
         guard let entry = view.entry else { return .noop("\(member) is not on the member list") }
         if let obstacle = view.obstacle(toRemoving: host) { return .blocked(obstacle) }
         let left = view.health.members.count - 1

@@ -25,7 +25,7 @@ package struct LocalTransport: ExecTransport {
     }
 
     package func exec(_ request: ExecRequest) async throws(TransportError) -> ChannelEnd {
-        let line = moved.reduce(request.commandLine) { $0.replacing($1.from, with: $1.to) }
+        let line = moved.reduce(request.commandLine) { $0.parts(between: $1.from).joined(separator: $1.to) }
         do {
             var input: [UInt8] = []
             while let source = request.input {

@@ -71,13 +71,11 @@ enum SentCommand {
     private static func batch(in script: String) -> SentCommand {
         let nonce = script.firstRange(of: "RBP1 ").map { String(script[$0.upperBound...].prefix { $0 != " " }) } ?? ""
         var probes: [RemoteCommandText] = []
-        var rest = script[...]
-        while let open = rest.firstRange(of: "(set --"),
-            let close = rest.firstRange(of: "\n) </dev/null; q \"\(probes.count) rc=$? END\"")
-        {
-            let (arguments, body) = words(rest[open.upperBound..<close.lowerBound])
+        // Each part ends with a probe, and all but the first begin with the end mark of the one before.
+        for part in script.parts(between: "\n) </dev/null; q \"").dropLast() {
+            guard let open = part.firstRange(of: "(set --") else { continue }
+            let (arguments, body) = words(part[open.upperBound...])
             probes.append(RemoteCommandText(script: body, arguments: arguments))
-            rest = rest[close.upperBound...]
         }
         return .batch(nonce: nonce, probes)
     }

@@ -11,7 +11,7 @@ package enum StandInProgram {
         let reader = URL(filePath: path).deletingLastPathComponent().appending(path: ".reader").path
         if !FileManager.default.fileExists(atPath: reader) { try makeReader(at: reader) }
         try Data((script + "\n").utf8).write(to: URL(filePath: path + ".text"))
-        try? FileManager.default.removeItem(atPath: path)
+        unsafe unlink(path)
         try FileManager.default.createSymbolicLink(atPath: path, withDestinationPath: reader)
     }
 

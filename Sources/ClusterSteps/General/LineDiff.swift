@@ -22,6 +22,7 @@ struct LineDiff {
         let all = Self.merged(before, after)
         var shown: [String] = []
         var skipped = false
+        let secret = Self.secret  // compiled on its first use, so once for all lines
         for (index, line) in all.enumerated() {
             let near = all[max(0, index - Self.context)...min(all.count - 1, index + Self.context)]
             guard near.contains(where: { $0.mark != " " }) else {
@@ -30,17 +31,15 @@ struct LineDiff {
             }
             if skipped { shown.append("  …") }
             skipped = false
-            shown.append(line.mark + " " + Self.hidingSecret(line.text))
+            shown.append(line.mark + " " + line.text.replacing(secret) { "\($0.1) (hidden)" })
         }
         lines =
             shown.count <= Self.longest
             ? shown : shown.prefix(Self.longest) + ["  (\(shown.count - Self.longest) more lines)"]
     }
 
-    private static func hidingSecret(_ line: String) -> String {
-        line.replacing(
-            /(?i)((?:auth_pass|password|stats\s+auth|authorization|secret|token|key-data)\w*)["':=\s]++(?!(?:yes|no|true|false)\b).+/
-        ) { "\($0.1) (hidden)" }
+    private static var secret: Regex<(Substring, Substring)> {
+        /(?i)((?:auth_pass|password|stats\s+auth|authorization|secret|token|key-data)\w*)["':=\s]++(?!(?:yes|no|true|false)\b).+/
     }
 
     private static func split(_ bytes: [UInt8]?) -> [String]? {

@@ -200,6 +200,7 @@ package enum StepCatalogue {
             Stragglers(command: paths.command(Script.hostStragglers)),
             SwapState(),
             SysctlState(in: cluster),
+            VIPFromAfar(url: cluster.vipURL ?? ""),
             VIPReadiness(from: host, in: cluster),
         ]
     }

@@ -16,6 +16,15 @@ struct SourceRules {
         }
     }
 
+    @Test("a fact that could not be read is never turned into nil")
+    func swallowedFacts() {
+        for file in SourceTree.sources where file.module == "ClusterSteps" {
+            for line in file.code where line.contains("try? await") && line.contains(#/[ .]read[(]/#) {
+                Issue.record("Sources/\(file.path): use `look(at:on:)`: \(line.trimmingCharacters(in: .whitespaces))")
+            }
+        }
+    }
+
     @Test("nothing is forced, and nothing is left for later")
     func forced() {
         let words = ["try!", "as!", "fatalError(", "TODO", "FIXME", "XXX"]

@@ -17,6 +17,9 @@ private struct Scene {
     var vip: String? = "10.0.3.100"
     var through: String?
     var why = ExitCode.unreachable
+    /// Parts that could not be looked at, by host.
+    var unseen: [String: HostObservation.Part] = [:]
+    var isServedFromAfar = false
     var change: (inout [EtcdStatus.Value]) -> Void = { _ in }
 
     var health: ClusterHealth {
@@ -46,11 +49,18 @@ private struct Scene {
                     seen.balancer = Self.balancer(kind)
                     seen.addresses = Self.addresses(holds: kind == "H" || kind == "C")
                 }
+                if let part = unseen[host.name.text] {
+                    seen.unseen[part] = "no way to ask"
+                    if part == .api { seen.api = nil }
+                    if part == .balancer { seen.balancer = nil }
+                    if part == .addresses { seen.addresses = nil }
+                }
                 guard away.contains(host.name.text) else { return seen }
                 var silent = HostObservation(host: host)
                 silent.failure = OperatorMessage(why, at: host.name.text, "no answer within 10 s")
                 return silent
-            }
+            },
+            isServedFromAfar: isServedFromAfar
         )
     }
 
@@ -129,6 +139,35 @@ struct ClusterHealthTests {
         )
         // Gates stay closed where quorum is in doubt, and do not call it lost.
         #expect(scene.health.etcd.refusals.map(\.isOutage) == (count > 1 ? [false] : []))
+    }
+
+    @Test("no part that could not be looked at is down, or makes an outage")
+    func unseen() {
+        let masters: Set = ["master1", "master2", "master3"]
+        let scenes = [
+            Scene(unseen: ["master1": .api, "master2": .api, "master3": .api]),
+            Scene(unseen: ["lb1": .balancer, "lb2": .balancer]),
+            Scene(unseen: ["lb1": .addresses]),
+            Scene(unseen: ["master1": .certificates]),
+            Scene(away: masters, why: .refused),
+        ]
+        for scene in scenes {
+            let health = scene.health
+            #expect(health.verdict == .degraded && health.exitCode == .partial, "\(scene): \(health.outages)")
+            #expect(health.down == [], "\(scene)")
+            #expect(health.wrong.contains { $0.what.hasPrefix("cannot be determined: ") }, "\(scene)")
+        }
+        #expect(Scene(api: "xrr", unseen: ["master2": .api, "master3": .api]).health.outages == [])
+        #expect(Scene(away: masters, why: .security).health.outages == [])
+    }
+
+    @Test("silent masters are an outage unless another host is served through the VIP")
+    func fromAfar() {
+        let masters: Set = ["master1", "master2", "master3"]
+        expect(Scene(away: masters), .down, (0, 0, 0), .refused)
+        let served = Scene(away: masters, isServedFromAfar: true)
+        expect(served, .degraded, (0, 1, 0), .partial)
+        #expect(!served.health.isMarginKnown && Scene().health.isMarginKnown)
     }
 
     @Test("load balancers in containers serve, and a VIP that answers needs no holder among the hosts")

@@ -39,11 +39,8 @@ extension StepContext {
     /// The cluster's CA, from the first master that has one.
     func authority() async -> CertificateAuthority.Value? {
         for host in target.present(cluster.hosts(in: .master)) {
-            if let found = try? await facts.read(CertificateAuthority(pki: cluster.paths.pki), on: host.name),
-                found.fingerprint != nil
-            {
-                return found
-            }
+            let look = await facts.look(at: CertificateAuthority(pki: cluster.paths.pki), on: host.name)
+            if case .seen(let found) = look, found.fingerprint != nil { return found }
         }
         return nil
     }

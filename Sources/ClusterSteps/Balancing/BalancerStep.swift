@@ -39,7 +39,7 @@ extension BalancerStep {
     }
 
     func reasonToBeLast(_ facts: any FactReader, on target: StepTarget) async -> String? {
-        await facts.holdsVIP(target.name) ? "it holds the VIP" : nil
+        await facts.reasonOfVIP(on: target.name)
     }
 
     func files(of host: HostName, _ facts: any FactReader, isReliedOn: Bool = true) async throws -> BalancerFiles {
@@ -111,19 +111,6 @@ extension BalancerStep {
 extension FactReader {
     func balancer(on host: HostName) async throws -> LoadBalancerState.Value {
         try await read(LoadBalancerState(cluster.paths), on: host)
-    }
-
-    func holdsVIP(_ host: HostName) async -> Bool {
-        guard let vip = cluster.vip.flatMap({ IPAddress($0) }) else { return false }
-        return (try? await read(HostAddresses(cluster.paths), on: host))?.holds(vip) != nil
-    }
-
-    /// Among the load balancers, or among the masters where there are none.
-    func vipHolders() async -> [HostName] {
-        var holders: [HostName] = []
-        for host in cluster.hosts(in: cluster.hosts(in: .loadBalancer).isEmpty ? .master : .loadBalancer)
-        where await holdsVIP(host.name) { holders.append(host.name) }
-        return holders
     }
 }
 

@@ -90,12 +90,12 @@ struct VIPHeldGate: Gate {
 
     func evaluate(_ facts: any FactReader) async throws -> GateVerdict {
         guard let vip = facts.cluster.vip else { return .open(detail: "the inventory has no VIP", remarks: []) }
-        let holders = await facts.vipHolders().map(\.text)
-        if holders.isEmpty, await CheckVIP.isAnswering(facts) {
+        let found = await VIPHolders(facts)
+        if found.holders.isEmpty, found.unseen.isEmpty, await CheckVIP.isAnswering(facts) {
             return .open(detail: "the VIP \(vip) answers from another device", remarks: [])
         }
-        let detail = "the VIP \(vip) is on \(holders.isEmpty ? "no host" : holders.listed)"
-        return holders.count == 1
+        let detail = "the VIP \(vip) is on \(found.text)"
+        return found.holders.count == 1
             ? .open(detail: detail, remarks: [])
             : .closed(OperatorMessage(.refused, detail, next: "rollbook plan preflight --only vip"))
     }

@@ -9,7 +9,14 @@ struct ReviewVIP: RepeatableStep {
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         guard facts.cluster.hosts(in: .loadBalancer).isEmpty else { return .noop("the inventory has load balancers") }
-        guard let lease = await KubeVIP.lease(on: target.otherMasters.first, facts) else {
+        let look = await KubeVIP.lease(on: target.otherMasters.first, facts)
+        if case .couldNotLook(let why) = look {
+            return .warning(
+                "whether kube-vip carries the VIP cannot be determined: \(why.event)",
+                next: "rollbook health"
+            )
+        }
+        guard let lease = try look.get() else {
             return .warning(
                 "the inventory has no load balancers, so there is nothing to configure",
                 next: "list hosts, or masters, under loadBalancers"

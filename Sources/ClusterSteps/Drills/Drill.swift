@@ -74,8 +74,7 @@ struct Drill {
 
     private func holders(besides silent: [HostName] = []) async -> String {
         let facts = context.freshFacts()
-        let holders = await facts.vipHolders().map(\.text)
-        let vip = "VIP on \(holders.isEmpty ? "no host" : holders.listed)"
+        let vip = "VIP on \(await VIPHolders(facts).text)"
         return fault.isOfVIP ? vip : "\(vip), etcd led by \(await EtcdHealth.read(facts, except: silent).leaderName)"
     }
 

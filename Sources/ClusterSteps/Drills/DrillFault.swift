@@ -45,8 +45,10 @@ struct DrillFault: Step {
         if let obstacle = await obstacle(facts, target) {
             throw OperatorMessage.refusal(obstacle, next: "rollbook health")
         }
-        let condition =
-            fault.isOfVIP ? await facts.holdsVIP(target.name) ? "" : "only if it holds the VIP by then: " : ""
+        var condition = ""
+        if fault.isOfVIP, try await !facts.holdsVIP(target.name).get() {
+            condition = "only if it holds the VIP by then: "
+        }
         return .change([
             PlannedChange(
                 "\(condition)\(fault.action); it heals itself after \(duration.brief). Clients notice: \(fault.effect)"
@@ -91,7 +93,7 @@ struct DrillFault: Step {
             guard try !context.drills().contains(where: { $0.fault == fault || $0.verdict == .aborted }) else {
                 return nil
             }
-            if fault.isOfVIP, await !context.facts.holdsVIP(context.target.name) { return nil }
+            if fault.isOfVIP, try await !context.facts.holdsVIP(context.target.name).get() { return nil }
             try await waitUntilWhole(context)
             try await drill.start()
         }

@@ -140,3 +140,16 @@ package struct EtcdMemberEntry: Codable, Sendable, Hashable {
     /// The form etcdctl's `member remove`, `promote` and `move-leader` take.
     package var hexID: String { String(id, radix: 16) }
 }
+
+extension EtcdStatus.Value {
+    /// What was seen, or a status that says why the member could not be asked.
+    init(_ look: Look<Self>) {
+        switch look {
+        case .seen(let status): self = status
+        case .couldNotLook(let why):
+            self.init()
+            problem = why.event
+            couldNotLook = true
+        }
+    }
+}

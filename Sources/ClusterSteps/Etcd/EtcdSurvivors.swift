@@ -22,7 +22,11 @@ struct EtcdSurvivors: Sendable {
     /// - Throws: `OperatorMessage` when the member list names another machine by the host's name, or another name by its address.
     init(_ facts: any FactReader, of host: Host) async throws {
         let cluster = facts.cluster
-        let installation = try? await facts.read(EtcdInstallation(paths: cluster.paths), on: host.name)
+        // A host that is gone cannot say what its member is called; kubeadm's names are assumed then.
+        var installation: EtcdInstallation.Value?
+        if case .seen(let found) = await facts.look(at: EtcdInstallation(paths: cluster.paths), on: host.name) {
+            installation = found
+        }
         name = installation.flatMap { $0.name.isEmpty ? nil : $0.name } ?? host.name.text
         let address = host.clusterAddress.contains(":") ? "[\(host.clusterAddress)]" : host.clusterAddress
         peerURL = installation.flatMap { $0.peerURL.isEmpty ? nil : $0.peerURL } ?? "https://\(address):2380"

@@ -30,8 +30,9 @@ struct MoveEtcdLeader: Step {
         guard atItsTurn, target.cluster.etcdHosts.contains(where: { $0.name == target.name }) else {
             return nil
         }
-        let own = try? await facts.read(EtcdStatus(pki: facts.cluster.paths.pki), on: target.name)
-        return own?.isLeader == true ? "it leads etcd" : nil
+        let look = await facts.look(at: EtcdStatus(pki: facts.cluster.paths.pki), on: target.name)
+        guard case .seen(let own) = look, own.isLeader else { return nil }
+        return "it leads etcd"
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {

@@ -44,18 +44,17 @@ struct ReplaceableGate: Gate {
             return closed(what, next: next)
         }
         if let obstacle = view.obstacle(toRemoving: host) { return .closed(obstacle) }
-        let own = try? await facts.read(EtcdStatus(pki: facts.cluster.paths.pki), on: host.name)
-        let works =
-            own.map { $0.answers && $0.leader != 0 && $0.errors.isEmpty && view.entry?.id == $0.memberID } ?? false
+        let own = EtcdStatus.Value(await facts.look(at: EtcdStatus(pki: facts.cluster.paths.pki), on: host.name))
+        let works = own.answers && own.leader != 0 && own.errors.isEmpty && view.entry?.id == own.memberID
         switch reason {
-        case .dead where own == nil || own?.couldNotLook == true:
+        case .dead where own.couldNotLook == true:
             return closed(
-                "its etcd cannot be asked, so it is not known to be dead: \(own?.problem ?? "no answer")",
+                "its etcd cannot be asked, so it is not known to be dead: \(own.problem ?? "no answer")",
                 next: "look again: rollbook facts --only etcd.status"
             )
         case .dead where works:
             return closed(
-                "its etcd works (revision \(own?.revision ?? 0)); it is not dead",
+                "its etcd works (revision \(own.revision)); it is not dead",
                 next:
                     "look again: rollbook facts --only etcd.status; with --set reason=bad-disk it is replaced all the same"
             )

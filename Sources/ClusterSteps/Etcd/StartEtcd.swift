@@ -65,7 +65,7 @@ struct StartEtcd: Step {
         let hosts = context.target.present(context.target.cluster.etcdHosts)
         for host in hosts.prefix(while: { $0.name != context.target.name }) {
             let fact = EtcdInstallation(paths: context.target.cluster.paths)
-            if let found = try? await context.facts.read(fact, on: host.name) { peers.append(found.peerURL) }
+            if case .seen(let found) = await context.facts.look(at: fact, on: host.name) { peers.append(found.peerURL) }
         }
         return peers
     }

@@ -3,7 +3,8 @@ package import RunEngine
 
 /// A verdict on what a cluster can lose now, from what its hosts showed: pure arithmetic.
 ///
-/// Everything that does not answer counts as lost. Of masters that run etcd none can be lost unless etcd can lose a member, too.
+/// Only what was seen to work counts towards what can be lost, and only what was seen to fail, or is silent, towards an outage.
+/// Of masters that run etcd none can be lost unless etcd can lose a member, too.
 package struct ClusterHealth: Sendable {
     package enum Verdict: String, Sendable, Codable, CaseIterable {
         /// Everything is up.
@@ -39,22 +40,33 @@ package struct ClusterHealth: Sendable {
     /// Load balancers that forward, and would hold the VIP if they had to.
     package let servingBalancers: [HostName]
     package let vipHolders: [HostName]
+    /// False when a member, an API server or a load balancer could not be looked at: more may be up than is counted.
+    package let isMarginKnown: Bool
 
     /// Looks at every host of the cluster; `facts` were best read ahead.
     package static func read(_ facts: any FactReader) async -> ClusterHealth {
         var observations: [HostObservation] = []
         for host in facts.cluster.hosts { observations.append(await HostObservation(of: host, facts)) }
-        return ClusterHealth(facts.cluster, observations)
+        let onlyFromMasters = ClusterHealth(facts.cluster, observations)
+        let isAnyHostAway = observations.contains { $0.failure != nil }
+        guard !onlyFromMasters.outages.isEmpty, isAnyHostAway, await VIPFromAfar.isServed(facts) else {
+            return onlyFromMasters
+        }
+        return ClusterHealth(facts.cluster, observations, isServedFromAfar: true)
     }
 
     /// Judges observations of all hosts of the cluster, in its order.
-    package init(_ cluster: Cluster, _ observations: [HostObservation]) {
+    ///
+    /// With `isServedFromAfar`, masters and members that are silent are out of sight, not lost.
+    package init(_ cluster: Cluster, _ observations: [HostObservation], isServedFromAfar: Bool = false) {
+        func isOutOfSight(_ seen: HostObservation) -> Bool { seen.isClosed || isServedFromAfar && seen.failure != nil }
         self.cluster = cluster
         self.observations = observations
         let inner = EtcdHealth(
             observations.filter { HostObservation.runsEtcd($0.host, in: cluster) }.map { seen in
                 var silent = EtcdStatus.Value()
                 silent.problem = seen.failure?.event ?? "not known"
+                if isOutOfSight(seen) { silent.couldNotLook = true }
                 return (seen.host.name, seen.etcd ?? silent)
             }
         )
@@ -75,11 +87,14 @@ package struct ClusterHealth: Sendable {
         down = findings.down
         (failoverFaults, slow) = findings.failover(observations)
         wrong = findings.wrong + failoverFaults
+        let isAnyAPIUnseen = observations.contains { $0.host.has(.master) && (isOutOfSight($0) || $0.isUnseen(.api)) }
+        let isAnyBalancerUnseen = observations.contains { $0.host.has(.loadBalancer) && $0.isUnseen(.balancer) }
+        isMarginKnown = inner.unasked.isEmpty && !isAnyAPIUnseen && !isAnyBalancerUnseen
         outages = Self.outages(
             cluster,
             observations,
             inner,
-            ready: readyMasters,
+            mayServeAPI: !readyMasters.isEmpty || isAnyAPIUnseen,
             serving: servingBalancers,
             holders: vipHolders
         )
@@ -121,7 +136,8 @@ package struct ClusterHealth: Sendable {
         case .well: return .done
         case .unknown: return ExitCode.mostSevere(failures)
         case .down: return failures.contains(.security) ? .security : .refused
-        case .degraded: return ExitCode.mostSevere(failures + [.partial])
+        // A refusal by sudo has the code 4, which here would say that the cluster does not serve.
+        case .degraded: return ExitCode.mostSevere(failures.filter { $0 != .refused } + [.partial])
         }
     }
 
@@ -129,14 +145,17 @@ package struct ClusterHealth: Sendable {
         _ cluster: Cluster,
         _ observations: [HostObservation],
         _ etcd: EtcdHealth,
-        ready: [HostName],
+        mayServeAPI: Bool,
         serving: [HostName],
         holders: [HostName]
     ) -> [String] {
         // Of a cluster that nobody saw nothing is claimed.
         guard observations.contains(where: { $0.failure == nil }) else { return [] }
         var found: [String] = []
-        let away = observations.count { $0.failure != nil && HostObservation.runsEtcd($0.host, in: cluster) }
+        let away = observations.count { seen in
+            let isCounted = etcd.unasked.contains { $0.host == seen.host.name }
+            return seen.failure != nil && HostObservation.runsEtcd(seen.host, in: cluster) && !isCounted
+        }
         let mayHaveQuorum = Quorum.holds(healthy: etcd.healthyVoters + etcd.unasked.count, of: etcd.voters)
         if !mayHaveQuorum, !etcd.hasQuorum(outOfSight: away + etcd.unasked.count) {
             found.append(
@@ -144,16 +163,12 @@ package struct ClusterHealth: Sendable {
                     + "\(Quorum.needed(voters: etcd.voters)) needed)"
             )
         }
-        // Masters without kubectl cannot tell, which is no outage.
-        let masters = observations.filter { $0.host.has(.master) }
-        if ready.isEmpty, masters.contains(where: { $0.api != nil || $0.failure != nil }) {
-            found.append("no API server is ready")
-        }
+        if !mayServeAPI, !cluster.hosts(in: .master).isEmpty { found.append("no API server is ready") }
         let balancers = observations.filter { $0.host.has(.loadBalancer) }
         guard !balancers.isEmpty, !observations.isVIPAnswering else { return found }
-        if serving.isEmpty, balancers.allSatisfy({ $0.failure == nil }) {
+        if serving.isEmpty, balancers.allSatisfy({ $0.failure == nil && !$0.isUnseen(.balancer) }) {
             found.append("no load balancer serves")
-        } else if let vip = cluster.vip, holders.isEmpty, observations.allSatisfy({ $0.failure == nil }) {
+        } else if let vip = cluster.vip, holders.isEmpty, observations.areAllAddressesSeen {
             found.append("no host holds the VIP \(vip)")
         }
         return found

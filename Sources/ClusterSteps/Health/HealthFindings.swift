@@ -14,7 +14,11 @@ struct HealthFindings {
         for seen in observations {
             let host = seen.host.name
             if let failure = seen.failure {
-                down.append(ClusterHealth.Finding(host: host, what: "does not answer: \(failure.event)"))
+                if seen.isClosed {
+                    note(host, "cannot be determined: \(failure.event)")
+                } else {
+                    add(host, "does not answer: \(failure.event)")
+                }
                 continue
             }
             if let status = seen.etcd { judge(status, on: host) }
@@ -24,9 +28,13 @@ struct HealthFindings {
             {
                 note(host, finding)
             }
-            for problem in seen.servingProblems(in: cluster) { add(host, problem) }
+            if !seen.isUnseen(.balancer) {
+                for problem in seen.servingProblems(in: cluster) { add(host, problem) }
+            }
             for remark in seen.balancerRemarks(in: cluster) { note(host, remark) }
-            for text in seen.unclear { note(host, "cannot be determined: \(text)") }
+            for part in HostObservation.Part.allCases {
+                if let why = seen.unseen[part] { note(host, "cannot be determined: \(part.rawValue): \(why)") }
+            }
         }
         // What members say of each other; what is of one host is told there.
         for problem in etcd.refusals + etcd.degradations where !problem.isOutage && problem.unhealthyHost == nil {
@@ -58,7 +66,7 @@ struct HealthFindings {
             note(nil, "the VIP \(vip) is on \(holders.map(\.text).joined(separator: " and on ")) at once")
         } else if let answers, observations.contains(where: { $0.api?.isReady == true }) {
             if let problem = answers.problem { note(nil, "no API server answers through the VIP \(vip): \(problem)") }
-        } else if holders.isEmpty, observations.allSatisfy({ $0.failure == nil }) {
+        } else if holders.isEmpty, observations.areAllAddressesSeen {
             note(nil, "no host holds the VIP \(vip)")
         } else if holders.isEmpty, observations.contains(where: { $0.failure == nil }) {
             note(nil, "no host that answered holds the VIP \(vip)")
@@ -99,6 +107,8 @@ extension [HostObservation] {
         let told = compactMap(\.vip)
         return told.first { $0.problem == nil } ?? told.first
     }
+
+    var areAllAddressesSeen: Bool { allSatisfy { $0.failure == nil && !$0.isUnseen(.addresses) } }
 
     var isVIPAnswering: Bool { vipAnswers.map { $0.problem == nil } ?? false }
 }

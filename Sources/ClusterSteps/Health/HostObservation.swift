@@ -13,8 +13,22 @@ package struct HostObservation: Sendable, Hashable {
     package var certificates: HostCertificates.Value?
     package var addresses: HostAddresses.Value?
     package var balancer: LoadBalancerState.Value?
-    /// Facts that could not be made out on a host that answers.
-    package var unclear: [String] = []
+    /// Why parts of a host that answers could not be looked at. None of them is known to be down.
+    package var unseen: [Part: String] = [:]
+
+    package enum Part: String, Sendable, CaseIterable {
+        case api = "API server"
+        case vip = "the way through the VIP"
+        case certificates
+        case addresses
+        case balancer = "load balancer"
+    }
+
+    /// Whether the host is there, but Rollbook may not look at it: its key has changed, or sudo refuses.
+    package var isClosed: Bool { failure.map { $0.code == .security || $0.code == .refused } ?? false }
+
+    /// Whether nothing is known of this part, although the host is there.
+    func isUnseen(_ part: Part) -> Bool { isClosed || unseen[part] != nil }
 
     package init(host: Host) { self.host = host }
 
@@ -57,25 +71,27 @@ package struct HostObservation: Sendable, Hashable {
             return
         }
         if Self.runsEtcd(host, in: cluster) {
-            do { etcd = try await facts.read(EtcdStatus(pki: cluster.paths.pki), on: host.name) } catch {
-                etcd = EtcdStatus.Value()
-                etcd?.problem = error.message.event
-                etcd?.couldNotLook = true
-            }
+            etcd = EtcdStatus.Value(await facts.look(at: EtcdStatus(pki: cluster.paths.pki), on: host.name))
         }
         if host.has(.master) {
-            api = await read(APIServerReadiness(of: host, in: cluster), facts)
+            api = await read(APIServerReadiness(of: host, in: cluster), of: .api, facts)
             let fact = HostCertificates(paths: cluster.paths, address: host.clusterAddress)
-            certificates = try? await facts.read(fact, on: host.name)
-            if cluster.vip != nil { vip = try? await facts.read(VIPReadiness(from: host, in: cluster), on: host.name) }
+            certificates = await read(fact, of: .certificates, facts)
+            // What keeps it from its own API server keeps it from the VIP, too.
+            if cluster.vip != nil, api != nil {
+                vip = await read(VIPReadiness(from: host, in: cluster), of: .vip, facts)
+            }
         }
-        if cluster.vip != nil { addresses = await read(HostAddresses(cluster.paths), facts) }
-        if host.has(.loadBalancer) { balancer = await read(LoadBalancerState(cluster.paths), facts) }
+        if cluster.vip != nil { addresses = await read(HostAddresses(cluster.paths), of: .addresses, facts) }
+        if addresses?.isKnown == false, host.has(.loadBalancer) { unseen[.addresses] = HostAddresses.withoutIP }
+        if host.has(.loadBalancer) { balancer = await read(LoadBalancerState(cluster.paths), of: .balancer, facts) }
     }
 
-    private mutating func read<F: Fact>(_ fact: F, _ facts: any FactReader) async -> F.Value? {
-        do { return try await facts.read(fact, on: host.name) } catch {
-            unclear.append("\(F.name): \(error.message.event)")
+    private mutating func read<F: Fact>(_ fact: F, of part: Part, _ facts: any FactReader) async -> F.Value? {
+        switch await facts.look(at: fact, on: host.name) {
+        case .seen(let value): return value
+        case .couldNotLook(let why):
+            unseen[part] = why.event
             return nil
         }
     }

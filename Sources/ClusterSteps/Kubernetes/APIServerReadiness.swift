@@ -45,6 +45,10 @@ package struct APIServerReadiness: Fact {
         let readyz = try APIAnswer("readyz", in: rows)
         let cluster = try APIAnswer("cluster", in: rows)
         let apis = try APIAnswer("apis", in: rows)
+        if let why = readyz.obstacleToLooking(at: "/readyz") { throw why }
+        if readyz.isGood, cluster.isForbidden {
+            throw OperatorMessage.refusal("the administrator may not read kube-system (403)", next: APIAnswer.remedy)
+        }
         var problem =
             readyz.problem(of: "/readyz") ?? cluster.problem(of: "reading kube-system")
             ?? apis.problem(of: "listing aggregated APIs")
@@ -81,6 +85,21 @@ struct APIAnswer {
 
     var isRefused: Bool { !isGood && text.contains(" was refused - did you specify") }
 
+    var isForbidden: Bool { !isGood && text.contains("(Forbidden)") }
+
+    static let remedy = "on that master: kubectl --kubeconfig /etc/kubernetes/admin.conf get --raw /readyz"
+
+    /// Why this says nothing about the API server: kubectl or its kubeconfig is at fault. Nil when it does.
+    func obstacleToLooking(at what: String) -> OperatorMessage? {
+        guard let problem = problem(of: what) else { return nil }
+        let isKubectlsOwn = [
+            "error loading config", "Error in configuration", "unable to read", "error: tls:", "error: unable to load",
+        ]
+        .contains(where: text.contains)
+        let isNotTrusted = text.contains("(Unauthorized)") || text.contains("signed by unknown authority")
+        return isKubectlsOwn || isNotTrusted ? .refusal(problem, next: Self.remedy) : nil
+    }
+
     /// In few words; nil when it is good.
     ///
     /// An API server that is starting refuses everybody for some seconds, until it knows who may do what: 403 means "not yet".
@@ -90,7 +109,7 @@ struct APIAnswer {
         let failing = text.split(separator: " ").filter { $0.hasPrefix("[-]") }.map { $0.dropFirst(3) }
         if !failing.isEmpty { return "\(what ?? "it") answers 500: \(failing.joined(separator: ", ")) failed" }
         if isRefused { return "connection refused" }
-        if text.contains("(Forbidden)") { return "\(place)it is starting, or does not let the administrator ask (403)" }
+        if isForbidden { return "\(place)it is starting, or does not let the administrator ask (403)" }
         if text.contains("(Unauthorized)") { return "\(place)it does not know the administrator's certificate (401)" }
         if ["(Timeout)", "Client.Timeout", "deadline exceeded"].contains(where: text.contains) {
             return "\(place)no answer in time"

@@ -46,16 +46,19 @@ struct KubernetesAPI: Sendable, Hashable {
         }
         if orItself { candidates += masters.filter { !candidates.contains($0) } }
         var lacking: [String] = []
+        var isAnyUnseen = false
         for master in candidates {
             do {
                 let seen = try await facts.read(APIServerReadiness(of: master, in: facts.cluster), on: master.name)
                 guard let problem = seen.problem else { return KubernetesAPI(on: master, in: facts.cluster) }
                 lacking.append("\(master.name): \(problem)")
             } catch {
+                isAnyUnseen = true
                 lacking.append("\(master.name): \(error.message.event)")
             }
         }
-        let which = host.map { "no API server besides \($0)'s is ready" } ?? "no API server is ready"
+        let state = isAnyUnseen ? "is known to be ready" : "is ready"
+        let which = host.map { "no API server besides \($0)'s \(state)" } ?? "no API server \(state)"
         let why = lacking.isEmpty ? "the inventory has no master" : lacking.joined(separator: "; ")
         throw OperatorMessage(.refused, "\(which): \(why)", next: "rollbook health")
     }

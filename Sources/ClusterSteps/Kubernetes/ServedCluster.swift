@@ -82,9 +82,8 @@ extension StepContext {
     func served(besides master: Host) async throws -> ServedCluster {
         let facts = freshFacts()
         for other in target.cluster.hosts(in: .master) where other.name != master.name {
-            guard let answer = try? await facts.read(APIServerReadiness(of: other, in: target.cluster), on: other.name),
-                answer.isReady
-            else { continue }
+            let look = await facts.look(at: APIServerReadiness(of: other, in: target.cluster), on: other.name)
+            guard case .seen(let answer) = look, answer.isReady else { continue }
             var served = ServedCluster(by: [answer])
             do {
                 // One write may meet an election in etcd; three in a row do not.

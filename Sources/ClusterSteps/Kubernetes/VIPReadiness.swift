@@ -24,7 +24,9 @@ package struct VIPReadiness: Fact {
     }
 
     package func parse(_ answer: ProbeBatch.Answer) throws -> Value {
-        Value(problem: try APIAnswer("vip", in: KubernetesRows(answer)).problemOfVIP)
+        let readyz = try APIAnswer("vip", in: KubernetesRows(answer))
+        if let why = readyz.obstacleToLooking(at: "/readyz") { throw why }
+        return Value(problem: readyz.problemOfVIP)
     }
 
     /// Nothing is ever changed because of it.

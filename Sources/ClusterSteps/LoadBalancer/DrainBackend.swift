@@ -37,7 +37,16 @@ struct DrainBackend: Step {
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        if let lease = await KubeVIP.lease(on: target.host, facts) { return KubeVIP.drain(lease) }
+        switch await KubeVIP.lease(on: target.host, facts) {
+        case .seen(let lease?): return KubeVIP.drain(lease)
+        case .seen(nil): break
+        case .couldNotLook(let why):
+            // The lease is read through the master's own API server, which a repair may find dead.
+            return .warning(
+                "whether kube-vip has the VIP here cannot be determined: \(why.event)",
+                next: "rollbook health"
+            )
+        }
         if let idle = Balancers.idle(target) { return idle }
         let found = try await Balancers(facts, for: target, areNeeded: required)
         if let remark = found.remark { return remark }
@@ -172,7 +181,8 @@ struct DrainBackend: Step {
     }
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
-        if let lease = await KubeVIP.lease(on: context.target.host, context.facts), lease.holder == lease.node {
+        if let lease = try await KubeVIP.lease(on: context.target.host, context.facts).get(), lease.holder == lease.node
+        {
             return .notDone(detail: "it has kube-vip's lease")
         }
         let now = try await look(context)

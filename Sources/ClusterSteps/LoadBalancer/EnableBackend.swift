@@ -30,7 +30,9 @@ struct EnableBackend: Step {
     func facts(on target: StepTarget) -> [FactRequest] { Balancers.facts(on: target) }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        if await KubeVIP.lease(on: target.host, facts) != nil { return .noop("kube-vip's lease stays where it is") }
+        if case .seen(.some) = await KubeVIP.lease(on: target.host, facts) {
+            return .noop("kube-vip's lease stays where it is")
+        }
         if let idle = Balancers.idle(target) { return idle }
         let found = try await Balancers(facts, for: target, areNeeded: required)
         if let remark = found.remark { return remark }

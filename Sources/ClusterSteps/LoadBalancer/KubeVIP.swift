@@ -27,12 +27,12 @@ struct KubeVIP: ChangingFact {
     }
 
     /// Only clusters with a VIP, several masters and no load balancers are asked.
-    static func lease(on master: Host?, _ facts: any FactReader) async -> Lease? {
+    static func lease(on master: Host?, _ facts: any FactReader) async -> Look<Lease?> {
         let cluster = facts.cluster
         guard let master, master.has(.master), cluster.vip != nil, cluster.hosts(in: .loadBalancer).isEmpty,
             cluster.hosts(in: .master).count > 1
-        else { return nil }
-        return try? await facts.read(Self(api: KubernetesAPI(on: master, in: cluster)), on: master.name)
+        else { return .seen(nil) }
+        return await facts.look(at: Self(api: KubernetesAPI(on: master, in: cluster)), on: master.name)
     }
 
     static func drain(_ lease: Lease) -> Decision {
@@ -51,9 +51,9 @@ struct KubeVIP: ChangingFact {
     /// Hands the lease to a master that serves, then ends this one's kube-vip, which would keep the address until its next renewal fails.
     static func move(_ context: StepContext) async throws {
         let master = try context.target.requiredHost
-        guard let own = await lease(on: master, context.facts), own.holder == own.node else { return }
+        guard let own = try await lease(on: master, context.facts).get(), own.holder == own.node else { return }
         let api = try await KubernetesAPI.chosen(context.facts, avoiding: master.name)
-        guard let next = await lease(on: api.master, context.facts) else {
+        guard let next = try await lease(on: api.master, context.facts).get() else {
             throw OperatorMessage.refusal("\(api.master.name) has no kube-vip to take the VIP")
         }
         try await api.kubectl(

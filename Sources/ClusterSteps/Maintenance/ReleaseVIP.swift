@@ -10,7 +10,7 @@ struct ReleaseVIP: RepeatableStep {
     var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, purpose: .preparation) }
 
     func reasonToBeLast(_ facts: any FactReader, on target: StepTarget) async -> String? {
-        await facts.holdsVIP(target.name) ? "it holds the VIP" : nil
+        await facts.reasonOfVIP(on: target.name)
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
@@ -40,7 +40,9 @@ struct ReleaseVIP: RepeatableStep {
         try await context.output(of: RemoteCommand(Script.switchKeepalived, ["stop"]))
         do {
             try await context.wait(within: .seconds(6)) {
-                await context.freshFacts().vipHolders().count == 1 ? nil : "no other load balancer has taken the VIP"
+                let vip = await VIPHolders(context.freshFacts())
+                let hasMoved = vip.holders.count == 1 && vip.holders != [context.target.name]
+                return hasMoved ? nil : "no other load balancer has taken the VIP: it is on \(vip.text)"
             }
         } catch {
             try await undo(StepNote(), context)

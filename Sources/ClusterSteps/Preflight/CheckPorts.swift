@@ -100,8 +100,7 @@ struct PortListeners: Fact {
 
         /// Whether it is one of the programs, or goes by one's name and a suffix (`etcd-3.5`).
         ///
-        /// The kernel keeps 15 bytes of a name, so `kube-controller` is all that is left of kube-controller-manager, and of
-        /// `kube-apiserver-standin`, which answers in its place in the lab, `kube-apiserver-`.
+        /// The kernel keeps 15 bytes of a name, so `kube-controller` is all that is left of kube-controller-manager.
         func isOne(of programs: [String]) -> Bool {
             programs.contains { name == String($0.prefix(15)) || name.hasPrefix($0 + "-") }
         }

@@ -112,7 +112,7 @@ struct CheckReachability: PreflightCheck {
             return "bring the VIP up on a load balancer first"
         }
         let wish = "let \(dial.port)/tcp from \(host.clusterAddress) in"
-        guard let security = try? await facts.read(HostSecurity(of: target), on: name),
+        guard case .seen(let security) = await facts.look(at: HostSecurity(of: target), on: name),
             let address = IPAddress(host.clusterAddress)
         else { return "on \(name): \(wish)" }
         guard !security.firewalls.isEmpty || !security.dropping.isEmpty else {

@@ -36,7 +36,7 @@ struct CheckVIP: PreflightCheck {
         let own = try await facts.read(fact, on: host.name)
         if !own.isKnown {
             return .fail(
-                "there is no ip, so its addresses are not known",
+                HostAddresses.withoutIP,
                 remedy: "apt-get install iproute2, or dnf install iproute"
             )
         }
@@ -74,8 +74,8 @@ struct CheckVIP: PreflightCheck {
     /// Whether any master gets an answer through the VIP: then another device may have it, or the loopback of hosts that announce it.
     static func isAnswering(_ facts: any FactReader) async -> Bool {
         for master in facts.cluster.hosts(in: .master) {
-            let answer = try? await facts.read(VIPReadiness(from: master, in: facts.cluster), on: master.name)
-            if let answer, answer.problem == nil { return true }
+            let look = await facts.look(at: VIPReadiness(from: master, in: facts.cluster), on: master.name)
+            if case .seen(let answer) = look, answer.problem == nil { return true }
         }
         return false
     }
@@ -164,6 +164,7 @@ struct CheckVIP: PreflightCheck {
 /// The addresses of a host, and the state of keepalived.
 package struct HostAddresses: Fact {
     package static let name = "host.addresses"
+    static let withoutIP = "there is no ip, so its addresses are not known"
 
     private let keepalived: String
 

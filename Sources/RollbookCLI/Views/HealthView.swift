@@ -26,7 +26,7 @@ struct HealthView {
         case .unknown: return "\(name): nothing is known, no host answers"
         case .down: return "\(name) does not work: \(health.outages.joined(separator: "; "))"
         case .well: return "\(name) is well and can lose \(losses)"
-        case .degraded where !health.etcd.unasked.isEmpty:
+        case .degraded where !health.isMarginKnown:
             return "\(name) works; what it can lose cannot be determined"
         case .degraded: return "\(name) works and can lose \(losses)"
         }

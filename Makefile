@@ -1,25 +1,32 @@
 # Rollbook. `make demo` shows it on a practice cluster, `make test` checks everything; both need root for the cluster.
 SHELL := /bin/bash
+.SHELLFLAGS := -o pipefail -c
 LAB := Tests/Lab/lab
+SUITES := Tests/Lab/run-suite
+LOGS := .build/test-logs
+# A folder of Kubernetes' programs, in place of those that the lab fetches (Tests/Lab/README.md).
+ifdef KUBERNETES
+export ROLLBOOK_LAB_KUBERNETES := $(abspath $(KUBERNETES))
+endif
 RELEASE := .build/release/rollbook
 STATE := $(CURDIR)/.rollbook
 # C sources keep their file names for assertions. These start at this folder, so that the program does not contain its path.
 PLACELESS := -Xcc -ffile-prefix-map=$(CURDIR)/= -Xcxx -ffile-prefix-map=$(CURDIR)/=
 
-.PHONY: help build release test unit-test download-test lab-test kubernetes-test lint format demo deb deb-test \
-	editor-test bench endurance fuzz lab-up lab-down clean
+.PHONY: help build release test test-long unit-test crash-test ansible-test download-test lab-test kubernetes-test lint format demo \
+	deb deb-test editor-test bench endurance fuzz lab-up lab-down clean
 
 help:
 	@echo "make demo       install, build, boot the practice cluster, back it up, destroy its etcd, restore it"
-	@echo "make test       install, build with warnings as errors, lint, unit tests, practice cluster tests"
-	@echo "make kubernetes-test [KUBERNETES=FOLDER]  backups, etcd and upgrades on real Kubernetes (Tests/Lab/README.md)"
+	@echo "make test       install, build with warnings as errors, lint, unit tests, everyday jobs on the practice cluster"
+	@echo "make test-long [SUITE=NAME]  all other tests on the practice cluster, or one suite (Tests/Lab/suites.toml)"
 	@echo "make release    the program, including the Swift runtime: $(RELEASE)"
 	@echo "make deb        its Debian package, in .build; make deb-test tries it on a bare Debian (Docs/Install.md)"
 	@echo "make editor-test  tries the schemas in a YAML language server (Docs/Tutorial.md)"
 	@echo "make bench      speed, compared with other tools (Benchmarks/README.md)"
 	@echo "make endurance  500 kills, 10,000 runs with faults, 100 silent connections (Docs/Reliability.md)"
 	@echo "make fuzz       every parser fuzzed, FUZZ_SECONDS=300 each (Fuzz/README.md)"
-	@echo "make lab-up, make lab-down, make unit-test, make download-test, make lab-test"
+	@echo "make lab-up, make lab-down, make unit-test, make crash-test, make download-test, make lab-test, make ansible-test"
 	@echo "make lint, make format, make clean"
 
 build:
@@ -49,16 +56,29 @@ editor-test: build
 lint:
 	swift format lint --strict --parallel --recursive Package.swift Plugins Sources Tests Runbooks Benchmarks Fuzz
 	cd Sources/ClusterSteps && shellcheck --shell=dash */*.sh
-	.ci/lint-tests
+	.ci/lint-scripts
 
 format:
 	swift format --in-place --parallel --recursive Package.swift Plugins Sources Tests Runbooks Benchmarks Fuzz
 
-# Tests with real connections and time limits run first, and alone: the others keep all processors busy for minutes.
+# Tests with real connections and time limits run first, and alone: the others keep all processors busy.
 TIMED := ^(SSHTransportTests|RollbookCLITests[.]NotifierTests|ManifestsTests[.]LargeInventoryTests)
+# These kill a run or a script at one point after another, on simulated hosts or in a real shell: half of all the work.
+CRASHES := CrashTests/|^RunEngineTests[.]RecoveryTests/|BalancerFilesTests/killed|(EtcdScript|RestoreScript|UpgradePackages|UpgradeKubeadm)ShellTests/
 unit-test: build
-	swift test --skip-build --filter '$(TIMED)'
-	swift test --skip-build --skip LabTests --skip '$(TIMED)'
+	@mkdir -p $(LOGS)
+	swift test --skip-build --filter '$(TIMED)' | tee $(LOGS)/unit-test.log
+	swift test --skip-build --skip LabTests --skip '$(TIMED)' --skip '$(CRASHES)' | tee -a $(LOGS)/unit-test.log
+
+crash-test: build
+	swift test --skip-build --filter '$(CRASHES)'
+
+# The import of Ansible's inventories, against Ansible itself.
+ANSIBLE := .build/ansible
+ansible-test: build
+	@.ci/install python-packages
+	@[ -x $(ANSIBLE)/bin/ansible-inventory ] || { python3 -m venv $(ANSIBLE) && $(ANSIBLE)/bin/pip install --quiet 'ansible-core==2.19.*'; }
+	ROLLBOOK_ANSIBLE=$(abspath $(ANSIBLE))/bin/ansible-inventory swift test --skip-build --filter AnsibleOracleTests
 
 # How the lab gets the official releases, against a server on loopback.
 download-test:
@@ -72,32 +92,28 @@ lab-up:
 lab-down:
 	@$(LAB) down
 
-# The lab is booted once for the whole suite, and always removed afterwards.
 lab-test: build
 	@.ci/install lab-packages
-	@$(LAB) down >/dev/null 2>&1 || true
-	@$(LAB) up
-	@trap '$(LAB) down' EXIT; eval "$$($(LAB) env)" && ROLLBOOK_LAB=1 swift test --skip-build --filter LabTests
+	$(SUITES) everyday
 
-# The suites that gain from real Kubernetes, on a cluster that kubeadm sets up. The lab gets the programs itself,
-# unless KUBERNETES names a folder of them.
-kubernetes-test: build
+test-long: build $(if $(SUITE),,ansible-test)
 	@.ci/install lab-packages
-	@$(LAB) down >/dev/null 2>&1 || true
-	@$(LAB) up --kubernetes "$(KUBERNETES)"
-	@trap '$(LAB) down' EXIT; eval "$$($(LAB) env)" && ROLLBOOK_LAB=1 ROLLBOOK_LAB_ALL=1 swift test --skip-build \
-		--filter 'LabSuite/(BackupTests|HealthTests|EtcdReplaceTests|EtcdRestoreTests|EtcdMaintenanceTests|CertificatesTests|RecoveryTests|SettingsTests|BalancerTests|NodeTests|UpgradeTests|UpgradeKillTests)'
+	$(SUITES) $(SUITE)
 
-test: build lint unit-test download-test lab-test
+kubernetes-test: lab-test test-long
 
-# The numbers of Docs/Reliability.md: every variant of every test, and hours of faults in an hour or two. `make test` takes one variant
-# of each kind of the long tests of the practice cluster.
+# The lab's downloads and images are made while the compiler runs. It boots later: idle, it takes half a processor.
+test:
+	@.ci/install packages lab-packages
+	$(LAB) prepare & swift build --build-tests; built=$$?; wait $$! && exit $$built
+	@$(MAKE) --no-print-directory lint unit-test crash-test download-test lab-test
+
+# The numbers of Docs/Reliability.md: the tests that kill and disturb, many times as often.
 endurance: build
 	@.ci/install lab-packages
 	ROLLBOOK_CRASH_DEPTH2=400 ROLLBOOK_RANDOM_RUNS=4000 ROLLBOOK_SILENT_LINKS=100 ROLLBOOK_INTERLEAVINGS=200 ROLLBOOK_QUOTED=1000000 ROLLBOOK_CONFIGURATIONS=1000 ROLLBOOK_CANARIES=all swift test --skip-build --skip LabTests
-	@$(LAB) up
-	@trap '$(LAB) down' EXIT; eval "$$($(LAB) env)" && ROLLBOOK_LAB=1 ROLLBOOK_KILLS=500 ROLLBOOK_CALLS=16 \
-		ROLLBOOK_ETCD_KILLS=30 ROLLBOOK_UPGRADE_KILLS=100 ROLLBOOK_LAB_ALL=1 swift test --skip-build --filter LabTests
+	ROLLBOOK_KILLS=500 ROLLBOOK_CALLS=16 ROLLBOOK_ETCD_KILLS=30 $(SUITES) runs etcd-restore
+	$(SUITES) --target endurance
 
 # A debug build, while the lab boots: a release build takes several times as long.
 demo:

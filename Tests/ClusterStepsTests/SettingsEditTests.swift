@@ -11,11 +11,8 @@ struct SettingsEditTests {
         try #require(SettingsLoader.load(Array("format: 1\n\(text)\n".utf8), path: "s.yaml").parts.first)
     }
 
-    private func labFile(_ name: String) throws -> String {
-        try String(
-            contentsOf: Fixtures.root.appending(path: "Tests/Lab/host/master/etc/kubernetes/\(name).yaml"),
-            encoding: .utf8
-        )
+    private func file(_ path: String) throws -> String {
+        try String(contentsOf: Fixtures.root.appending(path: "Tests/" + path), encoding: .utf8)
     }
 
     @Test("a manifest changes in the wanted lines only, and once")
@@ -23,7 +20,7 @@ struct SettingsEditTests {
         let wanted = try part(
             #"apiServer: { flags: { secure-port: 6443, prefix: "a:", audit-log-maxage: 7 }, remove: [allow-privileged], volumes: [{ name: v, hostPath: /v }] }"#
         )
-        let old = try labFile("manifests/kube-apiserver")
+        let old = try file("ClusterStepsTests/Fixtures/manifests/kube-apiserver.yaml")
         let new = try wanted.applied(toManifest: old)
         #expect(
             Set(old.lines).subtracting(new.lines) == ["    - --allow-privileged=true", "    - --audit-log-maxage=30"]
@@ -73,7 +70,7 @@ struct SettingsEditTests {
     @Test("a key reads before it writes, exemptions stay, and KMS is refused")
     func encryption() throws {
         let exempt = "  - resources: [events]\n    providers:\n      - identity: {}\n"
-        let text = try labFile("enc/encryption") + exempt
+        let text = try file("Lab/host/master/etc/kubernetes/enc/encryption.yaml") + exempt
         var file = EncryptionConfiguration(path: "/e", text: text)
         let (old, new) = (try file.providers, try file.provider(named: "n", secret: "s"))
         try file.read(with: [new, new])

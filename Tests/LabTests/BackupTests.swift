@@ -36,8 +36,7 @@ extension LabSuite {
         }
 
         @Test(
-            "disturbs no client, nor do its verification and health",
-            .enabled(if: Lab.isReal, "make kubernetes-test")
+            "disturbs no client, nor do its verification and health"
         )
         func unnoticed() async throws {
             let controller = try Controller()

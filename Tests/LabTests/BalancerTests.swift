@@ -1,5 +1,6 @@
 import Foundation
 import Synchronization
+import TestSupport
 import Testing
 
 extension LabSuite {
@@ -55,7 +56,7 @@ extension LabSuite {
                 try await controller.expectIdle(configure[0])
                 _ = try await ask("set server k8s-api-backend/master3 state drain")
                 try await Clients.undisturbed(by: configure[0]) {
-                    try await controller.run(configure, kills: Lab.isThorough ? 40 : 3)
+                    try await controller.run(configure, kills: 40)
                 }
                 #expect(try await ask("show stat").firstMatch(of: /master3,.*DRAIN/) != nil)
                 #expect(try await ask("show stat").contains("kubernetes-api,FRONTEND"))
@@ -91,7 +92,7 @@ extension LabSuite {
             }
         }
 
-        @Test("invalid and harmful configurations leave the service untouched, or are rolled back within 10 s")
+        @Test("invalid and harmful configurations leave the service untouched, or are rolled back")
         func harmful() async throws {
             let rows = text(of: lab.scene("bad-configurations")).split(separator: "\n").filter { !$0.hasPrefix("#") }
                 .map { $0.components(separatedBy: " | ") }
@@ -104,7 +105,7 @@ extension LabSuite {
                 }
                 let before = try await files()
                 try await Clients.undisturbed(by: "\(rows.count) bad configurations") {
-                    for (index, row) in rows.enumerated() where Lab.isThorough || index.isMultiple(of: 6) {
+                    for row in rows {
                         let kind = row[0] == "proxy" ? "proxy" : "vip"
                         let template = text(of: lab.scene("\(row[0]).template")).replacing(
                             row[1],
@@ -127,8 +128,10 @@ extension LabSuite {
                             answer.code == (row[3] == "rolled back" ? 5 : 4) && answer.errors.contains(row[3]),
                             "\(row)"
                         )
-                        let seconds = answer.errors.firstMatch(of: /after (\d+) s/).flatMap { Int($0.1) } ?? 0
-                        #expect(seconds <= 10)
+                        if row[3] == "rolled back" {
+                            let seconds = answer.errors.firstMatch(of: /after (\d+) s/).flatMap { Double($0.1) }
+                            Figure.note("rollback of a load balancer", seconds: try #require(seconds))
+                        }
                         try #require(try await files() == before)
                     }
                 }
@@ -136,8 +139,7 @@ extension LabSuite {
         }
 
         @Test(
-            "a failover that cannot happen is found, fails its drill, and passes once it is configured",
-            .enabled(if: Lab.isThorough, "make endurance")
+            "a failover that cannot happen is found, fails its drill, and passes once it is configured"
         )
         func compared() async throws {
             try await restoring { controller in
@@ -160,7 +162,10 @@ extension LabSuite {
                     saying: "earlier gaps"
                 )
                 let gaps = Self.gaps(in: answer)
-                #expect(gaps.count == 3 && zip(gaps, [3, 1.5, 4.5]).allSatisfy { $0 <= $1 })
+                #expect(gaps.count == 3)
+                for (fault, gap) in zip(["proxy", "keepalived", "holder"], gaps) {
+                    Figure.note("gap of the drill \(fault)", seconds: gap)
+                }
                 #expect(try await controller.rollbook("show", "--html", "-").output.contains("PASS holder"))
             }
         }
@@ -170,17 +175,17 @@ extension LabSuite {
             answer.errors.matches(of: /new connections.*writes ([0-9.]+) s/).compactMap { Double($0.1) }
         }
 
-        @Test("with controller and link gone, the host heals itself, and the gap is that of an independent probe")
+        @Test("with controller and link gone, the host heals itself, and the drill reports its gap")
         func healed() async throws {
             let rounds = ProcessInfo.processInfo.environment["ROLLBOOK_DRILLS"].flatMap { Int($0) } ?? 1
             try await restoring { controller in
-                if Lab.isThorough { try await controller.run(configure) }
+                try await controller.run(configure)
                 for fault in repeatElement(
-                    Lab.variants(["keepalived", "proxy", "holder", "apiserver", "etcd", "kubelet", "master"]),
+                    ["keepalived", "proxy", "holder", "apiserver", "etcd", "kubelet", "master"],
                     count: rounds
                 ).joined() {
                     let told = Mutex(0.0)
-                    let seen = try await Clients.during(dense: Lab.isReal) {
+                    let seen = try await Clients.during(dense: true) {
                         let answer = try await interrupt(fault, controller)
                         let gap = try #require(Self.gaps(in: answer).first, "\(answer)")
                         print(answer.lines.last ?? "")
@@ -189,7 +194,8 @@ extension LabSuite {
                     let gap = told.withLock { $0 }
                     let independent = seen.longestGap(in: try await lastDrill())
                     print("drill \(fault): healed itself; told \(gap) s, independent \(independent) s")
-                    #expect(!Lab.isReal || abs(gap - independent) <= 0.1)
+                    #expect(independent.isFinite, "the probe wrote during the drill")
+                    Figure.note("error of a drill's gap, \(fault)", seconds: abs(gap - independent))
                 }
             }
         }

@@ -4,7 +4,7 @@ import Testing
 
 extension LabSuite {
     /// Secrets are given wherever one can be given, on the controller and on the hosts, and then looked for everywhere.
-    @Suite("secrets", .enabled(if: Lab.isThorough, "make endurance"))
+    @Suite("secrets")
     struct CanaryTests {
         @Test("40 of them appear in no output, state, report, log, command line or environment of either end")
         func canaries() async throws {
@@ -161,9 +161,9 @@ extension LabSuite {
             }
             for number in 1...12 {
                 let text = canaries.secret("Kubernetes Secret \(number)", plain: true)
-                let object =
-                    #"{"apiVersion":"v1","kind":"Secret","metadata":{"name":"s\#(number)","namespace":"canaries"},"data":{"k":"\#(text)"}}"#
-                try await Lab.here.run("etcdctl", "put", "/registry/secrets/canaries/s\(number)", object)
+                try await Lab.here.kubectl("create secret generic canary-\(number) --from-literal k=\(text)")
+                // The lab encrypts Secrets at rest. Most clusters do not, and have them in every snapshot as they are.
+                try await Lab.here.run("etcdctl", "put", "/lab/canaries/\(number)", text)
             }
             return Self.folders.keys.sorted()
         }
@@ -172,7 +172,8 @@ extension LabSuite {
             for host in hosts {
                 try await Lab.here.shell(host, "rm -rf -- \"$1\"", Self.folders[host] ?? "/nonexistent")
             }
-            try await Lab.here.run("etcdctl", "del", "/registry/secrets/canaries/", "--prefix")
+            try await Lab.here.kubectl("delete secrets " + (1...12).map { "canary-\($0)" }.joined(separator: " "))
+            try await Lab.here.run("etcdctl", "del", "/lab/canaries/", "--prefix")
         }
     }
 }

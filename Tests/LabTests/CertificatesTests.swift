@@ -66,7 +66,7 @@ extension LabSuite {
             let (watch, written) = try await OutageWatch.during {
                 try await drill.writing(through: drill.members) {
                     var process = drill.controller.process(["run"] + Self.inputs + ["--yes"])
-                    process.deadline = .seconds(Lab.isReal ? 1500 : 500)
+                    process.deadline = .seconds(1500)
                     let answer = try await process.run()
                     #expect(answer.code == 0, "\(answer)")
                     #expect(
@@ -87,7 +87,7 @@ extension LabSuite {
             #expect(!again.output.contains("kubeadm certs renew"), "\(again)")
         }
 
-        @Test("with the controller killed in between it ends the same", .enabled(if: Lab.isThorough, "make endurance"))
+        @Test("with the controller killed in between it ends the same")
         func killed() async throws {
             try await Lab.here.heal()
             try await Self.copyAdministrator()

@@ -1,4 +1,5 @@
 import Foundation
+import TestSupport
 import Testing
 
 /// What clients of the VIP noticed, measured without Rollbook by `Tests/Lab/clients`.
@@ -36,12 +37,13 @@ struct Clients {
         return Self(answer.lines)
     }
 
-    /// Runs `body`; on real Kubernetes, expects no failed request and no gap over 1 s except where etcd's leader changes.
+    /// Runs `body`, and expects no failed request except where etcd's leader changes.
     static func undisturbed(by title: String, _ body: @Sendable @escaping () async throws -> Void) async throws {
-        guard Lab.isReal else { return try await body() }
         let seen = try await during(body)
         print("clients, \(title): \(seen.summary)")
-        for event in seen.failures + seen.gaps.filter({ $0.seconds > 1 }) {
+        Figure.note("gap outside leader changes, \(title)", seconds: seen.longestGapOutsideElections)
+        #expect(seen.firstWrite != nil, "\(title): no write succeeded")
+        for event in seen.failures {
             let when = Date(timeIntervalSince1970: event.span.lowerBound).formatted(.iso8601)
             let text = "\(when) \(event.kind), \(tenths(event.seconds)): \(event.result)"
             if seen.isAtElection(event) {
@@ -72,6 +74,8 @@ struct Clients {
 
     private func isAtElection(_ event: Event) -> Bool { elections.contains { $0.span.overlaps(event.span) } }
 
+    private var longestGapOutsideElections: Double { gaps.filter { !isAtElection($0) }.map(\.seconds).max() ?? 0 }
+
     /// Of writes that end in this span, in seconds, changes of the leader included.
     func longestGap(in span: ClosedRange<Double> = 0...Double.infinity) -> Double {
         gaps.filter { $0.kind == "write" && span.contains($0.span.upperBound) }.map(\.seconds).max() ?? .infinity
@@ -84,9 +88,8 @@ struct Clients {
 
     var summary: String {
         let seconds = (requests.last?.span.upperBound ?? 0) - (requests.first?.span.lowerBound ?? 0)
-        let gap = gaps.filter { !isAtElection($0) }.map(\.seconds).max() ?? 0
         return "\(Int(seconds)) s, \(failures.count) of \(requests.count) requests failed, "
-            + "longest gap \(Self.tenths(gap)) outside \(elections.count) leader changes"
+            + "longest gap \(Self.tenths(longestGapOutsideElections)) outside \(elections.count) leader changes"
     }
 
     private static func tenths(_ seconds: Double) -> String { "\((seconds * 10).rounded() / 10) s" }

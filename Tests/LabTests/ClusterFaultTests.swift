@@ -135,8 +135,7 @@ extension LabSuite {
         }
 
         @Test(
-            "a cable pulled in the middle of a download: no false success, and the next run is whole",
-            .enabled(if: Lab.isThorough, "make endurance")
+            "a cable pulled in the middle of a download: no false success, and the next run is whole"
         )
         func cutMidway() async throws {
             let controller = try Controller()

@@ -15,13 +15,12 @@ final class Controller: Sendable {
     init(
         backup: [String]? = nil,
         state: String? = nil,
-        knownHosts: String? = nil,
-        of cluster: String = "inventory.yaml"
+        knownHosts: String? = nil
     ) throws {
         folder = try TemporaryFolder()
         self.state = state ?? folder.path + "/state"
         inventory = folder.path + "/inventory.yaml"
-        var text = LabTests.text(of: "\(lab.state)/\(cluster)")
+        var text = LabTests.text(of: lab.inventory)
         if let backup, let section = text.range(of: "backup:\n") {
             text = text[..<section.lowerBound] + "backup:\n" + backup.map { "  \($0)\n" }.joined()
         }
@@ -64,10 +63,8 @@ final class Controller: Sendable {
     }
 
     /// Tries a runbook that is to be refused.
-    ///
-    /// A run gives a closed gate a minute to open, so `make test` asks for the plan, which has the same refusal.
     func refusal(of arguments: [String]) async throws -> Answer {
-        try await process(Lab.isThorough ? ["run", "--yes"] + arguments : ["plan"] + arguments).run()
+        try await process(["run", "--yes"] + arguments).run()
     }
 
     /// Takes the backup that a test needs to begin with.

@@ -5,20 +5,15 @@ import Testing
 /// What tests of operations on etcd have in common: a controller, a client that writes all the time, and what must hold after.
 struct EtcdDrill: Sendable {
     /// Where etcd runs: as static pods of the masters, or as a unit on hosts of its own.
-    enum Topology: String, Sendable, CaseIterable, CustomTestStringConvertible {
+    enum Topology: String, Sendable {
         case stacked, external
-        /// Those that this lab has.
-        static let here: [Self] = Lab.isReal ? [.stacked] : [.stacked, .external]
-        var testDescription: String { rawValue }
 
         var members: [String] { self == .stacked ? ["master1", "master2", "master3"] : ["etcd1", "etcd2", "etcd3"] }
-        var cluster: String { self == .stacked ? "lab" : "lab-external" }
         var data: String { self == .stacked ? "/var/lib/etcd" : "/var/lib/etcd/default" }
         /// What a member was started from, after `run` set it aside.
         var aside: String { self == .stacked ? "/var/lib/etcd/.before-*" : "/var/lib/etcd/default.before-*" }
         var configuration: String { self == .stacked ? "/etc/kubernetes/manifests/etcd.yaml" : "/etc/default/etcd" }
-        var hosts: [String] { self == .stacked ? LabSuite.RollingRunTests.hosts : members + ["cp1"] }
-        var masters: [String] { self == .stacked ? members : ["cp1"] }
+        var hosts: [String] { LabSuite.RollingRunTests.hosts + (self == .stacked ? [] : members) }
     }
 
     /// Shell that leaves a member without data and unable to start; @DATA@ is its folder.
@@ -28,38 +23,17 @@ struct EtcdDrill: Sendable {
         \(Lab.stopEtcd)
         """
 
-    let topology: Topology
+    let topology = Lab.topology
     let controller: Controller
     var members: [String] { topology.members }
 
     /// A controller that owns nothing yet, on hosts that nobody owns.
-    init(_ topology: Topology = .stacked) async throws {
-        self.topology = topology
-        controller = try Controller(of: topology == .stacked ? "inventory.yaml" : "inventory-external.yaml")
+    init() async throws {
+        controller = try Controller()
         for host in topology.hosts { _ = try await Lab.here.shell(host, "rm -f /var/lib/rollbook-host/owner") }
     }
 
-    private var environment: [String: String] {
-        ProcessInfo.processInfo.environment.merging(["ROLLBOOK_LAB_ETCD": topology.rawValue]) { $1 }
-    }
-
-    /// Runs a command of the lab's tool about this cluster's etcd, which must succeed.
-    @discardableResult
-    func lab(_ arguments: String...) async throws -> String {
-        let answer = try await Process(program: Lab.here.tool, arguments: arguments, environment: environment).run()
-        guard answer.code == 0 else { throw TooLate(description: "the lab failed: \(answer)") }
-        return answer.output
-    }
-
-    func etcdctl(_ arguments: String...) async throws -> String {
-        let answer = try await Process(
-            program: Lab.here.tool,
-            arguments: ["etcdctl"] + arguments,
-            environment: environment
-        ).run()
-        guard answer.code == 0 else { throw TooLate(description: "etcdctl failed: \(answer)") }
-        return answer.output
-    }
+    func etcdctl(_ arguments: String...) async throws -> String { try await Lab.here.run(["etcdctl"] + arguments) }
 
     /// Runs `body` while a client writes through these members; afterwards nothing that was acknowledged is lost.
     ///
@@ -67,14 +41,14 @@ struct EtcdDrill: Sendable {
     @discardableResult
     func writing(
         through members: [String],
-        within limit: Duration = .seconds(600),
+        within limit: Duration = .seconds(1800),
         _ body: @Sendable @escaping () async throws -> Void
     ) async throws -> Int {
         let file = controller.folder.path + "/acknowledged-\(UUID().uuidString.prefix(8))"
         var writer = Process(
             program: Lab.here.tool,
             arguments: ["write", file] + members,
-            environment: environment
+            environment: ProcessInfo.processInfo.environment
         )
         writer.deadline = limit
         _ = try await writer.run { running in
@@ -82,7 +56,7 @@ struct EtcdDrill: Sendable {
             try await Clients.undisturbed(by: Test.current?.name ?? "a run", body)
             try running.kill()
         }
-        let count = try await lab("written", file)
+        let count = try await Lab.here.run("written", file)
         _ = try await etcdctl("del", "/lab/written/", "--prefix")
         return Int(count.trimmingCharacters(in: .whitespacesAndNewlines)) ?? 0
     }
@@ -146,7 +120,7 @@ struct EtcdDrill: Sendable {
     /// Runs a runbook with its inputs, which may take a while.
     func process(_ runbook: String, _ inputs: String..., more: [String] = []) -> Process {
         var process = controller.process(["run", runbook] + inputs.flatMap { ["--set", $0] } + ["--yes"] + more)
-        process.deadline = .seconds(Lab.isReal ? 900 : 300)
+        process.deadline = .seconds(900)
         return process
     }
 
@@ -160,7 +134,7 @@ struct EtcdDrill: Sendable {
             var arguments = ["run"] + runbook + ["--yes"]
             for attempt in 0..<(kills + 8) {
                 var process = controller.process(arguments)
-                process.deadline = .seconds(Lab.isReal ? 1500 : 400)
+                process.deadline = .seconds(1500)
                 // Many kills come sooner, or the run would be over before the last one.
                 let moment = Duration.milliseconds(
                     Int.random(in: 0...min(9000, 80_000 / max(1, kills)), using: &random)

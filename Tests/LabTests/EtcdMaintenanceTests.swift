@@ -72,8 +72,7 @@ extension LabSuite {
         }
 
         @Test(
-            "fragmented members shrink, the leader last and no leader any more; nothing written is lost; again is a no-op",
-            .enabled(if: Lab.isThorough, "make endurance")
+            "fragmented members shrink, the leader last and no leader any more; nothing written is lost; again is a no-op"
         )
         func defragmented() async throws {
             let drill = try await EtcdDrill()
@@ -81,7 +80,7 @@ extension LabSuite {
             let before = try await Self.sizes()
             let leader = try await drill.leader
             let began = ContinuousClock.now
-            let written = try await drill.writing(through: EtcdDrill.Topology.stacked.members) {
+            let written = try await drill.writing(through: UpgradeDrill.masters) {
                 let answer = try await drill.process("etcd-maintenance", "gain=10", more: ["--quiet"]).run()
                 #expect(answer.code == 0, "\(answer)")
                 #expect(answer.output.contains("3 etcd members defragmented, "), "\(answer)")
@@ -103,13 +102,13 @@ extension LabSuite {
             #expect(!again.output.contains("etcdctl defrag"), "\(again)")
         }
 
-        @Test("with the controller killed in between it ends the same", .enabled(if: Lab.isThorough, "make endurance"))
+        @Test("with the controller killed in between it ends the same")
         func killed() async throws {
             let drill = try await EtcdDrill()
             try await Self.fragment()
             let before = try await Self.sizes()
             let run = drill.killed(["etcd-maintenance", "--set", "gain=10"], EtcdDrill.kills)
-            try await drill.writing(through: EtcdDrill.Topology.stacked.members, run)
+            try await drill.writing(through: UpgradeDrill.masters, run)
             try await Self.expectShrunk(before)
             try await drill.expectWhole()
         }
@@ -118,7 +117,7 @@ extension LabSuite {
         private static func setQuota(_ bytes: Int?) async throws {
             let edit =
                 bytes.map { "sed '/^ *- etcd$/a\\    - --quota-backend-bytes=\($0)' \"$kept\"" } ?? "cat \"$kept\""
-            for host in EtcdDrill.Topology.stacked.members {
+            for host in UpgradeDrill.masters {
                 try await Lab.here.shell(
                     host,
                     """
@@ -129,7 +128,7 @@ extension LabSuite {
                     \(bytes == nil ? "rm -f \"$kept\"" : "grep -q quota-backend-bytes \"$folder/etcd.yaml\"")
                     i=0; while tr '\\0' ' ' <"/proc/$(pgrep -f '^[^ ]*etcd .*--data-dir=/var/lib/etcd ')/cmdline" 2>/dev/null \\
                         | grep -q quota-backend-bytes; [ $? != \(bytes == nil ? 1 : 0) ]; do
-                        i=$((i + 1)); [ "$i" -lt \(Lab.isReal ? 600 : 100) ] || exit 1; sleep 0.2
+                        i=$((i + 1)); [ "$i" -lt 600 ] || exit 1; sleep 0.2
                     done
                     """
                 )

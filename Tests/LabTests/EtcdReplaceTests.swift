@@ -29,42 +29,50 @@ extension LabSuite {
                     \(Lab.startEtcd)
                     """
             ),
-            Loss(
-                what: "it was killed and stays away",
-                reason: "dead",
-                script: "systemctl kill -s KILL etcd; systemctl stop etcd"
-            ),
         ]
 
-        @Test(
-            "a member is replaced, and no acknowledged write is lost",
-            .enabled(if: Lab.isThorough, "make endurance"),
-            arguments: Lab.isReal ? Array(losses.dropLast()) : losses  // nothing stays away that a kubelet starts
-        )
-        func replaced(loss: Loss) async throws { try await replace(loss, in: .stacked) }
+        @Test("a member is replaced, and no acknowledged write is lost", arguments: losses)
+        func replaced(loss: Loss) async throws { try await replace(loss) }
 
-        @Test(
-            "so is one that is a unit on a host of its own",
-            .disabled(if: Lab.isReal, "real Kubernetes has its etcd on masters here"),
-            arguments: Lab.variants([losses[1], losses[0]])
-        )
-        func external(loss: Loss) async throws { try await replace(loss, in: .external) }
+        @Test("so is one that was killed and stays away, as a unit does")
+        func stopped() async throws {
+            try #require(Lab.topology == .external, "a kubelet would start it again: lab up --external-etcd")
+            let script = "systemctl kill -s KILL etcd; systemctl stop etcd"
+            try await replace(Loss(what: "it was killed and stays away", reason: "dead", script: script))
+        }
 
-        private func replace(_ loss: Loss, in topology: EtcdDrill.Topology) async throws {
-            let drill = try await EtcdDrill(topology)
+        @Test("a new voter of an external etcd that never starts is removed again when the run is abandoned")
+        func neverStarts() async throws {
+            try #require(Lab.topology == .external, "lab up --external-etcd")
+            let drill = try await EtcdDrill()
+            let replacement = ["etcd-member-replace", "member=etcd3", "reason=dead"]
+            try await Lab.here.shell("etcd3", "systemctl stop etcd")
+            try await drill.writing(through: ["etcd1", "etcd2"]) {
+                _ = try await drill.controller.process(["run", "--yes"] + Controller.arguments(replacement)).run {
+                    running in
+                    try await running.line(with: "etcd.member-add begins", within: .seconds(200))
+                    try running.terminate()
+                }
+                let added = try await drill.memberIDs()
+                #expect(added.count == 3 && added["?"]?.hasSuffix("learner") == false, "\(added)")
+                try await drill.controller.abandonLast()
+                #expect(try await drill.memberIDs().keys.sorted() == ["etcd1", "etcd2"])
+                try await drill.controller.run(replacement)
+            }
+            try await drill.expectWhole()
+            try await drill.tidy()
+        }
+
+        private func replace(_ loss: Loss) async throws {
+            let drill = try await EtcdDrill()
+            let topology = drill.topology
             let member = drill.members[1]
             let before = try await drill.memberIDs()
             let began = ContinuousClock.now
-            let lose: @Sendable () async throws -> Void = {
-                try await Lab.here.shell(member, loss.script.replacing("@DATA@", with: topology.data))
-            }
-            if Lab.isReal {
-                // Requests that fail before HAProxy notices the loss are the cost of the loss, not of the repair.
-                try await lose()
-                try await UpgradeDrill.waitForMasters(outOfService: [member])
-            }
+            // Requests that fail before the others notice the loss are the cost of the loss, not of the repair.
+            try await Lab.here.shell(member, loss.script.replacing("@DATA@", with: topology.data))
+            try await UpgradeDrill.waitForMasters(outOfService: topology == .stacked ? [member] : [])
             let written = try await drill.writing(through: [drill.members[0], drill.members[2]]) {
-                if !Lab.isReal { try await lose() }
                 let answer = try await drill.process(
                     "etcd-member-replace",
                     "member=\(member)",
@@ -79,12 +87,11 @@ extension LabSuite {
         }
 
         @Test(
-            "the leader is replaced while it works: it hands its part over first",
-            .enabled(if: Lab.isThorough, "make endurance"),
-            arguments: EtcdDrill.Topology.here
+            "the leader is replaced while it works: it hands its part over first"
         )
-        func leader(topology: EtcdDrill.Topology) async throws {
-            let drill = try await EtcdDrill(topology)
+        func leader() async throws {
+            let drill = try await EtcdDrill()
+            let topology = drill.topology
             let leader = try await drill.leader
             let before = try await drill.memberIDs()
             let others = drill.members.filter { $0 != leader }
@@ -98,11 +105,11 @@ extension LabSuite {
                 "\(topology), the leader: \((ContinuousClock.now - began)), \(written) acknowledged writes, none lost"
             )
             try await expectReplaced(leader, drill, before: before, written: written)
-            if topology == .stacked { try await expectStoredAsLearner(leader, drill.controller) }
+            if topology == .stacked { try await expectPromotionJudged(leader, drill.controller) }
         }
 
-        /// The lab's etcd is one of those that forget a promotion in their database (etcd 19557).
-        private func expectStoredAsLearner(_ member: String, _ controller: Controller) async throws {
+        /// etcd before 3.5.20 forgets a promotion in its database (etcd 19557), and no later one is held against.
+        private func expectPromotionJudged(_ member: String, _ controller: Controller) async throws {
             try controller.write(
                 """
                 { format: 1, runbook: gate, summary: s, stages: [{ name: b, include: nightly-backup },
@@ -110,8 +117,14 @@ extension LabSuite {
                 """,
                 to: "gate.yaml"
             )
-            try await controller.run(["./gate.yaml"], code: 4, saying: "\(member) is stored as a learner, and votes")
-            #expect(try await controller.rollbook("backups", "inspect").output.contains("voter, stored as a learner"))
+            let forgets = Lab.etcdTag.compare("3.5.20", options: .numeric) == .orderedAscending
+            let said = forgets ? "\(member) is stored as a learner, and votes" : "gate done"
+            try await controller.run(["./gate.yaml"], code: forgets ? 4 : 0, saying: said)
+            let inspected = try await controller.rollbook("backups", "inspect")
+            #expect(
+                inspected.code == 0 && inspected.output.contains("voter, stored as a learner") == forgets,
+                "\(inspected)"
+            )
         }
 
         private func expectReplaced(
@@ -147,11 +160,27 @@ extension LabSuite {
                 ["etcd-member-replace", "--set", "member=master2", "--set", "reason=bad-disk"],
                 kills
             )
+            let before = try await drill.memberIDs()
             let written = try await drill.writing(through: ["master1", "master3"]) { try await run() }
-            #expect(try await drill.controller.runs().map(\.status) == ["done"])
+            try await expectReplaced("master2", drill, before: before, written: written)
+            print("replaced master2 over \(kills) kills: \(written) acknowledged writes, none lost")
+        }
+
+        @Test("the member of a lost host is removed, and added again when the host is back")
+        func removed() async throws {
+            let drill = try await EtcdDrill()
+            let member = drill.members[2]
+            try await Lab.here.run("fault", "power", "off", member)
+            try await UpgradeDrill.waitForMasters(outOfService: drill.topology == .stacked ? [member] : [])
+            try await drill.writing(through: Array(drill.members.prefix(2))) {
+                try await drill.controller.run(["etcd-member-remove", "member=\(member)"])
+            }
+            #expect(try await drill.memberIDs().keys.sorted() == Array(drill.members.prefix(2)))
+            try await Lab.here.run("fault", "power", "on", member)
+            try await drill.controller.run(["etcd-member-replace", "member=\(member)", "reason=dead"])
             try await drill.expectWhole()
             try await drill.tidy()
-            print("replaced master2 over \(kills) kills: \(written) acknowledged writes, none lost")
+            try await Lab.here.heal()
         }
 
         @Test("what would endanger the others, or is not what was said, is refused before anything is changed")

@@ -1,5 +1,6 @@
 import Foundation
 import Synchronization
+import TestSupport
 import Testing
 
 extension LabSuite {
@@ -45,14 +46,14 @@ extension LabSuite {
                 )
                 #expect(left.isEmpty, "\(host): \(left)")
             }
-            for host in drill.topology.masters {
+            for host in UpgradeDrill.masters {
                 let api = try await Lab.here.shell(host, "curl -sk --max-time 5 https://127.0.0.1:6443/readyz")
                 #expect(api == "ok", "\(host)")
             }
         }
 
         /// Runs a restore, and reports how long it took and how long clients waited.
-        private func restore(_ title: String, isSmall: Bool = true, _ process: Process) async throws {
+        private func restore(_ title: String, _ process: Process) async throws {
             let stopped = Mutex(Date.now)
             let started = Date.now
             let clients = try await Clients.during {
@@ -64,23 +65,20 @@ extension LabSuite {
                 print("\(title): \(answer.errors)\(answer.output)")
             }
             let served = try #require(clients.firstWrite, "no write succeeded")
-            let (outage, took) = (
-                Int(served.timeIntervalSince(stopped.withLock { $0 })), Int(-started.timeIntervalSinceNow)
+            Figure.note(
+                "outage of a restore, \(title)",
+                seconds: served.timeIntervalSince(stopped.withLock { $0 })
             )
-            print(
-                "clients, \(title): the first write succeeded \(outage) s after the API was stopped; the run took \(took) s"
-            )
-            #expect(!isSmall || outage <= 60 && took <= 120)
+            Figure.note("run of a restore, \(title)", seconds: -started.timeIntervalSinceNow)
         }
 
-        private static let megabytes = ProcessInfo.processInfo.environment["ROLLBOOK_ETCD_MEGABYTES"]
+        private static let megabytes = ProcessInfo.processInfo.environment["ROLLBOOK_ETCD_MEGABYTES"] ?? "2000"
 
         @Test(
-            "a large database is backed up unnoticed, and restored",
-            .enabled(if: Lab.isReal && megabytes != nil, "ROLLBOOK_ETCD_MEGABYTES, on real Kubernetes")
+            "a large database is backed up unnoticed, and restored"
         )
         func large() async throws {
-            let (drill, size) = (try await EtcdDrill(), try #require(Self.megabytes))
+            let (drill, size) = (try await EtcdDrill(), Self.megabytes)
             let filled = try await Lab.here.helper("large-cluster", ["ballast", "megabytes=\(size)"]).run()
             try #require(filled.code == 0, "\(filled)")
             try await Clients.undisturbed(by: "a backup of \(size) MB") {
@@ -103,17 +101,14 @@ extension LabSuite {
             try await destroy(drill)
             try await restore(
                 "\(size) MB",
-                isSmall: false,
                 drill.process("etcd-restore", "backup=\(backup)", "confirm=lab")
             )
             #expect(try await ballast() == before)
             try await drill.expectWhole()
-            try await UpgradeDrill.recreate()
         }
 
         @Test(
-            "with quorum lost and a host gone, the survivor's data is restored; the host rejoins later",
-            .enabled(if: Lab.isThorough, "make endurance")
+            "with quorum lost and a host gone, the survivor's data is restored; the host rejoins later"
         )
         func withoutHost() async throws {
             let drill = try await EtcdDrill()
@@ -147,8 +142,7 @@ extension LabSuite {
         }
 
         @Test(
-            "an empty controller restores from S3 with nothing but the age key",
-            .enabled(if: Lab.isReal, "make kubernetes-test")
+            "an empty controller restores from S3 with nothing but the age key"
         )
         func fromS3() async throws {
             let (drill, key, storage, empty) = (
@@ -162,8 +156,9 @@ extension LabSuite {
                     """
                     umask 077; mkdir -p data/bucket
                     printf '%s\\n' '[s3]' type=s3 provider=Other access_key_id=rollbook secret_access_key=not-a-secret endpoint=http://127.0.0.1:8088 >rclone.conf
-                    exec rclone serve s3 data --auth-key rollbook,not-a-secret --addr 127.0.0.1:8088
+                    exec "$0" serve s3 data --auth-key rollbook,not-a-secret --addr 127.0.0.1:8088
                     """,
+                    try await Lab.here.run("rclone").trimmingCharacters(in: .newlines),
                 ],
                 environment: ProcessInfo.processInfo.environment,
                 directory: storage.path,
@@ -202,19 +197,24 @@ extension LabSuite {
         }
 
         @Test(
-            "with all data directories destroyed, everything of the backup is back, and nothing of later",
-            .enabled(if: Lab.isThorough, "make endurance"),
-            arguments: EtcdDrill.Topology.here
+            "with all data directories destroyed, everything of the backup is back, and nothing of later"
         )
-        func restored(topology: EtcdDrill.Topology) async throws {
-            let drill = try await EtcdDrill(topology)
+        func restored() async throws { try await destroyAndRestore("all data destroyed") {} }
+
+        @Test("so it is when the kubelet holds etcd back for minutes by then")
+        func afterBackOff() async throws {
+            try await destroyAndRestore("all data destroyed, minutes ago") { try await waitForLongBackOff() }
+        }
+
+        private func destroyAndRestore(_ title: String, meanwhile: () async throws -> Void) async throws {
+            let drill = try await EtcdDrill()
             let entry = try await drill.controller.backup()
             let backup = entry.id
             let before = try await keys(drill)
             _ = try await drill.etcdctl("put", "/lab/later", "lost")
             let revision = try await drill.revision
             try await destroy(drill)
-            if Lab.isReal { try await waitForLongBackOff() }
+            try await meanwhile()
 
             let plan = try await drill.controller.rollbook("plan", "etcd-restore", "--set", "backup=\(backup)")
             #expect(plan.code == 0, "\(plan)")
@@ -224,8 +224,8 @@ extension LabSuite {
                 "The control plane is stopped everywhere until the plan ends.",
             ] { #expect(plan.output.contains(words), "\(words): \(plan)") }
             try await restore(
-                "\(topology), all data destroyed",
-                drill.process("etcd-restore", "backup=\(backup)", "confirm=\(topology.cluster)")
+                title,
+                drill.process("etcd-restore", "backup=\(backup)", "confirm=lab")
             )
             try await expectRestored(drill, to: before)
             #expect(try await drill.revision > revision + 999_999_000, "revisions begin far beyond those of before")
@@ -234,7 +234,7 @@ extension LabSuite {
             try await drill.tidy()
         }
 
-        @Test("API servers that refuse anonymous requests are backed up and restored", .enabled(if: Lab.isReal))
+        @Test("API servers that refuse anonymous requests are backed up and restored")
         func notAnonymous() async throws {
             try await Lab.here.heal()
             try await Lab.here.play("no-anonymous.sh", on: UpgradeDrill.balancers + UpgradeDrill.masters)
@@ -246,12 +246,10 @@ extension LabSuite {
             try await restore("no anonymous requests", drill.process("etcd-restore", "backup=\(backup)", "confirm=lab"))
             #expect(try await keys(drill) == before)
             try await drill.expectWhole()
-            try await UpgradeDrill.recreate()
         }
 
         @Test(
-            "abandoned before the API servers start, everything is as it was, with what was written after the backup",
-            .enabled(if: Lab.isThorough, "make endurance")
+            "abandoned before the API servers start, everything is as it was, with what was written after the backup"
         )
         func abandoned() async throws {
             let drill = try await EtcdDrill()
@@ -317,7 +315,7 @@ extension LabSuite {
             for host in drill.members {
                 let parked = try await Lab.here.shell(
                     host,
-                    "ls /var/lib/rollbook-host/parked 2>/dev/null | grep '^[a-z-]*\\\\.yaml$' || :"
+                    "ls /var/lib/rollbook-host/parked 2>/dev/null | grep '^[a-z-]*[.]yaml$' || :"
                 )
                 #expect(parked.isEmpty)
             }

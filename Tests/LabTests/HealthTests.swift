@@ -42,20 +42,18 @@ extension LabSuite {
 
         @Test("all well: 0, and one of each can be lost")
         func well() async throws {
-            let began = ContinuousClock.now
-            _ = try await Controller().rollbook("health")
-            let took = ContinuousClock.now - began
+            // Masters that run no etcd are not held back by its quorum.
+            let (masters, text) = Lab.topology == .stacked ? (1, "1 master") : (2, "2 masters")
             try await expect(
                 "well",
-                (1, 1, 1),
+                (masters, 1, 1),
                 down: [],
                 0,
-                headline: "lab is well and can lose 1 master, 1 load balancer, 1 etcd member\n"
+                headline: "lab is well and can lose \(text), 1 load balancer, 1 etcd member\n"
             )
-            print("health of 7 hosts took \(took)")
         }
 
-        @Test("an API server that cannot reach an aggregated API does not count", .enabled(if: Lab.isReal))
+        @Test("an API server that cannot reach an aggregated API does not count")
         func aggregated() async throws {
             try await Lab.here.withAggregatedAPI {
                 try await Lab.here.shell(
@@ -108,6 +106,38 @@ extension LabSuite {
                     headline: "lab does not work: etcd has no quorum ("
                 )
             }
+        }
+
+        @Test("no master in sight: 13 while another host is served through the VIP, and 4 when none is")
+        func allOutOfSight() async throws {
+            let controller = try Controller()
+            try await Lab.here.with("sshd stop master1", "sshd stop master2", "sshd stop master3") {
+                let served = try await controller.rollbook("health")
+                #expect(served.code == 13 && served.output.hasPrefix("lab works; what it can lose cannot"), "\(served)")
+                for master in UpgradeDrill.masters { try await Lab.here.run("fault", "network", "cut", master) }
+                let gone = try await controller.rollbook("health")
+                #expect(gone.code == 4 && gone.output.hasPrefix("lab does not work: "), "\(gone)")
+            }
+        }
+
+        @Test(
+            "no master can ask its API server: 13, and none is called down",
+            arguments: [
+                "echo 'users: [' >admin.conf",
+                "sed -i \"s|authority-data: .*|authority-data: $(base64 -w0 pki/etcd/ca.crt)|\" admin.conf",
+                "sed -i 's|client-key-data: .*|client-key: /no/such.key|' admin.conf",
+            ]
+        )
+        func withoutAdministrator(damage: String) async throws {
+            let lab = Lab.here
+            for master in UpgradeDrill.masters {
+                try await lab.shell(master, "cd /etc/kubernetes; cp -p admin.conf /run/admin.conf; \(damage)")
+            }
+            let outcome = await Result {
+                try await expect("degraded", (0, 1, 1), down: [], 13, headline: "lab works; what it can lose cannot")
+            }
+            for master in UpgradeDrill.masters { try await lab.shell(master, "cp -p /run/admin.conf /etc/kubernetes/") }
+            try outcome.get()
         }
 
         @Test("two masters out of sight while etcd serves: 13, nothing is claimed to be lost that answers to others")

@@ -7,8 +7,7 @@ extension LabSuite {
     @Suite("with the controller killed")
     struct KilledControllerTests {
         @Test(
-            "at ten random moments of a run: resume ends each with one verified set, and nothing is left on the hosts",
-            .enabled(if: Lab.isThorough, "make endurance")
+            "at ten random moments of a run: resume ends each with one verified set, and nothing is left on the hosts"
         )
         func tenMoments() async throws {
             var random = SplitMix64(seed: UInt64.random(in: .min ... .max))
@@ -68,11 +67,10 @@ extension LabSuite {
             return (entry.run, entry.status == "open")
         }
 
-        /// Neither snapshots nor operation records of these runs are on any host, nor in the container of master3.
+        /// Neither snapshots nor operation records of these runs are on any host.
         private func expectCleanHosts(after runs: [String]) async throws {
             let script = """
-                for d in /var/lib/rollbook-host/snapshots /var/lib/rollbook-host/ops /var/lib/etcd \\
-                    /usr/local/lib/rollbook-lab/etcd-image; do
+                for d in /var/lib/rollbook-host/snapshots /var/lib/rollbook-host/ops /var/lib/etcd; do
                     [ ! -d "$d" ] || find "$d" -maxdepth 1 -name '*-*' -o -maxdepth 1 -name '*.*.*'
                 done
                 """

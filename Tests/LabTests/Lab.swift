@@ -8,22 +8,26 @@ import Testing
 /// test.
 struct Lab: Sendable {
     static let isUp = ProcessInfo.processInfo.environment["ROLLBOOK_LAB"] != nil
-    /// Whether every variant is tried (`make endurance`), not one of each kind, which is what fits in the time of `make test`.
-    static let isThorough = ProcessInfo.processInfo.environment["ROLLBOOK_LAB_ALL"] != nil
     static let here = Lab(ProcessInfo.processInfo.environment)
-    /// Whether Kubernetes is real (`lab up --kubernetes`), not made of stand-ins.
-    static let isReal = ProcessInfo.processInfo.environment["ROLLBOOK_LAB_KUBERNETES"] != nil
+    /// Where this lab's etcd runs.
+    static let topology = EtcdDrill.Topology(rawValue: setting("ROLLBOOK_LAB_TOPOLOGY")) ?? .stacked
     /// The versions that upgrades go through, one after another, from the installed one on.
-    static let versions = (ProcessInfo.processInfo.environment["ROLLBOOK_LAB_VERSIONS"] ?? "1.31.14 1.32.13")
-        .split(separator: " ").map(String.init)
+    static let versions = setting("ROLLBOOK_LAB_VERSIONS").split(separator: " ").map(String.init)
+    /// The tag of etcd's image, as `3.5.30-0`.
+    static let etcdTag = setting("ROLLBOOK_LAB_ETCD_TAG")
+
+    /// What `lab env` exports; empty without a lab.
+    private static func setting(_ name: String) -> String { ProcessInfo.processInfo.environment[name] ?? "" }
 
     /// The inputs of `cluster-create` that name the images which the lab's registry has.
-    static let imageTags = [("etcdImageTag", "ROLLBOOK_LAB_ETCD_TAG"), ("corednsImageTag", "ROLLBOOK_LAB_COREDNS_TAG")]
-        .compactMap { input, name in ProcessInfo.processInfo.environment[name].map { "\(input)=\($0)" } }
+    static let imageTags = ["etcdImageTag=\(etcdTag)", "corednsImageTag=\(setting("ROLLBOOK_LAB_COREDNS_TAG"))"]
 
-    /// The installed minor version with a distance, as `1.31`.
+    /// The installed version.
+    static let version = versions.first ?? ""
+
+    /// The installed minor version with a distance, as `1.33`.
     static func minor(_ distance: Int = 0) -> String {
-        "1.\((versions[0].split(separator: ".").dropFirst().first.flatMap { Int($0) } ?? 0) + distance)"
+        "1.\((version.split(separator: ".").dropFirst().first.flatMap { Int($0) } ?? 0) + distance)"
     }
 
     /// The lab's own tool, `Tests/Lab/lab`.
@@ -43,11 +47,6 @@ struct Lab: Sendable {
         program = environment["ROLLBOOK_BINARY"] ?? products.appending(path: "rollbook").path
     }
 
-    /// All variants of a test, or the first few of them.
-    static func variants<Variant>(_ all: [Variant], usually count: Int = 1) -> [Variant] {
-        isThorough ? all : Array(all.prefix(count))
-    }
-
     private static func ancestor(of folder: URL, with path: String) -> String {
         var folder = folder
         while folder.path != "/" {
@@ -62,10 +61,10 @@ struct Lab: Sendable {
 
     /// Shell that ends etcd on its host.
     ///
-    /// It stays away; with real Kubernetes it comes back within seconds, if it can.
-    static let stopEtcd = isReal ? "pkill -KILL -x etcd || :" : "systemctl stop etcd"
-    /// Shell that brings it back; real Kubernetes does that by itself.
-    static let startEtcd = isReal ? ":" : "systemctl start etcd || :"
+    /// A unit stays away; a static pod comes back within seconds, if it can.
+    static let stopEtcd = topology == .stacked ? "pkill -KILL -x etcd || :" : "systemctl stop etcd"
+    /// Shell that brings it back; for a static pod the kubelet does that.
+    static let startEtcd = topology == .stacked ? ":" : "systemctl start etcd || :"
 
     /// Runs a command of the lab's tool, which must succeed.
     @discardableResult
@@ -77,7 +76,7 @@ struct Lab: Sendable {
             program: tool,
             arguments: arguments,
             environment: ProcessInfo.processInfo.environment,
-            deadline: .seconds(Self.isReal ? 900 : 180)
+            deadline: .seconds(900)
         ).run()
         guard answer.code == 0 else { throw TooLate(description: "the lab failed: \(answer)") }
         return answer.output
@@ -121,6 +120,6 @@ struct Lab: Sendable {
 @Suite(
     "the practice cluster",
     .serialized,
-    .enabled(if: Lab.isUp, "ROLLBOOK_LAB is not set: `make lab-test` boots the practice cluster")
+    .enabled(if: Lab.isUp, "ROLLBOOK_LAB is not set: `make lab-test` and `make test-long` boot the practice cluster")
 )
 struct LabSuite {}

@@ -63,7 +63,7 @@ extension LabSuite {
             #expect(verified.code == 0 && verified.output.contains("kubeadm-config"), "\(verified)")
             let values = ["backup=\(backup)", "confirm=lab", "identity=\(key.file)"].flatMap { ["--set", $0] }
             let restored = try await rollbook(
-                (Lab.isThorough ? ["run", "etcd-restore", "--yes"] : ["plan", "etcd-restore"]) + ["-i", inventory]
+                ["run", "etcd-restore", "--yes", "-i", inventory]
                     + values
             )
             #expect(restored.code == 0, "\(restored)")

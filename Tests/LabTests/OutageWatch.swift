@@ -47,7 +47,7 @@ struct OutageWatch {
         var watch = OutageWatch()
         while !Task.isCancelled {
             await watch.look(operators)
-            do { try await Task.sleep(for: .seconds(Lab.isReal ? 4 : 1)) } catch { break }
+            do { try await Task.sleep(for: .seconds(4)) } catch { break }
         }
         return watch
     }

@@ -28,10 +28,11 @@ extension LabSuite {
         }
 
         /// Every file and unit of every host; left out is what changes by itself: the kernel's and systemd's run-time
-        /// file systems, the journal and login records that sshd writes, and etcd's own data.
+        /// file systems, the journal and login records that sshd writes, etcd's own data, and the logs of pods and of the API server.
         private static func listing() async throws -> [String: Set<Substring>] {
             let script = """
                 find / -xdev \\( -path /proc -o -path /sys -o -path /dev -o -path /run -o -path /var/log/journal \\
+                    -o -path /var/log/pods -o -path /var/log/containers -o -path /var/log/kubernetes \\
                     -o -path /var/lib/etcd -o -path /var/log/wtmp -o -path /var/log/lastlog -o -path /var/log/btmp \\) -prune \\
                     -o -printf '%p %y %m %U:%G %s %T@ %l\\n'
                 systemctl list-unit-files --no-legend --full

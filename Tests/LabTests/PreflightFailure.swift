@@ -54,7 +54,11 @@ struct PreflightFailure: Sendable, CustomTestStringConvertible {
         noted=/var/tmp/rollbook-broken; mkdir -p $noted
         keep() { mkdir -p $noted/kept; (cd / && cp -a --parents "$@" $noted/kept); }
         made() { printf '%s\n' "$@" >>$noted/made; }
-        fake() { made "/usr/local/bin/$1"; { echo '#!/bin/sh'; cat; } >"/usr/local/bin/$1"; chmod +x "/usr/local/bin/$1"; }
+        fake() {
+            program=/usr/local/sbin/$1
+            if [ -e "$program" ]; then keep "$program"; else made "$program"; fi
+            { echo '#!/bin/sh'; cat; } >"$program"; chmod +x "$program"
+        }
         # POLICY RULE…, for what comes in
         filter() {
             policy=$1; shift

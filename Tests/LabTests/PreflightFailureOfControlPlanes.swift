@@ -46,7 +46,7 @@ extension PreflightFailure {
             """#,
             finds: [
                 "master1 preflight.etcd-disk BLOCKED: etcd's disk is too slow: 99 % of 1000 WAL syncs took at most 254.",
-                " Next: move etcd's folder to a disk of its own (SSD or NVMe)",
+                "254.7 ms (wanted: 25 ms) Next: move etcd's folder to a disk of its own (SSD or NVMe)",
             ]
         ),
         Self(
@@ -58,6 +58,12 @@ extension PreflightFailure {
             codes: [0]
         ),
     ]
+
+    /// The API server reads its certificate again when the file changes.
+    private static let untilServed = """
+        serial() { openssl x509 -noout -serial; }
+        until_so '[ "$(serial </etc/kubernetes/pki/apiserver.crt)" = "$(openssl s_client -connect 127.0.0.1:6443 </dev/null 2>/dev/null | serial)" ]'
+        """
 
     /// The apiserver's own certificate, signed again by the cluster's authority.
     private static func certificate(
@@ -73,10 +79,12 @@ extension PreflightFailure {
             on: ["master2"],
             """
             cd /etc/kubernetes/pki; keep /etc/kubernetes/pki/apiserver.crt; made /run/new.csr /run/new.crt
-            openssl x509 -x509toreq -in apiserver.crt -signkey apiserver.key -out /run/new.csr 2>/dev/null
-            openssl x509 -req -in /run/new.csr -CA ca.crt -CAkey ca.key -set_serial 7 -days \(days) -out /run/new.crt 2>/dev/null
+            openssl x509 -x509toreq -copy_extensions copy -in apiserver.crt -signkey apiserver.key -out /run/new.csr 2>/dev/null
+            openssl x509 -req -copy_extensions copy -in /run/new.csr -CA ca.crt -CAkey ca.key -set_serial 7 -days \(days) -out /run/new.crt 2>/dev/null
             cat /run/new.crt >apiserver.crt
+            \(untilServed)
             """,
+            undo: untilServed,
             finds: ["master2 preflight.certificates \(found)", next],
             codes: codes
         )

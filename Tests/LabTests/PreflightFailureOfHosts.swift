@@ -109,20 +109,18 @@ extension PreflightFailure {
         Self(
             "a full disk below the kubelet",
             "disk",
-            fault: "disk fill worker1 /var/lib/kubelet 100m",
+            belowKubelet("size=100m") + "fallocate -l 100M ballast",
+            undo: kubeletBack,
             finds: [
                 "worker1 preflight.disk BLOCKED: /var/lib/kubelet: 0 % free; below 10 % the kubelet evicts pods"
-                    + " Next: crictl rmi --prune"
+                    + " Next: du -xsh /var/lib/kubelet/*"
             ]
         ),
         Self(
             "a disk without inodes",
             "disk",
-            """
-            mount -t tmpfs -o size=64g,nr_inodes=50 broken /var/lib/kubelet
-            cd /var/lib/kubelet; touch $(seq 1 48)
-            """,
-            undo: "umount -l /var/lib/kubelet",
+            belowKubelet("size=64g,nr_inodes=50") + "touch $(seq 1 48)",
+            undo: kubeletBack,
             finds: [
                 "worker1 preflight.disk BLOCKED: /var/lib/kubelet: 2 % of the inodes free;"
                     + " below 5 % nothing new can be made for long Next: find / -xdev"
@@ -131,11 +129,17 @@ extension PreflightFailure {
         Self(
             "a read-only file system",
             "disk",
-            "mount -t tmpfs -o size=64g,ro broken /var/lib/kubelet",
-            undo: "umount -l /var/lib/kubelet",
+            belowKubelet("size=64g,ro"),
+            undo: kubeletBack,
             finds: [
                 "worker1 preflight.disk BLOCKED: /var/lib/kubelet is on a read-only file system Next: find out why: dmesg"
             ]
         ),
     ]
+
+    /// Mounts another disk below a stopped kubelet: a running one would write to it, and evict every pod.
+    private static func belowKubelet(_ options: String) -> String {
+        "systemctl stop kubelet; mount -t tmpfs -o \(options) broken /var/lib/kubelet; cd /var/lib/kubelet\n"
+    }
+    private static let kubeletBack = "umount -l /var/lib/kubelet; systemctl start kubelet"
 }

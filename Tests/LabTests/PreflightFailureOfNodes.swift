@@ -33,7 +33,6 @@ extension PreflightFailure {
                 "- /etc/sysctl.d/zz-hardening.conf sets net.ipv4.ip_forward = 0",
             ]
         ),
-        // containerd is a socket with a listener in the lab, and crictl answers for it.
         Self(
             "the runtime is stopped",
             "runtime",
@@ -70,27 +69,27 @@ extension PreflightFailure {
             "kubeadm is three minors ahead",
             "versions",
             on: ["master2"],
-            "echo 'echo v1.34.0' | fake kubeadm",
+            "echo 'echo v\(Lab.minor(3)).0' | fake kubeadm",
             finds: [
-                "master2 preflight.versions BLOCKED: kubeadm 1.34.0 is more than one minor ahead of apiserver 1.31.14"
-                    + " Next: install kubeadm 1.31 or 1.32"
+                "master2 preflight.versions BLOCKED: kubeadm \(Lab.minor(3)).0 is more than one minor ahead of apiserver \(Lab.version)"
+                    + " Next: install kubeadm \(Lab.minor()) or \(Lab.minor(1))"
             ]
         ),
         Self(
             "the kubelet is newer than the apiservers",
             "versions",
-            "echo 'echo Kubernetes v1.32.4' | fake kubelet",
+            "echo 'echo Kubernetes v\(Lab.minor(1)).4' | fake kubelet",
             finds: [
-                "worker1 preflight.versions BLOCKED: kubelet 1.32.4 is newer than kubeadm 1.31.14; kubelet 1.32.4 is newer than an"
-                    + " apiserver: master1 1.31.14, master2 1.31.14, master3 1.31.14 Next: install kubeadm of 1.32 first"
+                "worker1 preflight.versions BLOCKED: kubelet \(Lab.minor(1)).4 is newer than kubeadm \(Lab.version); kubelet \(Lab.minor(1)).4 is newer than an"
+                    + " apiserver: master1 \(Lab.version), master2 \(Lab.version), master3 \(Lab.version) Next: install kubeadm of \(Lab.minor(1)) first"
             ]
         ),
-        // What runs is what ran before: the kubelet's stand-in is stopped while the manifest is another.
+        // What runs is what ran before: the kubelet is stopped while the manifest is another.
         Self(
             "an etcd that loses data",
             "versions",
             on: ["master2"],
-            manifest("etcd", "s,/etcd:3.5[0-9.]*,/etcd:3.5.1,"),
+            manifest("etcd", "s,/etcd:[0-9.]*,/etcd:3.5.1,"),
             undo: "systemctl start kubelet",
             finds: [
                 "master2 preflight.versions BLOCKED: etcd 3.5.1 may lose data silently after a crash (3.5.0 to 3.5.2)"
@@ -102,13 +101,13 @@ extension PreflightFailure {
             "versions",
             on: ["master1", "master2"],
             broken: ["master2"],
-            manifest("kube-apiserver", "s,/kube-apiserver:v1.31[0-9.]*,/kube-apiserver:v1.29.3,"),
+            manifest("kube-apiserver", "s,/kube-apiserver:v[0-9.]*,/kube-apiserver:v\(Lab.minor(-2)).3,"),
             undo: "systemctl start kubelet",
             finds: [
-                "master1 preflight.versions BLOCKED: apiservers are 2 minors apart, one is allowed: master1 1.31.14, master2"
-                    + " 1.29.3, master3 1.31.14",
+                "master1 preflight.versions BLOCKED: apiservers are 2 minors apart, one is allowed: master1 \(Lab.version), master2"
+                    + " \(Lab.minor(-2)).3, master3 \(Lab.version)",
                 "master2 preflight.versions BLOCKED: apiservers are 2 minors apart",
-                " Next: finish the upgrade to 1.30 on the masters that are behind",
+                " Next: finish the upgrade to \(Lab.minor(-1)) on the masters that are behind",
             ]
         ),
         Self(
@@ -116,8 +115,8 @@ extension PreflightFailure {
             "resolution",
             "keep /etc/hosts; sed -i 's/^[0-9.]* worker1/127.0.0.1 worker1/' /etc/hosts",
             finds: [
-                "worker1 preflight.resolution BLOCKED: its own name worker1 is 127.0.0.1 only, where no other host reaches it"
-                    + " Next: echo '10.77.0.21 worker1' >>/etc/hosts"
+                "worker1 preflight.resolution BLOCKED: its own name worker1 is 127.0.0.1 only, where no other host reaches it",
+                " Next: echo '10.77.0.21 worker1' >>/etc/hosts",
             ]
         ),
         Self(
@@ -128,8 +127,8 @@ extension PreflightFailure {
             sed -i 's,server: https://[^:]*:,server: https://k8s-api.invalid:,' /etc/kubernetes/kubelet.conf
             """,
             finds: [
-                "worker1 preflight.resolution BLOCKED: k8s-api.invalid, the API in /etc/kubernetes/kubelet.conf, has no address"
-                    + " Next: echo '10.77.0.100 k8s-api.invalid' >>/etc/hosts"
+                "worker1 preflight.resolution BLOCKED: k8s-api.invalid, the API in /etc/kubernetes/kubelet.conf, has no address",
+                " Next: echo '10.77.0.100 k8s-api.invalid' >>/etc/hosts",
             ]
         ),
     ]
@@ -138,6 +137,7 @@ extension PreflightFailure {
     static let hiddenOverlay = """
         made /run/filesystems; grep -vw overlay /proc/filesystems >/run/filesystems
         mount --bind /run/filesystems /proc/filesystems
+        builtin=/usr/lib/modules/$(uname -r)/modules.builtin; keep "$builtin"; sed -i /overlay/d "$builtin"
 
         """
 

@@ -50,27 +50,29 @@ extension PreflightFailure {
             sources("https://apt.kubernetes.io/ kubernetes-xenial main"),
             finds: [
                 "worker1 preflight.repository BLOCKED: /etc/apt/sources.list.d/kubernetes.list names a repository that is gone"
-                    + " (apt.kubernetes.io, packages.cloud.google.com) Next: replace it with https://pkgs.k8s.io/core:/stable:/v1.31/"
+                    + " (apt.kubernetes.io, packages.cloud.google.com) Next: replace it with https://pkgs.k8s.io/core:/stable:/v\(Lab.minor())/"
             ]
         ),
         Self(
             "a key that is missing",
             "repository",
-            sources("[signed-by=/etc/apt/keyrings/kubernetes.gpg] https://pkgs.k8s.io/core:/stable:/v1.31/deb/ /"),
+            sources(
+                "[signed-by=/etc/apt/keyrings/kubernetes.gpg] https://pkgs.k8s.io/core:/stable:/v\(Lab.minor())/deb/ /"
+            ),
             finds: [
                 "worker1 preflight.repository BLOCKED: the key /etc/apt/keyrings/kubernetes.gpg, which packages are verified"
-                    + " with, is missing Next: curl -fsSL https://pkgs.k8s.io/core:/stable:/v1.31/deb/Release.key"
+                    + " with, is missing Next: curl -fsSL https://pkgs.k8s.io/core:/stable:/v\(Lab.minor())/deb/Release.key"
             ]
         ),
         Self(
             "a wanted version that is not available",
             "repository",
-            sources("https://pkgs.k8s.io/core:/stable:/v1.31/deb/ /"),
+            sources("https://pkgs.k8s.io/core:/stable:/v\(Lab.minor())/deb/ /"),
             finds: [
-                "worker1 preflight.repository BLOCKED: kubeadm 1.32.4 is not available: the package lists know no kubeadm"
-                    + " Next: switch the repository to v1.32, then apt-get update"
+                "worker1 preflight.repository BLOCKED: kubeadm \(Lab.minor(1)).4 is not available: the package lists know no kubeadm"
+                    + " Next: switch the repository to v\(Lab.minor(1)), then apt-get update"
             ],
-            more: ["--set", "version=1.32.4"]
+            more: ["--set", "version=\(Lab.minor(1)).4"]
         ),
     ]
 

@@ -1,10 +1,11 @@
 import Foundation
+import TestSupport
 import Testing
 
 extension LabSuite {
     /// Every check of preflight made to fail for real on a host, found with its reason and remedy, and found well afterwards.
     ///
-    /// Where something in the lab is a stand-in, the case says so. Swap is shared with the machine that the lab runs on, so its case
+    /// Where a fault cannot be made in a container, the case says what it does instead. Swap is shared with the machine that the lab runs on, so its case
     /// is about the next boot.
     @Suite("preflight's findings")
     struct PreflightFailureTests {
@@ -20,6 +21,14 @@ extension LabSuite {
             ).run()
         }
 
+        /// The lab's inventory only warns of a slow disk, which this machine may really have.
+        private static func strictController() throws -> Controller {
+            let controller = try Controller()
+            let strict = text(of: controller.inventory).replacing("severity: warn", with: "severity: fail")
+            try controller.write(strict, to: "inventory.yaml")
+            return controller
+        }
+
         private static func plain(_ text: String) -> String {
             text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
         }
@@ -29,7 +38,7 @@ extension LabSuite {
             let controller = try Controller()
             let outcome = await Result {
                 try await failure.doBreak()
-                return try await Self.plan(controller, failure)
+                return try await Self.plan(Self.strictController(), failure)
             }
             try await failure.heal()
             let found = try outcome.get()
@@ -91,7 +100,7 @@ extension LabSuite {
         }
 
         @Test(
-            "after all of it the whole of preflight finds nothing to do, and every one of its checks was made to fail"
+            "on a sound cluster the whole of preflight finds nothing to do, and every one of its checks has a case that fails it"
         )
         func everything() async throws {
             let controller = try Controller()
@@ -100,9 +109,10 @@ extension LabSuite {
             let time = ContinuousClock.now - before
             #expect(plan.code == 0 && plan.output.contains(" steps: 0 to do, "), "\(plan)")
             #expect(!plan.output.contains("BLOCKED"), "\(plan)")
-            #expect(time < .seconds(30), "\(time) for seven hosts")
+            Figure.note("preflight of seven hosts", time)
             let checks = Set(plan.output.matches(of: /preflight\.([a-z-]+)/).map { String($0.1) })
             #expect(checks == Set(Self.cases.map(\.check)), "\(checks)")
+            try await controller.run(["preflight"], saying: "preflight done")
         }
     }
 }

@@ -33,7 +33,7 @@ struct Process: Sendable {
     let arguments: [String]
     let environment: [String: String]
     var directory: String?
-    var deadline: Duration = .seconds(90)
+    var deadline: Duration = .seconds(300)
 
     /// Runs it to its end with nothing on standard input; it is killed when the deadline passes.
     func run() async throws -> Answer {
@@ -44,9 +44,10 @@ struct Process: Sendable {
                 environment: custom,
                 workingDirectory: directory.map { FilePath($0) },
                 input: .none,
-                output: .string(limit: 16 << 20),
-                error: .string(limit: 16 << 20)
+                output: .string(limit: 256 << 20),
+                error: .string(limit: 256 << 20)
             )
+            Transcript.noteRunbook(endedIn: result.standardOutput)
             return Answer(
                 command: summary,
                 code: result.terminationStatus.number,
@@ -81,6 +82,7 @@ struct Process: Sendable {
                     throw error
                 }
             }
+            Transcript.noteRunbook(endedIn: text(of: files.output))
             return Answer(
                 command: summary,
                 code: result.terminationStatus.number,

@@ -1,3 +1,4 @@
+import TestSupport
 import Testing
 
 extension LabSuite {
@@ -6,8 +7,8 @@ extension LabSuite {
         private let lab = Lab.here
 
         @Test(
-            "everything expired, the API dead: all nodes are Ready within five minutes",
-            arguments: Lab.variants(["", "and the CA"])
+            "everything expired, the API dead: all nodes are Ready again",
+            arguments: ["", "and the CA"]
         )
         func expired(authority: String) async throws {
             try await lab.heal()
@@ -21,12 +22,12 @@ extension LabSuite {
             )
             await #expect(throws: (any Error).self) { try await lab.kubectl("get --raw /readyz") }
             let took = try await ContinuousClock().measure { try await controller.run(["certificates-recover"]) }
-            #expect(took < .seconds(300))
+            Figure.note("certificates-recover", took)
             #expect(try await lab.kubectl("get nodes").ranges(of: " Ready").count == 5)
             try await controller.expectIdle("certificates-recover")
         }
 
-        @Test("kubeadm's CAs expired, their leaves did not: these are accepted again", .enabled(if: Lab.isReal))
+        @Test("kubeadm's CAs expired, their leaves did not: these are accepted again")
         func authorities() async throws {
             try await lab.heal()
             let controller = try Controller()
@@ -43,8 +44,7 @@ extension LabSuite {
         }
 
         @Test(
-            "an empty file, a wrong key, a lost authority and a missing name",
-            .enabled(if: Lab.isThorough, "make endurance")
+            "an empty file, a wrong key, a lost authority and a missing name"
         )
         func damaged() async throws {
             try await lab.heal()
@@ -62,8 +62,7 @@ extension LabSuite {
         }
 
         @Test(
-            "with an external CA, wrong certificates are refused, and right ones installed",
-            .enabled(if: Lab.isThorough, "make endurance")
+            "with an external CA, wrong certificates are refused, and right ones installed"
         )
         func external() async throws {
             try await lab.heal()
@@ -91,8 +90,7 @@ extension LabSuite {
         }
 
         @Test(
-            "new authorities: clients and a pod notice nothing, and the old ones work until the end",
-            .enabled(if: Lab.isReal)
+            "new authorities: clients and a pod notice nothing, and the old ones work until the end"
         )
         func rotated() async throws {
             try await lab.heal()

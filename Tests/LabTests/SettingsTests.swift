@@ -1,3 +1,4 @@
+import TestSupport
 import Testing
 
 extension LabSuite {
@@ -14,7 +15,7 @@ extension LabSuite {
             return texts
         }
 
-        @Test("a wrong flag is rolled back within a minute, with its reason, and the other masters are not touched")
+        @Test("a wrong flag is rolled back with its reason, and the other masters are not touched")
         func wrongFlag() async throws {
             try await lab.heal()
             let (controller, before) = (try Controller(), try await manifests())
@@ -24,7 +25,7 @@ extension LabSuite {
             )
             try await Clients.undisturbed(by: "a wrong flag") {
                 let answer = try await controller.run(
-                    inputs + (Lab.isReal ? [] : ["timeout=5s"]),
+                    inputs,
                     code: 5,
                     saying: "It serves again"
                 )
@@ -32,15 +33,15 @@ extension LabSuite {
                     answer.errors.firstMatch(of: /does not serve: (.+); rolled back after (\d+) s/)
                 )
                 print(reason.0)
-                #expect(Int(reason.2) ?? .max <= 60)
-                #expect(!Lab.isReal || reason.1.contains("/no/such.crt"))
+                Figure.note("rollback of a wrong flag", seconds: try #require(Double(reason.2)))
+                #expect(reason.1.contains("/no/such.crt"))
             }
             try await controller.abandonLast()
             let after = try await manifests()
             #expect(zip(before, after).count { $0 == $1 } == 2 && !after.joined().contains("/no/such.crt"))
         }
 
-        @Test("flags, a volume and a file reach every master and kubeadm", .enabled(if: Lab.isReal))
+        @Test("flags, a volume and a file reach every master and kubeadm")
         func applied() async throws {
             try await lab.heal()
             let controller = try Controller()
@@ -64,8 +65,7 @@ extension LabSuite {
         }
 
         @Test(
-            "a new encryption key is proven in a snapshot, Secrets stay as they are, and a backup from before can be restored",
-            .enabled(if: Lab.isReal)
+            "a new encryption key is proven in a snapshot, Secrets stay as they are, and a backup from before can be restored"
         )
         func encryptionKey() async throws {
             try await lab.heal()

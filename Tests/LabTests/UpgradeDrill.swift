@@ -3,22 +3,21 @@ import Testing
 
 /// What tests of the rolling upgrade have in common: an old cluster to begin with, and what is to be seen of it afterwards.
 enum UpgradeDrill {
-    static let old = Lab.versions.first ?? ""
+    static let old = Lab.version
     static let new = Lab.versions.dropFirst().first ?? ""
     static let masters = ["master1", "master2", "master3"]
     static let nodes = masters + ["worker1", "worker2"]
     static let balancers = ["lb1", "lb2"]
     static let inputs = inputs(to: new)
 
-    /// The real lab's hosts are containers, and the stand-ins have no CoreDNS; kubeadm says so.
+    /// The lab's hosts are containers; kubeadm says so.
     static func inputs(to version: String) -> [String] {
-        let ignored = Lab.isReal ? "SystemVerification" : "CoreDNSUnsupportedPlugins,CoreDNSMigration"
-        return ["--set", "version=\(version)", "--set", "ignorePreflightErrors=\(ignored)"]
+        ["--set", "version=\(version)", "--set", "ignorePreflightErrors=SystemVerification"]
     }
 
     /// How often the controller is killed, with `ROLLBOOK_UPGRADE_KILLS`.
-    static let kills = number("ROLLBOOK_UPGRADE_KILLS") ?? 0
-    /// How many upgrades real Kubernetes goes through, with `ROLLBOOK_UPGRADES`; by default one to each version.
+    static let kills = number("ROLLBOOK_UPGRADE_KILLS") ?? 50
+    /// How many upgrades the cluster goes through, with `ROLLBOOK_UPGRADES`; by default one to each version.
     static let upgrades = number("ROLLBOOK_UPGRADES") ?? Lab.versions.count - 1
     /// Of the moments: another number, other moments.
     static let seed = UInt64(number("ROLLBOOK_UPGRADE_SEED") ?? 1)

@@ -39,7 +39,7 @@ extension LabSuite {
             _ = try await Lab.here.shell(
                 host,
                 """
-                sed -i 's/v1\\.32/v1.31/' /etc/apt/sources.list.d/kubernetes.list
+                sed -i 's/v\(Lab.minor(1))/v\(Lab.minor())/' /etc/apt/sources.list.d/kubernetes.list
                 apt-get update -q >/dev/null
                 DEBIAN_FRONTEND=noninteractive apt-get install -y -q --allow-downgrades --allow-change-held-packages \\
                     kubeadm=\(UpgradeDrill.old)-1.1 kubelet=\(UpgradeDrill.old)-1.1 kubectl=\(UpgradeDrill.old)-1.1 >/dev/null 2>&1
@@ -65,7 +65,7 @@ extension LabSuite {
 
             /// A line of the unit that lets the old kubelet run, and not the new one.
             var line: String {
-                let isNew = "/usr/bin/kubelet --version | grep -q v1.32"
+                let isNew = "/usr/bin/kubelet --version | grep -q v\(Lab.minor(1))"
                 return switch self {
                 case .start: "ExecStartPre=/bin/sh -c \"! \(isNew)\""
                 case .flag: "ExecStart=\nExecStart=/bin/sh -c \"\(isNew) && exit 1; exec /usr/bin/kubelet\""
@@ -79,7 +79,7 @@ extension LabSuite {
 
         @Test(
             "a kubelet that does not come back: the node stays cordoned, the next command is named, and does the rest",
-            arguments: Lab.variants(Breakage.allCases)
+            arguments: Breakage.allCases
         )
         func kubeletGone(_ breakage: Breakage) async throws {
             try await UpgradeDrill.makeOld()
@@ -93,7 +93,7 @@ extension LabSuite {
             var process = controller.process([
                 "run", try book(Self.kubelet(of: "worker2", drained: true), for: controller), "--yes",
             ])
-            process.deadline = .seconds(300)
+            process.deadline = .seconds(600)
             let answer = try await process.run()
             let seen = try await UpgradeDrill.nodes()["worker2"]
             _ = try await Lab.here.shell("worker2", "rm \(place)/99-broken.conf; systemctl daemon-reload")
@@ -119,7 +119,7 @@ extension LabSuite {
 
         @Test(
             "the package manager's lock is taken: it waits, and if nobody lets go says who",
-            arguments: Lab.variants(Lock.allCases)
+            arguments: Lock.allCases
         )
         func locked(_ lock: Lock) async throws {
             try await UpgradeDrill.makeOld()
@@ -174,7 +174,7 @@ extension LabSuite {
 
         @Test(
             "a master that is down already: refused, the message names it, and nothing is changed",
-            arguments: [("kube-apiserver-standin", "upgrade.ready"), ("etcd", "etcd.healthy")]
+            arguments: [("kube-apiserver", "upgrade.ready"), ("etcd", "etcd.healthy")]
         )
         func masterDown(_ unit: String, gate: String) async throws {
             try await UpgradeDrill.makeOld()
@@ -200,7 +200,7 @@ extension LabSuite {
             _ = try await Lab.here.shell(
                 "master1",
                 """
-                sed -i 's/v1\\.31/v1.32/' /etc/apt/sources.list.d/kubernetes.list
+                sed -i 's/v\(Lab.minor())/v\(Lab.minor(1))/' /etc/apt/sources.list.d/kubernetes.list
                 apt-get update -q >/dev/null
                 apt-get install -y -q --allow-change-held-packages kubeadm=\(UpgradeDrill.new)-1.1 >/dev/null 2>&1
                 apt-mark hold kubeadm >/dev/null

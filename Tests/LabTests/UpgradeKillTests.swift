@@ -4,14 +4,8 @@ import Synchronization
 import Testing
 
 extension LabSuite {
-    /// SIGKILL of the controller at any moment of an upgrade costs nothing but a `resume`: hours of them, so only when asked for.
-    @Suite(
-        "upgrading Kubernetes while the controller is killed at random",
-        .enabled(
-            if: UpgradeDrill.kills > 0,
-            "ROLLBOOK_UPGRADE_KILLS is not set: `make endurance` kills a hundred times"
-        )
-    )
+    /// SIGKILL of the controller at any moment of an upgrade costs nothing but a `resume`.
+    @Suite("upgrading Kubernetes while the controller is killed at random")
     struct UpgradeKillTests {
         /// What was counted over all upgrades.
         private struct Count: Sendable {
@@ -51,7 +45,6 @@ extension LabSuite {
             for (index, end) in ends.enumerated() {
                 #expect(end == undisturbed, "upgrade \(index + 1): \(end.difference(from: undisturbed))")
             }
-            try await UpgradeDrill.recreate()
         }
 
         /// Upgrades a cluster recreated while the controller is killed, at most so many times, and returns how it ended.

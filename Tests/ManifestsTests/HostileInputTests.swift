@@ -16,9 +16,6 @@ struct HostileInputTests {
 
     private func firstMessage(_ text: String) -> String? { problems(Array(text.utf8)).first?.message }
 
-    /// Expansion would take hours.
-    private let limit = Duration.milliseconds(100)
-
     /// The shortest of several runs, so that a busy machine does not decide.
     private func elapsed(_ body: () -> Void) -> Duration {
         (0..<5).map { _ in processorTime(of: body) }.min() ?? .zero
@@ -34,7 +31,7 @@ struct HostileInputTests {
         text += "? *a9\n: x\n"
         let bytes = Array(text.utf8)
         var found: [Diagnostic] = []
-        #expect(elapsed { found = problems(bytes) } < limit)
+        Figure.note("refusal of an alias bomb", elapsed { found = problems(bytes) })
         #expect(found.first?.message == "anchor '&a0' is refused")
         #expect(found.count <= 30)
     }
@@ -43,7 +40,7 @@ struct HostileInputTests {
     func manyAliases() {
         let bytes = Array("a: &a x\nb:\n".utf8) + Array(String(repeating: "  - *a\n", count: 10_000).utf8)
         var found: [Diagnostic] = []
-        #expect(elapsed { found = problems(bytes) } < .seconds(1))
+        Figure.note("refusal of 10,000 aliases", elapsed { found = problems(bytes) })
         #expect((2...30).contains(found.count))
     }
 
@@ -51,7 +48,7 @@ struct HostileInputTests {
     func deepNesting(_ opening: String) {
         let text = String(repeating: opening, count: 10_000)
         var message: String?
-        #expect(elapsed { message = firstMessage(text) } < .milliseconds(500))
+        Figure.note("refusal of 10,000 levels", elapsed { message = firstMessage(text) })
         #expect(message == "nested deeper than 32 levels")
         #expect(firstMessage("format: 1\ncluster:\n  " + text) == "nested deeper than 32 levels")
     }

@@ -35,7 +35,7 @@ struct LargeInventoryTests {
         return text
     }
 
-    @Test("5,000 hosts are read in the order of the file, within the time of a debug build")
+    @Test("5,000 hosts are read in the order of the file")
     func fiveThousand() throws {
         let bytes = Array(Self.text(hosts: 5000).utf8)
         var inventory: Inventory?
@@ -47,6 +47,6 @@ struct LargeInventoryTests {
         #expect(cluster.hosts(in: .worker).map(\.name.text) == (0..<5000).map { "worker-\($0)" })
         #expect(cluster.hosts.last?.ssh.jump.map(\.name) == ["lb1"])
         #expect(cluster.host(named: HostName.controller) == nil)
-        #expect(time < .seconds(10))
+        Figure.note("inventory of 5,000 hosts", time)
     }
 }

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# With real Kubernetes, what every cluster has: kube-proxy, CoreDNS and the objects of seed/real/. Each check_NAME
+# What every cluster has: kube-proxy, CoreDNS and the objects of seed/. Each check_NAME
 # uses one of them as an application would, and says why if it fails.
 
 readonly ADDON_CHECKS=(proxy dns service secret resource webhook)
@@ -14,7 +14,7 @@ declare -rA ADDON_TITLES=(
 
 # kubeadm starts CoreDNS with a Corefile that cannot work here, and puts both pods on the only node there is by then.
 adapt_coredns() {
-    lab_kubectl replace -f - <"$LAB_HOME/seed/real/coredns.yaml" &&
+    lab_kubectl replace -f - <"$LAB_HOME/seed/coredns.yaml" &&
         lab_kubectl -n kube-system rollout restart deployment/coredns
 }
 
@@ -51,13 +51,16 @@ wait_until() { # WHAT COMMAND…: its last output is in WAIT_ANSWER
 
 apply_sample() {
     [[ -e $LAB_STATE/webhook.crt ]] || make_webhook_certificate
-    wait_until "seed/real/sample.yaml is applied" apply_sample_file sample.yaml
-    wait_until "seed/real/webhook.yaml is applied" apply_sample_file webhook.yaml
+    wait_until "the objects of seed/ are applied" apply_seed workload sample webhook
 }
 
-apply_sample_file() { # NAME
-    sed -e "s|@CERTIFICATE@|$(base64 -w0 "$LAB_STATE/webhook.crt")|" \
-        -e "s|@KEY@|$(base64 -w0 "$LAB_STATE/webhook.key")|" "$LAB_HOME/seed/real/$1" | lab_kubectl apply -f -
+apply_seed() { # NAME…
+    local name
+    for name in "$@"; do
+        sed -e "s|@CERTIFICATE@|$(base64 -w0 "$LAB_STATE/webhook.crt")|" -e "s|@ETCD_TAG@|$(newest_tag etcd)|" \
+            -e "s|@KEY@|$(base64 -w0 "$LAB_STATE/webhook.key")|" "$LAB_HOME/seed/$name.yaml"
+        printf -- '---\n'
+    done | lab_kubectl apply -f -
 }
 
 # Its own authority, as most webhooks have: a rotation of the cluster's does not concern it.
@@ -69,7 +72,7 @@ make_webhook_certificate() {
 
 wait_for_addons() {
     local name
-    wait_until "the webhook admits seed/real/widget.yaml" apply_sample_file widget.yaml
+    wait_until "the webhook admits seed/widget.yaml" apply_seed widget
     for name in "${ADDON_CHECKS[@]}"; do wait_until "${ADDON_TITLES[$name]}" "check_$name"; done
 }
 
@@ -123,6 +126,6 @@ check_webhook() {
 }
 
 try_widget() { # SIZE
-    sed -e 's/name: first/name: trial/' -e "s/size: 3/size: $1/" "$LAB_HOME/seed/real/widget.yaml" |
+    sed -e 's/name: first/name: trial/' -e "s/size: 3/size: $1/" "$LAB_HOME/seed/widget.yaml" |
         lab_kubectl create --dry-run=server --validate=false -o name -f -
 }

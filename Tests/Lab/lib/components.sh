@@ -106,6 +106,7 @@ ensure_components() {
 
 # A controller proves backups with an etcd that is no older than the cluster's.
 export_newest_etcd() {
+    mkdir -p "$LAB_CACHE/bin"
     ln -sf "$(component_path etcd "$(component_versions etcd | tail -n1)")"/{etcd,etcdctl,etcdutl} "$LAB_CACHE/bin/"
 }
 
@@ -114,4 +115,18 @@ component_exports() { # for `lab env`: a test that makes a cluster has to name t
     for name in "${!COMPONENT_PROGRAMS[@]}"; do
         printf 'export ROLLBOOK_LAB_%s_TAG=%q\n' "${name^^}" "$(newest_tag "$name")"
     done
+}
+
+# The test of a restore from S3 needs `rclone serve s3`, which Debian's rclone lacks.
+command_rclone() {
+    local folder=$LAB_CACHE/rclone
+    if [[ ! -x $folder/rclone ]]; then
+        command -v micromamba >/dev/null ||
+            fail "no rclone that can serve S3" "$folder/rclone" "put rclone 1.65 or later there, or install micromamba"
+        take_lock
+        begin_download
+        conda_programs "$LAB_DOWNLOAD" rclone rclone
+        finish_download "$folder"
+    fi
+    printf '%s\n' "$folder/rclone"
 }

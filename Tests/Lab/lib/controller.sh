@@ -13,21 +13,20 @@ write_ssh_files() {
     write_ssh_config
 }
 
-write_inventories() {
-    [[ -z ${LAB_ETCD[*]} ]] || write_inventory lab-external external >"$LAB_STATE/inventory-external.yaml"
-    # Last: its presence says that the state is complete.
-    write_inventory lab stacked >"$LAB_STATE/inventory.yaml.new"
+# Last of all: its presence says that the state is complete.
+write_inventory() {
+    inventory >"$LAB_STATE/inventory.yaml.new"
     mv -T "$LAB_STATE/inventory.yaml.new" "$LAB_STATE/inventory.yaml"
 }
 
-write_inventory() { # CLUSTER TOPOLOGY
+inventory() {
     local name
     cat <<TEXT
 format: 1
 cluster:
-  id: $1
-  topology: $2
-$([[ $2 == external ]] || printf '  vip: %s\n' "$LAB_VIP")
+  id: lab
+  topology: $LAB_TOPOLOGY
+  vip: $LAB_VIP
   apiPort: 6443
   networks:
     nodes: $LAB_NET.0/24
@@ -41,12 +40,9 @@ ssh:
   become: sudo
 masters:
 TEXT
-    if [[ $2 == external ]]; then
-        printf '  - { name: %s, address: %s }\netcd:\n' "$LAB_EXTERNAL_MASTER" "${LAB_ADDRESS[$LAB_EXTERNAL_MASTER]}"
-        for name in "${LAB_ETCD[@]}"; do printf '  - { name: %s, address: %s }\n' "$name" "${LAB_ADDRESS[$name]}"; done
-        return
-    fi
     for name in "${LAB_MASTERS[@]}"; do printf '  - { name: %s, address: %s }\n' "$name" "${LAB_ADDRESS[$name]}"; done
+    [[ $LAB_TOPOLOGY == stacked ]] || printf 'etcd:\n'
+    for name in "${LAB_ETCD[@]}"; do printf '  - { name: %s, address: %s }\n' "$name" "${LAB_ADDRESS[$name]}"; done
     printf 'workers:\n'
     for name in "${LAB_WORKERS[@]}"; do
         printf '  - name: %s\n    address: %s\n    ssh:\n      jump: [%s]\n' "$name" "${LAB_ADDRESS[$name]}" "$LAB_JUMP"
@@ -54,6 +50,9 @@ TEXT
     printf 'loadBalancers:\n'
     for name in "${LAB_BALANCERS[@]}"; do printf '  - { name: %s, address: %s }\n' "$name" "${LAB_ADDRESS[$name]}"; done
     cat <<TEXT
+# All hosts share this machine's disk, however fast it is.
+preflight:
+  etcd-disk: { severity: warn }
 backup:
   etcd:
     from: all
@@ -95,8 +94,9 @@ command_env() {
     [[ -e $LAB_STATE/inventory.yaml ]] || fail "the lab is down" "$LAB_STATE" "lab up"
     printf 'export ROLLBOOK_INVENTORY=%q\nexport ROLLBOOK_LAB=%q\nexport ROLLBOOK_LAB_STATE=%q\nexport ROLLBOOK_LAB_CACHE=%q\n' \
         "$LAB_STATE/inventory.yaml" "$LAB_HOME/lab" "$LAB_STATE" "$LAB_CACHE"
-    [[ -z $LAB_KUBERNETES ]] || printf 'export ROLLBOOK_LAB_KUBERNETES=%q\nexport ROLLBOOK_LAB_VERSIONS=%q\n' "$LAB_KUBERNETES" "${KUBERNETES_VERSIONS[*]}"
-    [[ -z $LAB_KUBERNETES ]] || component_exports
+    printf 'export ROLLBOOK_LAB_KUBERNETES=%q\nexport ROLLBOOK_LAB_TOPOLOGY=%q\nexport ROLLBOOK_LAB_VERSIONS=%q\n' \
+        "$LAB_KUBERNETES" "$LAB_TOPOLOGY" "${KUBERNETES_VERSIONS[*]}"
+    component_exports
     # shellcheck disable=SC2016 # the reader's PATH is meant
     printf 'export PATH=%q:"$PATH"\n' "$LAB_CACHE/bin"
 }
@@ -114,19 +114,28 @@ wait_for_ssh_of() { # NAME
     done
 }
 
+etcd_endpoints() {
+    local name
+    for name in "${LAB_MEMBERS[@]}"; do printf 'https://%s:2379\n' "${LAB_ADDRESS[$name]}"; done | paste -sd,
+}
+
 # etcdctl of the lab against all members from here, with the health check's client certificate.
 lab_etcdctl() {
-    local pki endpoints="" name
-    pki=$(host_dir "${LAB_MASTERS[0]}")/root/etc/kubernetes/pki/etcd
-    for name in "${LAB_MASTERS[@]}"; do endpoints+="${endpoints:+,}https://${LAB_ADDRESS[$name]}:2379"; done
-    "$LAB_CACHE/bin/etcdctl" --endpoints="$endpoints" --cacert="$pki/ca.crt" --cert="$pki/healthcheck-client.crt" \
+    local pki name
+    for name in "${LAB_MEMBERS[@]}"; do # the first that was not removed or reinstalled
+        pki=$(host_dir "$name")/root/etc/kubernetes/pki/etcd
+        [[ ! -e $pki/healthcheck-client.key ]] || break
+    done
+    "$LAB_CACHE/bin/etcdctl" --endpoints="$(etcd_endpoints)" --cacert="$pki/ca.crt" --cert="$pki/healthcheck-client.crt" \
         --key="$pki/healthcheck-client.key" --dial-timeout=2s --command-timeout=5s "$@" 9>&-
 }
 
+command_etcdctl() { lab_etcdctl "$@" || exit $?; }
+
 wait_for_etcd() {
     local deadline=$((SECONDS + LAB_WAIT_ETCD))
-    until lab_etcdctl endpoint health >/dev/null 2>&1 && { [[ -z ${LAB_ETCD[*]} ]] || etcdctl_of "${LAB_ETCD[*]}" endpoint health >/dev/null 2>&1; }; do
-        ((SECONDS < deadline)) || fail "etcd is not healthy after $LAB_WAIT_ETCD s" "$(lab_etcdctl endpoint health 2>&1 | tail -n3)" "lab exec master1 journalctl -u etcd -n 30"
+    until lab_etcdctl endpoint health >/dev/null 2>&1; do
+        ((SECONDS < deadline)) || fail "etcd is not healthy after $LAB_WAIT_ETCD s" "$(lab_etcdctl endpoint health 2>&1 | tail -n3)" "lab status"
         sleep 0.3
     done
 }
@@ -146,30 +155,6 @@ lab_kubectl() {
 command_kubectl() {
     [[ -e $LAB_STATE/inventory.yaml ]] || fail "the lab is down" "$LAB_STATE" "lab up"
     lab_kubectl "$@" || exit $?
-}
-
-apply_objects() { # the objects of seed/*.yaml
-    local file deadline=$((SECONDS + LAB_WAIT_VIP)) answer
-    for file in "$LAB_HOME"/seed/*.yaml; do
-        [[ -z $LAB_KUBERNETES || ${file##*/} != kubeadm.yaml ]] || continue # it made its own
-        until answer=$(render_objects "$file" | put_objects "$file" 2>&1); do
-            ((SECONDS < deadline)) || fail "objects of the cluster could not be made: $(tail -n1 <<<"$answer")" "$file" "lab kubectl get nodes"
-            sleep 0.3
-        done
-    done
-}
-
-render_objects() { # FILE
-    local edits=(-e "s|@VIP@|$LAB_VIP|g")
-    [[ -z $LAB_KUBERNETES ]] || edits+=(-e "s|lab.local/etcd:1.0|lab.local/etcd:$(newest_tag etcd)|")
-    sed "${edits[@]}" "$1"
-}
-
-put_objects() { # FILE, its text from stdin. What kubeadm keeps is made once: an upgrade changes it, and that is to stay
-    case ${1##*/} in
-    kubeadm.yaml) lab_kubectl -n kube-system get configmap kubeadm-config -o name || lab_kubectl create -f - ;;
-    *) lab_kubectl apply -f - ;;
-    esac
 }
 
 wait_for_nodes() {

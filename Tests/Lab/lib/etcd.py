@@ -7,16 +7,19 @@ import os
 import ssl
 
 NET = os.environ.get("ROLLBOOK_LAB_NET", "10.77.0")
-PKI = os.environ.get("ROLLBOOK_LAB_STATE", "/var/lib/rollbook-lab") + "/hosts/master3/root/etc/kubernetes/pki/etcd"
+STATE = os.environ.get("ROLLBOOK_LAB_STATE", "/var/lib/rollbook-lab")
+# A host that has a client certificate, and the address before that of the first member.
+HOST, BASE = ("etcd3", 40) if os.path.isdir(f"{STATE}/hosts/etcd3") else ("master3", 10)
+PKI = f"{STATE}/hosts/{HOST}/root/etc/kubernetes/pki/etcd"
 
 
 class Etcd:
-    """One connection to the member on master `number`."""
+    """One connection to the member `number`."""
 
     def __init__(self, number=1, timeout=60):
         tls = ssl.create_default_context(cafile=f"{PKI}/ca.crt")
         tls.load_cert_chain(f"{PKI}/healthcheck-client.crt", f"{PKI}/healthcheck-client.key")
-        self.link = http.client.HTTPSConnection(f"{NET}.{10 + number}", 2379, context=tls, timeout=timeout)
+        self.link = http.client.HTTPSConnection(f"{NET}.{BASE + number}", 2379, context=tls, timeout=timeout)
 
     def ask(self, path, **body):
         self.link.request("POST", f"/v3/{path}", json.dumps(body, default=lambda value: base64.b64encode(value).decode()))

@@ -16,10 +16,9 @@ mount_host() { # NAME
             "ROLLBOOK_LAB_STATE=/a/folder/on/ext4 lab up"
 }
 
-# The cgroup hierarchies that systemd inside a host uses, and with real containers all others; every host gets a group of its own in them,
-# which also makes its processes findable whatever became of their parents.
+# Every host gets a group of its own in all cgroup hierarchies, which also makes its processes findable whatever became of their parents.
 cgroup_bases() {
-    awk -v all="$LAB_KUBERNETES" '$3 == "cgroup2" || $3 == "cgroup" && (all != "" || $4 ~ /name=systemd/) { print $2 }' /proc/mounts
+    awk '$3 == "cgroup2" || $3 == "cgroup" { print $2 }' /proc/mounts
 }
 
 join_cgroup() { # NAME: the calling process
@@ -73,7 +72,7 @@ start_host() { # NAME
     dir=$(host_dir "$name")
     # An overlay cannot be the upper layer of another, and etcd's data must not live on one: it is a directory of this machine.
     [[ ${LAB_ROLE[$name]} != master && ${LAB_ROLE[$name]} != etcd ]] || options+=(--bind="$dir/etcd:/var/lib/etcd")
-    if [[ -n $LAB_KUBERNETES && ${LAB_ROLE[$name]} != loadbalancer ]]; then # containers inside the container
+    if [[ ${LAB_ROLE[$name]} == master || ${LAB_ROLE[$name]} == worker ]]; then # containers inside the container
         options+=(--capability=all --bind=/dev/kmsg)
         for part in containerd kubelet; do mkdir -p "$dir/$part" && options+=(--bind="$dir/$part:/var/lib/$part"); done
         export SYSTEMD_SECCOMP=0 SYSTEMD_NSPAWN_API_VFS_WRITABLE=1
@@ -134,7 +133,10 @@ kill_host() { # NAME
 }
 
 stop_hosts() {
-    on_all_hosts kill_host
+    local names
+    # Also those of a lab that had another shape.
+    mapfile -t names < <({ printf '%s\n' "${LAB_HOSTS[@]}" && ls "$LAB_RUNTIME" 2>/dev/null; } | sort -u)
+    on_hosts kill_host "${names[@]}"
     remove_cgroups
 }
 

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The images of real Kubernetes, which nodes pull from http://packages.lab/v2/: to be read, a registry is files.
+# The images of Kubernetes, which nodes pull from http://packages.lab/v2/: to be read, a registry is files.
 # Each NAME_image function fills an empty tree from the hosts' root and the releases, and publishes it.
 
 build_images() { # ROOT
@@ -73,7 +73,7 @@ proxy_image() { # VERSION
 
 add_programs() { # FILE…: of this machine
     install -D -m 0755 -t "$tree/usr/local/bin" "$@"
-    add_libraries "$LAB_IMAGE/usr/local/bin/etcd" # distributions build programs that need the C library
+    add_libraries /bin/true # distributions build programs that need the C library
 }
 
 add_busybox() {
@@ -107,13 +107,13 @@ TEXT
     config=$(keep_blob "$repository" "$form.container.image.v1+json")
     printf '{"schemaVersion": 2, "mediaType": "%s.distribution.manifest.v2+json", "config": %s, "layers": [%s]}' \
         "$form" "$config" "$layer" >"$repository/manifests/$2"
-    digest=sha256:$(sha256sum <"$repository/manifests/$2" | cut -d' ' -f1)
+    digest=sha256:$(sha256_of "$repository/manifests/$2")
     ln -f "$repository/manifests/$2" "$repository/manifests/$digest"
 }
 
 keep_blob() { # REPOSITORY TYPE: its file `new` under its digest; prints the descriptor
     local digest
-    digest=sha256:$(sha256sum <"$1/new" | cut -d' ' -f1)
+    digest=sha256:$(sha256_of "$1/new")
     printf '{"mediaType": "%s", "size": %d, "digest": "%s"}' "$2" "$(stat -c %s "$1/new")" "$digest"
     mv "$1/new" "$1/blobs/$digest"
 }

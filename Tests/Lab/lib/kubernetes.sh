@@ -1,26 +1,10 @@
 # shellcheck shell=bash
-# `lab up --kubernetes`: a cluster that the real kubeadm makes of the lab's hosts. From the releases (lib/releases.sh)
-# come the packages (lib/packages.sh) and the images (lib/images.sh).
-
-prepare_kubernetes_node() { # NAME ROOT
-    local name=$1 root=$2 kernel
-    kernel=$(uname -r)
-    install_tree node "$name" "$root" etc/default etc/modules-load.d etc/sysctl.d etc/systemd
-    install_tree kubernetes "$name" "$root"
-    mkdir -p "$root/lib/modules/$kernel"
-    printf 'kernel/fs/overlayfs/overlay.ko\nkernel/net/bridge/br_netfilter.ko\n' >"$root/lib/modules/$kernel/modules.builtin"
-    : >"$root/etc/resolv.conf" # nobody answers: fail at once
-    enable_units "$root" lab-containers containerd kubelet
-    [[ ${LAB_ROLE[$name]} == master ]] || return 0
-    install_tree master "$name" "$root" etc/kubernetes/audit etc/kubernetes/enc
-    chmod 0700 "$root/etc/kubernetes/enc"
-    mkdir -p "$root/var/log/kubernetes/audit" "$root/etc/kubernetes/pki"
-    # The authorities of all masters; kubeadm makes the certificates.
-    cp -a "$LAB_STATE/pki/." "$root/etc/kubernetes/pki/"
-}
+# The cluster that kubeadm makes of the lab's hosts. From the releases (lib/releases.sh) come the packages (lib/packages.sh) and the
+# images (lib/images.sh).
 
 form_cluster() {
     local joining
+    [[ $LAB_TOPOLOGY == stacked ]] || phase "external etcd has three healthy members" wait_for_etcd
     cluster_configuration "${LAB_MASTERS[0]}" "v$KUBERNETES_INSTALLED" |
         enter_host "${LAB_MASTERS[0]}" tee /run/kubeadm.yaml >/dev/null
     phase "kubeadm init on ${LAB_MASTERS[0]}" run_kubeadm "${LAB_MASTERS[0]}" init --config=/run/kubeadm.yaml
@@ -41,7 +25,7 @@ run_kubeadm() { # NAME ARGUMENT…
 start_over() { # NAME
     enter_host "$1" kubeadm reset --force || true
     lab_kubectl delete node "$1" --ignore-not-found || true
-    [[ ${LAB_ROLE[$1]} != master ]] || cp -a "$LAB_STATE/pki/." "$(host_dir "$1")/root/etc/kubernetes/pki/"
+    [[ ${LAB_ROLE[$1]} != master ]] || master_keys "$(host_dir "$1")/root"
 }
 
 join_nodes() { # ARGUMENTS: masters one after another, as etcd takes them; then all workers
@@ -55,6 +39,17 @@ join_nodes() { # ARGUMENTS: masters one after another, as etcd takes them; then 
 
 join_worker() { run_kubeadm "$1" "${words[@]}"; } # NAME; the words are those of join_nodes
 
+etcd_configuration() {
+    local pki=/etc/kubernetes/pki
+    case $LAB_TOPOLOGY in
+    stacked) printf '{ local: { imageTag: "%s" } }\n' "$(pinned_tag etcd)" ;;
+    external)
+        printf '{ external: { endpoints: ["%s"], caFile: %s, certFile: %s, keyFile: %s } }\n' \
+            "$(etcd_endpoints | sed 's/,/", "/g')" "$pki/etcd/ca.crt" "$pki"/apiserver-etcd-client.{crt,key}
+        ;;
+    esac
+}
+
 cluster_configuration() { # MASTER VERSION
     cat <<TEXT
 apiVersion: kubeadm.k8s.io/v1beta4
@@ -67,7 +62,7 @@ kubernetesVersion: $2
 clusterName: lab
 controlPlaneEndpoint: $LAB_VIP:6443
 networking: { podSubnet: 10.244.0.0/16 }
-etcd: { local: { imageTag: "$(pinned_tag etcd)" } }
+etcd: $(etcd_configuration)
 dns: { imageTag: "$(pinned_tag coredns)" }
 apiServer:
   extraArgs:

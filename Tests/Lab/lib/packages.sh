@@ -3,49 +3,37 @@
 # core:/stable:/vMINOR/deb/. They are built into the cached root, served by lb1 (packages.service) as http://packages.lab/…; nodes have
 # KUBERNETES_INSTALLED of them installed and held, other hosts none.
 #
-# With real Kubernetes (lib/releases.sh) the programs are those of its folder, in the same packages; cri-tools exists
-# only if the folder has crictl. Else kubeadm and kubelet are the
-# stand-ins, and kubectl is the real one in all versions, a link to the program of Debian's package; cri-tools is empty, for crictl is the lab's own
-# in /usr/local/bin. kubernetes-cni is always empty. No package has maintainer scripts, nothing is restarted by an installation. Of the real dependencies those on conntrack, ethtool, iptables are left out.
+# The programs are those of the folder of the releases (lib/releases.sh); cri-tools exists only if that has crictl, and kubernetes-cni is
+# empty. No package has maintainer scripts, nothing is restarted by an installation. Of the real dependencies those on conntrack, ethtool,
+# iptables are left out.
 
-if [[ -z $LAB_KUBERNETES ]]; then
-    KUBERNETES_VERSIONS=(1.31.13 1.31.14 1.32.12 1.32.13)
-    KUBERNETES_INSTALLED=1.31.14
-else
-    mapfile -t KUBERNETES_VERSIONS < <(used_versions "$LAB_KUBERNETES")
-    KUBERNETES_INSTALLED=${KUBERNETES_VERSIONS[0]-}
-fi
+mapfile -t KUBERNETES_VERSIONS < <(used_versions "$LAB_KUBERNETES")
+KUBERNETES_INSTALLED=${KUBERNETES_VERSIONS[0]-}
 readonly KUBERNETES_VERSIONS KUBERNETES_INSTALLED
 readonly KUBERNETES_PACKAGES=(kubeadm kubelet kubectl cri-tools kubernetes-cni)
 readonly LAB_PACKAGES=$LAB_LIB/packages
 
 package_sources() { # what the packages depend on
-    cat "$LAB_HOME/lib/packages.sh" "$LAB_HOME"/standins/{kubeadm,kubelet} "$LAB_HOME/host/node/lib/systemd/system/kubelet.service"
-    [[ -z $LAB_KUBERNETES ]] || real_sources
-}
-
-real_sources() {
-    cat "$LAB_HOME"/lib/{images,components}.sh "$LAB_HOME/host/kubernetes/etc/containerd/config.toml"
+    cat "$LAB_HOME"/lib/{packages,images,components}.sh "$LAB_HOME"/{packages/kubelet.service,host/kubernetes/etc/containerd/config.toml}
     printf '%s\n' "${KUBERNETES_VERSIONS[@]}"
     find -L "$LAB_KUBERNETES/" -type f -printf '%P %s %T@\n' | sort
     component_exports
 }
 
-has_cri_tools() { [[ -z $LAB_KUBERNETES || -x $LAB_KUBERNETES/crictl ]]; }
+has_cri_tools() { [[ -x $LAB_KUBERNETES/crictl ]]; }
 
 kubeadm_dependencies() { # VERSION
-    if [[ -z $LAB_KUBERNETES ]] || needs_crictl "$1"; then printf 'cri-tools (>= 1.30.0)\n'; fi
+    if needs_crictl "$1"; then printf 'cri-tools (>= 1.30.0)\n'; fi
 }
 
 add_kubernetes_packages() { # TARGET
     local root=$1 work code=0
     mkdir -p "$root$LAB_LIB"
-    mv "$root/usr/bin/kubectl" "$root$LAB_LIB/kubectl"
     work=$(mktemp -d) # short, for gpg's agent has a socket in it
     # A job of its own, for `set -e` says nothing in what stands before ||. gpg's agent must not hold the lab's lock.
     (
         build_packages "$work" "$root$LAB_PACKAGES"
-        [[ -z $LAB_KUBERNETES ]] || build_images "$root"
+        build_images "$root"
         sign_repositories "$work" "$root$LAB_PACKAGES"
         chmod -R a+rX "$root$LAB_PACKAGES" # they are served by www-data
         install_packages "$root"
@@ -69,7 +57,7 @@ build_packages() { # WORK DIRECTORY
             "$(kubeadm_dependencies "$version")"
 
         program kubelet "$version" "$tree/usr/bin/kubelet"
-        install -D -m 0644 "$LAB_HOME/host/node/lib/systemd/system/kubelet.service" "$tree/usr/lib/systemd/system/kubelet.service"
+        install -D -m 0644 "$LAB_HOME/packages/kubelet.service" "$tree/usr/lib/systemd/system/kubelet.service"
         mkdir -p "$tree/etc/kubernetes/manifests"
         package "$tree" "$repository" kubelet "$version" "Node agent for Kubernetes clusters" \
             "iproute2, kubernetes-cni (>= 1.2.0), mount, util-linux"
@@ -81,24 +69,15 @@ build_packages() { # WORK DIRECTORY
         [[ ! -e $repository/$architecture/kubernetes-cni_$cni-1.1_$architecture.deb ]] || continue
         package "$tree" "$repository" kubernetes-cni "$cni" "Container network plug-ins (empty in the lab)" ""
         has_cri_tools || continue
-        [[ -z $LAB_KUBERNETES ]] || install -D -m 0755 "$LAB_KUBERNETES/crictl" "$tree/usr/bin/crictl"
+        install -D -m 0755 "$LAB_KUBERNETES/crictl" "$tree/usr/bin/crictl"
         package "$tree" "$repository" cri-tools "$cri_tools" "Command-line utility for interacting with a container runtime" ""
     done
 }
 
-program() { # NAME VERSION FILE: the real one, or its stand-in
-    mkdir -p "${3%/*}"
-    if [[ -n $LAB_KUBERNETES ]]; then
-        install -m 0755 "$LAB_KUBERNETES/v$2/$1" "$3"
-        return
-    elif [[ $1 == kubectl ]]; then
-        ln -s "..${LAB_LIB#/usr}/kubectl" "$3"
-        return
-    fi
-    sed "/VERSION = \|Kubernetes v/s/v$KUBERNETES_INSTALLED/v$2/" "$LAB_HOME/standins/$1" >"$3"
-    chmod 0755 "$3"
-    grep -q "v${2//./\\.}" "$3" || { echo "the stand-in of $1 does not name its version v$KUBERNETES_INSTALLED" && return 1; }
-}
+program() { install -D -m 0755 "$LAB_KUBERNETES/v$2/$1" "$3"; } # NAME VERSION FILE
+
+# Several times as fast as sha256sum, which counts for a gigabyte of programs.
+sha256_of() { openssl dgst -sha256 -r "$1" | cut -d' ' -f1; } # FILE
 
 package() { # TREE REPOSITORY NAME VERSION DESCRIPTION DEPENDS: the tree becomes a package and is gone
     local tree=$1 name=$3 version=$4-1.1 architecture
@@ -142,7 +121,7 @@ repository_index() { # REPOSITORY: its Packages
     local deb
     for deb in "$1"/*/*.deb; do
         dpkg-deb --field "$deb"
-        printf 'Filename: %s\nSize: %s\nSHA256: %s\n\n' "${deb#"$1"/}" "$(stat -c %s "$deb")" "$(sha256sum <"$deb" | cut -d' ' -f1)"
+        printf 'Filename: %s\nSize: %s\nSHA256: %s\n\n' "${deb#"$1"/}" "$(stat -c %s "$deb")" "$(sha256_of "$deb")"
     done
 }
 
@@ -151,7 +130,7 @@ repository_release() { # REPOSITORY MINOR
     printf 'Archive: deb\nCodename: deb\nOrigin: packages.lab\nLabel: isv:kubernetes:core:stable:%s\nArchitectures: %s\nDate: %s\nSHA256:\n' \
         "$2" "$(dpkg --print-architecture)" "$(date -uR)"
     for file in Packages Packages.gz; do
-        printf ' %s %s %s\n' "$(sha256sum <"$1/$file" | cut -d' ' -f1)" "$(stat -c %s "$1/$file")" "$file"
+        printf ' %s %s %s\n' "$(sha256_of "$1/$file")" "$(stat -c %s "$1/$file")" "$file"
     done
 }
 

@@ -6,8 +6,6 @@
 
 command_reinstall() {
     local name
-    [[ -n $LAB_KUBERNETES ]] ||
-        fail "only hosts with real Kubernetes can join again" "lab reinstall" "lab up --kubernetes"
     for name; do known_host "$name"; done
     take_lock
     on_hosts wipe_host "$@"
@@ -24,6 +22,7 @@ wipe_host() { # NAME
     rm -rf --one-file-system "$dir"/{upper,work,etcd,containerd,kubelet}
     prepare_host "$1"
     mv "$dir"/ssh_host_* "$root/etc/ssh/"
+    [[ ${LAB_ROLE[$1]} != etcd ]] || return 0
     if [[ ${LAB_ROLE[$1]} == loadbalancer ]]; then
         rm -r "$root"/etc/haproxy/conf.d/* "$root"/etc/keepalived/*
         return

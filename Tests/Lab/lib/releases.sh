@@ -37,12 +37,12 @@ expect_releases() { # FOLDER
         [[ -d $directory ]] || continue
         for program in "${KUBERNETES_PROGRAMS[@]}"; do
             [[ -x $directory$program ]] || fail "a program of Kubernetes is missing or not executable" \
-                "$directory$program" "add it, or let the lab get Kubernetes: lab up --kubernetes"
+                "$directory$program" "add it, or let the lab get Kubernetes: lab up"
         done
     done
     mapfile -t versions < <(used_versions "$1")
     ((${#versions[@]} > 0)) || fail "the folder has no release of Kubernetes" "$1/vX.Y.Z/" \
-        "fill it as Tests/Lab/README.md says, or let the lab get Kubernetes: lab up --kubernetes"
+        "fill it as Tests/Lab/README.md says, or let the lab get Kubernetes: lab up"
     if needs_crictl "${versions[0]}" && [[ ! -x $1/crictl ]]; then
         fail "kubeadm ${versions[0]} needs crictl" "$1/crictl" "add it, or start on Kubernetes 1.32 or later"
     fi

@@ -1,28 +1,20 @@
 # shellcheck shell=bash
-# The cached root file system: debootstrap once, etcd of a newer suite unpacked into it (the base); then Kubernetes' packages in a copy
-# made of links, which takes seconds when a stand-in has changed. That root is shared read-only by all hosts.
-# Both are built under a temporary name and renamed when complete, so an interrupted build is never half used.
+# The cached root file system: debootstrap once (the base); then Kubernetes' packages and images in a copy made of links. That root is
+# shared read-only by all hosts. Both are built under a temporary name and renamed when complete, so an interrupted build is never half used.
 
-package_list() { sed -e 's/#.*//' -e '/^[[:space:]]*$/d' "$LAB_HOME/packages/$1"; }
+root_packages() { sed -e 's/#.*//' -e '/^[[:space:]]*$/d' "$LAB_HOME/packages/root"; }
 
-root_packages() {
-    package_list root
-    [[ -z $LAB_KUBERNETES ]] || package_list kubernetes
-}
-
-base_key() { # what the base depends on: lists, the code that builds it, suite and architecture
+base_key() { # what the base depends on: the list, the code that builds it, suite and architecture
     {
         root_packages
-        package_list newer
-        cat "$LAB_HOME/lib/root.sh" "$LAB_HOME/seed/fill"
+        cat "$LAB_HOME/lib/root.sh"
         printf '%s %s\n' "$(apt_source suite)" "$(dpkg --print-architecture)"
     } | sha256sum | cut -c1-12
 }
 
-# Roots of real Kubernetes have names of their own, so that neither lab discards the other's.
-base_path() { printf '%s/%sbase-%s\n' "$LAB_CACHE" "${LAB_KUBERNETES:+kubernetes-}" "$(base_key)"; }
+base_path() { printf '%s/base-%s\n' "$LAB_CACHE" "$(base_key)"; }
 
-root_path() { printf '%s/%sroot-%s-%s\n' "$LAB_CACHE" "${LAB_KUBERNETES:+kubernetes-}" "$(base_key)" "$(package_sources | sha256sum | cut -c1-8)"; }
+root_path() { printf '%s/root-%s-%s\n' "$LAB_CACHE" "$(base_key)" "$(package_sources | sha256sum | cut -c1-8)"; }
 
 # Mirror, suite and keyring as this machine's apt has them: the first deb822 stanza that is no update or security suite.
 apt_source() { # uri | suite | keyring
@@ -53,13 +45,6 @@ apt_source() { # uri | suite | keyring
     printf '%s\n' "$value"
 }
 
-# The suite that has etcd 3.5: this machine's own, unless that is Debian 12.
-newer_suite() {
-    local suite
-    suite=$(apt_source suite)
-    case $suite in bookworm | oldstable) printf 'trixie\n' ;; *) printf '%s\n' "$suite" ;; esac
-}
-
 ensure_root() {
     local root
     root=$(root_path)
@@ -67,7 +52,7 @@ ensure_root() {
     mkdir -p "$LAB_CACHE/debs"
     discard_tree "$LAB_CACHE"/*.building
     ensure_base
-    phase "Kubernetes' packages and their repositories" make_root "$root.building"
+    phase "Kubernetes' packages and images" make_root "$root.building"
     sync -f "$root.building"
     mv -T "$root.building" "$root"
     discard_old_roots "$root"
@@ -86,17 +71,15 @@ ensure_base() {
     [[ ! -d $base ]] || return 0
     building=$base.building
     phase "debootstrap of the root (log: $LAB_CACHE/build.log)" bootstrap_root "$building"
-    phase "etcd and kubectl from $(newer_suite)" add_newer_packages "$building"
-    phase "lab user, etcd image, services" customise_root "$building"
-    phase "seed of etcd" seed_etcd "$building"
+    phase "lab user and services" customise_root "$building"
     sync -f "$building"
     mv -T "$building" "$base"
 }
 
 discard_old_roots() { # CURRENT: those of earlier versions that no host stands on, and their bases
     local old
-    for old in "$LAB_CACHE/${LAB_KUBERNETES:+kubernetes-}"base-*; do [[ $old == "$(base_path)" ]] || discard_tree "$old"; done
-    for old in "$LAB_CACHE/${LAB_KUBERNETES:+kubernetes-}"root-*; do
+    for old in "$LAB_CACHE"/*base-*; do [[ $old == "$(base_path)" ]] || discard_tree "$old"; done
+    for old in "$LAB_CACHE"/*root-*; do
         [[ $old != "$1" && $old != "$(cat "$LAB_STATE/lower" 2>/dev/null || true)" ]] || continue
         ! grep -q "lowerdir=$old," /proc/mounts || continue
         discard_tree "$old"
@@ -115,12 +98,6 @@ bootstrap_root() { # TARGET
         --keyring="$(apt_source keyring)" "$(apt_source suite)" "$1" "$(apt_source uri)" \
         >"$LAB_CACHE/build.log" 2>&1 </dev/null ||
         fail "debootstrap failed: $(tail -n1 "$LAB_CACHE/build.log")" "$LAB_CACHE/build.log" "lab up"
-}
-
-add_newer_packages() { # TARGET
-    local packages
-    mapfile -t packages < <(package_list newer)
-    unpack_debian_packages "$(newer_suite)" "$1/newer" "${packages[@]}"
 }
 
 # A private apt root, so that the machine's own apt state is neither used nor changed.
@@ -146,26 +123,15 @@ unpack_debian_packages() { # SUITE DIRECTORY PACKAGE…
     rm -rf "$apt"
 }
 
-# The etcd programs go into a directory that looks like the etcd image (programs, C library, no shell, no tar); hosts that have
-# etcdctl in PATH get links to it.
 customise_root() { # TARGET
-    local root=$1 program file
-    for program in etcd etcdctl etcdutl; do
-        install -D -m 0755 "$root/newer/usr/bin/$program" "$root$LAB_IMAGE/usr/local/bin/$program"
-    done
-    install -m 0755 "$root/newer/usr/bin/kubectl" "$root/usr/bin/kubectl"
-    rm -rf "$root/newer"
-    while read -r file; do
-        install -D "$root$file" "$root$LAB_IMAGE$file"
-    done < <(chroot "$root" ldd "$LAB_IMAGE/usr/local/bin/etcd" | grep -o '/[^ ]*')
-
+    local root=$1
     chroot "$root" useradd --create-home --shell /bin/bash "$LAB_USER"
     printf '%s ALL=(ALL) NOPASSWD: ALL\n' "$LAB_USER" >"$root/etc/sudoers.d/$LAB_USER"
     chmod 0440 "$root/etc/sudoers.d/$LAB_USER"
     rm -f "$root"/etc/ssh/ssh_host_* "$root/etc/machine-id" "$root/var/lib/dbus/machine-id" "$root/etc/hostname"
     rm -rf "$root"/var/cache/apt/archives/*.deb "$root"/var/lib/apt/lists/* "$root"/usr/share/{doc,man,locale}
     mkdir -p "$root/var/log/journal"
-    systemctl --root="$root" disable haproxy keepalived nftables ssh ${LAB_KUBERNETES:+containerd} >/dev/null 2>&1
+    systemctl --root="$root" disable haproxy keepalived nftables ssh containerd >/dev/null 2>&1
     # None of these has anything to do in such a host; each costs boot time.
     systemctl --root="$root" mask \
         apt-daily.timer apt-daily-upgrade.timer dpkg-db-backup.timer e2scrub_all.timer e2scrub_reap.service fstrim.timer \
@@ -176,25 +142,6 @@ customise_root() { # TARGET
         systemd-machine-id-commit.service systemd-remount-fs.service ldconfig.service \
         sys-kernel-debug.mount sys-kernel-tracing.mount dev-hugepages.mount dev-mqueue.mount \
         sys-kernel-config.mount sys-fs-fuse-connections.mount modprobe@.service >/dev/null 2>&1
-}
-
-# A snapshot with a few hundred Kubernetes-like keys, made once; each `lab up` restores it as a three-member cluster. etcd runs in a
-# network namespace of its own, so its ports cannot meet anything.
-seed_etcd() { # TARGET
-    install -m 0755 "$LAB_HOME/seed/fill" "$1/run/fill"
-    unshare --net --mount --pid --fork --kill-child --mount-proc --propagation private -- \
-        chroot "$1" /run/fill "$LAB_IMAGE/usr/local/bin" "$LAB_LIB/seed.db" >>"$LAB_CACHE/build.log" 2>&1 </dev/null ||
-        fail "etcd could not be seeded: $(tail -n1 "$LAB_CACHE/build.log")" "$LAB_CACHE/build.log" "lab up"
-    rm -f "$1/run/fill"
-}
-
-# etcd's programs for this machine: what a controller needs for a restore check.
-export_tools() {
-    local program
-    mkdir -p "$LAB_CACHE/bin"
-    for program in etcd etcdctl etcdutl; do
-        ln -sfn "$(root_path)$LAB_IMAGE/usr/local/bin/$program" "$LAB_CACHE/bin/$program"
-    done
 }
 
 # Deletes directories of the lab, never anything that is mounted in them.

@@ -17,11 +17,17 @@ readonly LAB_CACHE=${ROLLBOOK_LAB_CACHE:-/var/cache/rollbook-lab}
 readonly LAB_STATE=${ROLLBOOK_LAB_STATE:-/var/lib/rollbook-lab}
 readonly LAB_RUNTIME=$LAB_STATE/hosts
 readonly LAB_FAULTS=$LAB_STATE/faults
-# The folder of `lab up --kubernetes FOLDER`: the hosts have real Kubernetes then, not stand-ins. Nothing for the usual lab.
-if [[ -d $LAB_STATE ]]; then LAB_KUBERNETES=$(cat "$LAB_STATE/kubernetes" 2>/dev/null || true); else LAB_KUBERNETES=${ROLLBOOK_LAB_KUBERNETES-}; fi
-readonly LAB_KUBERNETES
-# That folder when none is given: the lab fills it itself.
+# The folder of Kubernetes' releases when none is given: the lab fills it itself.
 readonly LAB_RELEASES=$LAB_CACHE/releases
+# What `lab up` was asked for stays until `lab down`: the folder of the releases, and where etcd runs (stacked or external).
+if [[ -d $LAB_STATE ]]; then
+    LAB_KUBERNETES=$(cat "$LAB_STATE/kubernetes" 2>/dev/null || true)
+    LAB_TOPOLOGY=$(cat "$LAB_STATE/topology" 2>/dev/null || true)
+else
+    LAB_KUBERNETES=${ROLLBOOK_LAB_KUBERNETES:-$LAB_RELEASES}
+    LAB_TOPOLOGY=${ROLLBOOK_LAB_TOPOLOGY:-stacked}
+fi
+readonly LAB_KUBERNETES LAB_TOPOLOGY
 # What is being downloaded, until it is whole.
 readonly LAB_DOWNLOAD=$LAB_CACHE/download.building
 # How many of the newest minor versions the lab uses; it starts on the oldest of them. Set it for every command.
@@ -39,29 +45,27 @@ readonly LAB_MASTERS=(master1 master2 master3)
 mapfile -t LAB_WORKERS < <(seq -f worker%g "${ROLLBOOK_LAB_WORKERS:-2}")
 readonly LAB_WORKERS
 readonly LAB_BALANCERS=(lb1 lb2)
-# A second cluster whose etcd runs on hosts of its own, as a systemd unit; its one master is there for its files. Stand-ins only.
-readonly LAB_EXTERNAL_MASTER=cp1
-if [[ -z $LAB_KUBERNETES ]]; then LAB_ETCD=(etcd1 etcd2 etcd3); else LAB_ETCD=(); fi
-readonly LAB_ETCD
-readonly LAB_HOSTS=("${LAB_MASTERS[@]}" "${LAB_WORKERS[@]}" "${LAB_BALANCERS[@]}" "${LAB_ETCD[@]}" ${LAB_ETCD:+"$LAB_EXTERNAL_MASTER"})
+# The hosts that run nothing but etcd, as a systemd unit; and the hosts of etcd's members, whichever they are.
+if [[ $LAB_TOPOLOGY == external ]]; then
+    LAB_ETCD=(etcd1 etcd2 etcd3) LAB_MEMBERS=("${LAB_ETCD[@]}")
+else
+    LAB_ETCD=() LAB_MEMBERS=("${LAB_MASTERS[@]}")
+fi
+readonly LAB_ETCD LAB_MEMBERS
+readonly LAB_HOSTS=("${LAB_MASTERS[@]}" "${LAB_WORKERS[@]}" "${LAB_BALANCERS[@]}" "${LAB_ETCD[@]}")
 
-# Masters whose etcd is reached only through the stand-in for crictl, as on a kubeadm host without etcdctl; on one its root is read-only.
-readonly LAB_CONTAINER_MASTERS="master2 master3"
-readonly LAB_READ_ONLY_MASTER=master2
-
-# Inside a host: where the lab's own programs, the pretended etcd image and run-time files live.
+# Inside a host: where the lab's own programs and files live.
 readonly LAB_LIB=/usr/local/lib/rollbook-lab
-readonly LAB_IMAGE=/usr/local/lib/rollbook-lab/etcd-image
 
 declare -A LAB_ADDRESS=(
     [master1]=$LAB_NET.11 [master2]=$LAB_NET.12 [master3]=$LAB_NET.13
     [lb1]=$LAB_NET.31 [lb2]=$LAB_NET.32
-    [etcd1]=$LAB_NET.41 [etcd2]=$LAB_NET.42 [etcd3]=$LAB_NET.43 [cp1]=$LAB_NET.51
+    [etcd1]=$LAB_NET.41 [etcd2]=$LAB_NET.42 [etcd3]=$LAB_NET.43
 )
 declare -A LAB_ROLE=(
     [master1]=master [master2]=master [master3]=master
     [lb1]=loadbalancer [lb2]=loadbalancer
-    [etcd1]=etcd [etcd2]=etcd [etcd3]=etcd [cp1]=master
+    [etcd1]=etcd [etcd2]=etcd [etcd3]=etcd
 )
 for worker in "${LAB_WORKERS[@]}"; do LAB_ADDRESS[$worker]=$LAB_NET.$((20 + ${worker#worker})) LAB_ROLE[$worker]=worker; done
 readonly LAB_ADDRESS LAB_ROLE

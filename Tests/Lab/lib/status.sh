@@ -14,7 +14,7 @@ command_status() {
     fi
     status_hosts || bad=1
     status_vip || bad=1
-    [[ -z $LAB_KUBERNETES ]] || status_addons || bad=1
+    status_addons || bad=1
     status_faults
     exit "$bad"
 }
@@ -64,7 +64,7 @@ host_detail() { # NAME
     local name=$1 failed
     case ${LAB_ROLE[$name]} in
     master | etcd)
-        if [[ $name == "$LAB_EXTERNAL_MASTER" ]]; then
+        if [[ " ${LAB_MEMBERS[*]} " != *" $name "* ]]; then
             printf 'etcd on %s' "${LAB_ETCD[*]}"
         elif enter_host "$name" curl -s --max-time 3 http://127.0.0.1:2381/readyz 2>/dev/null | grep -qx ok; then
             printf 'etcd healthy'

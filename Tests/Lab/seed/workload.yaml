@@ -1,6 +1,6 @@
 # What runs on the lab's workers, so that a drain has something to move: a Deployment with a PodDisruptionBudget, one of a single replica
 # without, a StatefulSet and a DaemonSet. On masters, what is easily taken for a part of the control plane: a program whose name begins like
-# the controller manager's, as Calico has it, and an application's own etcd. Nothing of it really runs unless Kubernetes is real. For
+# the controller manager's, as Calico has it, and an application's own etcd. For
 # `kubectl apply -f`, which may be repeated.
 apiVersion: v1
 kind: Namespace
@@ -160,5 +160,5 @@ spec:
         operator: Exists
       containers:
       - name: etcd
-        image: lab.local/etcd:1.0
+        image: lab.local/etcd:@ETCD_TAG@
         command: [etcd, --name=baskets, --data-dir=/baskets]

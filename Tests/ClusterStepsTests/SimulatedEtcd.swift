@@ -306,6 +306,9 @@ extension SimulatedEtcd.State {
     ) -> CommandResult? {
         let isMoving = script.has("E move-leader")
         guard isMoving || script.has("again member ") else { return nil }
+        guard isMoving || script.has("again() {") else {
+            return CommandResult(exitCode: 127, text: "", errorText: "again: not found\n")
+        }
         guard site.isRunning else { return CommandResult(exitCode: 44, text: "", errorText: "no etcd process\n") }
         func refused(_ text: String) -> CommandResult {
             CommandResult(exitCode: 1, text: "", errorText: "Error: etcdserver: \(text)\n")

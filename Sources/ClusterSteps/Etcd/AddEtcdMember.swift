@@ -94,6 +94,6 @@ struct AddEtcdMember: MemberStep {
         guard let entry = try view.entry(in: try await MemberChange.members(context)) else { return }
         let hasNeverStarted = entry.name.isEmpty
         guard entry.isLearner || hasNeverStarted else { return }
-        _ = try await MemberChange.perform("again member remove \"$1\" || exit 1", [entry.hexID], context)
+        _ = try await MemberChange.perform(Script.removeEtcdMember, [entry.hexID, String(entry.id)], context)
     }
 }

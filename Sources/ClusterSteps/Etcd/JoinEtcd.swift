@@ -79,11 +79,19 @@ struct JoinEtcd: Step {
         return .done(output: Output(status), detail: "it answers as member \(added.id)")
     }
 
-    /// Stops a learner; one that votes by now is part of the cluster, and stays.
+    /// Stops a learner, or a voter that never started; one that has voted is part of the cluster, and stays.
+    ///
+    /// The others' member list decides. That its own etcd does not answer just now is no reason to stop it.
     func undo(_ output: Output, _ context: StepContext) async throws {
-        let fact = EtcdStatus(pki: context.target.cluster.paths.pki)
-        let status = try await context.freshFacts().read(fact, on: context.target.name)
-        if status.answers, !status.isLearner { return }
+        let view = try await EtcdSurvivors(context.freshFacts(), of: try context.target.requiredHost)
+        guard !view.health.members.isEmpty else {
+            throw OperatorMessage(
+                .stepFailed,
+                "no other member of etcd says whether \(view.name) votes, so it is left running",
+                next: "rollbook facts --only etcd.status"
+            )
+        }
+        if let entry = view.entry, !entry.isLearner, !entry.name.isEmpty { return }
         _ = try await EtcdScript.run(Script.parkEtcd, in: context, part: "park", deadline: .seconds(180))
     }
 }

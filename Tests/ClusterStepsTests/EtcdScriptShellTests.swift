@@ -41,7 +41,7 @@ struct EtcdScriptShellTests {
         arguments: [
             ("10.78.0.11", "https://127.0.0.1:2379", true), ("10.78.0.100", "https://127.0.0.1:2379", false),
             ("10.78.0.11", "https://127.0.0.1:2379,https://10.78.0.12:2379", false),
-            ("10.78.0.11", "https://10.78.0.12:2379", false),
+            ("10.78.0.11", "https://10.78.0.12:2379", false), ("10.78.0.11", "https://127.0.0.1:23790", false),
         ]
     )
     func blockingAPIServer(kubeletUses: String, etcdServers: String, isKilled: Bool) async throws {

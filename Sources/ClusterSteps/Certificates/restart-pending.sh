@@ -22,8 +22,14 @@ end_old() {
 }
 # A kubelet that has not reached an API server since it started stops no pod, and so starts no successor: the API would wait for
 # etcd, and etcd for the API. A new kubelet knows only the new manifests, and leaves the old processes to us.
+# Those may still serve from memory, so they are only ended when a kubelet is there to start others.
+kubelet_process() { systemctl show --property=MainPID --value kubelet; }
 if ! within 20 are_restarted; then
   systemctl restart kubelet || fail 'the kubelet cannot be restarted'
+  kubelet=$(kubelet_process)
+  sleep 5
+  [ "${kubelet:-0}" != 0 ] && [ "$(kubelet_process)" = "$kubelet" ] ||
+    fail 'the kubelet does not stay up, so nothing was stopped: see journalctl -u kubelet'
   end_old TERM || within 10 end_old 0 || end_old KILL
 fi
 for name in $wanted; do within 180 is_restarted "$name" "$old" || fail "$name does not start: see journalctl -u kubelet"; done

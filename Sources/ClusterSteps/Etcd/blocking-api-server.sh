@@ -11,7 +11,9 @@ api_server_flag() {
 has_only_this_etcd() {
     case $(api_server_flag etcd-servers) in
     '' | *,*) return 1 ;;
-    *//127.0.0.1:* | *//localhost:* | *//\[::1\]:* | "$client") return 0 ;;
+    "$client") return 0 ;;
+    # Another port there may be a proxy to all members.
+    *//127.0.0.1:"${client##*:}" | *//localhost:"${client##*:}" | *//\[::1\]:"${client##*:}") return 0 ;;
     *) return 1 ;;
     esac
 }

@@ -40,6 +40,8 @@ struct DrainBackend: Step {
         switch await KubeVIP.lease(on: target.host, facts) {
         case .seen(let lease?): return KubeVIP.drain(lease)
         case .seen(nil): break
+        case .couldNotLook(let why) where required:
+            return .blocked(.refusal("kube-vip's lease cannot be read: \(why.event)", next: "rollbook health"))
         case .couldNotLook(let why):
             // The lease is read through the master's own API server, which a repair may find dead.
             return .warning(

@@ -65,10 +65,11 @@ struct KubeVIP: ChangingFact {
         )
         try await context.output(of: RemoteCommand(Script.kubeVipRelease, [context.cluster.vip ?? ""]))
         try await context.wait(within: .seconds(30)) {
-            try await context.freshFacts().read(
-                VIPReadiness(from: api.master, in: context.cluster),
-                on: api.master.name
-            ).problem
+            let fact = VIPReadiness(from: api.master, in: context.cluster)
+            return switch await context.freshFacts().look(at: fact, on: api.master.name) {
+            case .seen(let vip): vip.problem
+            case .couldNotLook(let why): why.event
+            }
         }
     }
 }

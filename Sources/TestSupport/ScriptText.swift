@@ -4,7 +4,9 @@ extension String {
     /// Like `contains`, by bytes: simulated hosts search long scripts for every command, which was half the time of a crash matrix.
     package func has(_ part: String) -> Bool { unsafe strstr(self, part) != nil }
 
-    /// The parts between the places where `mark` stands. Like `has`, it compares bytes: scripts are long, and tests send thousands.
+    /// The parts between the places where `mark` stands.
+    ///
+    /// Like `has`, it compares bytes: scripts are long, and tests send thousands.
     package func parts(between mark: String) -> [String] {
         unsafe withCString { text in
             var parts: [String] = []

@@ -19,7 +19,7 @@ private struct Scene {
     var why = ExitCode.unreachable
     /// Parts that could not be looked at, by host.
     var unseen: [String: HostObservation.Part] = [:]
-    var isServedFromAfar = false
+    var isServedFromAfar: Bool?
     var change: (inout [EtcdStatus.Value]) -> Void = { _ in }
 
     var health: ClusterHealth {
@@ -167,7 +167,15 @@ struct ClusterHealthTests {
         expect(Scene(away: masters), .down, (0, 0, 0), .refused)
         let served = Scene(away: masters, isServedFromAfar: true)
         expect(served, .degraded, (0, 1, 0), .partial)
-        #expect(!served.health.isMarginKnown && Scene().health.isMarginKnown)
+        #expect(served.health.isSeenToWork && !served.health.isMarginKnown && Scene().health.isMarginKnown)
+    }
+
+    @Test("masters that cannot be looked at hide no outage that shows through the VIP")
+    func unseenAndDead() {
+        let masters: Set = ["master1", "master2", "master3"]
+        expect(Scene(api: "xxr", through: "connection refused", unseen: ["master3": .api]), .down, (0, 0, 0), .refused)
+        expect(Scene(away: masters, why: .refused, isServedFromAfar: false), .down, (0, 0, 0), .refused)
+        #expect(!Scene(away: masters, why: .refused).health.isSeenToWork)
     }
 
     @Test("load balancers in containers serve, and a VIP that answers needs no holder among the hosts")

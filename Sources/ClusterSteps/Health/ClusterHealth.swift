@@ -42,24 +42,26 @@ package struct ClusterHealth: Sendable {
     package let vipHolders: [HostName]
     /// False when a member, an API server or a load balancer could not be looked at: more may be up than is counted.
     package let isMarginKnown: Bool
+    /// Whether an API server was seen to serve: to have seen no outage is not enough.
+    package let isSeenToWork: Bool
 
     /// Looks at every host of the cluster; `facts` were best read ahead.
     package static func read(_ facts: any FactReader) async -> ClusterHealth {
         var observations: [HostObservation] = []
         for host in facts.cluster.hosts { observations.append(await HostObservation(of: host, facts)) }
         let onlyFromMasters = ClusterHealth(facts.cluster, observations)
-        let isAnyHostAway = observations.contains { $0.failure != nil }
-        guard !onlyFromMasters.outages.isEmpty, isAnyHostAway, await VIPFromAfar.isServed(facts) else {
-            return onlyFromMasters
-        }
-        return ClusterHealth(facts.cluster, observations, isServedFromAfar: true)
+        guard onlyFromMasters.readyMasters.isEmpty, observations.vipAnswers == nil else { return onlyFromMasters }
+        return ClusterHealth(facts.cluster, observations, isServedFromAfar: await VIPFromAfar.isServed(facts))
     }
 
     /// Judges observations of all hosts of the cluster, in its order.
     ///
-    /// With `isServedFromAfar`, masters and members that are silent are out of sight, not lost.
-    package init(_ cluster: Cluster, _ observations: [HostObservation], isServedFromAfar: Bool = false) {
-        func isOutOfSight(_ seen: HostObservation) -> Bool { seen.isClosed || isServedFromAfar && seen.failure != nil }
+    /// `isServedFromAfar` is what another host gets through the VIP when no master can tell. If it is served, masters and members that
+    /// are silent are out of sight, not lost.
+    package init(_ cluster: Cluster, _ observations: [HostObservation], isServedFromAfar: Bool? = nil) {
+        func isOutOfSight(_ seen: HostObservation) -> Bool {
+            seen.isClosed || isServedFromAfar == true && seen.failure != nil
+        }
         self.cluster = cluster
         self.observations = observations
         let inner = EtcdHealth(
@@ -90,11 +92,14 @@ package struct ClusterHealth: Sendable {
         let isAnyAPIUnseen = observations.contains { $0.host.has(.master) && (isOutOfSight($0) || $0.isUnseen(.api)) }
         let isAnyBalancerUnseen = observations.contains { $0.host.has(.loadBalancer) && $0.isUnseen(.balancer) }
         isMarginKnown = inner.unasked.isEmpty && !isAnyAPIUnseen && !isAnyBalancerUnseen
+        // Where API servers cannot be looked at, what comes through the VIP speaks for them.
+        let isServedThroughVIP = observations.vipAnswers.map { $0.problem == nil } ?? isServedFromAfar
+        isSeenToWork = !readyMasters.isEmpty || isServedThroughVIP == true
         outages = Self.outages(
             cluster,
             observations,
             inner,
-            mayServeAPI: !readyMasters.isEmpty || isAnyAPIUnseen,
+            mayServeAPI: !readyMasters.isEmpty || isAnyAPIUnseen && isServedThroughVIP != false,
             serving: servingBalancers,
             holders: vipHolders
         )

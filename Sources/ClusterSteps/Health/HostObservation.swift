@@ -13,7 +13,7 @@ package struct HostObservation: Sendable, Hashable {
     package var certificates: HostCertificates.Value?
     package var addresses: HostAddresses.Value?
     package var balancer: LoadBalancerState.Value?
-    /// Why parts of a host that answers could not be looked at. None of them is known to be down.
+    /// Why parts of a host that answers could not be looked at; none of them is known to be down.
     package var unseen: [Part: String] = [:]
 
     package enum Part: String, Sendable, CaseIterable {

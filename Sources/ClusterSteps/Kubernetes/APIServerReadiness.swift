@@ -46,6 +46,7 @@ package struct APIServerReadiness: Fact {
         let cluster = try APIAnswer("cluster", in: rows)
         let apis = try APIAnswer("apis", in: rows)
         if let why = readyz.obstacleToLooking(at: "/readyz") { throw why }
+        if readyz.isGood, let why = cluster.obstacleToLooking(at: "reading kube-system") { throw why }
         if readyz.isGood, cluster.isForbidden {
             throw OperatorMessage.refusal("the administrator may not read kube-system (403)", next: APIAnswer.remedy)
         }
@@ -89,15 +90,14 @@ struct APIAnswer {
 
     static let remedy = "on that master: kubectl --kubeconfig /etc/kubernetes/admin.conf get --raw /readyz"
 
-    /// Why this says nothing about the API server: kubectl or its kubeconfig is at fault. Nil when it does.
+    /// Why this says nothing about the API server: kubectl or its kubeconfig is at fault; nil when it does.
     func obstacleToLooking(at what: String) -> OperatorMessage? {
         guard let problem = problem(of: what) else { return nil }
         let isKubectlsOwn = [
             "error loading config", "Error in configuration", "unable to read", "error: tls:", "error: unable to load",
         ]
         .contains(where: text.contains)
-        let isNotTrusted = text.contains("(Unauthorized)") || text.contains("signed by unknown authority")
-        return isKubectlsOwn || isNotTrusted ? .refusal(problem, next: Self.remedy) : nil
+        return isKubectlsOwn || text.contains("(Unauthorized)") ? .refusal(problem, next: Self.remedy) : nil
     }
 
     /// In few words; nil when it is good.

@@ -10,20 +10,32 @@ struct VIPFromAfar: ChangingFact {
 
     var command: RemoteCommand { RemoteCommand(Script.vipFromAfar, [url], as: .login) }
 
+    /// curl's exit codes for a connection that is refused, silent, or closed by a proxy that has no server.
+    private static let unanswered: Set<String> = ["curl 7", "curl 28", "curl 35", "curl 52"]
+
     func parse(_ answer: ProbeBatch.Answer) throws -> Bool {
-        guard answer.exitCode == 0, let status = Int(answer.text) else {
-            throw OperatorMessage.refusal("there is no curl on this host")
+        let lines = answer.text.lines.map { String($0) }
+        guard answer.exitCode == 0, let ending = lines.last, let status = lines.dropLast().last.flatMap({ Int($0) })
+        else { throw OperatorMessage.refusal("curl is missing, or gave no answer") }
+        if Self.unanswered.contains(ending) || status >= 500 { return false }
+        // A 401 is given before any check, and `/readyz` without etcd's check is 200 over a dead etcd.
+        guard status == 200, lines.contains("[+]etcd ok") else {
+            throw OperatorMessage.refusal("the API server does not say whether it serves (\(status))")
         }
-        // 401 comes from an API server that takes no anonymous requests.
-        return status == 200 || status == 401
+        return true
     }
 
-    /// Whether any load balancer, or one worker, is served.
-    static func isServed(_ facts: any FactReader) async -> Bool {
-        guard let url = facts.cluster.vipURL else { return false }
+    /// Whether any load balancer, or one worker, is served; nil when none of them can tell.
+    static func isServed(_ facts: any FactReader) async -> Bool? {
+        guard let url = facts.cluster.vipURL else { return nil }
+        var isServed: Bool?
         for host in facts.cluster.hosts(in: .loadBalancer) + facts.cluster.hosts(in: .worker).prefix(1) {
-            if case .seen(true) = await facts.look(at: Self(url: url), on: host.name) { return true }
+            switch await facts.look(at: Self(url: url), on: host.name) {
+            case .seen(true): return true
+            case .seen(false): isServed = false
+            case .couldNotLook: break
+            }
         }
-        return false
+        return isServed
     }
 }

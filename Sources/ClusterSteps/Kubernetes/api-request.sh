@@ -6,6 +6,10 @@
 
 command -v kubectl >/dev/null 2>&1 || exit 127
 [ -r "$conf" ] || { echo "there is no $conf" >&2; exit 1; }
+trusts_another_ca() {
+    trusted=$(embedded certificate-authority)
+    [ -n "$trusted" ] && [ -r "$kubernetes/pki/ca.crt" ] && [ "$trusted" != "$(cat "$kubernetes/pki/ca.crt")" ]
+}
 get() {
     said=$(quick_get "$1" 2>/dev/null)
     case $? in
@@ -17,6 +21,9 @@ get() {
     failing=$(printf '%s\n' "$said" | grep -o '\[-\][^ ]*' | tr '\n' ' ')
     said=${failing:-$(printf '%s\n' "$said" | tail -n 1 | tr '\t' ' ')}
     [ "$code" != 124 ] || said='(Timeout)'
+    case $said in *'signed by unknown authority'*)
+        ! trusts_another_ca || said="error loading config: the CA in $conf is not $kubernetes/pki/ca.crt" ;;
+    esac
     return 1
 }
 ask() {

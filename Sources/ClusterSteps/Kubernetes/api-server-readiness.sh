@@ -1,4 +1,5 @@
 # Read-only: the fact `apiserver.ready`, parsed by APIServerReadiness.
+# shellcheck disable=SC2034 # quick-request.sh reads `client_key`
 . Kubernetes/api-request.sh
 . Kubernetes/aggregated-apis.sh
 
@@ -10,7 +11,8 @@ behind() {
 }
 [ ! -f "$manifest" ] || echo manifest
 ask readyz /readyz &
-ask cluster /api/v1/namespaces/kube-system 's/.*"uid":"\([^"]*\)".*/\1/p' &
+# This one is asked with kubectl: steps rely on it, and like all clients in Go it accepts fewer certificates than curl.
+(client_key=; ask cluster /api/v1/namespaces/kube-system 's/.*"uid":"\([^"]*\)".*/\1/p') &
 behind &
 wait
 echo end

@@ -26,6 +26,7 @@ struct HealthView {
         case .unknown: return "\(name): nothing is known, no host answers"
         case .down: return "\(name) does not work: \(health.outages.joined(separator: "; "))"
         case .well: return "\(name) is well and can lose \(losses)"
+        case .degraded where !health.isSeenToWork: return "\(name): whether it works cannot be determined"
         case .degraded where !health.isMarginKnown:
             return "\(name) works; what it can lose cannot be determined"
         case .degraded: return "\(name) works and can lose \(losses)"

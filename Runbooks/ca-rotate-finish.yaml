@@ -24,13 +24,9 @@ stages:
 
   - name: Masters drop the old authorities
     on: masters
-    serial: 1
+    takeOut: [api, etcd]
     steps:
-      - { uses: loadBalancer.drain-backend, with: { required: false } }
-      - { uses: etcd.move-leader, with: { atItsTurn: true } }
       - { uses: ca.rotate, with: { phase: drop } }
-      - { uses: loadBalancer.enable-backend, with: { required: false } }
-    gate: [controlplane.ready, etcd.healthy]
 
   - name: Workers drop them
     on: workers

@@ -23,13 +23,9 @@ stages:
 
   - name: Masters accept them
     on: masters
-    serial: 1
+    takeOut: [api, etcd]
     steps:
-      - { uses: loadBalancer.drain-backend, with: { required: false } }
-      - { uses: etcd.move-leader, with: { atItsTurn: true } }
       - { uses: ca.rotate, with: { phase: accept } }
-      - { uses: loadBalancer.enable-backend, with: { required: false } }
-    gate: [controlplane.ready, etcd.healthy]
 
   - name: Workers accept them
     on: workers
@@ -40,13 +36,11 @@ stages:
 
   - name: Masters use them
     on: masters
-    serial: 1
+    takeOut: [api]
     steps:
-      - { uses: loadBalancer.drain-backend, with: { required: false } }
       - { uses: ca.rotate, with: { phase: issue } }
       - uses: ca.publish
-      - { uses: loadBalancer.enable-backend, with: { required: false } }
-    gate: [controlplane.ready, etcd.healthy]
+    gate: [etcd.healthy]
 
   - name: Workers use them
     on: workers

@@ -14,10 +14,6 @@ stages:
 
   - name: Certificates
     on: masters
-    serial: 1
+    takeOut: [api, etcd]
     steps:
-      - { uses: loadBalancer.drain-backend, with: { required: false } }
-      - { uses: etcd.move-leader, with: { atItsTurn: true } }
       - { uses: certificates.install, with: { folder: "${inputs.folder}" } }
-      - { uses: loadBalancer.enable-backend, with: { required: false } }
-    gate: [controlplane.ready, etcd.healthy]

@@ -26,36 +26,11 @@ stages:
       - etcd.quorum
       - ca.settled
 
-  - name: Watch what clients notice
-    purpose: preparation
-    on: masters[0]
-    steps:
-      - uses: availability.measure
-
-  # Two masters must never be out of the load balancers.
-  - name: Masters that an earlier run left drained
-    on: masters
-    serial: 1
-    steps:
-      - { uses: loadBalancer.enable-backend, with: { leftBehind: true, required: false } }
-
   - name: Certificates
     on: masters
-    serial: 1
+    takeOut: [api, etcd]
     steps:
-      - { uses: loadBalancer.drain-backend, with: { required: false } }
-      - { uses: etcd.move-leader, with: { atItsTurn: true } }
       - { uses: certificates.renew, with: { within: "${inputs.within}", names: "${inputs.names}" } }
-      - { uses: loadBalancer.enable-backend, with: { required: false } }
-    gate:
-      - controlplane.ready
-      - etcd.healthy
-
-  - name: What clients noticed
-    purpose: preparation
-    on: masters[0]
-    steps:
-      - uses: availability.report
 
   - name: Certificates of other hosts
     on: all:!masters

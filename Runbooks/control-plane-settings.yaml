@@ -19,13 +19,9 @@ stages:
 
   - name: Masters
     on: masters
-    serial: 1
+    takeOut: [api, etcd]
     steps:
-      - { uses: loadBalancer.drain-backend, with: { required: false } }
-      - { uses: etcd.move-leader, with: { atItsTurn: true } }
       - { uses: controlplane.settings, with: { file: "${inputs.file}", timeout: "${inputs.timeout}" } }
-      - { uses: loadBalancer.enable-backend, with: { required: false } }
-    gate: [controlplane.ready, etcd.healthy]
 
   # Last, so that no upgrade is given settings that were never seen to work.
   - name: Keep them for upgrades

@@ -11,19 +11,15 @@ stages:
 
   - name: Read with the new key
     on: masters
-    serial: 1
+    takeOut: [api]
     steps:
-      - { uses: loadBalancer.drain-backend, with: { required: false } }
       - { uses: encryption.rotate, with: { phase: read } }
-      - { uses: loadBalancer.enable-backend, with: { required: false } }
 
   - name: Write with it
     on: masters
-    serial: 1
+    takeOut: [api]
     steps:
-      - { uses: loadBalancer.drain-backend, with: { required: false } }
       - { uses: encryption.rotate, with: { phase: write } }
-      - { uses: loadBalancer.enable-backend, with: { required: false } }
 
   - name: Write everything again
     on: masters[0]
@@ -40,12 +36,6 @@ stages:
 
   - name: Remove the old keys
     on: masters
-    serial: 1
+    takeOut: [api]
     steps:
-      - { uses: loadBalancer.drain-backend, with: { required: false } }
       - { uses: encryption.rotate, with: { phase: drop } }
-      - { uses: loadBalancer.enable-backend, with: { required: false } }
-
-  - name: All is well
-    on: controller
-    require: [controlplane.ready]

@@ -45,32 +45,22 @@ stages:
     steps:
       - { uses: etcd.compact, with: { keep: "${inputs.keep}" } }
 
-  # Two masters must never be out of the load balancers at once.
-  - name: Masters that an earlier run left drained
-    on: masters
-    serial: 1
-    steps:
-      - { uses: loadBalancer.enable-backend, with: { leftBehind: true, required: false } }
-
+  # The control plane is not waited for: while etcd is out of space, it cannot renew its leases.
   - name: Followers
     on: etcd
-    serial: 1
+    takeOut: [{ api: { gate: false } }]
     steps:
-      - { uses: loadBalancer.drain-backend, with: { required: false } }
       - uses: etcd.defragment
         with: { role: followers, gain: "${inputs.gain}", share: "${inputs.share}" }
-      - { uses: loadBalancer.enable-backend, with: { required: false } }
     gate:
       - { uses: etcd.healthy, with: { spaceAlarm: true } }
 
   - name: Leader, after handing over leadership
     on: etcd
-    serial: 1
+    takeOut: [{ api: { gate: false } }]
     steps:
-      - { uses: loadBalancer.drain-backend, with: { required: false } }
       - uses: etcd.defragment
         with: { role: leader, gain: "${inputs.gain}", share: "${inputs.share}" }
-      - { uses: loadBalancer.enable-backend, with: { required: false } }
     gate:
       - { uses: etcd.healthy, with: { spaceAlarm: true } }
 

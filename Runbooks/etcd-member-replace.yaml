@@ -35,6 +35,12 @@ stages:
     steps:
       - uses: backup.publish
 
+  - name: Watch what clients notice
+    purpose: preparation
+    on: controller
+    steps:
+      - { uses: availability.measure, with: { except: "${inputs.member}", limit: 1h } }
+
   # Its API server uses only this etcd member. If that is dead, it cannot serve clients, whatever its /readyz says.
   - name: Take it out of the load balancers
     on: "${inputs.member}"
@@ -83,3 +89,9 @@ stages:
     on: "${inputs.member}"
     steps:
       - { uses: loadBalancer.enable-backend, with: { timeout: 10m, required: false } }
+
+  - name: What clients noticed
+    purpose: preparation
+    on: controller
+    steps:
+      - uses: availability.report

@@ -31,71 +31,68 @@ inputs:
 stages:
   - name: Masters
     on: masters
-    serial: 1
     require: [controlplane.ready, etcd.healthy]
-    steps:
+    takeOut:
+      - api: { required: true, timeout: "${inputs.rebootTimeout}" }
+      - etcd
+      - pods:
+          timeout: "${inputs.drainTimeout}"
+          deleteLocalData: "${inputs.deleteLocalData}"
+          allowUnmanaged: "${inputs.allowUnmanaged}"
+      - vip
+    before:
       - { uses: window.open, with: { between: "${inputs.between}", needs: "${inputs.needs}" } }
-      - uses: loadBalancer.drain-backend
-      - { uses: etcd.move-leader, with: { atItsTurn: true } }
-      - uses: node.cordon
-      - { uses: node.drain, with: { timeout: "${inputs.drainTimeout}", deleteLocalData: "${inputs.deleteLocalData}", allowUnmanaged: "${inputs.allowUnmanaged}" } }
-      - uses: loadBalancer.release-vip
+    steps:
       - uses: host.patch
       - { uses: reboot, with: { ifNeeded: true, timeout: "${inputs.rebootTimeout}" } }
-      - uses: loadBalancer.offer-vip
-      - { uses: loadBalancer.enable-backend, with: { timeout: "${inputs.rebootTimeout}" } }
-      - uses: node.uncordon
-    gate: [node.ready, controlplane.ready, etcd.healthy]
 
   # One at a time, because of what else they are.
   - name: Workers with etcd or a load balancer
     on: etcd:loadBalancers:&workers
-    serial: 1
     require: [etcd.healthy]
-    steps:
+    takeOut:
+      - etcd
+      - pods:
+          timeout: "${inputs.drainTimeout}"
+          deleteLocalData: "${inputs.deleteLocalData}"
+          allowUnmanaged: "${inputs.allowUnmanaged}"
+      - vip
+    before:
       - { uses: window.open, with: { between: "${inputs.between}", needs: "${inputs.needs}" } }
-      - uses: node.cordon
-      - { uses: node.drain, with: { timeout: "${inputs.drainTimeout}", deleteLocalData: "${inputs.deleteLocalData}", allowUnmanaged: "${inputs.allowUnmanaged}" } }
-      - uses: loadBalancer.release-vip
+    steps:
       - uses: host.patch
       - { uses: reboot, with: { ifNeeded: true, timeout: "${inputs.rebootTimeout}" } }
-      - uses: loadBalancer.offer-vip
-      - uses: node.uncordon
-    gate: [node.ready, kubernetes.workloads, etcd.healthy]
 
   - name: Workers
     on: workers:!etcd:!loadBalancers
     serial: [1, 20%]
     per: group
-    steps:
+    takeOut:
+      - pods:
+          timeout: "${inputs.drainTimeout}"
+          deleteLocalData: "${inputs.deleteLocalData}"
+          allowUnmanaged: "${inputs.allowUnmanaged}"
+    before:
       - { uses: window.open, with: { between: "${inputs.between}", needs: "${inputs.needs}" } }
-      - uses: node.cordon
-      - { uses: node.drain, with: { timeout: "${inputs.drainTimeout}", deleteLocalData: "${inputs.deleteLocalData}", allowUnmanaged: "${inputs.allowUnmanaged}" } }
+    steps:
       - uses: host.patch
       - { uses: reboot, with: { ifNeeded: true, timeout: "${inputs.rebootTimeout}" } }
-      - uses: node.uncordon
-    gate: [node.ready, kubernetes.workloads]
 
   - name: etcd hosts
     on: etcd:!masters:!workers
-    serial: 1
     require: [etcd.healthy]
-    steps:
+    takeOut: [etcd, vip]
+    before:
       - { uses: window.open, with: { between: "${inputs.between}", needs: "${inputs.needs}" } }
-      - { uses: etcd.move-leader, with: { atItsTurn: true } }
-      - uses: loadBalancer.release-vip
+    steps:
       - uses: host.patch
       - { uses: reboot, with: { ifNeeded: true, timeout: "${inputs.rebootTimeout}" } }
-      - uses: loadBalancer.offer-vip
-    gate: [etcd.healthy]
 
   - name: Load balancers
     on: loadBalancers:!masters:!workers:!etcd
-    serial: 1
-    steps:
+    takeOut: [vip]
+    before:
       - { uses: window.open, with: { between: "${inputs.between}", needs: "${inputs.needs}" } }
-      - uses: loadBalancer.release-vip
+    steps:
       - uses: host.patch
       - { uses: reboot, with: { ifNeeded: true, timeout: "${inputs.rebootTimeout}" } }
-      - uses: loadBalancer.offer-vip
-    gate: [loadBalancer.vip-held]

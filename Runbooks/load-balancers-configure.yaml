@@ -27,6 +27,12 @@ stages:
     steps:
       - uses: loadBalancer.install
 
+  - name: Watch what clients notice
+    purpose: preparation
+    on: controller
+    steps:
+      - { uses: availability.measure, with: { limit: 1h } }
+
   - name: Proxy
     on: loadBalancers
     serial: 1
@@ -39,3 +45,9 @@ stages:
     steps:
       - { uses: loadBalancer.configure-vip, with: { template: "${inputs.keepalived}", overwrite: "${inputs.overwrite}" } }
     gate: [loadBalancer.vip-held]
+
+  - name: What clients noticed
+    purpose: preparation
+    on: controller
+    steps:
+      - uses: availability.report

@@ -19,6 +19,12 @@ stages:
     steps:
       - uses: node.prepare
 
+  - name: Watch what clients notice
+    purpose: preparation
+    on: controller
+    steps:
+      - { uses: availability.measure, with: { except: "${inputs.old}", limit: 1h } }
+
   - name: Forget the old one
     on: controller
     steps:
@@ -39,3 +45,9 @@ stages:
     serial: 1
     steps:
       - { uses: loadBalancer.configure-proxy, with: { serversOnly: true, replaced: "${inputs.old}" } }
+
+  - name: What clients noticed
+    purpose: preparation
+    on: controller
+    steps:
+      - uses: availability.report

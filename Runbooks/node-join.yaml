@@ -26,6 +26,12 @@ stages:
     steps:
       - uses: node.prepare
 
+  - name: Watch what clients notice
+    purpose: preparation
+    on: controller
+    steps:
+      - { uses: availability.measure, with: { limit: 1h } }
+
   - name: Masters
     on: masters
     serial: 1
@@ -47,3 +53,9 @@ stages:
     serial: 1
     steps:
       - { uses: loadBalancer.configure-proxy, with: { serversOnly: true } }
+
+  - name: What clients noticed
+    purpose: preparation
+    on: controller
+    steps:
+      - uses: availability.report

@@ -20,9 +20,16 @@ inputs:
     default: false
     summary: "true: delete pods that have no controller to recreate them"
 stages:
+  - name: Watch what clients notice
+    purpose: preparation
+    on: controller
+    steps:
+      - { uses: availability.measure, with: { except: "${inputs.host}", limit: 1h } }
+
   - name: Move its pods
     on: "${inputs.host}"
     steps:
+      - uses: loadBalancer.drain-ingress
       - uses: node.drain
         with: { timeout: "${inputs.drainTimeout}", deleteLocalData: "${inputs.deleteLocalData}", allowUnmanaged: "${inputs.allowUnmanaged}", required: false }
 
@@ -41,9 +48,17 @@ stages:
     on: "${inputs.host}"
     steps:
       - uses: node.reset
+      # From now on the health checks keep clients away, until a node is at this address again.
+      - { uses: loadBalancer.enable-ingress, with: { wait: false } }
 
   - name: Out of the load balancers
     on: loadBalancers
     serial: 1
     steps:
       - { uses: loadBalancer.configure-proxy, with: { serversOnly: true, leaving: "${inputs.host}" } }
+
+  - name: What clients noticed
+    purpose: preparation
+    on: controller
+    steps:
+      - uses: availability.report

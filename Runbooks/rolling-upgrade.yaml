@@ -45,12 +45,6 @@ stages:
     purpose: preparation
     include: nightly-backup
 
-  - name: Watch what clients notice
-    purpose: preparation
-    on: masters[0]
-    steps:
-      - uses: availability.measure
-
   # Every node must be able to get the packages before the first one changes. If this version brings etcd 3.6, the backup just
   # made also shows whether etcd 3.6 would read the member list correctly.
   - name: Package repository
@@ -60,58 +54,42 @@ stages:
     steps:
       - { uses: package.repository, with: { version: "${inputs.version}" } }
 
-  # An abandoned run, or one whose journal was lost, may have left a master out of the load balancers. Two must never be.
-  - name: Masters that an earlier run left drained
-    on: masters
-    serial: 1
-    steps:
-      - { uses: loadBalancer.enable-backend, with: { leftBehind: true } }
-
   - name: Control plane
     on: masters
-    serial: 1
+    takeOut: [{ api: { required: true } }, etcd]
     steps:
-      - uses: loadBalancer.drain-backend
-      - { uses: etcd.move-leader, with: { atItsTurn: true } }
       - { uses: kubeadm.upgrade, with: { version: "${inputs.version}", ignorePreflightErrors: "${inputs.ignorePreflightErrors}" } }
-      - uses: loadBalancer.enable-backend
     gate:
       - { uses: controlplane.ready, with: { version: "${inputs.version}" } }
-      - etcd.healthy
 
   - name: Kubelets of the masters
     on: masters
-    serial: 1
+    takeOut:
+      - api: { required: true }
+      - etcd
+      - pods:
+          timeout: "${inputs.drainTimeout}"
+          deleteLocalData: "${inputs.deleteLocalData}"
+          allowUnmanaged: "${inputs.allowUnmanaged}"
     steps:
-      - uses: loadBalancer.drain-backend
-      - { uses: etcd.move-leader, with: { atItsTurn: true } }
-      - uses: node.cordon
-      - { uses: node.drain, with: { timeout: "${inputs.drainTimeout}", deleteLocalData: "${inputs.deleteLocalData}", allowUnmanaged: "${inputs.allowUnmanaged}" } }
       - { uses: kubelet.upgrade, with: { version: "${inputs.version}" } }
-      - uses: node.uncordon
-      - uses: loadBalancer.enable-backend
     gate:
       - { uses: node.ready, with: { version: "${inputs.version}" } }
       - { uses: controlplane.ready, with: { version: "${inputs.version}" } }
-      - etcd.healthy
 
   # One first. If that goes well, a fifth of them at a time, and of each group (the label `group` in the inventory).
   - name: Workers
     on: workers
     serial: [1, 20%]
     per: group
-    steps:
+    takeOut:
+      - pods:
+          timeout: "${inputs.drainTimeout}"
+          deleteLocalData: "${inputs.deleteLocalData}"
+          allowUnmanaged: "${inputs.allowUnmanaged}"
+    before:
       - { uses: kubeadm.upgrade, with: { version: "${inputs.version}", ignorePreflightErrors: "${inputs.ignorePreflightErrors}" } }
-      - uses: node.cordon
-      - { uses: node.drain, with: { timeout: "${inputs.drainTimeout}", deleteLocalData: "${inputs.deleteLocalData}", allowUnmanaged: "${inputs.allowUnmanaged}" } }
+    steps:
       - { uses: kubelet.upgrade, with: { version: "${inputs.version}" } }
-      - uses: node.uncordon
     gate:
       - { uses: node.ready, with: { version: "${inputs.version}" } }
-      - kubernetes.workloads
-
-  - name: What clients noticed
-    purpose: preparation
-    on: masters[0]
-    steps:
-      - uses: availability.report

@@ -22,10 +22,12 @@ package enum StepCatalogue {
         DefragmentEtcd.self,
         DisarmEtcd.self,
         DrainBackend.self,
+        DrainIngress.self,
         DrainNode.self,
         DrillFault.self,
         EditLine.self,
         EnableBackend.self,
+        EnableIngress.self,
         EnsurePackage.self,
         EnsureService.self,
         FetchFile.self,
@@ -36,6 +38,7 @@ package enum StepCatalogue {
         JoinEtcd.self,
         JoinNode.self,
         JudgeDrills.self,
+        KeepQuorum.self,
         MeasureAvailability.self,
         MoveEtcdLeader.self,
         OfferVIP.self,
@@ -214,6 +217,7 @@ extension StepRegistry {
         for gate in StepCatalogue.gates { registry.register(gate) }
         for check in StepCatalogue.checks { registry.register(check) }
         registry.checks = StepCatalogue.checks.map { ($0.kind, $0.title) }
+        registry.takeOut = .shipped
         return registry
     }()
 }

@@ -35,7 +35,7 @@ extension StepContext {
 
     /// Asks `problem` every second until it returns nil.
     ///
-    /// - Throws: `stepFailed` with the last problem when `patience` is over.
+    /// - Throws: `deadline` with the last problem when `patience` is over.
     func wait(
         within patience: Duration,
         next: String = "rollbook health",
@@ -44,7 +44,7 @@ extension StepContext {
         let end = time.uptime + patience
         while let problem = try await problem() {
             guard time.uptime < end else {
-                throw OperatorMessage(.stepFailed, "after \(patience.brief): \(problem)", next: next)
+                throw OperatorMessage(.deadline, "after \(patience.brief): \(problem)", next: next)
             }
             progress(problem)
             try await time.sleep(for: .seconds(1))

@@ -74,10 +74,7 @@ package struct RunPage {
             let sessions = reported.state.sessions > 1 ? " in \(reported.state.sessions) sessions" : ""
             rows.append(("took", duration.brief + sessions))
         }
-        for step in plan.steps where step.kind == ReportAvailability.kind {
-            let counted = try? reported.state[step.id]?.output?.decode(ReportAvailability.Output.self)
-            if let counted { rows.append(("clients", counted.text)) }
-        }
+        rows += ClientExperience(plan, reported.state, records: reported.records).lines.map { ("clients", $0) }
         rows += reported.state.notes(of: plan, inDetail: true).map { ("result", $0) }
         rows.append(("by", reported.by))
         rows.append(("plan", reported.state.begin?.plan.text ?? ""))

@@ -9,6 +9,7 @@ import Testing
 @Suite("What clients of the VIP notice, in a real shell")
 struct AvailabilityTests {
     private static let unit = "rollbook-availability-9f3a12c4"
+    private static let now = UTCMoment(seconds: 1_795_212_800)
 
     /// A host whose systemd starts nothing and whose curl is answered by `answer`.
     private func host(active: Bool = false, curl answer: String = "printf 201") throws -> HostTree {
@@ -39,7 +40,8 @@ struct AvailabilityTests {
             Self.unit,
             kubernetes: host.root + "/etc/kubernetes",
             server: "https://10.77.0.100:6443",
-            below: host.root + "/run"
+            below: host.root + "/run",
+            for: .seconds(60)
         )
     }
 
@@ -71,7 +73,7 @@ struct AvailabilityTests {
         let answer = try await host.run(command(.start, host))
         #expect(answer.exitCode == 1)
         #expect(String(decoding: answer.errorOutput, as: UTF8.self).contains("refused"))
-        #expect(!exists("/started", host))
+        #expect(!exists("/started", host) && !exists("/run/\(Self.unit)", host))
     }
 
     /// What the loop logs: reads every 200 ms but for 1.4 s from 1,000 ms on, a write that fails once, the last writes failing.
@@ -95,7 +97,7 @@ struct AvailabilityTests {
         defer { host.remove() }
         try host.write("/run/\(Self.unit)/log", Self.log)
         let answer = try await host.run(command(.report, host))
-        let count = try #require(AvailabilityCount(answer.text), "\(answer)")
+        let count = try #require(AvailabilityCount(answer.text, at: Self.now), "\(answer)")
         #expect(count.reads == .init(sent: 5, failed: 1, longestGap: 1400))
         #expect(count.writes == .init(sent: 5, failed: 3, longestGap: 2000))
         #expect(count.seconds == 2)
@@ -116,7 +118,7 @@ struct AvailabilityTests {
         #expect(options.contains("resolve = \"k8s.example.org:6443:10.77.0.100\"\n"))
         #expect(options.contains("noproxy = \"*\"\n"))
         let asked = try String(contentsOfFile: host.root + "/asked", encoding: .utf8)
-        #expect(asked.contains(" https://k8s.example.org:6443/api/v1/namespaces/kube-system/configmaps "))
+        #expect(asked.contains(" https://k8s.example.org:6443/apis/apiregistration.k8s.io/v1/apiservices\n"))
     }
 
     @Test("an aggregated API that answers is counted as well")
@@ -130,7 +132,7 @@ struct AvailabilityTests {
         let started = try String(contentsOfFile: host.root + "/started", encoding: .utf8)
         #expect(started.hasSuffix(" https://10.77.0.100:6443 metrics.k8s.io/v1beta1\n"))
         try host.write("/run/\(Self.unit)/log", Self.log + "1000100 a 200\n1000600 a 503\n1001100 a 200\n")
-        let count = try #require(AvailabilityCount(try await host.run(command(.report, host)).text))
+        let count = try #require(AvailabilityCount(try await host.run(command(.report, host)).text, at: Self.now))
         #expect(count.aggregated == .init(sent: 3, failed: 1, longestGap: 1310))
         #expect(count.text.hasSuffix("; 1 of 3 reads of metrics.k8s.io/v1beta1 failed, longest gap 1.3 s"))
     }
@@ -142,7 +144,8 @@ struct AvailabilityTests {
         try host.write("/run/\(Self.unit)/log", Self.log)
         let first = try await host.run(command(.report, host))
         let second = try await host.run(command(.report, host))
-        #expect(first.text == second.text && second.exitCode == 0)
+        #expect(first.text.lines.dropLast() == second.text.lines.dropLast() && second.exitCode == 0)
+        #expect(second.text.contains("write 5 3 2000"))
     }
 
     @Test("a host that was restarted meanwhile has counted nothing, and that is said")
@@ -165,10 +168,83 @@ struct AvailabilityTests {
         #expect(asked.contains("-X DELETE") && asked.contains("configmaps/rollbook-availability"))
     }
 
+    @Test("a master that is relieved leaves the ConfigMap to the one that takes over")
+    func relieved() async throws {
+        let host = try host()
+        defer { host.remove() }
+        try host.write("/run/\(Self.unit)/log", Self.log)
+        let answer = try await host.run(command(.relieve, host))
+        #expect(AvailabilityCount(answer.text, at: Self.now)?.writes.sent == 5)
+        #expect(!exists("/asked", host) && !exists("/run/\(Self.unit)", host))
+    }
+
+    @Test("the time between its limit and a new start is no gap")
+    func pause() async throws {
+        let host = try host()
+        defer { host.remove() }
+        let log = ["1000 start", "1100 w 200", "2100 w 200", "900000 start", "900100 w 200", "902100 w 200"]
+        try host.write("/run/\(Self.unit)/log", log.asText)
+        let count = AvailabilityCount(try await host.run(command(.report, host)).text, at: Self.now)
+        #expect(count?.seconds == 3 && count?.writes == .init(sent: 4, failed: 0, longestGap: 2000))
+    }
+
+    @Test("the loop logs what the API server or curl said of a failed request, and ends at its limit without its key")
+    func loop() async throws {
+        let host = try host()
+        defer { host.remove() }
+        let folder = "/run/\(Self.unit)"
+        try host.write(folder + "/until", "99999999999999\n")
+        try host.write(folder + "/client.key", "key")
+        try host.program(
+            "curl",
+            """
+            case $* in
+            *PATCH*) printf '{\\n  "message": "etcdserver: request timed out"\\n}\\n500 7.001' ;;
+            *) echo 'curl: (7) Failed to connect' >&2; printf '\\n000 0.002'; exit 7 ;;
+            esac
+            if grep -qs ' r ' "\(host.root + folder)/log"; then echo 0 >"\(host.root + folder)/until"; fi
+            """
+        )
+        _ = try await host.run(RemoteCommand(Script.availabilityLoop, [host.root + folder, "https://vip", ""]))
+        #expect(!exists(folder + "/client.key", host))
+        let count = AvailabilityCount(try await host.run(command(.report, host)).text, at: Self.now)
+        #expect(
+            Set((count?.failures ?? []).map { "\($0.kind) \($0.status) \($0.error)" }) == [
+                "write 500 etcdserver: request timed out", "read 0 curl: (7) Failed to connect",
+            ]
+        )
+    }
+
+    @Test("failures keep their time by the controller's clock and their error; those in a row are one entry")
+    func failures() throws {
+        let text = """
+            failed 5000 r 000 0.001 curl: (7) Failed to connect after 0 ms
+            failed 5210 r 000 0.001 curl: (7) Failed to connect after 12 ms
+            failed 9000 r 000 0.001 curl: (7) Failed to connect after 0 ms
+            failed 9500 w 500 7.0 {  "kind": "Status",  "message": "etcdserver: request timed out",  "code": 500}
+            failed 9600 w 503
+            seconds 9
+            read 40 3 600
+            write 9 2 7400
+            clock 10000
+
+            """
+        let failures = try #require(AvailabilityCount(text, at: Self.now)?.failures)
+        #expect(
+            failures.map(\.text) == [
+                "1 write failed in 7.0 s: HTTP 500, etcdserver: request timed out",
+                "2 reads failed in 0.2 s: no answer, curl: (7) Failed to connect after 0 ms",
+                "1 read failed in 0.0 s: no answer, curl: (7) Failed to connect after 0 ms",
+                "1 write failed in 0.0 s: HTTP 503",
+            ]
+        )
+        #expect(failures.map { Self.now.milliseconds - $0.from.milliseconds } == [7500, 5001, 1001, 400])
+    }
+
     @Test("only its three lines are a count")
     func parse() {
-        #expect(AvailabilityCount("seconds 1\nread 1 0 1") == nil)
-        #expect(AvailabilityCount("seconds 1\nread 1 0\nwrite 1 0 1") == nil)
-        #expect(AvailabilityCount("") == nil)
+        #expect(AvailabilityCount("seconds 1\nread 1 0 1", at: Self.now) == nil)
+        #expect(AvailabilityCount("seconds 1\nread 1 0\nwrite 1 0 1", at: Self.now) == nil)
+        #expect(AvailabilityCount("", at: Self.now) == nil)
     }
 }

@@ -110,7 +110,7 @@ struct DrainBackendTests {
                 "1 other API server would be left in service, 2 are needed: master2 is DRAIN, left by run 20261119T101010Z-00000001"
             ]
         )
-        #expect(blocked.first?.next?.contains("loadBalancer.enable-backend with leftBehind: true") == true)
+        #expect(blocked.first?.next?.contains("takeOut: [api]") == true)
 
         let one = RunbookStage.Pace.serial([.count(1)])
         let plan = try await world.trial.plan(

@@ -102,27 +102,26 @@ struct UpgradeRunbookCrashTests {
         }.map { "\($0.kind) \($0.host)" }
     }
 
-    private static let both = ["availability.measure master1", "availability.report master1"]
+    private static func between(_ steps: [String]) -> [String] { steps + ["availability.report controller"] }
 
-    private static func between(_ steps: [String]) -> [String] { [both[0]] + steps + [both[1]] }
+    private static let masterLeaves = [
+        "etcd.keep-quorum", "availability.measure", "loadBalancer.drain-backend", "etcd.move-leader",
+    ]
 
     private static func controlPlane(_ name: String) -> [String] {
-        ["loadBalancer.drain-backend", "etcd.move-leader", "kubeadm.upgrade", "loadBalancer.enable-backend"]
-            .map { "\($0) \(name)" }
+        (masterLeaves + ["kubeadm.upgrade", "loadBalancer.enable-backend"]).map { "\($0) \(name)" }
     }
 
     private static func kubelet(_ name: String) -> [String] {
         // What an operator has cordoned is not cordoned, and no pod of it has to leave.
         let drain = name == "master2" ? [] : ["node.cordon", "node.drain"]
-        return
-            (["loadBalancer.drain-backend", "etcd.move-leader"] + drain + [
-                "kubelet.upgrade", "node.uncordon", "loadBalancer.enable-backend",
-            ])
+        return (masterLeaves + drain + ["kubelet.upgrade", "node.uncordon", "loadBalancer.enable-backend"])
             .map { "\($0) \(name)" }
     }
 
     private static func worker(_ name: String) -> [String] {
-        ["kubeadm.upgrade", "node.cordon", "node.drain", "kubelet.upgrade", "node.uncordon"].map { "\($0) \(name)" }
+        ["kubeadm.upgrade", "availability.measure", "node.cordon", "node.drain", "kubelet.upgrade", "node.uncordon"]
+            .map { "\($0) \(name)" }
     }
 
     private static let masters = ["master1", "master2", "master3"]

@@ -86,7 +86,7 @@ final class UpgradeScene: Sendable {
         switch arguments[0] {
         case "start": host.values["measures"] = arguments[1]
         case "look": return CommandResult(exitCode: host.values["measures"] == arguments[1] ? 0 : 3, text: "")
-        case "report":
+        case "report", "relieve":
             host.values["measures"] = nil
             return CommandResult(text: "seconds 600\nread 2900 0 210\nwrite 2890 1 950\n")
         default: host.values["measures"] = nil

@@ -25,6 +25,7 @@ struct RunbookFixtureTests {
 /// A few kinds with every type of parameter.
 struct SampleKinds: KindCatalogue {
     let checks = StepRegistry.shipped.checks
+    let takeOut: TakeOutRules? = nil
     let stepSignatures = Dictionary(
         uniqueKeysWithValues: [
             KindSignature(kind: "node.drain", summary: "", parameters: [ParameterSignature("timeout", .duration, "")]),

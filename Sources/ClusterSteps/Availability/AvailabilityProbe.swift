@@ -23,24 +23,36 @@ struct AvailabilityProbe: Fact {
 
 /// What is done with the transient unit that measures, all by one script on its host.
 enum AvailabilityScript: String {
-    case start, look, report, stop
+    case start, look, stop
+    /// Ends it, and prints its count.
+    case report
+    /// The same, for a master that another one takes over from.
+    case relieve
 
-    static func run(_ action: Self, _ unit: String, in context: StepContext) async throws -> CommandResult {
-        let cluster = context.target.cluster
-        let command = action.command(unit, kubernetes: cluster.paths.kubernetes, server: cluster.vipURL ?? "")
-        return try await context.connection.run(command, limits: CommandLimits(deadline: .seconds(60)))
+    func run(on host: Host, in context: StepContext, for limit: Duration = .zero) async throws -> CommandResult {
+        let cluster = context.cluster
+        let command = command(
+            context.availabilityUnit,
+            kubernetes: cluster.paths.kubernetes,
+            server: cluster.vipURL ?? "",
+            for: limit
+        )
+        return try await context.connection(to: host).run(command, limits: CommandLimits(deadline: .seconds(60)))
     }
 
     func command(
         _ unit: String,
         kubernetes: String,
         server: String,
-        below folder: String = "/run"
+        below folder: String = "/run",
+        for limit: Duration = .zero
     ) -> RemoteCommand {
         RemoteCommand(
             Script.availability,
-            [rawValue, unit, kubernetes, server, Script.availabilityLoop.description, folder]
+            [
+                rawValue, unit, kubernetes, server, Script.availabilityLoop.description, folder,
+                "\(limit.components.seconds)",
+            ]
         )
     }
-
 }

@@ -1,19 +1,44 @@
-# $1 folder, $2 server, $3 an aggregated API or nothing: one line a request, `MILLISECONDS r|w|a STATUS`, at its end.
-one() {
-    kind=$1; shift
-    while :; do
-        number=$((number + 1))
-        case $kind in
-        r) code=$(request "$@" "$server/api/v1/namespaces/kube-system") ;;
-        a) code=$(request "$@" "$server/apis/$behind") ;;
-        w) code=$(request "$@" -X PATCH -H 'Content-Type: application/merge-patch+json' \
-            -d "{\"data\":{\"number\":\"$number\"}}" "$server/api/v1/namespaces/kube-system/configmaps/rollbook-availability") ;;
+# $1 folder, $2 server, $3 an aggregated API or nothing. Logs a line at the end of each request, until the moment in FOLDER/until:
+# `MILLISECONDS r|w|a STATUS SECONDS`, and what was said if it failed.
+folder=$1
+server=$2
+behind=$3
+newline='
+'
+
+request() { curl -sS -w '\n%{http_code} %{time_total}' --max-time 10 -K "$folder/curl" "$@" 2>&1; }
+
+# A server-side apply also creates the ConfigMap.
+write() {
+    request -X PATCH -H 'Content-Type: application/apply-patch+yaml' \
+        -d '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"rollbook-availability"},"data":{"at":"'"$1"'"}}' \
+        "$server/api/v1/namespaces/kube-system/configmaps/rollbook-availability?fieldManager=rollbook&force=true"
+}
+
+repeat() {
+    now=$(date +%s%3N)
+    while read -r end <"$folder/until" && [ "$now" -lt "$end" ]; do
+        case $1 in
+        r) answer=$(request "$server/api/v1/namespaces/kube-system") ;;
+        a) answer=$(request "$server/apis/$behind") ;;
+        w) answer=$(write "$now") ;;
         esac
-        echo "$(date +%s%3N) $kind ${code:-000}" >>"$folder/log"
+        succeeded=$?
+        now=$(date +%s%3N)
+        result=${answer##*"$newline"}
+        case $succeeded:$result in
+        0:2*) ;;
+        0:*) result="$result $(said)" ;;
+        *) result="000 ${result#* } $(said)" ;;
+        esac
+        printf '%s %s %s\n' "$now" "$1" "$result" >>"$folder/log"
         sleep 0.2
     done
 }
-request() { curl -sS -o /dev/null -w '%{http_code}' --max-time 10 -K "$folder/curl" "$@" 2>/dev/null; }
-folder=$1; server=$2; behind=$3; number=0
-[ -z "$behind" ] || one a &
-one r & one w
+said() { printf '%s' "${answer%"$newline"*}" | tr -cd ' -~' | cut -c1-600; }
+
+[ -z "$behind" ] || repeat a &
+repeat r &
+repeat w
+wait
+rm -f -- "$folder/client.key"

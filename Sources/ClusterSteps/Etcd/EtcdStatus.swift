@@ -112,10 +112,13 @@ package struct EtcdStatus: Fact {
     /// Which member this is and of which cluster; its numbers change all the time.
     package func bound(_ value: Value) throws -> JSONValue? {
         guard isReliedOn else { return nil }
+        // These two come from its process, and a member in a crash loop has one only now and then.
+        let name = value.answers ? value.name : ""
+        let dataDirectory = value.answers ? value.dataDirectory : ""
         return .object([
             "cluster": .string(String(value.clusterID, radix: 16)),
-            "member": .string(String(value.memberID, radix: 16)), "name": .string(value.name),
-            "dataDirectory": .string(value.dataDirectory), "answers": .bool(value.answers),
+            "member": .string(String(value.memberID, radix: 16)), "name": .string(name),
+            "dataDirectory": .string(dataDirectory), "answers": .bool(value.answers),
         ])
     }
 }

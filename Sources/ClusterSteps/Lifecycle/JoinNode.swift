@@ -44,7 +44,9 @@ struct JoinNode: RepeatableStep {
             }
             if host.has(.master) { try await context.proveAPIServer(of: host, within: .minutes(5)) }
             return StepNote("\(host.name) joined (kubeadm \(took))")
-        } catch let failure as OperatorMessage where failure.code == .stepFailed && host.has(.master) {
+        } catch let failure as OperatorMessage
+            where [.stepFailed, .deadline].contains(failure.code) && host.has(.master)
+        {
             // etcd allows one learner, so one that is left would block every later join.
             if let left = try? await Membership(of: host.name.text, context.freshFacts()),
                 left.member?.isLearner == true

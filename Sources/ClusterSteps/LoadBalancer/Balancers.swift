@@ -145,7 +145,7 @@ struct Balancers: Sendable {
                 "\(member.others.count) other API server\(member.others.count == 1 ? "" : "s") would be left in service, \(needed) "
                     + "\(needed == 1 ? "is" : "are") needed\(list.isEmpty ? "" : ": \(list.joined(separator: "; "))")",
                 next: isShortOnlyOfWhatRunsLeft(needed)
-                    ? "put back what a run left: \(EnableBackend.kind) with leftBehind: true, in a stage before this one"
+                    ? "use takeOut: [api] in the runbook, which first puts back what a run left"
                     : "bring them back first; others: N in the runbook lowers the need"
             )
         }

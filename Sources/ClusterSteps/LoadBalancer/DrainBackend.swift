@@ -86,20 +86,7 @@ struct DrainBackend: Step {
     }
 
     func perform(_ context: StepContext) async throws -> Output {
-        do { return try await drain(context) } catch let problem as OperatorMessage
-            where problem.code != .outcomeUnknown
-        {
-            // A step that failed is not undone when the run is abandoned, and a master without clients would be left.
-            let isBack = (try? await BalancerRelease.release(heldBy: context.run.text, context)) != nil
-            throw OperatorMessage(
-                problem.code,
-                at: problem.place,
-                problem.event,
-                state: isBack
-                    ? "It is in service again where it was" : "It may still be in drain on some load balancer",
-                next: problem.next
-            )
-        }
+        try await BalancerRelease.unlessItSucceeds(.api, context) { try await drain(context) }
     }
 
     private func drain(_ context: StepContext) async throws -> Output {
@@ -222,11 +209,12 @@ struct DrainBackend: Step {
             throw OperatorMessage(
                 .partial,
                 "load balancers send it no clients: \(problem.event)",
-                state: "It stays in drain; rolling-upgrade and etcd-maintenance put it back once it serves",
+                state: "It stays in drain; the next run that takes a master out puts it back once it serves",
                 next: "rollbook health"
             )
         }
         _ = try await BalancerRelease.release(
+            .api,
             heldBy: context.run.text,
             on: Set(output.servers.map(\.balancer)),
             context

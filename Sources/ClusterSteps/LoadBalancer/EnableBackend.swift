@@ -64,7 +64,7 @@ struct EnableBackend: Step {
         let record = try drained?.output.decode(DrainBackend.Output.self)
         try await prove(context, by: record?.served, within: patience)
         let told = !required ? Set((record?.servers ?? []).map(\.balancer)) : nil
-        let enabled = try await BalancerRelease.release(heldBy: nil, on: told, context)
+        let enabled = try await BalancerRelease.release(.api, heldBy: nil, on: told, context)
         let end = context.time.uptime + patience
         while true {
             let now = try await look(context)
@@ -114,66 +114,5 @@ struct EnableBackend: Step {
             output: Output(enabled: [], left: left),
             detail: "it is in service wherever no operator took it out"
         )
-    }
-}
-
-extension HAProxyServers.Server {
-    /// Its check passes and it gets its whole share of connections.
-    var isInFullService: Bool { isServing && operation == 2 }
-}
-
-/// Putting back what was taken out of service.
-enum BalancerRelease {
-    /// Puts a master's servers back that bear a run's note, or any run's, and returns where, as `BALANCER: BACKEND/SERVER`.
-    ///
-    /// A load balancer that fails does not keep the others from it. Only the failure of those `needed` counts; nil is for all.
-    ///
-    /// - Throws: the first failure, when all others have been told; also when a server is still out of service.
-    static func release(
-        heldBy run: String?,
-        on needed: Set<HostName>? = nil,
-        _ context: StepContext
-    ) async throws -> [String] {
-        var done: [String] = []
-        var failure: (any Error)?
-        for balancer in Balancers.hosts(context.target) {
-            do {
-                done += try await release(heldBy: run, on: balancer, context).map { "\(balancer.name): \($0)" }
-            } catch  where needed?.contains(balancer.name) ?? true {
-                failure = failure ?? error
-            } catch {
-                context.progress("\(balancer.name) has no control socket, and was left as it is")
-            }
-        }
-        if let failure { throw failure }
-        return done
-    }
-
-    private static func release(heldBy run: String?, on balancer: Host, _ context: StepContext) async throws -> [String]
-    {
-        let cluster = context.target.cluster
-        func own() async throws -> [HAProxyServers.Server] {
-            guard let master = context.target.host else { throw StepFault("it is on a master") }
-            let state = try await context.freshFacts().read(HAProxyServers(cluster.paths), on: balancer.name)
-            if state.isBeyondReach { return [] }
-            if let problem = state.problem {
-                throw OperatorMessage(.stepFailed, at: balancer.name.text, problem, next: state.remedy)
-            }
-            return state.servers(of: master, cluster)
-        }
-        var done: [String] = []
-        for server in try await own() where run == nil ? server.heldBy != nil : server.heldBy == run {
-            try await context.tell(HAProxySocket.release(server, cluster.paths.haproxy), on: balancer)
-            done.append(server.path)
-        }
-        guard !done.isEmpty else { return [] }
-        if let stuck = try await own().first(where: { $0.isAway && done.contains($0.path) }) {
-            throw OperatorMessage(
-                .stepFailed,
-                at: balancer.name.text,
-                "HAProxy was asked to enable \(stuck.path), but has it as \(stuck.displayName)"
-            )
-        }
-        return done
     }
 }

@@ -13,6 +13,9 @@ struct HAProxyServers: Fact {
 
     init(_ paths: ClusterPaths) { configuration = paths.haproxy }
 
+    /// What a load balancer sends to a host: requests to its API server, or anything else.
+    enum Traffic { case api, ingress }
+
     struct Server: Codable, Sendable, Hashable {
         let backend: String
         let name: String
@@ -35,6 +38,8 @@ struct HAProxyServers: Fact {
         var isDrained: Bool { admin & 24 != 0 }
         /// It gets new connections, and answers them.
         var isServing: Bool { !isAway && (status == "UP" || status == "no check") }
+        /// Its check passes and it gets its whole share of connections.
+        var isInFullService: Bool { isServing && operation == 2 }
         /// `UP`, or `DOWN, L4CON Connection refused`.
         var displayName: String {
             check.isEmpty || ["UP", "DRAIN"].contains(status) ? status : "\(status), \(check)"
@@ -57,10 +62,10 @@ struct HAProxyServers: Fact {
             ["nginx", "container"].contains { HAProxyServers.problems[$0]?.problem == problem && problem != nil }
         }
 
-        /// The servers that are an API server of the cluster.
-        func servers(of host: Host, _ cluster: Cluster) -> [Server] {
+        /// The servers that are a host of the cluster, for one kind of traffic.
+        func servers(_ traffic: Traffic = .api, of host: Host, _ cluster: Cluster) -> [Server] {
             servers.filter { server in
-                server.port == cluster.apiPort
+                traffic == (server.port == cluster.apiPort ? .api : .ingress)
                     && [host.clusterAddress, host.ssh.address].contains { IPAddress.areSame($0, server.address) }
             }
         }

@@ -8,6 +8,13 @@ struct ReleaseVIP: RepeatableStep {
     static let stepClass = StepClass.idempotent
     static let reversal = Reversal.undoable
     var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, purpose: .preparation) }
+    var subjects: [StepSubject] { [Self.subject] }
+
+    static let subject = StepSubject.thing("whether keepalived runs")
+    /// Says that a run stopped keepalived, and not an operator; a reboot starts it, and removes this.
+    static let note = "/run/rollbook-vip-released"
+
+    static func keepalived(_ verb: String) -> RemoteCommand { RemoteCommand(Script.switchKeepalived, [verb, note]) }
 
     func reasonToBeLast(_ facts: any FactReader, on target: StepTarget) async -> String? {
         await facts.reasonOfVIP(on: target.name)
@@ -20,24 +27,26 @@ struct ReleaseVIP: RepeatableStep {
         else {
             return .warning("it has no VIP to hand over: its clients are cut off while it restarts")
         }
-        try await requireStandby(facts, target)
+        guard await hasStandby(facts, target) else { return .blockedUntil(kind: OfferVIP.kind, Self.noStandby) }
         return .change([
             PlannedChange("stop keepalived; if it holds the VIP, connections are reset and new ones wait about 1 s")
         ])
     }
 
-    private func requireStandby(_ facts: any FactReader, _ target: StepTarget) async throws {
+    private static let noStandby = OperatorMessage.refusal("no other load balancer serves", next: "rollbook health")
+
+    private func hasStandby(_ facts: any FactReader, _ target: StepTarget) async -> Bool {
         for other in Balancers.hosts(target) where other.name != target.name {
             if await HostObservation(of: other, UnboundFacts(facts)).servingProblems(in: facts.cluster).isEmpty {
-                return
+                return true
             }
         }
-        throw OperatorMessage.refusal("no other load balancer serves", next: "rollbook health")
+        return false
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
-        try await requireStandby(context.facts, context.target)
-        try await context.output(of: RemoteCommand(Script.switchKeepalived, ["stop"]))
+        guard await hasStandby(context.facts, context.target) else { throw Self.noStandby }
+        try await context.output(of: Self.keepalived("stop"))
         do {
             try await context.wait(within: .seconds(6)) {
                 let vip = await VIPHolders(context.freshFacts())
@@ -52,33 +61,6 @@ struct ReleaseVIP: RepeatableStep {
     }
 
     func undo(_ output: StepNote, _ context: StepContext) async throws {
-        try await context.output(of: RemoteCommand(Script.switchKeepalived, ["start"]))
-    }
-}
-
-/// `loadBalancer.offer-vip`: starts keepalived again where this run stopped it, and waits until the load balancer serves.
-struct OfferVIP: RepeatableStep {
-    static let kind = "loadBalancer.offer-vip"
-    static let summary = "Let a load balancer hold the VIP again"
-    static let stepClass = StepClass.idempotent
-    var traits: StepTraits { StepTraits(Self.stepClass, purpose: .restoration) }
-
-    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        target.host?.has(.loadBalancer) == true ? .unknown(until: ReleaseVIP.kind) : .noop("it is not a load balancer")
-    }
-
-    func perform(_ context: StepContext) async throws -> StepNote {
-        guard
-            try context.results(of: ReleaseVIP.kind).contains(where: {
-                $0.host == context.target.name && !$0.wasSkipped
-            })
-        else { return StepNote() }
-        try await context.output(of: RemoteCommand(Script.switchKeepalived, ["start"]))
-        try await context.wait(within: .minutes(2)) {
-            await HostObservation(of: try context.target.requiredHost, context.freshFacts()).servingProblems(
-                in: context.cluster
-            ).first
-        }
-        return StepNote()
+        try await context.output(of: Self.keepalived("start"))
     }
 }

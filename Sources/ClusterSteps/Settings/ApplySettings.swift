@@ -118,7 +118,7 @@ extension StepContext {
             return try await proveAPIServer(of: master, within: .minutes(2))
         }
         let serves = (try? await proveAPIServer(of: master, within: .minutes(2))) != nil
-        if serves { _ = try await BalancerRelease.release(heldBy: run.text, on: [], self) }
+        if serves { _ = try await BalancerRelease.release(.api, heldBy: run.text, on: [], self) }
         throw OperatorMessage(
             .stepFailed,
             outcome.reason,

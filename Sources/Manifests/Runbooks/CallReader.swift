@@ -21,23 +21,23 @@ struct CallReader {
                 )
                 return nil
             }
-            return log.string(node, path).flatMap { call($0, with: nil, path: path, sort: sort, mark: node.mark) }
+            return log.string(node, path).flatMap { call($0, with: nil, sort: sort, mark: node.mark) }
         }
         guard let section = Section(node, path: path, log: log) else { return nil }
         let kind = section.string("uses", required: true)
         let with = section.section("with")
         section.finish()
-        return kind.flatMap { call($0, with: with, path: path, sort: sort, mark: node.mark) }
+        return kind.flatMap { call($0, with: with, sort: sort, mark: node.mark) }
     }
 
-    private func call(_ kind: Located<String>, with: Section?, path: String, sort: Sort, mark: Mark) -> StepCall? {
+    private func call(_ kind: Located<String>, with: Section?, sort: Sort, mark: Mark) -> StepCall? {
         let (wanted, other) = (catalogue.stepSignatures, catalogue.gateSignatures)
         let own = sort == .step ? wanted : other
         guard let signature = own[kind.value] else {
             reportUnknown(kind, sort: sort, own: own, other: sort == .step ? other : wanted)
             return nil
         }
-        return call(kind, signature, with: with, path: path, mark: mark)
+        return call(kind, signature, with: with, mark: mark)
     }
 
     /// Reads `checks: all`: one stage for each check, so that a failed check does not stop the others on its host.
@@ -51,7 +51,6 @@ struct CallReader {
             Located(value: all.kind, mark: section.mark),
             all,
             with: with,
-            path: section.path,
             mark: section.mark
         )
         guard choice != nil else { return [] }
@@ -72,13 +71,8 @@ struct CallReader {
         }
     }
 
-    private func call(
-        _ kind: Located<String>,
-        _ signature: KindSignature,
-        with: Section?,
-        path: String,
-        mark: Mark
-    ) -> StepCall {
+    /// Compares the parameters with the signature.
+    func call(_ kind: Located<String>, _ signature: KindSignature, with: Section?, mark: Mark) -> StepCall {
         var parameters: [String: JSONValue] = [:]
         for entry in with?.allEntries() ?? [] {
             guard
@@ -94,7 +88,7 @@ struct CallReader {
                 )
                 continue
             }
-            parameters[parameter.name] = value(entry.value, "\(path).with.\(entry.key)", parameter.type)
+            parameters[parameter.name] = value(entry.value, with?.name(entry.key) ?? entry.key, parameter.type)
         }
         for parameter in signature.parameters where parameter.isRequired {
             if with?.has(parameter.name) != true {

@@ -27,25 +27,26 @@ package enum RunbookLoader {
         let inputs = InputReader(top)
         let references = References(inputs: inputs.inputs, log: top.log)
         let calls = CallReader(catalogue: catalogue, references: references, log: top.log)
-        var stages: [RunbookStage] = []
+        var stages: [(stage: RunbookStage, takeOut: TakeOut?)] = []
         var firstUse: [String: Mark] = [:]
         if !top.has("stages") { top.missing("stages") }
         for (index, node) in top.list("stages").enumerated() {
             guard let section = Section(node, path: "stages[\(index)]", log: top.log) else { continue }
-            let found: [RunbookStage?] =
-                section.has("checks") ? calls.stages(ofChecks: section) : [StageReader(section, calls: calls).read()]
-            for case let stage? in found {
+            let found: [(stage: RunbookStage, takeOut: TakeOut?)?] =
+                section.has("checks")
+                ? calls.stages(ofChecks: section).map { ($0, nil) } : [StageReader(section, calls: calls).read()]
+            for case let (stage, takeOut)? in found {
                 if let first = firstUse[stage.name] {
                     top.log.error("stage '\(stage.name)' exists twice, first at line \(first.line)", at: section.mark)
                 }
                 firstUse[stage.name] = firstUse[stage.name] ?? section.mark
-                stages.append(stage)
+                stages.append((stage, takeOut))
             }
         }
         if top.has("stages"), stages.isEmpty, !top.log.hasErrors {
             top.log.error("the runbook has no stages", at: top.keyMark("stages"))
         }
-        if !stages.contains(where: { $0.include != nil }) {
+        if !stages.contains(where: { $0.stage.include != nil }) {
             for (name, mark) in inputs.marks where !references.used.contains(name) {
                 top.log.error(
                     "input '\(name)' is never used",
@@ -60,7 +61,7 @@ package enum RunbookLoader {
             name: name,
             summary: summary.value.trimmedEnd,
             inputs: inputs.inputs,
-            stages: stages,
+            stages: TakeOut.expanded(stages),
             digest: digest
         )
     }

@@ -16,7 +16,7 @@ struct StageReader {
     }
 
     /// Returns nil when the stage has no usable name; that is logged.
-    func read() -> RunbookStage? {
+    func read() -> (stage: RunbookStage, takeOut: TakeOut?)? {
         let name = section.string("name", required: true)
         let problems = log.count
         refuseReference(in: name?.value, section.name("name"), at: name?.mark ?? section.mark, log: log)
@@ -34,11 +34,14 @@ struct StageReader {
         let require = readCalls("require", .gate)
         let gates = readCalls("gate", .gate)
         let steps = readCalls("steps", .step)
+        let takeOut = TakeOutReader(section: section, calls: calls).read()
+        let before = readCalls("before", .step)
         section.finish()
         if let include {
             checkInclude(include)
         } else {
             checkOwn(selector)
+            checkTakeOut(selector, hasSteps: !steps.isEmpty || log.count > problems)
             if steps.isEmpty, require.isEmpty, gates.isEmpty, log.count == problems {
                 log.error(
                     "the stage does nothing",
@@ -51,23 +54,58 @@ struct StageReader {
         var stage = RunbookStage(
             name: name.value,
             selector: selector?.value ?? "all",
-            pace: pace,
+            pace: takeOut != nil && !section.has("serial") ? .serial([.count(1)]) : pace,
             onFailure: onFailure,
             maxFailures: maxFailures,
             require: require,
-            gates: gates,
-            steps: steps,
+            gates: takeOut?.gates(besides: gates) ?? gates,
+            steps: before + (takeOut?.steps(around: steps) ?? steps),
             include: include?.value,
             isPreparation: purpose == .preparation,
             location: log.source.location(section.mark)
         )
-        (stage.isDeferred, stage.groupLabel) = (isDeferred, groupLabel?.value)
-        return stage
+        stage.isDeferred = isDeferred
+        stage.groupLabel = groupLabel?.value
+        return (stage, takeOut)
+    }
+
+    private func checkTakeOut(_ selector: Located<String>?, hasSteps: Bool) {
+        guard section.has("takeOut") else {
+            guard section.has("before") else { return }
+            log.error(
+                "'\(section.name("before"))' needs 'takeOut'",
+                at: section.keyMark("before"),
+                suggestion: "write these steps first under 'steps:'"
+            )
+            return
+        }
+        if section.has("parallel") {
+            log.error(
+                "'\(section.name("parallel"))' and 'takeOut' exclude each other",
+                at: section.keyMark("parallel"),
+                suggestion: "write 'serial', so that the gates are asked between batches"
+            )
+        }
+        if let selector, (try? HostSelector(selector.value))?.picksController == true {
+            log.error(
+                "the controller has no duties to take out",
+                at: selector.mark,
+                suggestion: "name hosts after 'on:'"
+            )
+        }
+        if !hasSteps {
+            log.error(
+                "'\(section.name("takeOut"))' needs 'steps'",
+                at: section.keyMark("takeOut"),
+                suggestion: "write what is done while a host is out of service"
+            )
+        }
     }
 
     private func checkInclude(_ include: Located<String>) {
         _ = runbookName(include, section.name("include"), log: log)
-        for key in ["on", "serial", "parallel", "maxFailures", "require", "gate", "steps"] where section.has(key) {
+        for key in ["on", "serial", "parallel", "maxFailures", "require", "gate", "steps", "takeOut", "before"]
+        where section.has(key) {
             log.error(
                 "'\(section.name(key))' and 'include' exclude each other",
                 at: section.keyMark(key),

@@ -29,6 +29,7 @@ enum RunbookSchema {
     static func stage(catalogue: any KindCatalogue) -> [SchemaField] {
         let batch = SchemaShape.either([.number(1...10_000), .text(pattern: "^([1-9][0-9]?|100)%$")])
         let gates = SchemaShape.list(calls(catalogue.gateSignatures, mayBeBare: true))
+        let steps = SchemaShape.list(calls(catalogue.stepSignatures, mayBeBare: false))
         return [
             SchemaField("name", .text, required: true, "Unique in the runbook."),
             SchemaField("include", .text, "Inserts the stages of another runbook here."),
@@ -58,12 +59,22 @@ enum RunbookSchema {
             ),
             SchemaField("require", gates, "Conditions for starting the stage."),
             SchemaField("gate", gates, "Conditions to wait for after each batch."),
-            SchemaField(
-                "steps",
-                .list(calls(catalogue.stepSignatures, mayBeBare: false)),
-                "Run in order on each host."
-            ),
+            SchemaField("steps", steps, "Run in order on each host."),
+            SchemaField("takeOut", .list(duties(catalogue)), "What each host stops doing for the time of the steps."),
+            SchemaField("before", steps, "With takeOut: run on each host while it is still in service."),
         ]
+    }
+
+    private static func duties(_ catalogue: any KindCatalogue) -> SchemaShape {
+        let signatures = (catalogue.takeOut?.duties ?? []).map { $0.signature(catalogue.stepSignatures) }
+        let withParameters = signatures.map { duty in
+            SchemaShape.mapping([SchemaField(duty.kind, .mapping(fields(of: duty)), required: true, duty.summary)])
+        }
+        return .either([.words(signatures.map(\.kind))] + withParameters)
+    }
+
+    private static func fields(of signature: KindSignature) -> [SchemaField] {
+        signature.parameters.map { SchemaField($0.name, shape($0.type), required: $0.isRequired, $0.summary) }
     }
 
     private static func checks(_ signature: KindSignature) -> [SchemaField] {
@@ -77,9 +88,7 @@ enum RunbookSchema {
     }
 
     private static func call(_ signature: KindSignature) -> [SchemaField] {
-        let with = signature.parameters.map { parameter in
-            SchemaField(parameter.name, shape(parameter.type), required: parameter.isRequired, parameter.summary)
-        }
+        let with = fields(of: signature)
         return [
             SchemaField("uses", .raw(["const": .string(signature.kind)]), required: true, signature.summary),
             SchemaField("with", .mapping(with), required: with.contains(where: \.isRequired), "Its parameters."),

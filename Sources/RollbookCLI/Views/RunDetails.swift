@@ -15,6 +15,7 @@ struct RunDetails {
     }
 
     private var state: RunState { recorded.state }
+    private var clients: ClientExperience { ClientExperience(plan, state, records: recorded.records) }
 
     var text: String {
         var lines = [
@@ -25,10 +26,7 @@ struct RunDetails {
         if let duration = recorded.duration {
             lines.append("  took      \(RunTime(took: duration, sessions: state.sessions).text)")
         }
-        for step in plan.steps where step.kind == ReportAvailability.kind {
-            let counted = try? state[step.id]?.output?.decode(ReportAvailability.Output.self)
-            if let counted { lines.append("  clients   \(counted.text)") }
-        }
+        lines += clients.lines.map { "  clients   \($0)" }
         lines += state.notes(of: plan, inDetail: true).map { "  result    \($0)" }
         if let without = plan.without { lines.append("  without   \(without.map(\.text).joined(separator: ", "))") }
         if let torn = recorded.torn {
@@ -69,6 +67,13 @@ struct RunDetails {
                     "stage": .string(plan.stages[step.stage].name), "planned": try JSONValue(encoding: step.decision),
                 ])
             }
+            let failedRequests = try clients.failures.map { failure -> JSONValue in
+                .object([
+                    "requests": try JSONValue(encoding: failure.requests),
+                    "during": .array(failure.during.map { .string($0.text) }),
+                    "after": failure.after.map { .string($0.text) } ?? .null,
+                ])
+            }
             return .object([
                 "v": .integer(1), "run": .string(recorded.folder.run.text), "runbook": .string(plan.runbook),
                 "cluster": .string(plan.cluster.id.text), "plan": .string(state.begin?.plan.text ?? ""),
@@ -77,7 +82,7 @@ struct RunDetails {
                 "records": .integer(Int64(recorded.records.count)), "steps": .array(steps),
                 "durationMs": recorded.duration.map { .integer($0.milliseconds) } ?? .null,
                 "sessions": .integer(Int64(state.sessions)), "problems": state.end?.summary["problems"] ?? .array([]),
-                "next": next.map { .string($0) } ?? .null,
+                "next": next.map { .string($0) } ?? .null, "failedRequests": .array(failedRequests),
             ])
         }
     }

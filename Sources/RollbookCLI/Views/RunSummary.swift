@@ -19,10 +19,9 @@ enum RunSummary {
             guard let output = try? state[step.id]?.output?.decode(RetainBackups.Output.self) else { continue }
             facts.append("\(output.kept) kept, \(output.removed.count) removed")
         }
-        for step in plan.steps where step.kind == ReportAvailability.kind {
-            guard let output = try? state[step.id]?.output?.decode(ReportAvailability.Output.self) else { continue }
-            facts.append("through the VIP \(output.text)")
-        }
+        let clients = ClientExperience(plan, state)
+        facts += clients.counts.map { "through the VIP \($0.text)" }
+        if !clients.failures.isEmpty { facts.append("rollbook show lists the failed requests") }
         let defragmented = plan.steps.filter { $0.kind == DefragmentEtcd.kind }.compactMap {
             try? state[$0.id]?.output?.decode(DefragmentEtcd.Output.self)
         }

@@ -38,9 +38,17 @@ struct StageDraft {
         maxFailures = stage.maxFailures?.hosts(of: targets.count)
         (batches, cap) = Self.batches(of: targets.map(\.name), in: stage, hosts)
 
+        var narrowed: [String: Set<HostName>] = [:]
+        for selector in Set((stage.steps + stage.gates).compactMap(\.onlyOn)) {
+            narrowed[selector] = Set(try HostSelector(selector).hosts(in: cluster).map(\.name))
+        }
+        func isFor(_ host: HostName, _ call: StepCall) -> Bool {
+            call.onlyOn.flatMap { narrowed[$0] }?.contains(host) ?? true
+        }
+
         var drafts: [StepDraft] = []
         for target in targets {
-            for call in stage.steps where !skipped.contains(call.kind) {
+            for call in stage.steps where !skipped.contains(call.kind) && isFor(target.name, call) {
                 let parameters = try registry.stepType(call.kind).completed(
                     try inputs.substitute(call, for: target, registry.stepSignatures[call.kind]),
                     at: call.location,
@@ -72,7 +80,9 @@ struct StageDraft {
             }
         }
         require = try resolve(stage.require)
-        gates = try resolve(stage.gates)
+        gates = try resolve(
+            stage.gates.filter { gate in gate.onlyOn == nil || targets.contains { isFor($0.name, gate) } }
+        )
         requireFacts = require.flatMap { $0.gate.facts(in: cluster) }.filter { !without.contains($0.host) }
     }
 

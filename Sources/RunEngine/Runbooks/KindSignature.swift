@@ -78,6 +78,8 @@ package protocol KindCatalogue: Sendable {
     var gateSignatures: [String: KindSignature] { get }
     /// The step kinds that `checks: all` stands for, in order, each with the name of its stage.
     var checks: [(kind: String, stage: String)] { get }
+    /// What `takeOut` stands for; nil where the kinds have no way out of service.
+    var takeOut: TakeOutRules? { get }
 }
 
 extension KindCatalogue {

@@ -146,10 +146,13 @@ package enum HostShare: Sendable, Hashable {
 package struct StepCall: Sendable, Hashable {
     package let kind: String
     package let parameters: [String: JSONValue]
+    /// A selector: a step is only for those hosts of its stage, and a gate only for a stage that has some. Nil for all.
+    package let onlyOn: String?
     package let location: SourceLocation
 
-    package init(kind: String, parameters: [String: JSONValue] = [:], location: SourceLocation) {
+    package init(kind: String, parameters: [String: JSONValue] = [:], onlyOn: String? = nil, location: SourceLocation) {
         self.kind = kind
+        self.onlyOn = onlyOn
         self.parameters = parameters
         self.location = location
     }

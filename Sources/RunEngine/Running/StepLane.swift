@@ -52,13 +52,16 @@ struct StepLane {
         guard isStopping || budget.isExhausted else { return true }
         guard budget.hold < .everything else { return false }
         let state = executor.journal.state
-        let isPrepared = done.contains { state[$0.id]?.phase == .ok && purpose(of: $0) == .preparation }
-        let left = rest.filter { !(state[$0.id]?.isSatisfied ?? false) }.map(purpose)
+        let isPrepared = done.contains { step in
+            guard state[step.id]?.phase == .ok, let traits = traits(of: step) else { return false }
+            return traits.purpose == .preparation && traits.changesHost
+        }
+        let left = rest.filter { !(state[$0.id]?.isSatisfied ?? false) }.map { traits(of: $0)?.purpose }
         return isPrepared && (isStopping ? left.allSatisfy { $0 == .restoration } : left.contains(.restoration))
     }
 
-    private func purpose(of step: PlannedStep) -> StepPurpose? {
-        (try? executor.registry.step(step.kind, step.parameters))?.traits.purpose
+    private func traits(of step: PlannedStep) -> StepTraits? {
+        (try? executor.registry.step(step.kind, step.parameters))?.traits
     }
 }
 

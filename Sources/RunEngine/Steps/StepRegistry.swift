@@ -8,6 +8,7 @@ package struct StepRegistry: KindCatalogue {
     package private(set) var stepSignatures: [String: KindSignature] = [:]
     package private(set) var gateSignatures: [String: KindSignature] = [:]
     package var checks: [(kind: String, stage: String)] = []
+    package var takeOut: TakeOutRules?
 
     package init() {}
 

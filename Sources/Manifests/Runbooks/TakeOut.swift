@@ -1,0 +1,76 @@
+import ClusterModel
+import RunEngine
+
+/// The duties that the hosts of one stage give up, and the steps, gates and stages that this stands for.
+struct TakeOut {
+    /// A duty with the parameters that the runbook gave it.
+    struct Entry {
+        let duty: Duty
+        let given: [String: JSONValue]
+        let location: SourceLocation
+
+        func step(_ call: Duty.Call) -> StepCall {
+            let own = given.filter { call.settable.contains($0.key) }
+            let parameters = call.parameters.merging(own) { _, given in given }
+            return StepCall(kind: call.kind, parameters: parameters, onlyOn: duty.hosts, location: location)
+        }
+
+        var hasGates: Bool { given[Duty.gateParameter] != .bool(false) }
+    }
+
+    let rules: TakeOutRules
+    /// In the order of the rules, whatever order the runbook has.
+    let entries: [Entry]
+    let location: SourceLocation
+
+    func steps(around own: [StepCall]) -> [StepCall] {
+        let checks = entries.flatMap { $0.duty.checks.map($0.step) }
+        let measure = StepCall(kind: rules.measure.kind, parameters: rules.measure.parameters, location: location)
+        let leave = entries.flatMap { $0.duty.leave.map($0.step) }
+        let comeBack = entries.reversed().flatMap { $0.duty.comeBack.map($0.step) }
+        return checks + [measure] + leave + own + comeBack
+    }
+
+    /// A gate that the stage names itself takes the place of a duty's gate of the same kind.
+    func gates(besides own: [StepCall]) -> [StepCall] {
+        let ofDuties = entries.filter(\.hasGates).flatMap { entry in
+            entry.duty.gates.map { StepCall(kind: $0, onlyOn: entry.duty.hosts, location: entry.location) }
+        }
+        return ofDuties.filter { gate in !own.contains { $0.kind == gate.kind } } + own
+    }
+
+    /// The stages of a runbook, with those that their `takeOut` adds.
+    static func expanded(_ written: [(stage: RunbookStage, takeOut: TakeOut?)]) -> [RunbookStage] {
+        let names = Set(written.map(\.stage.name))
+        func unique(_ name: String) -> String { names.contains(name) ? "\(name) (takeOut)" : name }
+
+        var stages: [RunbookStage] = []
+        var cleanedUp: Set<String> = []
+        for (stage, takeOut) in written {
+            for entry in takeOut?.entries ?? [] {
+                guard let leftovers = entry.duty.leftovers, cleanedUp.insert(entry.duty.name).inserted else { continue }
+                stages.append(
+                    RunbookStage(
+                        name: unique(leftovers.name),
+                        selector: entry.duty.hosts,
+                        pace: .serial([.count(1)]),
+                        steps: [entry.step(leftovers.call)],
+                        location: entry.location
+                    )
+                )
+            }
+            stages.append(stage)
+        }
+        guard let last = written.compactMap(\.takeOut).last else { return stages }
+        let report = last.rules.report
+        return stages + [
+            RunbookStage(
+                name: unique(report.name),
+                selector: HostName.controller.text,
+                steps: [StepCall(kind: report.call.kind, location: last.location)],
+                isPreparation: true,
+                location: last.location
+            )
+        ]
+    }
+}

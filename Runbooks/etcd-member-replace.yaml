@@ -1,12 +1,13 @@
-# Removes a broken etcd member from the cluster and adds it again with no data, on the same host: `--set member=master2`.
+# Removes a broken etcd member from the cluster and adds it again with no data, on the same host: `--set host=master2`.
 # The order is the one that etcd recommends (remove first, then add as a learner), so quorum never needs more voters than are
 # alive. The member list is changed through the first healthy one of the other members.
 format: 1
 runbook: etcd-member-replace
 summary: Replace an etcd member whose data, disk or host was lost, while the others keep serving.
 inputs:
-  member:
+  host:
     type: string
+    formerly: member
     required: true
     summary: the host whose etcd member is replaced
   reason:
@@ -19,16 +20,16 @@ stages:
   - name: Ready
     on: controller
     require:
-      - { uses: etcd.replaceable, with: { member: "${inputs.member}", reason: "${inputs.reason}" } }
+      - { uses: etcd.replaceable, with: { member: "${inputs.host}", reason: "${inputs.reason}" } }
       # Find what would keep the new member from starting before the old one is removed.
-      - { uses: preflight.ready, with: { on: "${inputs.member}", checks: [certificates, disk, identity, time] } }
+      - { uses: preflight.ready, with: { on: "${inputs.host}", checks: [certificates, disk, identity, time] } }
     steps:
       - uses: backup.open
 
   - name: Snapshot before any change
     on: etcd
     steps:
-      - { uses: etcd.snapshot, with: { except: "${inputs.member}" } }
+      - { uses: etcd.snapshot, with: { except: "${inputs.host}" } }
 
   - name: Keep it
     on: controller
@@ -39,16 +40,16 @@ stages:
     purpose: preparation
     on: controller
     steps:
-      - { uses: availability.measure, with: { except: "${inputs.member}", limit: 1h } }
+      - { uses: availability.measure, with: { except: "${inputs.host}", limit: 1h } }
 
   # Its API server uses only this etcd member. If that is dead, it cannot serve clients, whatever its /readyz says.
   - name: Take it out of the load balancers
-    on: "${inputs.member}"
+    on: "${inputs.host}"
     steps:
       - { uses: loadBalancer.drain-backend, with: { others: 1, required: false } }
 
   - name: Stop it
-    on: "${inputs.member}"
+    on: "${inputs.host}"
     steps:
       - uses: etcd.move-leader
       - uses: etcd.park
@@ -56,27 +57,27 @@ stages:
   - name: Remove it from the member list
     on: etcd
     steps:
-      - { uses: etcd.member-remove, with: { member: "${inputs.member}" } }
+      - { uses: etcd.member-remove, with: { member: "${inputs.host}" } }
 
   - name: Move the old data aside
-    on: "${inputs.member}"
+    on: "${inputs.host}"
     steps:
       - uses: etcd.set-aside
 
   - name: Add it to the member list
     on: etcd
     steps:
-      - { uses: etcd.member-add, with: { member: "${inputs.member}" } }
+      - { uses: etcd.member-add, with: { member: "${inputs.host}" } }
 
   - name: Start it with no data
-    on: "${inputs.member}"
+    on: "${inputs.host}"
     steps:
       - uses: etcd.join
 
   - name: Let it vote
     on: etcd
     steps:
-      - { uses: etcd.member-promote, with: { member: "${inputs.member}" } }
+      - { uses: etcd.member-promote, with: { member: "${inputs.host}" } }
     gate: [etcd.healthy]
 
   - name: Members agree
@@ -86,7 +87,7 @@ stages:
 
   # After a long outage, its kubelet waits up to five minutes before it starts the API server again.
   - name: Put it back into the load balancers
-    on: "${inputs.member}"
+    on: "${inputs.host}"
     steps:
       - { uses: loadBalancer.enable-backend, with: { timeout: 10m, required: false } }
 

@@ -20,7 +20,8 @@ inputs:
   poweredOff:
     type: string
     default: ""
-    summary: "hosts left out with --without that are certainly powered off; separated by commas"
+    leavesOut: poweredOff
+    summary: "hosts that are certainly powered off, and are left out; separated by commas"
 stages:
   # Before anything is touched, this backup is restored into a temporary etcd and must belong to this cluster.
   - name: Prove the backup

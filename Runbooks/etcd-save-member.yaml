@@ -1,11 +1,12 @@
-# Saves the data of one etcd member as a backup set, with or without quorum: `--set member=master1`. Use it when the other
+# Saves the data of one etcd member as a backup set, with or without quorum: `--set host=master1`. Use it when the other
 # members are gone for good and this one has newer data than the last backup; then give the new set to etcd-restore.
 format: 1
 runbook: etcd-save-member
 summary: Save the data of one etcd member as a backup, with or without quorum.
 inputs:
-  member:
+  host:
     type: string
+    formerly: member
     required: true
     summary: the host whose etcd member is saved
 stages:
@@ -15,13 +16,13 @@ stages:
       - uses: backup.open
 
   - name: Snapshot of the member
-    on: "${inputs.member}"
+    on: "${inputs.host}"
     steps:
       - { uses: etcd.snapshot, with: { withoutQuorum: true } }
 
   # This may be the last host that has them.
   - name: Configuration files
-    on: "${inputs.member}"
+    on: "${inputs.host}"
     onFailure: continue
     steps:
       - { uses: files.collect, with: { set: control-plane } }

@@ -1,11 +1,12 @@
-# Replaces a master that is dead or was reinstalled: `--set old=master1`. The inventory names the new host in its place, under the same
+# Replaces a master that is dead or was reinstalled: `--set host=master1`. The inventory names the new host in its place, under the same
 # name or another. The old member leaves etcd first, so that the quorum never counts a dead voter and a new one together.
 format: 1
 runbook: master-replace
 summary: Replace a dead or reinstalled master with a bare host.
 inputs:
-  old:
+  host:
     type: string
+    formerly: old
     required: true
     summary: the name of the master that is gone
   ignorePreflightErrors:
@@ -23,12 +24,12 @@ stages:
     purpose: preparation
     on: controller
     steps:
-      - { uses: availability.measure, with: { except: "${inputs.old}", limit: 1h } }
+      - { uses: availability.measure, with: { except: "${inputs.host}", limit: 1h } }
 
   - name: Forget the old one
     on: controller
     steps:
-      - { uses: node.forget, with: { host: "${inputs.old}" } }
+      - { uses: node.forget, with: { host: "${inputs.host}" } }
 
   - name: Join
     on: masters
@@ -44,7 +45,7 @@ stages:
     on: loadBalancers
     serial: 1
     steps:
-      - { uses: loadBalancer.configure-proxy, with: { serversOnly: true, replaced: "${inputs.old}" } }
+      - { uses: loadBalancer.configure-proxy, with: { serversOnly: true, replaced: "${inputs.host}" } }
 
   - name: What clients noticed
     purpose: preparation

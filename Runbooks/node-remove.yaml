@@ -1,4 +1,4 @@
-# Takes one master or worker out of the cluster: `--set host=worker3`. For a host that is dead, add `--without worker3`.
+# Takes one master or worker out of the cluster: `--set host=worker3`. For a host that is dead, add `--set dead=true`.
 format: 1
 runbook: node-remove
 summary: Drain a node, take it out of etcd, the API and the load balancers, and clean it.
@@ -7,6 +7,11 @@ inputs:
     type: string
     required: true
     summary: the master or worker; it must still be in the inventory
+  dead:
+    type: boolean
+    default: false
+    leavesOut: host
+    summary: "true: it does not answer and never will; it is neither drained nor cleaned"
   drainTimeout:
     type: duration
     default: 10m

@@ -136,20 +136,14 @@ struct EtcdMemberGateTests {
         }
     }
 
-    @Test("a host recreated is sent to kubeadm, and first to have its old member removed")
-    func madeAnew() async throws {
+    @Test("a reinstalled master is sent to master-replace, whether its old member is listed or not", arguments: [true, false])
+    func reinstalled(isListed: Bool) async throws {
         for reason in ["new-host", "dead", "bad-disk"] {
-            let listed = try await replaceable(reason, bare("master2", isListed: true)).closed
-            #expect(listed?.code == .refused && listed?.state == "Nothing was changed")
-            #expect(
-                listed?.event.contains("kubeadm waits forever while the old member 244fae6a94d3b9a0 is on") == true
-            )
-            #expect(listed?.next?.hasPrefix("rollbook run etcd-member-remove --set member=master2, ") == true)
+            let closed = try await replaceable(reason, bare("master2", isListed: isListed)).closed
+            #expect(closed?.code == .refused && closed?.state == "Nothing was changed")
+            #expect(closed?.event.hasPrefix("there is neither a manifest nor a unit of etcd on its host; kubeadm") == true)
+            #expect(closed?.next == "rollbook run master-replace --set host=master2")
         }
-        let removed = try await replaceable("new-host", bare("master2", isListed: false)).closed
-        #expect(removed?.event.hasPrefix("there is neither a manifest nor a unit of etcd on its host; kubeadm") == true)
-        let command = "--control-plane --apiserver-advertise-address 10.0.1.2 --node-name master2 "
-        #expect(removed?.next?.hasPrefix("kubeadm join ") == true && removed?.next?.contains(command) == true)
     }
 
     @Test("the old member of a host recreated is removed although the host answers, unless an etcd runs there")
@@ -198,7 +192,7 @@ struct EtcdMemberGateTests {
         check(
             try await replaceable("dead", lose("master2")),
             "its host cannot be reached",
-            "rollbook run etcd-member-remove --set member=master2"
+            "rollbook run etcd-member-remove --set host=master2"
         )
         check(
             try await replaceable("bad-disk") { _, etcd in
@@ -243,7 +237,7 @@ struct EtcdMemberGateTests {
         let there = try await gate("etcd.removable", ["member": .string("master2")])
         #expect(there.closed?.event == "its host answers")
         #expect(
-            there.closed?.next == "rollbook run etcd-member-replace --set member=master2 --set reason=dead"
+            there.closed?.next == "rollbook run etcd-member-replace --set host=master2 --set reason=dead"
         )
         let two = try await gate("etcd.removable", ["member": .string("master2")], masters: 2, lose("master2"))
         #expect(two.closed?.event.contains("no leader") == true)

@@ -19,7 +19,7 @@ struct PlanScene: Sendable {
         case "certificates-install", "certificates-request": ["folder": "requests"]
         case "cluster-create": ["version": "1.31.14"]
         case "control-plane-settings": ["file": "settings.yaml"]
-        case "master-replace": ["old": lastMaster]
+        case "master-replace": ["host": lastMaster]
         case "node-remove": ["host": lastMaster]
         default: ShippedRunbookCase.inputs(of: runbook, member: secondMember)
         }

@@ -76,7 +76,7 @@ struct RestoreRunbookCrashTests {
             return try await world.trial.execute(plan, on: journal, services: try world.services())
         }
         let unsaid = try await run(try await Self.runbook.plan(in: world, without: ["master3"]))
-        let next = "--set confirm=sample --without master3 --set poweredOff=master3"
+        let next = "--set confirm=sample --set poweredOff=master3"
         #expect(unsaid.exitCode == .refused && "\(unsaid.problems)".contains(next), "\(unsaid.problems)")
 
         let off = ["poweredOff": "master3"]

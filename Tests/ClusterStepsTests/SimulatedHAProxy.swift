@@ -5,7 +5,7 @@ import TestSupport
 
 @testable import ClusterSteps
 
-/// The HAProxy of one load balancer, with a server for every master: what it keeps, forgets and answers.
+/// The HAProxy of one load balancer, with one backend: what it keeps, forgets and answers.
 final class SimulatedHAProxy: Sendable {
     struct Server {
         let name: String
@@ -31,11 +31,11 @@ final class SimulatedHAProxy: Sendable {
     private let state: Mutex<State>
     private let port: Int
 
-    init(_ cluster: Cluster) {
-        state = Mutex(
-            State(servers: cluster.hosts(in: .master).map { Server(name: $0.name.text, address: $0.clusterAddress) })
-        )
-        port = cluster.apiPort
+    convenience init(_ cluster: Cluster) { self.init(cluster.hosts(in: .master), port: cluster.apiPort) }
+
+    init(_ hosts: [Host], port: Int) {
+        state = Mutex(State(servers: hosts.map { Server(name: $0.name.text, address: $0.clusterAddress) }))
+        self.port = port
     }
 
     var now: State { state.withLock { $0 } }

@@ -53,13 +53,15 @@ final class Controller: Sendable {
     }
 
     /// Runs a line of bash; `$ROLLBOOK` is the program.
-    func bash(_ line: String, environment more: [String: String] = [:]) async throws -> Answer {
-        try await Process(
+    func bash(_ line: String, environment more: [String: String] = [:], deadline: Duration? = nil) async throws -> Answer {
+        var process = Process(
             program: "/bin/bash",
             arguments: ["-c", line],
             environment: environment.merging(more) { $1 }.merging(["ROLLBOOK": lab.program]) { $1 },
             directory: folder.path
-        ).run()
+        )
+        process.deadline = deadline ?? process.deadline
+        return try await process.run()
     }
 
     /// Tries a runbook that is to be refused.

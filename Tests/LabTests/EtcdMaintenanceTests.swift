@@ -172,7 +172,7 @@ extension LabSuite {
             #expect(refused.code != 0 && refused.errors.contains("database space exceeded"), "\(refused)")
             let health = try await drill.controller.rollbook("health")
             #expect(health.code == 13 && health.output.contains("etcd raised the alarm NOSPACE on member"), "\(health)")
-            let plan = try await drill.controller.rollbook("plan", "etcd-maintenance", "--set", "keep=5")
+            let plan = try await drill.controller.rollbook("plan", "etcd-maintenance", "--set", "keep=5", "-v")
             #expect(plan.code == 0 && plan.output.contains("etcdctl alarm disarm"), "\(plan)")
             let answer = try await drill.process("etcd-maintenance", "keep=5").run()
             #expect(answer.code == 0, "\(answer)")

@@ -34,7 +34,7 @@ extension LabSuite {
             try await controller.run(creation(controller), code: 4, saying: "traces of a cluster")
             try await controller.run(["master-replace", "old=master2"], code: 4, saying: "is still a node")
             try await controller.run(
-                ["node-remove", "host=worker1", "--without=worker1"],
+                ["node-remove", "host=worker1", "dead=true"],
                 code: 4,
                 saying: "is still a node"
             )
@@ -113,10 +113,10 @@ extension LabSuite {
             let controller = try Controller()
             try await lab.apply("network.yaml")
             try await lab.run("reinstall", "master1")
-            try await controller.run(["node-join", lenient], code: 4, saying: "master-replace --set old=master1")
+            try await controller.run(["node-join", lenient], code: 4, saying: "master-replace --set host=master1")
             try await Clients.undisturbed(by: "master-replace") {
                 let took = try await ContinuousClock().measure {
-                    try await controller.run(["master-replace", "old=master1", lenient])
+                    try await controller.run(["master-replace", "host=master1", lenient])
                 }
                 Figure.note("master-replace", took)
             }

@@ -49,7 +49,7 @@ extension LabSuite {
         @Test("with changes pending ends with 15 under --check, and says what would be done")
         func check() async throws {
             let controller = try Controller()
-            let plan = try await controller.rollbook("plan", "nightly-backup", "--check")
+            let plan = try await controller.rollbook("plan", "nightly-backup", "--check", "-v")
             #expect(plan.code == 15, "\(plan)")
             for text in [
                 "master3  etcd.snapshot  snapshot of member master3", "lb2  files.collect  archive ", "backup.publish",

@@ -77,7 +77,7 @@ extension LabSuite {
             let state = "apt-mark showhold; cat /etc/modules-load.d/90-rollbook.conf"
             let outcome = await Result {
                 try await Self.fixable.doBreak()
-                let found = try await controller.process(["plan", "--check"] + scope).run()
+                let found = try await controller.process(["plan", "--check", "-v"] + scope).run()
                 #expect(found.code == 15, "\(found)")
                 for command in ["$ apt-mark hold kubelet", "$ modprobe overlay", "+ overlay"] {
                     #expect(found.output.contains(command), "\(found)")

@@ -36,6 +36,14 @@ extension LabSuite {
             return blocks
         }
 
+        private static func apiServers() async throws -> Set<String> {
+            var processes: Set<String> = []
+            for master in UpgradeDrill.masters {
+                processes.insert(master + (try await Lab.here.shell(master, "pgrep -x kube-apiserver")))
+            }
+            return processes
+        }
+
         @Test("every block of it does what it says")
         func tutorial() async throws {
             let blocks = try Self.blocks()
@@ -46,13 +54,14 @@ extension LabSuite {
             let live = "/proc/sys/net/ipv4/tcp_keepalive_time"
             var before: [String: String] = [:]
             for worker in workers { before[worker] = try await Lab.here.shell(worker, "rm -f \(file); cat \(live)") }
+            let servers = try await Self.apiServers()
             var last: Answer?
             for block in blocks {
                 switch block.language {
                 case "yaml":
                     try Data(block.text.utf8).write(to: URL(filePath: controller.folder.path + "/" + block.name))
                 case "sh":
-                    last = try await controller.bash("set -e\nrollbook() { \"$ROLLBOOK\" \"$@\"; }\n" + block.text)
+                    last = try await controller.bash("set -e\nrollbook() { \"$ROLLBOOK\" \"$@\"; }\n" + block.text, deadline: .seconds(900))
                     try #require(last?.code == 0, "\(block.text)\(last.map(String.init(describing:)) ?? "")")
                 default:
                     let said = (last?.output ?? "") + (last?.errors ?? "")
@@ -67,7 +76,8 @@ extension LabSuite {
                 #expect(found == "net.ipv4.tcp_keepalive_time = 600\n600\n")
                 try await Lab.here.shell(worker, "rm -f \(file); echo \"$1\" >\(live)", before[worker] ?? "7200")
             }
-            #expect(try await controller.runs().map(\.status) == ["done", "done", "done"])
+            #expect(try await Self.apiServers().isDisjoint(with: servers), "each API server was restarted")
+            #expect(try await controller.runs().map(\.status) == ["done", "done", "done", "done"])
         }
     }
 }

@@ -69,7 +69,7 @@ struct HostileTextTests {
             ])
         )
         for isVerbose in [false, true] {
-            let text = PlanView(plan: plan, id: "sha256:…", isVerbose: isVerbose).text
+            let text = PlanView(plan: plan, id: "sha256:…", detail: isVerbose ? .verbose : .usual).text
             #expect(Self.controls(in: text) == [])
         }
         #expect(Self.controls(in: JUnitReport(plan).text) == [])

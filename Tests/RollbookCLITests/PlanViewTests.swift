@@ -17,7 +17,7 @@ struct PlanViewTests {
     }
 
     private func text(of plan: Plan, isVerbose: Bool = true) throws -> String {
-        PlanView(plan: plan, id: "sha256:…", isVerbose: isVerbose).text
+        PlanView(plan: plan, id: "sha256:…", detail: isVerbose ? .verbose : .usual).text
     }
 
     private static func away(_ value: String) -> StepCall {

@@ -72,7 +72,7 @@ struct SharedCausesTests {
 
     @Test("a remedy for any host stays as it is where no host is named")
     func nowhere() {
-        let message = OperatorMessage(.refused, "no space", next: "replace it: --set member=HOST")
+        let message = OperatorMessage(.refused, "no space", next: "replace it: --set host=HOST")
         #expect(SharedCauses(cluster).merged([message, message]) == [message])
     }
 

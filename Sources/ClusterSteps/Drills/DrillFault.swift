@@ -5,10 +5,11 @@ import RunEngine
 ///
 /// The host arms its own way back before the fault, and another master does the measuring. So neither needs the controller, and a resumed
 /// step collects the result without causing the fault again.
-struct DrillFault: Step {
+struct DrillFault: ConsequentialStep {
     static let kind = "drill.fault"
     static let summary = "Take one part of the cluster away for a while, and measure what clients notice"
     static let stepClass = StepClass.idempotent
+    var notice: String? { "requests fail for as long as the failover takes: the faults are real" }
     var traits: StepTraits { StepTraits(Self.stepClass, isDisruptive: true) }
 
     @Parameter("what is taken away") var fault: Fault

@@ -31,11 +31,13 @@ struct DisarmEtcd: Step {
 
     private static func otherAlarm(_ health: EtcdHealth) -> OperatorMessage? {
         guard let other = health.alarms.first(where: { !$0.isOutOfSpace }) else { return nil }
+        let host = health.statuses.first { $0.status.memberID == other.member }?.host
         return OperatorMessage(
             .refused,
             "etcd also raised the alarm \(other), and only all of them can be taken away",
             state: "Nothing was changed",
-            next: "replace that member first: rollbook run etcd-member-replace --set reason=bad-disk --set member=HOST"
+            next: host.map { "replace that member first: rollbook run etcd-member-replace --set host=\($0) --set reason=bad-disk" }
+                ?? "find that member's host: rollbook facts --only etcd.status"
         )
     }
 

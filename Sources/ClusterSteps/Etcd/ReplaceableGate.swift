@@ -35,12 +35,12 @@ struct ReplaceableGate: Gate {
         do { found = try await facts.read(EtcdInstallation(paths: facts.cluster.paths), on: host.name) } catch {
             return closed(
                 "its host cannot be reached: \(error.message.event)",
-                next: "rollbook run etcd-member-remove --set member=\(member), and this again when the host is back"
+                next: "rollbook run etcd-member-remove --set host=\(member), and this again when the host is back"
             )
         }
         let view = try await EtcdSurvivors(facts, of: host)
         guard found.form != .none else {
-            let (what, next) = obstacleOfBareHost(host, view, in: facts.cluster)
+            let (what, next) = obstacleOfBareHost(host, in: facts.cluster)
             return closed(what, next: next)
         }
         if let obstacle = view.obstacle(toRemoving: host) { return .closed(obstacle) }
@@ -73,10 +73,9 @@ struct ReplaceableGate: Gate {
         )
     }
 
-    /// What a host that was recreated lacks, and who makes it; Docs/Etcd.md tells the whole way.
+    /// What a host that was recreated lacks, and who makes it.
     private func obstacleOfBareHost(
         _ host: Host,
-        _ view: EtcdSurvivors,
         in cluster: Cluster
     ) -> (what: String, next: String) {
         guard cluster.topology == .stacked else {
@@ -85,17 +84,9 @@ struct ReplaceableGate: Gate {
                 "set up etcd there as on the other hosts (unit, environment file, certificates) and leave it stopped; then this again"
             )
         }
-        if let entry = view.entry {
-            return (
-                "there is neither a manifest nor a unit of etcd on its host, so kubeadm has to join it; but kubeadm waits forever "
-                    + "while the old member \(entry.hexID) is on the list",
-                "rollbook run etcd-member-remove --set member=\(member), and then kubeadm join (Docs/Etcd.md, a reinstalled host)"
-            )
-        }
         return (
-            "there is neither a manifest nor a unit of etcd on its host; kubeadm makes them, and the member with them",
-            "kubeadm join \(cluster.vip ?? "VIP"):\(cluster.loadBalancerPort) --control-plane --apiserver-advertise-address "
-                + "\(host.clusterAddress) --node-name \(host.name) … (Docs/Etcd.md, a reinstalled host, for the rest of it)"
+            "there is neither a manifest nor a unit of etcd on its host; kubeadm makes them when the master joins again",
+            "rollbook run master-replace --set host=\(host.name)"
         )
     }
 }

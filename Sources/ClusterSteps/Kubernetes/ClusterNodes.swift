@@ -6,7 +6,7 @@ struct NodeEntry: Codable, Sendable, Hashable {
     let name: String
     let kubelet: String
     let isReady: Bool
-    /// Why it is ready or not, in Kubernetes' word.
+    /// Why it is ready or not, in Kubernetes' word; if it is not, with the message of that condition.
     let reason: String
     let isCordoned: Bool
     /// The run that cordoned it, by our own annotation; nil when nobody of ours did.
@@ -70,12 +70,12 @@ struct ClusterNodes: Fact {
         let components = (leases["kube-system"] ?? [:]).filter { Self.components.contains($0.key) }
         return Value(
             nodes: try rows.about("node", columns: 7).map { row in
-                let ready = row[2].split(separator: " ")
+                let ready = row[2].split(separator: " ", maxSplits: 2)
                 return NodeEntry(
                     name: row[0],
                     kubelet: row[1],
                     isReady: ready.first == "True",
-                    reason: ready.dropFirst().first.map(String.init) ?? "no condition",
+                    reason: ready.count > 1 ? ready.dropFirst().joined(separator: ": ") : "no condition",
                     isCordoned: row[3] == "cordoned",
                     cordonedBy: row[4].isEmpty ? nil : row[4],
                     taints: row[5].split(separator: " ").map(String.init),

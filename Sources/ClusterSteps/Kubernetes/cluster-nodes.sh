@@ -3,7 +3,10 @@
 
 list /api/v1/nodes 'metadata.annotations spec.taints status.nodeInfo status.conditions status.addresses' '
     function ended(at) {
-        if (at == "status.conditions" && seen[at ".type"] == "Ready") ready = seen[at ".status"] " " seen[at ".reason"]
+        if (at == "status.conditions" && seen[at ".type"] == "Ready") {
+            ready = seen[at ".status"] " " seen[at ".reason"]
+            if (seen[at ".status"] != "True") ready = ready " " substr(seen[at ".message"], 1, 300)
+        }
         if (at == "spec.taints") {
             value = seen[at ".value"]; taints = taints seen[at ".key"] (value == "" ? "" : "=" value) ":" seen[at ".effect"] " "
         }

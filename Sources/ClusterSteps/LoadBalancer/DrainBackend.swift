@@ -9,10 +9,11 @@ import RunEngine
 /// stays so afterwards; what a run did it notes on the load balancer, for HAProxy keeps no such note. What the cluster serves besides
 /// this master is noted, too: it is the measure for letting clients come back. Source: HAProxy's management guide, `set server` and
 /// `shutdown sessions server`.
-struct DrainBackend: Step {
+struct DrainBackend: ConsequentialStep {
     static let kind = "loadBalancer.drain-backend"
     static let summary = "Send a master's API clients elsewhere, on every load balancer"
     static let stepClass = StepClass.idempotent
+    var notice: String? { "API clients reconnect when their master leaves the load balancers" }
     static let reversal = Reversal.undoable
 
     var traits: StepTraits {
@@ -63,22 +64,18 @@ struct DrainBackend: Step {
             return .blockedUntil(kind: EnableBackend.kind, obstacle)
         }
         let older = todo.filter { $0.state.olderWorkers > 0 }.map(\.host.name.text)
-        let paths = todo.flatMap { member in member.own.map { "\(member.host.name): set server \($0.path) state drain" }
-        }
-        return .change([
-            PlannedChange(
-                "drain \(target.name) on \(Self.list(todo)) (\(todo.map { "\($0.others.count)" }.min() ?? "0") others in service), "
-                    + "end its sessions after \(settle.brief)"
-                    + (left ? "; what is out of service already stays so" : "")
-                    + (older.isEmpty
-                        ? "" : "; connections from before a reload of \(older.joined(separator: ", ")) cannot be ended")
-                    + (found.passed.isEmpty ? "" : "; \(found.cutOff)"),
-                commands: paths
-                    + todo.flatMap { member in
-                        member.own.map { "\(member.host.name): shutdown sessions server \($0.path)" }
-                    }
-            )
-        ])
+        let own = todo.flatMap { member in member.own.map { (balancer: member.host.name, path: $0.path) } }
+        let drain = PlannedChange(
+            "drain \(target.name) on \(Self.list(todo)) (\(todo.map(\.others.count).min() ?? 0) others in service), "
+                + "end its sessions after \(settle.brief)",
+            commands: own.map { "\($0.balancer): set server \($0.path) state drain" }
+                + own.map { "\($0.balancer): shutdown sessions server \($0.path)" }
+        )
+        var remarks: [String] = []
+        if left { remarks.append("what is out of service already stays so") }
+        if !older.isEmpty { remarks.append("connections from before a reload of \(older.listed) cannot be ended") }
+        if !found.passed.isEmpty { remarks.append(found.cutOff) }
+        return .change([drain] + remarks.map { PlannedChange($0) })
     }
 
     private static func list(_ members: [Balancers.Member]) -> String {

@@ -37,14 +37,14 @@ struct DrainIngress: Step {
             return found.unseen.isEmpty ? .noop("no load balancer sends it ingress traffic") : .warning(doubt)
         }
         let leaving = listed.filter(\.hasSubstitute)
-        var words: [String] = []
-        if !leaving.isEmpty {
-            words.append("take it out of \(Self.backends(leaving)), and give its connections \(settle.brief)")
-        }
-        if let remark = Self.remark(onStaying: listed) { words.append(remark) }
-        if !found.unseen.isEmpty { words.append(doubt) }
-        let commands = leaving.map { "\($0.balancer.name): set server \($0.server.path) state drain" }
-        return .change([PlannedChange(words.joined(separator: "; "), commands: commands)])
+        let drain = PlannedChange(
+            leaving.isEmpty
+                ? "take it out where another server is in service by then"
+                : "take it out of \(Self.backends(leaving)), and give its connections \(settle.brief)",
+            commands: leaving.map { "\($0.balancer.name): set server \($0.server.path) state drain" }
+        )
+        let remarks = [Self.remark(onStaying: listed), found.unseen.isEmpty ? nil : doubt]
+        return .change([drain] + remarks.compactMap { $0.map { PlannedChange($0) } })
     }
 
     func perform(_ context: StepContext) async throws -> Output {

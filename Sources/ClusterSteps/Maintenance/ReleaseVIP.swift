@@ -2,10 +2,11 @@ import ClusterModel
 import RunEngine
 
 /// `loadBalancer.release-vip`: stops keepalived, which tells the standby to take over at once.
-struct ReleaseVIP: RepeatableStep {
+struct ReleaseVIP: RepeatableStep, ConsequentialStep {
     static let kind = "loadBalancer.release-vip"
     static let summary = "Hand the VIP to another load balancer, by stopping keepalived"
     static let stepClass = StepClass.idempotent
+    var notice: String? { "connections through the VIP are reset when it moves" }
     static let reversal = Reversal.undoable
     var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, purpose: .preparation) }
     var subjects: [StepSubject] { [Self.subject] }

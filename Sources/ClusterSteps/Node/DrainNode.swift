@@ -6,10 +6,15 @@ import RunEngine
 /// Done by short calls of `kubectl drain` on another master, so that a controller that dies leaves nothing running for long; each
 /// call may be repeated. At the deadline the pods that are left are named, with the budgets that hold them, and the node stays
 /// cordoned. DaemonSets' pods stay always; evictions always respect budgets.
-struct DrainNode: Step {
+struct DrainNode: ConsequentialStep {
     static let kind = "node.drain"
     static let summary = "Cordon a node and evict its pods within their disruption budgets"
     static let stepClass = StepClass.idempotent
+    var notice: String? { "pods are evicted, within their disruption budgets" }
+    var losses: [String] {
+        (deleteLocalData ? ["the data in emptyDir volumes of evicted pods"] : [])
+            + (allowUnmanaged ? ["evicted pods that have no controller to recreate them"] : [])
+    }
     static let reversal = Reversal.undoable
     var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, purpose: .preparation) }
 
@@ -52,18 +57,14 @@ struct DrainNode: Step {
         ) {
             return .blocked(obstacle)
         }
-        let cordon =
+        let cordon: [String] =
             switch (node.isCordoned, node.cordonedBy) {
-            case (false, _): ""
-            case (true, nil): "\(node.name) was cordoned by an operator, and stays cordoned; "
-            case (true, let run?): "\(node.name) is cordoned by run \(run); "
+            case (false, _): []
+            case (true, nil): ["\(node.name) was cordoned by an operator, and stays cordoned"]
+            case (true, let run?): ["\(node.name) is cordoned by run \(run)"]
             }
-        return .change([
-            PlannedChange(
-                cordon + outlook.summary,
-                commands: ["kubectl drain \(node.name) " + flags.joined(separator: " ")]
-            )
-        ])
+        let drain = PlannedChange(outlook.summary, commands: ["kubectl drain \(node.name) " + flags.joined(separator: " ")])
+        return .change([drain] + (cordon + outlook.remarks).map { PlannedChange($0) })
     }
 
     private var flags: [String] {

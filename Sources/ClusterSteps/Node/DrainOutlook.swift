@@ -93,11 +93,15 @@ struct DrainOutlook: Sendable {
     /// What the plan says, in one line.
     var summary: String {
         guard !evicted.isEmpty else { return "no pod has to leave" }
-        var text = "evict \(evicted.count == 1 ? "1 pod" : "\(evicted.count) pods"): \(Self.list(evicted))"
-        if !unmanaged.isEmpty { text += "; not recreated: \(Self.list(unmanaged))" }
-        if !local.isEmpty { text += "; local data is lost of: \(Self.list(local))" }
-        for (budget, _) in held { text += "; waits for the budget \(budget.words)" }
-        return text
+        return "evict \(evicted.count == 1 ? "1 pod" : "\(evicted.count) pods"): \(Self.list(evicted))"
+    }
+
+    /// What is lost by the drain, or holds it up.
+    var remarks: [String] {
+        var remarks: [String] = []
+        if !unmanaged.isEmpty { remarks.append("not recreated: \(Self.list(unmanaged))") }
+        if !local.isEmpty { remarks.append("local data is lost of: \(Self.list(local))") }
+        return remarks + held.map { budget, _ in "waits for the budget \(budget.words)" }
     }
 
     /// `a/b, c/d and 3 more`: ten at most.

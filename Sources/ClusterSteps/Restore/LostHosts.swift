@@ -38,7 +38,7 @@ struct LostHosts {
         return lines
             + hosts.map {
                 "  \($0.name) comes back when it is switched on, alone, with: rollbook run etcd-member-replace "
-                    + "--set member=\($0.name) --set reason=dead"
+                    + "--set host=\($0.name) --set reason=dead"
             }
     }
 
@@ -46,7 +46,6 @@ struct LostHosts {
     func command(_ backup: String, losing more: Host? = nil) -> String {
         let all = (hosts + (more.map { [$0] } ?? [])).map(\.name.text)
         return "rollbook run etcd-restore --set backup=\(backup) --set confirm=\(target.cluster.id)"
-            + all.map { " --without \($0)" }.joined()
             + (all.isEmpty ? "" : " --set poweredOff=\(all.joined(separator: ","))")
     }
 
@@ -79,9 +78,9 @@ struct LostHosts {
             throw OperatorMessage(
                 .usage,
                 at: "poweredOff=\(name)",
-                "no master or etcd host of that name was left out",
+                "it is not a master or an etcd host",
                 state: "Nothing was changed",
-                next: "--without \(name), if it is gone for good"
+                next: "take it out of poweredOff, and use --without \(name)"
             )
         }
         if let host = hosts.first(where: { !said.contains($0.name.text) }) {
@@ -108,7 +107,7 @@ struct LostHosts {
                         ? "it is not powered off: \(survivor.name) gets an answer from \(host.clusterAddress)"
                         : "\(survivor.name) cannot tell whether it is powered off: \(answer.errorOutput.lastLine)",
                     state: "Nothing was changed",
-                    next: "switch it off, or restore with it: leave out --without \(host.name)"
+                    next: "switch it off, or restore with it: do not leave \(host.name) out"
                 )
             }
         }

@@ -14,7 +14,7 @@ struct OpenRestore: Step {
     @Parameter("the backup's id") var backup: String
     @Parameter("the cluster's id, to confirm the restore") var confirm: String?
     @Parameter("age identity file on the controller, for an encrypted backup") var identity: String?
-    @Parameter("hosts left out (--without) that are known to be off, separated by commas") var poweredOff: String?
+    @Parameter("hosts left out that are known to be off, separated by commas") var poweredOff: String?
 
     /// An input that was not given is an empty text.
     private var key: String? { identity.flatMap { $0.isEmpty ? nil : $0 } }
@@ -83,7 +83,7 @@ struct OpenRestore: Step {
             if let newest = health.newestWithoutQuorum, newest.status.revision > best.facts.revision {
                 lines.append(
                     "  \(newest.host) still has its data, at revision \(newest.status.revision): to restore that, save it first "
-                        + "(rollbook run etcd-save-member --set member=\(newest.host)), then restore the backup it makes"
+                        + "(rollbook run etcd-save-member --set host=\(newest.host)), then restore the backup it makes"
                 )
             }
             if Quorum.holds(healthy: health.healthy.count, of: health.voters) {

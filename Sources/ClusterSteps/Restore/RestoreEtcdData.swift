@@ -5,10 +5,11 @@ import RunEngine
 ///
 /// Only renames within a file system, so that it is soon done. It is started only when all members have theirs: one alone would wait
 /// for the others, or come up beside their old cluster.
-struct RestoreEtcdData: Step {
+struct RestoreEtcdData: ConsequentialStep {
     static let kind = "etcd.restore-data"
     static let summary = "Put a member's prepared data into its place"
     static let stepClass = StepClass.guarded
+    var losses: [String] { ["everything that was written to etcd after the backup"] }
     static let reversal = Reversal.undoable
 
     typealias Output = PrepareEtcdData.Output

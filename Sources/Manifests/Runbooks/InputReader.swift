@@ -26,6 +26,25 @@ struct InputReader {
             )
             marks.append((entry.key, entry.keyMark))
         }
+        for (input, (_, mark)) in zip(inputs, marks) { checkNames(in: input, at: mark, top.log) }
+    }
+
+    private func checkNames(in input: RunbookInput, at mark: Mark, _ log: ProblemLog) {
+        if let former = input.formerName {
+            let isTaken = inputs.contains { $0.name == former || ($0.formerName == former && $0.name != input.name) }
+            if isTaken || !isInputName(former) {
+                log.error("'inputs.\(input.name).formerly' must be an input name that no other input has", at: mark)
+            }
+        }
+        guard let source = input.leavesOut else { return }
+        let namesHosts = inputs.contains { $0.name == source && [.string, .strings].contains($0.type) }
+        if !namesHosts || (source != input.name && input.type != .boolean) {
+            log.error(
+                "'inputs.\(input.name).leavesOut' must name the input that has the hosts",
+                at: mark,
+                suggestion: "a string names itself; a boolean names a string"
+            )
+        }
     }
 
     private func read(_ section: Section, name: String) -> RunbookInput? {
@@ -48,6 +67,8 @@ struct InputReader {
         }
         let type = word.flatMap { parameterType($0.value, choices: choices.map(\.value)) }
         let written = section.node("default")
+        let formerName = section.string("formerly")?.value
+        let leavesOut = section.string("leavesOut")?.value
         section.finish()
         if let required, required.value, written != nil {
             log.error(
@@ -61,13 +82,16 @@ struct InputReader {
             TypedValue.read($0, section.name("default"), type: type, log: log)?.inputText
         }
         if let written { refuseReference(in: defaultText, section.name("default"), at: written.mark, log: log) }
-        return RunbookInput(
+        var input = RunbookInput(
             name: name,
             type: type,
             isRequired: required?.value ?? false,
             defaultValue: defaultText,
             summary: summary
         )
+        input.formerName = formerName
+        input.leavesOut = leavesOut
+        return input
     }
 
     private func parameterType(_ word: String, choices: [String]) -> ParameterType? {

@@ -47,7 +47,8 @@ package enum RunbookLoader {
             top.log.error("the runbook has no stages", at: top.keyMark("stages"))
         }
         if !stages.contains(where: { $0.stage.include != nil }) {
-            for (name, mark) in inputs.marks where !references.used.contains(name) {
+            let used = references.used.union(inputs.inputs.filter { $0.leavesOut != nil }.map(\.name))
+            for (name, mark) in inputs.marks where !used.contains(name) {
                 top.log.error(
                     "input '\(name)' is never used",
                     at: mark,

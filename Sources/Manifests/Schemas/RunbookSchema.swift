@@ -24,6 +24,8 @@ enum RunbookSchema {
         SchemaField("default", .raw([:]), "The value if it is not set."),
         SchemaField("choices", .list(.text), "The values of a choice."),
         SchemaField("summary", .text, "One sentence for runbooks show."),
+        SchemaField("formerly", .text, "An earlier name that --set still accepts."),
+        SchemaField("leavesOut", .text, "The input whose hosts are left out, as by --without, when this one is set."),
     ]
 
     static func stage(catalogue: any KindCatalogue) -> [SchemaField] {

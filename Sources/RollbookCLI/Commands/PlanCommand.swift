@@ -44,9 +44,8 @@ struct PlanCommand: AsyncParsableCommand {
         if cluster.state.format == .json {
             try Terminal.machineAnswer(String(decoding: text, as: UTF8.self))
         } else {
-            let (isVerbose, isQuiet) = (cluster.state.verbose, cluster.state.quiet)
-            let text = PlanView(plan: plan, id: id, isVerbose: isVerbose, showsCommands: isVerbose || !isQuiet).text
-            Terminal.answer(text)
+            let earlier = session.usualDuration(of: plan)
+            Terminal.answer(PlanView(plan: plan, id: id, detail: view.planDetail, earlier: earlier).text)
             if let out { Terminal.answer("Stored as \(out). Execute exactly this with: rollbook apply \(out)") }
         }
         RunView.showObstacles(of: plan)

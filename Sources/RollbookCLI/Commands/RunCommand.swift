@@ -67,7 +67,7 @@ struct RunFlow: Sendable {
 
     func execute(_ plan: Plan, run: RunID, since began: Duration, _ report: Notifier) async throws -> RunOutcome {
         let id = ContentHash(of: try plan.bytes()).text
-        try view.show(plan, id: id)
+        try view.show(plan, id: id, earlier: session.usualDuration(of: plan))
         guard plan.obstacles.isEmpty else {
             RunView.showObstacles(of: plan)
             let causes = SharedCauses(plan.cluster).merged(plan.obstacles)

@@ -32,6 +32,9 @@ struct RunSession: Sendable {
 
     func newRunID() -> RunID { RunID(moment: surroundings.time.now, random: UInt32.random(in: .min ... .max)) }
 
+    /// How long earlier runs of the plan's runbook took on this cluster; nil when none was done.
+    func usualDuration(of plan: Plan) -> Duration? { RunFinder(state).pace(for: plan, before: newRunID())?.total }
+
     /// Takes the cluster's lock, or throws `locked` naming the holder.
     func lock(for run: RunID, runbook: String) throws -> RunLock {
         try state.takeLock(of: context.cluster.id, for: run, runbook: runbook, surroundings)

@@ -28,8 +28,10 @@ struct RunView: Sendable {
         isInColour = !ProgressMode.refusesColour(surroundings.environment)
     }
 
+    var planDetail: PlanView.Detail { isVerbose ? .verbose : isQuiet ? .quiet : .usual }
+
     /// Shows the plan before it is confirmed.
-    func show(_ plan: Plan, id: String) throws {
+    func show(_ plan: Plan, id: String, earlier: @autoclosure () -> Duration?) throws {
         if format == .json {
             try JSONAnswer.print(
                 .object([
@@ -38,7 +40,7 @@ struct RunView: Sendable {
                 ])
             )
         } else if !isQuiet {
-            Terminal.error(PlanView(plan: plan, id: id, isVerbose: isVerbose).text + "\n")
+            Terminal.error(PlanView(plan: plan, id: id, detail: planDetail, earlier: earlier()).text + "\n")
             progress.follow(plan)
         }
     }

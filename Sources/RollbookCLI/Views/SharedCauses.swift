@@ -56,11 +56,14 @@ struct SharedCauses {
             let alike = [group, unnamed].first { Set($0.map { $0[keyPath: part] }).count == 1 }
             return (alike?[0] ?? cause)[keyPath: part]
         }
+        // The mark is for comparing. Where it would be seen, the first host stands as the example.
+        func isGeneral(_ text: String) -> Bool { text.contains("HOST") && !group[0].description.contains("HOST") }
+        let event = common(\.event).replacing(#/ \(HOST(:\d+)?\)/#, with: "")
         return OperatorMessage(
             cause.code,
             at: place.isEmpty ? nil : place,
-            common(\.event).replacing(#/ \(HOST(:\d+)?\)/#, with: ""),
-            state: common(\.state),
+            isGeneral(event) ? "as on \(names.first ?? ""): \(group[0].event)" : event,
+            state: common(\.state).map { isGeneral($0) ? group[0].state ?? $0 : $0 },
             next: common(\.next).map { remedy($0, for: names, as: group[0].next ?? "") }
         )
     }
@@ -81,8 +84,13 @@ struct SharedCauses {
     }
 
     private func withoutNames(_ message: OperatorMessage) -> OperatorMessage {
-        let names = host(of: message)?.ownNames ?? []
-        return message.mapping { text in names.reduce(text) { $0.replacingWord($1, with: "HOST") } }
+        let name = host(of: message)?.name
+        return message.mapping { text in name.map { withoutNames(of: $0, in: text) } ?? text }
+    }
+
+    /// A text with a mark in place of a host's names and addresses, to compare it with what is said of another host.
+    func withoutNames(of host: HostName, in text: String) -> String {
+        (hosts[host.text]?.ownNames ?? []).reduce(text) { $0.replacingWord($1, with: "HOST") }
     }
 
     private func host(of message: OperatorMessage) -> Host? {
@@ -126,7 +134,7 @@ extension String {
 
 extension Array where Element: Hashable {
     /// Each element once, in order.
-    fileprivate var uniqued: [Element] {
+    var uniqued: [Element] {
         var seen: Set<Element> = []
         return filter { seen.insert($0).inserted }
     }

@@ -3,25 +3,32 @@ import ClusterModel
 /// The values of a runbook's inputs in one plan, and the only substitutions there are: `${inputs.x}` and `${host.x}`.
 struct InputValues: Sendable {
     /// Given and default values by name.
-    let values: [String: String]
+    private var values: [String: String] = [:]
+    /// The same under the names that were given, so that a script finds in the plan what it has set.
+    private(set) var asGiven: [String: String] = [:]
+    /// The hosts that inputs leave out, each with the input that says so.
+    private(set) var leftOut: [(host: String, input: String)] = []
 
+    /// `includedNames` are the former names of inputs of included runbooks, by their present names.
+    ///
     /// - Throws: `OperatorMessage` with code `usage` for an unknown, missing or ill-typed input.
-    init(declared: [RunbookInput], given: [String: String]) throws(OperatorMessage) {
+    init(declared: [RunbookInput], given: [String: String], includedNames: [String: String] = [:]) throws(OperatorMessage) {
         let names = declared.map(\.name)
-        for name in given.keys.sorted() where !names.contains(name) {
+        for name in given.keys.sorted() where !names.contains(name) && !declared.contains(where: { $0.formerName == name }) {
             let hint = nearest(to: name, among: names).map { "; did you mean '\($0)'?" } ?? ""
             let known = names.isEmpty ? "it has none" : "it has \(names.joined(separator: ", "))"
             throw OperatorMessage(.usage, at: "--set \(name)", "the runbook has no such input (\(known))\(hint)")
         }
-        var values: [String: String] = [:]
         for input in declared {
-            if let value = given[input.name] ?? input.defaultValue {
+            let name = try Self.givenName(of: input, in: given)
+            if let value = given[name] ?? input.defaultValue {
                 guard input.type.accepts(value) else {
                     let place =
-                        given[input.name] == nil ? "the runbook's default of \(input.name)" : "--set \(input.name)"
+                        given[name] == nil ? "the runbook's default of \(name)" : "--set \(name)"
                     throw OperatorMessage(.usage, at: place, "'\(value)' is not \(input.type.expectation)")
                 }
                 values[input.name] = input.type.canonical(value)
+                asGiven[name] = values[input.name]
             } else if input.isRequired {
                 throw OperatorMessage(
                     .usage,
@@ -31,7 +38,20 @@ struct InputValues: Sendable {
                 )
             }
         }
-        self.values = values
+        for (present, former) in includedNames where values[present] == nil { values[present] = values[former] }
+        for input in declared {
+            guard let source = input.leavesOut, input.type != .boolean || values[input.name] == "true" else { continue }
+            let hosts = (values[source] ?? "").split { $0 == "," || $0.isWhitespace }
+            leftOut += hosts.map { (String($0), source) }
+        }
+    }
+
+    private static func givenName(of input: RunbookInput, in given: [String: String]) throws(OperatorMessage) -> String {
+        guard let former = input.formerName, given[former] != nil else { return input.name }
+        guard given[input.name] == nil else {
+            throw OperatorMessage(.usage, at: "--set \(former)", "it is another name for \(input.name)", next: "set only \(input.name)")
+        }
+        return former
     }
 
     /// The parameters of a call with every reference replaced by its value.

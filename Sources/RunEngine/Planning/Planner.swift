@@ -66,13 +66,14 @@ package struct Planner: Sendable {
     /// - Throws: `OperatorMessage` with code `invalidInput` or `usage` when runbook, inputs and inventory do not fit;
     ///   what hosts say or fail to say never throws but becomes part of the plan.
     package func plan(_ request: Request) async throws -> Plan {
-        let inputs = try InputValues(declared: request.runbook.inputs, given: request.inputs)
         let whole = try WholeRunbook(request.runbook, including: includes)
+        let inputs = try InputValues(declared: request.runbook.inputs, given: request.inputs, includedNames: whole.formerNames)
+        let without = try request.without + hostsLeftOut(by: inputs)
         var drafts = try draft(
             whole.stages,
             inputs: inputs,
             limit: request.limit,
-            without: request.without,
+            without: without,
             skipped: request.skipped
         )
         let identities = drafts.flatMap(\.hosts).map { FactRequest(HostIdentity(), on: $0.name) }
@@ -85,7 +86,7 @@ package struct Planner: Sendable {
         }
 
         let occasion = GateOccasion(
-            without: request.without,
+            without: without,
             planned: Set(drafts.flatMap(\.hosts).map(\.name))
         )
         var stages: [PlannedStage] = []
@@ -123,20 +124,23 @@ package struct Planner: Sendable {
             createdAt: request.moment,
             runbook: request.runbook.name,
             report: "none",
-            inputs: inputs.values,
+            inputs: inputs.asGiven,
             bindings: request.bindings.adding(whole.digests),
             cluster: cluster,
             hosts: touched,
-            without: without(request),
+            without: without.isEmpty ? nil : cluster.hosts.map(\.name).filter(without.contains),
             skipped: request.skipped.isEmpty ? nil : request.skipped.sorted(),
             stages: stages,
             steps: steps
         )
     }
 
-    private func without(_ request: Request) -> [HostName]? {
-        let left = cluster.hosts.map(\.name).filter(request.without.contains)
-        return left.isEmpty ? nil : left
+    private func hostsLeftOut(by inputs: InputValues) throws -> [HostName] {
+        try inputs.leftOut.map { name, input in
+            if let host = cluster.hosts.first(where: { $0.isCalled(name) }) { return host.name }
+            let hint = nearest(to: name, among: cluster.hosts.map(\.name.text)).map { "; did you mean '\($0)'?" } ?? ""
+            throw OperatorMessage(.usage, at: "--set \(input)", "the inventory has no host \(name)\(hint)")
+        }
     }
 
     private func hosts(of drafts: [StageDraft]) async throws -> [PlannedHost] {

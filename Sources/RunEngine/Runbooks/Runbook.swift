@@ -33,6 +33,10 @@ package struct RunbookInput: Sendable, Hashable {
     package let isRequired: Bool
     package let defaultValue: String?
     package let summary: String?
+    /// The name that command lines and including runbooks may still use.
+    package var formerName: String?
+    /// The input that names hosts to leave out, as `--without` does, once this one is true or not empty; it may be this one.
+    package var leavesOut: String?
 
     package init(
         name: String,

@@ -1,0 +1,50 @@
+package import RunEngine
+
+/// A step that people outside the run notice, or that loses something; a plan says so before its stages.
+protocol ConsequentialStep: Step {
+    /// What clients or workloads notice of it.
+    var notice: String? { get }
+    /// What is gone afterwards, with these parameters.
+    var losses: [String] { get }
+}
+
+extension ConsequentialStep {
+    var notice: String? { nil }
+    var losses: [String] { [] }
+}
+
+/// What the reader of a plan should know of a step, besides its decision.
+package struct StepOutline: Sendable {
+    /// The part that a step has in taking a host out of service.
+    package enum Part: Sendable { case leaving, comingBack }
+
+    /// Nil for a step that is done for its own sake.
+    ///
+    /// The first change of a step that has a part is the same routine everywhere; further ones tell what is special about its host.
+    package let part: Part?
+    package let changesHost: Bool
+    package let notice: String?
+    package let losses: [String]
+    /// Whether the unchanged lines of its differences are only a list of paths.
+    package let listsPaths: Bool
+
+    package init(_ planned: PlannedStep) {
+        let step = try? StepRegistry.shipped.step(planned.kind, planned.parameters)
+        let consequential = step as? any ConsequentialStep
+        part = step?.traits.purpose == nil ? nil : Self.parts[planned.kind]
+        changesHost = step?.traits.changesHost ?? true
+        notice = consequential?.notice
+        losses = consequential?.losses ?? []
+        listsPaths = step is CollectFiles
+    }
+
+    private static let parts: [String: Part] = {
+        let rules = TakeOutRules.shipped
+        var parts = [rules.measure.kind: Part.leaving]
+        for duty in rules.duties {
+            for call in duty.checks + duty.leave { parts[call.kind] = .leaving }
+            for call in duty.comeBack { parts[call.kind] = .comingBack }
+        }
+        return parts
+    }()
+}

@@ -43,7 +43,9 @@ struct FolderRules {
         #expect(steps.count > 60)
         for file in steps {
             let store =
-                ["ClusterSteps/Backup/", "ClusterSteps/Restore/"].contains(where: file.path.hasPrefix)
+                ["ClusterSteps/Backup/", "ClusterSteps/Restore/", "ClusterSteps/Encryption/ProveEncryption"].contains(
+                    where: file.path.hasPrefix
+                )
                 ? ["BackupStore", "EtcdSnapshot"] : []
             #expect(
                 Set(file.imports).subtracting(ImportRules.always).subtracting(store + ["ClusterModel", "RunEngine"])

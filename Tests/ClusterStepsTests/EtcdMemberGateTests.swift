@@ -136,12 +136,17 @@ struct EtcdMemberGateTests {
         }
     }
 
-    @Test("a reinstalled master is sent to master-replace, whether its old member is listed or not", arguments: [true, false])
+    @Test(
+        "a reinstalled master is sent to master-replace, whether its old member is listed or not",
+        arguments: [true, false]
+    )
     func reinstalled(isListed: Bool) async throws {
         for reason in ["new-host", "dead", "bad-disk"] {
             let closed = try await replaceable(reason, bare("master2", isListed: isListed)).closed
             #expect(closed?.code == .refused && closed?.state == "Nothing was changed")
-            #expect(closed?.event.hasPrefix("there is neither a manifest nor a unit of etcd on its host; kubeadm") == true)
+            #expect(
+                closed?.event.hasPrefix("there is neither a manifest nor a unit of etcd on its host; kubeadm") == true
+            )
             #expect(closed?.next == "rollbook run master-replace --set host=master2")
         }
     }

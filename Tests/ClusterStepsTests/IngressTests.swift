@@ -17,13 +17,17 @@ struct IngressTests {
         trial.hosts["lb1"].responder = { [proxy] in proxy.answer($1, $2) }
     }
 
-    private func plan(on hosts: String = "workers", pace: RunbookStage.Pace = .serial([.count(1)])) async throws -> Plan {
+    private func plan(on hosts: String = "workers", pace: RunbookStage.Pace = .serial([.count(1)])) async throws -> Plan
+    {
         let place = SourceLocation(file: "r.yaml", line: 1, column: 1)
         let calls = [DrainIngress.kind, EnableIngress.kind].map { StepCall(kind: $0, location: place) }
         return try await trial.plan(.toy([.toy(on: hosts, pace: pace, calls)]))
     }
 
-    private func run(_ plan: Plan, events: @escaping @Sendable (RunEvent) -> Void = { _ in }) async throws -> Executor.Ending {
+    private func run(
+        _ plan: Plan,
+        events: @escaping @Sendable (RunEvent) -> Void = { _ in }
+    ) async throws -> Executor.Ending {
         try await trial.execute(plan, on: try trial.foldJournal(for: plan), events: events)
     }
 
@@ -52,7 +56,10 @@ struct IngressTests {
 
     @Test("an ingress that does not come back holds the run before the next node leaves")
     func doesNotComeBack() async throws {
-        let ending = try await run(try await plan(), events: afterDrain { [proxy] in proxy.change("worker1") { $0.isHealthy = false } })
+        let ending = try await run(
+            try await plan(),
+            events: afterDrain { [proxy] in proxy.change("worker1") { $0.isHealthy = false } }
+        )
         #expect(ending.exitCode == .deadline && ending.problems.first?.event.contains("worker1 is DOWN") == true)
         #expect(!proxy.now.told.contains("drain api/worker2"))
     }

@@ -42,7 +42,8 @@ struct ReferenceTests {
         for check in StepCatalogue.checks { text += section(check.signature, check.stepClass.rawValue) }
         text += "\n## Gates\n"
         for gate in StepCatalogue.gates.sorted(by: { $0.kind < $1.kind }) { text += section(gate.signature, "gate") }
-        text += "\n## Duties\n\nWhat `takeOut` of a stage can name: [runbook files](../Runbooks/README.md#taking-hosts-out-of-service).\n"
+        text +=
+            "\n## Duties\n\nWhat `takeOut` of a stage can name: [runbook files](../Runbooks/README.md#taking-hosts-out-of-service).\n"
         for duty in TakeOutRules.shipped.duties { text += section(duty.signature(registry.stepSignatures), "duty") }
         let difference = try GoldenFile(root.appending(path: "Docs/Parameters.md")).difference(from: Array(text.utf8))
         #expect(difference == nil)

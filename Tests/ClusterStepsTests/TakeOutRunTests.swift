@@ -36,7 +36,9 @@ struct TakeOutRunTests {
         let world = try Self.world()
         defer { world.close() }
         world.etcd.change { $0.sites[1].isRunning = false }
-        let obstacles = try await plan("on: \(leaving), takeOut: [etcd], \(Self.step)", in: world).obstacles.map(\.event)
+        let obstacles = try await plan("on: \(leaving), takeOut: [etcd], \(Self.step)", in: world).obstacles.map(
+            \.event
+        )
         let refusal = "without master1, 1 of 3 etcd members are known to be healthy, and quorum needs 2 (master2"
         #expect(leaving == "master2" ? obstacles.isEmpty : obstacles.contains { $0.hasPrefix(refusal) }, "\(obstacles)")
     }
@@ -47,7 +49,9 @@ struct TakeOutRunTests {
         var shifts = 1
         var report: AvailabilityCount?
         for case .stepOutcome(let outcome) in whole.events {
-            if outcome.step.text.hasSuffix(ReportAvailability.kind) { report = try outcome.output.decode(AvailabilityCount.self) }
+            if outcome.step.text.hasSuffix(ReportAvailability.kind) {
+                report = try outcome.output.decode(AvailabilityCount.self)
+            }
             guard outcome.step.text.hasSuffix(MeasureAvailability.kind) else { continue }
             let output = try outcome.output.decode(MeasureAvailability.Output.self)
             #expect(!outcome.step.text.contains(try #require(output.observer).text))
@@ -56,16 +60,21 @@ struct TakeOutRunTests {
         #expect(shifts > 1 && report?.reads.sent == 2900 * shifts && report?.writes.failed == shifts)
     }
 
-    @Test("a former name of an input sets it, also from a runbook that includes this one, and the plan has the name given")
+    @Test(
+        "a former name of an input sets it, also from a runbook that includes this one, and the plan has the name given"
+    )
     func formerName() async throws {
         let world = try Self.world()
         defer { world.close() }
         let shipped = try #require(ShippedRunbookCase.library["etcd-save-member"])
-        let text = "format: 1\nrunbook: own\nsummary: s\ninputs: { member: { type: string } }\nstages: [{ name: S, include: etcd-save-member }]\n"
+        let text =
+            "format: 1\nrunbook: own\nsummary: s\ninputs: { member: { type: string } }\nstages: [{ name: S, include: etcd-save-member }]\n"
         let including = try RunbookLoader.load(Array(text.utf8), path: "own.yaml", catalogue: StepRegistry.shipped)
         for (runbook, name) in [(shipped, "host"), (shipped, "member"), (including, "member")] {
             let plan = try await world.trial.plan(runbook, inputs: [name: "master2"], views: ShippedWorld.views)
-            #expect(plan.inputs == [name: "master2"] && plan.stages[1].batches.flatMap(\.self).map(\.text) == ["master2"])
+            #expect(
+                plan.inputs == [name: "master2"] && plan.stages[1].batches.flatMap(\.self).map(\.text) == ["master2"]
+            )
         }
         let both = await #expect(throws: OperatorMessage.self) {
             try await world.trial.plan(shipped, inputs: ["host": "master1", "member": "master2"])

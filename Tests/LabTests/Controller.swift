@@ -53,7 +53,11 @@ final class Controller: Sendable {
     }
 
     /// Runs a line of bash; `$ROLLBOOK` is the program.
-    func bash(_ line: String, environment more: [String: String] = [:], deadline: Duration? = nil) async throws -> Answer {
+    func bash(
+        _ line: String,
+        environment more: [String: String] = [:],
+        deadline: Duration? = nil
+    ) async throws -> Answer {
         var process = Process(
             program: "/bin/bash",
             arguments: ["-c", line],

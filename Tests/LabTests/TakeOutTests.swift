@@ -36,7 +36,9 @@ extension LabSuite {
             try await lab.heal()
             let hosts = ["worker1", "worker2", "master1"] + balancers
             try await lab.play("ingress.sh", on: hosts, "on")
-            let outcome = await Result { (try await restartIngress("takeOut: [pods]"), try await restartIngress("serial: 1")) }
+            let outcome = await Result {
+                (try await restartIngress("takeOut: [pods]"), try await restartIngress("serial: 1"))
+            }
             var notes = ""
             for balancer in balancers { notes += try await lab.shell(balancer, "ls /var/lib/rollbook-host/held") }
             try await lab.play("ingress.sh", on: hosts.reversed(), "off")
@@ -61,19 +63,23 @@ extension LabSuite {
             )
             try await controller.run(["own.yaml"], saying: "rollbook show lists the failed requests")
             let shown = try await controller.rollbook("show")
-            let line = /clients   20\d\d-\S+ during 2\.lb\d\.shell\.run[^:]*: \d+ writes? failed in [0-9.]+ s: no answer, curl: \(7\)/
+            let line =
+                /clients   20\d\d-\S+ during 2\.lb\d\.shell\.run[^:]*: \d+ writes? failed in [0-9.]+ s: no answer, curl: \(7\)/
             #expect(shown.output.contains(line), "\(shown)")
             let left = try await lab.shell("master1", "systemctl list-units --no-legend 'rollbook-availability-*'")
             #expect(left.isEmpty)
             #expect(try await lab.kubectl("-n kube-system get cm rollbook-availability --ignore-not-found") == "")
         }
 
-        @Test("keepalived that a lost run left stopped is started before another load balancer leaves; an operator's stays")
+        @Test(
+            "keepalived that a lost run left stopped is started before another load balancer leaves; an operator's stays"
+        )
         func leftWithoutKeepalived() async throws {
             try await lab.heal()
             let controller = try Controller()
             try write(
-                stage: "  - { name: One, on: lb1, takeOut: [vip], steps: [{ uses: shell.run, with: { script: 'true' } }] }",
+                stage:
+                    "  - { name: One, on: lb1, takeOut: [vip], steps: [{ uses: shell.run, with: { script: 'true' } }] }",
                 for: controller
             )
             try await lab.shell("lb2", "systemctl stop keepalived")

@@ -61,7 +61,10 @@ extension LabSuite {
                 case "yaml":
                     try Data(block.text.utf8).write(to: URL(filePath: controller.folder.path + "/" + block.name))
                 case "sh":
-                    last = try await controller.bash("set -e\nrollbook() { \"$ROLLBOOK\" \"$@\"; }\n" + block.text, deadline: .seconds(900))
+                    last = try await controller.bash(
+                        "set -e\nrollbook() { \"$ROLLBOOK\" \"$@\"; }\n" + block.text,
+                        deadline: .seconds(900)
+                    )
                     try #require(last?.code == 0, "\(block.text)\(last.map(String.init(describing:)) ?? "")")
                 default:
                     let said = (last?.output ?? "") + (last?.errors ?? "")

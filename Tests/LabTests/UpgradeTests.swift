@@ -172,7 +172,13 @@ extension LabSuite {
             let gaps = [clients.output.2, clients.output.4].compactMap { Double($0) }
             Figure.note("gap that an interrupted upgrade reports", seconds: try #require(gaps.max()))
             #expect(try await controller.runs().first?.status == "done")
-            let again = try await controller.rollbook("plan", "rolling-upgrade", "-v", "--set", "version=\(UpgradeDrill.new)")
+            let again = try await controller.rollbook(
+                "plan",
+                "rolling-upgrade",
+                "-v",
+                "--set",
+                "version=\(UpgradeDrill.new)"
+            )
             #expect(again.code == 0, "\(again)")
             for kind in ["kubeadm upgrade", "kubectl drain", "state drain", "apt-get install"] {
                 #expect(!again.output.contains(kind), "\(again)")

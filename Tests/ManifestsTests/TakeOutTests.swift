@@ -16,17 +16,20 @@ struct TakeOutTests {
 
     @Test("duties are given up in one order, however they are written, and taken on again in the reverse order")
     func order() throws {
-        let stages = try load("on: all, takeOut: [vip, pods, etcd, api], before: [{ uses: window.open }], \(Self.step)").stages
+        let stages = try load("on: all, takeOut: [vip, pods, etcd, api], before: [{ uses: window.open }], \(Self.step)")
+            .stages
         #expect(
             stages.map(\.name) == [
-                "Masters that an earlier run left drained", "Load balancers that an earlier run left without keepalived", "S0",
+                "Masters that an earlier run left drained",
+                "Load balancers that an earlier run left without keepalived", "S0",
                 "What clients noticed",
             ]
         )
         #expect(stages[2].pace == .serial([.count(1)]))
         #expect(
             stages[2].steps.map(\.kind) == [
-                "window.open", "etcd.keep-quorum", "availability.measure", "loadBalancer.drain-backend", "etcd.move-leader",
+                "window.open", "etcd.keep-quorum", "availability.measure", "loadBalancer.drain-backend",
+                "etcd.move-leader",
                 "loadBalancer.drain-ingress", "node.cordon", "node.drain", "loadBalancer.release-vip", "reboot",
                 "loadBalancer.offer-vip", "node.uncordon", "loadBalancer.enable-ingress", "loadBalancer.enable-backend",
             ]
@@ -49,7 +52,9 @@ struct TakeOutTests {
         }
         #expect(stages.count == 4)
         #expect(kinds(0, with: "required", .bool(true)) == ["loadBalancer.enable-backend"])
-        #expect(kinds(1, with: "required", .bool(true)) == ["loadBalancer.drain-backend", "loadBalancer.enable-backend"])
+        #expect(
+            kinds(1, with: "required", .bool(true)) == ["loadBalancer.drain-backend", "loadBalancer.enable-backend"]
+        )
         #expect(kinds(1, with: "timeout", .string("7m")) == ["node.drain"])
         #expect(kinds(2, with: "required", .bool(false)).count == 2)
     }
@@ -57,7 +62,8 @@ struct TakeOutTests {
     @Test("a stage's own gate takes the place of the duty's, and a duty's gates can be left out")
     func gates() throws {
         let own = "gate: [{ uses: etcd.healthy, with: { spaceAlarm: true } }]"
-        let gates = try load("on: etcd, takeOut: [{ api: { gate: false } }, etcd], \(own), \(Self.step)").stages[1].gates
+        let gates = try load("on: etcd, takeOut: [{ api: { gate: false } }, etcd], \(own), \(Self.step)").stages[1]
+            .gates
         #expect(gates.map(\.kind) == ["etcd.healthy"] && gates[0].parameters == ["spaceAlarm": .bool(true)])
     }
 
@@ -91,7 +97,9 @@ struct TakeOutTests {
         ]
     )
     func inputs(declared: String) {
-        let failure = #expect(throws: InvalidManifest.self) { try load("include: other", inputs: "inputs: { \(declared) }\n") }
+        let failure = #expect(throws: InvalidManifest.self) {
+            try load("include: other", inputs: "inputs: { \(declared) }\n")
+        }
         #expect(failure?.description.contains("'inputs.a.") == true)
     }
 }

@@ -79,7 +79,7 @@ struct HealthFindings {
             seen.balancer?.vrrp.instance(of: cluster.vip ?? "").map { (seen.host, $0) }
         }
         // keepalived that balances with IPVS has no proxy to check.
-        let proxies = observations.filter { $0.balancer.flatMap(CheckLoadBalancer.balancer)?.state.isActive == true }
+        let proxies = observations.filter { $0.balancer?.proxyUnit?.state.isActive == true }
             .map(\.host)
         let faults = instances.filter { proxies.contains($0.0) }.flatMap { host, instance in
             FailoverReview(host, instance, peers: instances.filter { $0.0 != host }).faults.map {
@@ -118,23 +118,7 @@ extension HostObservation {
     func servingProblems(in cluster: Cluster) -> [String] {
         guard host.has(.loadBalancer), failure == nil else { return failure.map { [$0.event] } ?? [] }
         guard let balancer else { return ["its load balancer could not be looked at"] }
-        var found: [String] = []
-        let proxies = [LoadBalancerState.Program.haproxy, .nginx].compactMap { balancer[$0] }.filter(\.isConfigured)
-        let others = balancer.otherBalancers(on: host)
-        if proxies.isEmpty, others.isEmpty { found.append("neither haproxy nor nginx is set up") }
-        // One that is disabled beside another that runs was only ever installed.
-        let isServed = !others.isEmpty || proxies.contains(where: \.state.isActive)
-        for proxy in proxies where !proxy.state.isActive && balancer.process(proxy.program) == nil {
-            if proxy.state.isEnabled || !isServed {
-                found.append("\(proxy.program.rawValue) is \(proxy.state.displayName)")
-            }
-        }
-        if cluster.vip != nil, balancer.otherMover == nil, let keepalived = balancer[.keepalived],
-            !keepalived.state.isActive
-        {
-            found.append("keepalived is \(keepalived.isConfigured ? keepalived.state.displayName : "not set up")")
-        }
-        return found
+        return balancer.servingProblems(on: host, in: cluster)
     }
 
     /// What would keep a load balancer from coming up again.

@@ -63,7 +63,10 @@ struct DrainNode: ConsequentialStep {
             case (true, nil): ["\(node.name) was cordoned by an operator, and stays cordoned"]
             case (true, let run?): ["\(node.name) is cordoned by run \(run)"]
             }
-        let drain = PlannedChange(outlook.summary, commands: ["kubectl drain \(node.name) " + flags.joined(separator: " ")])
+        let drain = PlannedChange(
+            outlook.summary,
+            commands: ["kubectl drain \(node.name) " + flags.joined(separator: " ")]
+        )
         return .change([drain] + (cordon + outlook.remarks).map { PlannedChange($0) })
     }
 

@@ -31,7 +31,7 @@ struct CheckLoadBalancer: PreflightCheck {
             return .warn("nothing is set up here yet: neither haproxy, nginx nor keepalived is installed")
         }
         var report = Report()
-        let balancer = Self.balancer(own)
+        let balancer = own.proxyUnit
         if !contained.isEmpty, balancer?.state.isActive != true {
             report.fine.append("\(contained.map(\.displayName).joined(separator: " and ")) runs")
         } else if let balancer {
@@ -52,13 +52,6 @@ struct CheckLoadBalancer: PreflightCheck {
         }
         guard report.doubts.isEmpty else { return .warn(report.text + others.remark) }
         return .ok(report.fine.joined(separator: "; ") + others.remark)
-    }
-
-    /// The program that passes connections on: the one that runs, else the one that is configured.
-    static func balancer(_ state: LoadBalancerState.Value) -> LoadBalancerState.Unit? {
-        let both = [state[.haproxy], state[.nginx]].compactMap { $0 }
-        return both.first(where: \.state.isActive) ?? both.first { $0.isInstalled && $0.isConfigured }
-            ?? both.first(where: \.isInstalled)
     }
 
     /// What holds for every program: its own check, its unit.
@@ -197,7 +190,7 @@ struct CheckLoadBalancer: PreflightCheck {
         if let slow = instance.slowness { report.doubt(slow) }
         guard !instance.tracks.isEmpty else {
             report.doubt(
-                "keepalived's \(instance.name) tracks no script or process: the VIP stays on a dead \(balancer(state)?.program.rawValue ?? "haproxy")"
+                "keepalived's \(instance.name) tracks no script or process: the VIP stays on a dead \(state.proxy.rawValue)"
             )
             return
         }

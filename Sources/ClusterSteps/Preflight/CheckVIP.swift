@@ -1,5 +1,5 @@
-package import ClusterModel
-package import RunEngine
+import ClusterModel
+import RunEngine
 
 /// `preflight.vip`: the VIP is held once, by a load balancer, and can move after the next boot.
 ///
@@ -52,7 +52,7 @@ struct CheckVIP: PreflightCheck {
             each.name == host.name ? (each, own) : others.known.first { $0.host.name == each.name && $0.value.isKnown }
         }
         let holders = known.filter { $0.value.holds(address) != nil }
-        if holders.isEmpty, await Self.isAnswering(facts) {
+        if holders.isEmpty, await facts.isVIPAnswering {
             return .ok(
                 "the VIP \(vip) is on no host of the inventory, and an API server answers through it\(others.remark)"
             )
@@ -69,15 +69,6 @@ struct CheckVIP: PreflightCheck {
         return Self.judge(own, on: host, holder: holders.first?.host, vip) { text in
             text + own.loopback(address) + others.remark
         }
-    }
-
-    /// Whether any master gets an answer through the VIP: then another device may have it, or the loopback of hosts that announce it.
-    static func isAnswering(_ facts: any FactReader) async -> Bool {
-        for master in facts.cluster.hosts(in: .master) {
-            let look = await facts.look(at: VIPReadiness(from: master, in: facts.cluster), on: master.name)
-            if case .seen(let answer) = look, answer.problem == nil { return true }
-        }
-        return false
     }
 
     /// What is wrong with the VIP as a whole: told on every load balancer alike.
@@ -159,89 +150,4 @@ struct CheckVIP: PreflightCheck {
         }
         return .ok(complete(state))
     }
-}
-
-/// The addresses of a host, and the state of keepalived.
-package struct HostAddresses: Fact {
-    package static let name = "host.addresses"
-    static let withoutIP = "there is no ip, so its addresses are not known"
-
-    private let keepalived: String
-
-    package init(_ paths: ClusterPaths) { keepalived = paths.keepalived }
-
-    package struct Address: Codable, Sendable, Hashable {
-        package let link: String
-        /// With its length: `10.1.1.5/24`.
-        package let prefix: String
-    }
-
-    package struct Value: Codable, Sendable, Hashable {
-        package let addresses: [Address]
-        /// False when there is no program to ask.
-        package let isKnown: Bool
-        package let keepalived: UnitState
-        /// It has a configuration that is not empty.
-        package let isConfigured: Bool
-        /// What moves the VIP and is no unit of keepalived; nil for nothing.
-        package var mover: BalancingProcess?
-
-        var isMoved: Bool { keepalived.isActive || mover != nil }
-
-        /// Where the host has an address that it answers for: not on the loopback or a dummy, as all hosts that announce it by BGP have it,
-        /// nor where kube-proxy keeps those of services.
-        func holds(_ wanted: IPAddress) -> Address? {
-            places(wanted).first { $0.link != "lo" && !$0.link.hasPrefix("dummy") && $0.link != "kube-ipvs0" }
-        }
-
-        /// A remark about the address on the loopback.
-        func loopback(_ wanted: IPAddress) -> String {
-            places(wanted).contains { $0.link == "lo" } ? "; it has it on lo as well, as for direct routing" : ""
-        }
-
-        private func places(_ wanted: IPAddress) -> [Address] {
-            addresses.filter { IPAddress(String($0.prefix.prefix { $0 != "/" })) == wanted }
-        }
-    }
-
-    package var command: RemoteCommand {
-        RemoteCommand(Script.hostAddresses, [keepalived])
-    }
-
-    package func parse(_ answer: ProbeBatch.Answer) throws -> Value {
-        let output = try SectionedOutput(complete: answer)
-        let rows = try output.rows("addresses")
-        let keepalived = UnitState(try output.rows("keepalived").first ?? [])
-        let movers = BalancingProcess.list(try? output.rows("processes"))?.filter(\.movesVIP) ?? []
-        return Value(
-            addresses: rows.filter { $0.count == 2 && $0 != ["no", "ip"] }.map {
-                Address(link: String($0[0].prefix { $0 != "@" }), prefix: $0[1])
-            },
-            isKnown: rows.first != ["no", "ip"],
-            keepalived: keepalived,
-            isConfigured: !(try output.lines("configured").isEmpty),
-            mover: movers.first { $0.name != "keepalived" || !keepalived.isActive }
-        )
-    }
-
-    /// Nothing is ever changed because of it.
-    package func bound(_ value: Value) throws -> JSONValue? { nil }
-}
-
-/// What systemd says of a unit.
-package struct UnitState: Codable, Sendable, Hashable {
-    /// `active`, `inactive`, `failed`; `none` when systemd did not say.
-    package let active: String
-    /// `enabled`, `disabled`, `masked`; `none` or `not-found` when there is no such unit.
-    package let enabled: String
-
-    /// From the words `unit active enabled`.
-    init(_ words: [String]) {
-        active = words.count > 1 ? words[1] : "none"
-        enabled = words.count > 2 ? words[2] : "none"
-    }
-
-    var isActive: Bool { active == "active" || active == "reloading" }
-    var isEnabled: Bool { ["enabled", "static", "alias"].contains(enabled) }
-    var displayName: String { active == "none" ? "unknown to systemd" : "not running (\(active))" }
 }

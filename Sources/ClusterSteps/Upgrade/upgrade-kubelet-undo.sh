@@ -1,6 +1,6 @@
 # $1 minor, then `NAME=VERSION …`.
 . Packages/package-manager.sh
-. Upgrade/repository-entries.sh
+. Packages/repository-entries.sh
 
 minor=$1; shift; trap 'restore' EXIT; finish_interrupted || exit 1
 down=--allow-downgrades

@@ -1,7 +1,7 @@
 # $1 version, $2 for how many seconds at least it is watched after a restart.
 #
 # A kubelet that is the installed program already is not restarted again: an attempt before this one did it.
-. Upgrade/kubernetes-packages-running.sh
+. Packages/kubernetes-packages-running.sh
 
 version=$1; least=$2; verified=
 process() { p=$(systemctl show -p MainPID --value kubelet); echo "${p:-0}"; }

@@ -23,7 +23,9 @@ struct PlanVerdict {
         let irreversible = active.compactMap { step, _ in
             if case .irreversible(let reason) = step.reversal { "\(step.kind): \(reason)" } else { nil }
         }
-        return [verdict, "\(counts). Planning changed nothing.", radius.prefix(1).uppercased() + radius.dropFirst() + "."]
+        return [
+            verdict, "\(counts). Planning changed nothing.", radius.prefix(1).uppercased() + radius.dropFirst() + ".",
+        ]
             + labelled("lost", active.flatMap(\.outline.losses))
             + labelled("cannot be undone", irreversible)
             + labelled("noticed", active.compactMap(\.outline.notice))

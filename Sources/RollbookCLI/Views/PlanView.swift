@@ -43,7 +43,9 @@ struct PlanView {
     }
 
     private var head: [String] {
-        var lines = ["Plan of \(plan.runbook) for cluster \(plan.cluster.id), made \(plan.createdAt)", "  id        \(id)"]
+        var lines = [
+            "Plan of \(plan.runbook) for cluster \(plan.cluster.id), made \(plan.createdAt)", "  id        \(id)",
+        ]
         let inputs = plan.inputs.sorted { $0.key < $1.key }.filter { detail == .verbose || !$0.value.isEmpty }
         if !inputs.isEmpty { lines.append("  inputs    \(inputs.map { "\($0)=\($1)" }.joined(separator: "  "))") }
         lines += unreadableHosts
@@ -97,7 +99,9 @@ struct PlanView {
     private func isShown(_ stage: PlannedStage, _ steps: [PlannedStep]) -> Bool {
         let hasGates = !(stage.require + stage.gates).isEmpty
         // Of what was left out by name nothing has to be said again.
-        if steps.isEmpty { return detail == .verbose ? hasGates || plan.skipped == nil : hasGates && !stage.batches.isEmpty }
+        if steps.isEmpty {
+            return detail == .verbose ? hasGates || plan.skipped == nil : hasGates && !stage.batches.isEmpty
+        }
         return stage.require.contains { $0.closed != nil || !$0.remarks.isEmpty } || steps.contains(where: isShown)
     }
 

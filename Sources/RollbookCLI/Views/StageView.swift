@@ -62,7 +62,8 @@ struct StageView {
         var entries = table(of: steps.map { ($0, part(of: $0)) })
         let back = steps.filter { part(of: $0) == .comingBack }.map(\.kind).uniqued.joined(separator: ", ")
         let gates = stage.gates.map(\.kind).joined(separator: ", ")
-        let ending = (back.isEmpty ? [] : ["back in service: \(back)"]) + (gates.isEmpty ? [] : ["then wait for \(gates)"])
+        let ending =
+            (back.isEmpty ? [] : ["back in service: \(back)"]) + (gates.isEmpty ? [] : ["then wait for \(gates)"])
         if !ending.isEmpty { entries.append("   " + ending.joined(separator: "; ")) }
         return lines + entries
     }
@@ -131,7 +132,9 @@ struct StageView {
         }
         if let wayOut { lines.append(wayOut.line) }
         for kind in untold.map(\.kind).uniqued {
-            lines.append("   \(kind) is different again on \(untold.count { $0.kind == kind }) more hosts; -v lists them")
+            lines.append(
+                "   \(kind) is different again on \(untold.count { $0.kind == kind }) more hosts; -v lists them"
+            )
         }
         return lines
     }
@@ -203,8 +206,11 @@ struct StageView {
         case .warning(let reason, let next): return ["WARNING: \(reason.followed(by: next))"]
         case .unknown(let until): return ["known only after \(until)"]
         case .blocked:
-            let messages = entry.steps.compactMap { if case .blocked(let message) = $0.decision { message } else { nil } }
-            return ["BLOCKED: \(view.causes.merged(messages)[0].event)"] + (view.remedy(of: messages).map { [$0] } ?? [])
+            let messages = entry.steps.compactMap {
+                if case .blocked(let message) = $0.decision { message } else { nil }
+            }
+            return ["BLOCKED: \(view.causes.merged(messages)[0].event)"]
+                + (view.remedy(of: messages).map { [$0] } ?? [])
         case .change: break
         }
         let changes = changes(of: entry)

@@ -12,9 +12,14 @@ struct InputValues: Sendable {
     /// `includedNames` are the former names of inputs of included runbooks, by their present names.
     ///
     /// - Throws: `OperatorMessage` with code `usage` for an unknown, missing or ill-typed input.
-    init(declared: [RunbookInput], given: [String: String], includedNames: [String: String] = [:]) throws(OperatorMessage) {
+    init(
+        declared: [RunbookInput],
+        given: [String: String],
+        includedNames: [String: String] = [:]
+    ) throws(OperatorMessage) {
         let names = declared.map(\.name)
-        for name in given.keys.sorted() where !names.contains(name) && !declared.contains(where: { $0.formerName == name }) {
+        for name in given.keys.sorted()
+        where !names.contains(name) && !declared.contains(where: { $0.formerName == name }) {
             let hint = nearest(to: name, among: names).map { "; did you mean '\($0)'?" } ?? ""
             let known = names.isEmpty ? "it has none" : "it has \(names.joined(separator: ", "))"
             throw OperatorMessage(.usage, at: "--set \(name)", "the runbook has no such input (\(known))\(hint)")
@@ -46,10 +51,16 @@ struct InputValues: Sendable {
         }
     }
 
-    private static func givenName(of input: RunbookInput, in given: [String: String]) throws(OperatorMessage) -> String {
+    private static func givenName(of input: RunbookInput, in given: [String: String]) throws(OperatorMessage) -> String
+    {
         guard let former = input.formerName, given[former] != nil else { return input.name }
         guard given[input.name] == nil else {
-            throw OperatorMessage(.usage, at: "--set \(former)", "it is another name for \(input.name)", next: "set only \(input.name)")
+            throw OperatorMessage(
+                .usage,
+                at: "--set \(former)",
+                "it is another name for \(input.name)",
+                next: "set only \(input.name)"
+            )
         }
         return former
     }

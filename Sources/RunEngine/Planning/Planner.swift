@@ -67,7 +67,11 @@ package struct Planner: Sendable {
     ///   what hosts say or fail to say never throws but becomes part of the plan.
     package func plan(_ request: Request) async throws -> Plan {
         let whole = try WholeRunbook(request.runbook, including: includes)
-        let inputs = try InputValues(declared: request.runbook.inputs, given: request.inputs, includedNames: whole.formerNames)
+        let inputs = try InputValues(
+            declared: request.runbook.inputs,
+            given: request.inputs,
+            includedNames: whole.formerNames
+        )
         let without = try request.without + hostsLeftOut(by: inputs)
         var drafts = try draft(
             whole.stages,

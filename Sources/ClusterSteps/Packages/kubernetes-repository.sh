@@ -1,5 +1,5 @@
 # Read-only: the fact `kubernetes.repository`, parsed by KubernetesRepository.
-. Upgrade/repository-entries.sh
+. Packages/repository-entries.sh
 
 echo '[manager]'; echo "$pm"
 echo '[entries]'; [ -z "$pm" ] || entries

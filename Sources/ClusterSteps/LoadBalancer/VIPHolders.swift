@@ -36,6 +36,17 @@ extension FactReader {
         }
     }
 
+    /// Whether any master gets an answer through the VIP: then another device may have it, or the loopback of hosts that announce it.
+    var isVIPAnswering: Bool {
+        get async {
+            for master in cluster.hosts(in: .master) {
+                let look = await look(at: VIPReadiness(from: master, in: cluster), on: master.name)
+                if case .seen(let answer) = look, answer.problem == nil { return true }
+            }
+            return false
+        }
+    }
+
     /// A step's reason to come to this host last.
     func reasonOfVIP(on host: HostName) async -> String? {
         if case .seen(true) = await holdsVIP(host) { "it holds the VIP" } else { nil }

@@ -3,7 +3,7 @@
 # Volumes are mounted below the kubelet's folder, so nothing there is deleted while anything is mounted.
 . General/shell-basics.sh
 . Etcd/etcd-data-folder.sh
-. Lifecycle/runtime-client.sh
+. Node/runtime-client.sh
 kubelet=$(readlink -m /var/lib/kubelet)
 mounts() { all=$(findmnt -ln -o TARGET) && printf '%s\n' "$all" | grep "^$kubelet/" | sort -r; }
 systemctl disable -q --now kubelet || exit 1

@@ -5,7 +5,7 @@
 # Defines `put FILE`, which replaces a file by what it reads, atomically, after keeping it as it was before the run (once), and
 # `put_back`, which returns every file that is still as the run wrote it.
 . Packages/package-manager.sh
-. Upgrade/repository-entries.sh
+. Packages/repository-entries.sh
 
 kept="/var/lib/rollbook-host/repository/$1"; shift
 name_of() { printf '%s' "$1" | tr / _; }

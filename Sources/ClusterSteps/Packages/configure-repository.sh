@@ -1,6 +1,6 @@
 # $1 minor, $2 version, $3 address, empty for the one there is.
 # shellcheck disable=SC2046 # lists are split into words on purpose
-. Upgrade/repository-files.sh
+. Packages/repository-files.sh
 
 minor=$1; version=$2; given=$3; kind=deb; [ "$pm" = apt-get ] || kind=rpm
 set -- $(choose "$minor"); file=$1; old=$2; key=$4; id=$5

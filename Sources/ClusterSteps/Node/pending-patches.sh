@@ -1,5 +1,5 @@
 # Read-only: the fact `host.patches`, parsed by PendingPatches. The lists are read into a folder that is removed again.
-. Maintenance/patch-list.sh
+. Node/patch-list.sh
 work=$(mktemp -d -p /var/tmp) && chmod 755 "$work" || exit 1
 trap 'rm -rf "$work"' EXIT
 echo '[packages]'

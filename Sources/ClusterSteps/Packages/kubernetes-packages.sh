@@ -1,7 +1,7 @@
 # Read-only: the fact `kubernetes.packages`, parsed by KubernetesPackages.
 # shellcheck disable=SC2005 # lists are split into words on purpose
 . Packages/package-manager.sh
-. Upgrade/kubernetes-packages-running.sh
+. Packages/kubernetes-packages-running.sh
 
 echo '[manager]'; echo "$pm"
 echo '[packages]'; for n in "$@"; do

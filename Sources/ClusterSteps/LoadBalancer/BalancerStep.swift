@@ -107,19 +107,3 @@ extension BalancerStep {
         return outcome.text
     }
 }
-
-extension FactReader {
-    func balancer(on host: HostName) async throws -> LoadBalancerState.Value {
-        try await read(LoadBalancerState(cluster.paths), on: host)
-    }
-}
-
-extension LoadBalancerState.Value {
-    var proxy: LoadBalancerState.Program { CheckLoadBalancer.balancer(self)?.program ?? .haproxy }
-
-    /// What does this program's work without being its unit, such as a container.
-    func substitute(for program: LoadBalancerState.Program, on host: Host) -> BalancingProcess? {
-        guard self[program]?.state.isActive != true else { return nil }
-        return program == .keepalived ? otherMover : otherBalancers(on: host).first
-    }
-}

@@ -1,6 +1,6 @@
 # The host is drained, so services may restart. Changed configuration files are kept.
 # shellcheck disable=SC2086 # lists are split into words on purpose
-. Maintenance/patch-list.sh
+. Node/patch-list.sh
 finish_interrupted || exit 1
 names=$(patches -y) || exit 1
 names=$(printf '%s\n' "$names" | cut -d' ' -f1)

@@ -30,8 +30,7 @@ struct OfferVIP: RepeatableStep {
         guard leftBehind || wasReleased else { return StepNote() }
         try await context.output(of: ReleaseVIP.keepalived("start"))
         try await context.wait(within: .minutes(2)) {
-            let seen = await HostObservation(of: try context.target.requiredHost, context.freshFacts())
-            return seen.servingProblems(in: context.cluster).first
+            await context.freshFacts().servingProblem(of: try context.target.requiredHost)
         }
         return StepNote()
     }

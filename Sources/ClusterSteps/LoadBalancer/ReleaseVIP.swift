@@ -38,9 +38,7 @@ struct ReleaseVIP: RepeatableStep, ConsequentialStep {
 
     private func hasStandby(_ facts: any FactReader, _ target: StepTarget) async -> Bool {
         for other in Balancers.hosts(target) where other.name != target.name {
-            if await HostObservation(of: other, UnboundFacts(facts)).servingProblems(in: facts.cluster).isEmpty {
-                return true
-            }
+            if await UnboundFacts(facts).servingProblem(of: other) == nil { return true }
         }
         return false
     }

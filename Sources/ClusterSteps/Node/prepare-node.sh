@@ -3,7 +3,7 @@
 # Packages of containerd come with CRI turned off, or without systemd's cgroups. A configuration that an operator has changed stays.
 . General/shell-basics.sh
 . Packages/package-manager.sh
-. Lifecycle/runtime-client.sh
+. Node/runtime-client.sh
 images=$(printf '%s\n' "$1" | kubeadm config images list --config /dev/stdin) || exit 1
 [ "$2" = master ] || images=$(printf '%s\n' "$images" | grep -E '/(pause|kube-proxy|coredns):')
 [ -z "$3" ] || getent hosts "$3" >/dev/null || printf '\n%s %s\n' "$4" "$3" >>/etc/hosts

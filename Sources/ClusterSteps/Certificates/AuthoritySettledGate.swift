@@ -1,0 +1,22 @@
+import ClusterModel
+import RunEngine
+
+/// `ca.settled`: no rotation is under way; kubeadm would write files that know only one of the two authorities.
+struct AuthoritySettledGate: Gate {
+    static let kind = "ca.settled"
+    static let summary = "No rotation of the authorities is under way"
+
+    func facts(in cluster: Cluster) -> [FactRequest] {
+        cluster.hosts(in: .master).map { FactRequest(RotationState(cluster.paths), on: $0.name) }
+    }
+
+    func evaluate(_ facts: any FactReader) async throws -> GateVerdict {
+        let masters = await SharedReading(facts, of: facts.cluster.hosts(in: .master)) { _ in
+            RotationState(facts.cluster.paths)
+        }
+        guard masters.known.contains(where: { $0.value != nil }) else {
+            return .open(detail: "no CA rotation is under way", remarks: [])
+        }
+        return .refused(.refusal("a CA rotation is under way", next: "rollbook plan ca-rotate-finish"))
+    }
+}

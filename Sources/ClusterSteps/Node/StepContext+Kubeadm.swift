@@ -1,0 +1,46 @@
+import ClusterModel
+import RunEngine
+
+extension StepContext {
+    /// Runs `kubeadm init` or `join` once.
+    ///
+    /// What an earlier attempt of this run left is removed first, and nothing else ever is.
+    /// `prepare` is told whether it was so, and returns the files that kubeadm needs, by name.
+    func kubeadm(
+        _ arguments: [String],
+        ignoring: [String],
+        prepare: (Bool) async throws -> [String: String]
+    ) async throws -> String {
+        let traces = try await facts.traces(on: target.name)
+        try traces.requireBare(besides: run)
+        let isOwn = traces.run == run.text
+        if !isOwn || traces.attempt != "\(attempt)" && !traces.isDone {
+            try await claim("preparing")
+            let files = try await prepare(isOwn && !traces.files.isEmpty)
+            try await output(
+                of: RemoteCommand(Script.unpackFiles),
+                input: FileTexts.packed(
+                    files.reduce(into: [:]) { $0["\(KubeadmDocuments.folder)/\($1.key)"] = $1.value }
+                )
+            )
+            try await claim("\(attempt)")
+        }
+        let flags = ignoring.isEmpty ? [] : ["--ignore-preflight-errors=" + ignoring.joined(separator: ",")]
+        return try await guarded(RemoteCommand(Script.runKubeadm, arguments + flags), deadline: .minutes(20)).text.lines
+            .last ?? ""
+    }
+
+    func resetNode() async throws {
+        try await output(
+            of: cluster.paths.command(Script.resetNode, [cluster.paths.etcdData, "\(run).\(attempt)", "attempt"]),
+            deadline: .minutes(10)
+        )
+    }
+
+    private func claim(_ attempt: String) async throws {
+        try await output(
+            of: RemoteCommand(Script.unpackFiles),
+            input: FileTexts.packed(["/var/lib/rollbook-host/node-claim": "\(run) \(attempt)\n"])
+        )
+    }
+}

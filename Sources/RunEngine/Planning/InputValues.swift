@@ -3,7 +3,7 @@ import ClusterModel
 /// The values of a runbook's inputs in one plan, and the only substitutions there are: `${inputs.x}` and `${host.x}`.
 struct InputValues: Sendable {
     /// Given and default values by name.
-    private var values: [String: String] = [:]
+    private(set) var values: [String: String] = [:]
     /// The same under the names that were given, so that a script finds in the plan what it has set.
     private(set) var asGiven: [String: String] = [:]
     /// The hosts that inputs leave out, each with the input that says so.

@@ -39,7 +39,9 @@ extension Duty {
         hosts: "etcd",
         checks: [Call(KeepQuorum.kind)],
         leave: [Call(MoveEtcdLeader.kind, with: ["atItsTurn": .bool(true)])],
-        gates: [EtcdHealthyGate.kind]
+        gates: [EtcdHealthyGate.kind],
+        // Masters rely on an external etcd just as much.
+        gatedHosts: "etcd:masters"
     )
 
     /// A node that an earlier run left cordoned may be half changed, so it comes back at the end of its own turn, and no sooner.

@@ -329,7 +329,7 @@ struct DrainBackendTests {
         world.trial.hosts["lb2"].responder = Self.balancer(that: problem)
         let plan = try await world.plan(Self.drain, Self.enable)
         #expect(plan.obstacles == [])
-        let said = plan.steps.first?.decision.changes.first?.summary ?? ""
+        let said = plan.steps.first?.decision.changes.last?.summary ?? ""
         #expect(
             said.contains(
                 "cut off without notice: lb2: \(problem == "nginx" ? "nginx balances" : "HAProxy runs in a container")"

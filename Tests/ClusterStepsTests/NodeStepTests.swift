@@ -37,7 +37,7 @@ struct NodeStepTests {
                 trial.kubernetes.node("worker1") { $0.isCordoned = true }
             },
             cordon: "noop: it was cordoned by an operator",
-            drain: "worker1 was cordoned by an operator, and stays cordoned; evict 2 pods"
+            drain: "evict 2 pods: demo/web-1, demo/web-2; worker1 was cordoned by an operator, and stays cordoned"
         ),
         Row(
             name: "cordoned by an earlier run",
@@ -49,7 +49,7 @@ struct NodeStepTests {
                 }
             },
             cordon: "noop: it is cordoned, by run 20261119T101010Z-00000001",
-            drain: "worker1 is cordoned by run 20261119T101010Z-00000001; evict 2 pods",
+            drain: "evict 2 pods: demo/web-1, demo/web-2; worker1 is cordoned by run 20261119T101010Z-00000001",
             uncordon: "pods may come to worker1 again; run 20261119T101010Z-00000001 had cordoned it"
         ),
         Row(
@@ -153,9 +153,8 @@ struct NodeStepTests {
             }
             let said =
                 found.noop.map { "noop: \($0)" } ?? found.blocked.map { "blocked: \($0.event)" }
-                ?? found.changes.first?.summary
-            let text = said ?? "\(found)"
-            #expect(text.hasPrefix(expected), "\(kind): \(text)")
+                ?? found.changes.map(\.summary).joined(separator: "; ")
+            #expect(said.hasPrefix(expected), "\(kind): \(found)")
         }
         #expect(trial.engine.hosts.sentOnlyReads)
     }
@@ -170,7 +169,11 @@ struct NodeStepTests {
             ["deleteLocalData": .bool(true), "allowUnmanaged": .bool(true)]
         )
         let change = try #require(found?.changes.first)
-        #expect(change.summary.hasSuffix("; not recreated: demo/bare; local data is lost of: demo/cache"))
+        #expect(
+            found?.changes.dropFirst().map(\.summary) == [
+                "not recreated: demo/bare", "local data is lost of: demo/cache",
+            ]
+        )
         #expect(change.commands == ["kubectl drain worker1 --ignore-daemonsets --delete-emptydir-data --force"])
     }
 

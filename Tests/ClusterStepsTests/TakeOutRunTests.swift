@@ -35,7 +35,10 @@ struct TakeOutRunTests {
     func quorum(leaving: String) async throws {
         let world = try Self.world()
         defer { world.close() }
-        world.etcd.change { $0.sites[1].isRunning = false }
+        world.etcd.change { state in
+            state.sites[1].isParked = true
+            state.sites[1].isRunning = false
+        }
         let obstacles = try await plan("on: \(leaving), takeOut: [etcd], \(Self.step)", in: world).obstacles.map(
             \.event
         )
@@ -68,7 +71,7 @@ struct TakeOutRunTests {
         defer { world.close() }
         let shipped = try #require(ShippedRunbookCase.library["etcd-save-member"])
         let text =
-            "format: 1\nrunbook: own\nsummary: s\ninputs: { member: { type: string } }\nstages: [{ name: S, include: etcd-save-member }]\n"
+            "format: 1\nrunbook: own\nsummary: s\ninputs: { member: { type: string }, host: { type: string } }\nstages: [{ name: S, include: etcd-save-member }]\n"
         let including = try RunbookLoader.load(Array(text.utf8), path: "own.yaml", catalogue: StepRegistry.shipped)
         for (runbook, name) in [(shipped, "host"), (shipped, "member"), (including, "member")] {
             let plan = try await world.trial.plan(runbook, inputs: [name: "master2"], views: ShippedWorld.views)
@@ -80,6 +83,25 @@ struct TakeOutRunTests {
             try await world.trial.plan(shipped, inputs: ["host": "master1", "member": "master2"])
         }
         #expect(both?.code == .usage && both?.next == "set only host")
+    }
+
+    @Test("an including runbook that has another use for the new name still aims at the host of the former one")
+    func formerNameWins() async throws {
+        let world = try Self.world()
+        defer { world.close() }
+        let text = """
+            format: 1
+            runbook: own
+            summary: s
+            inputs: { member: { type: string }, host: { type: string } }
+            stages:
+              - { name: Save, include: etcd-save-member }
+              - { name: Own, on: "${inputs.host}", gate: [etcd.healthy] }
+            """
+        let runbook = try RunbookLoader.load(Array(text.utf8), path: "own.yaml", catalogue: StepRegistry.shipped)
+        let inputs = ["member": "master2", "host": "master3"]
+        let stages = try await world.trial.plan(runbook, inputs: inputs, views: ShippedWorld.views).stages
+        #expect([stages[1], stages[stages.count - 1]].map { $0.batches[0][0].text } == ["master2", "master3"])
     }
 
     @Test("a dead host is named once, and a name that the inventory lacks is refused")

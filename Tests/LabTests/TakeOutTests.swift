@@ -7,22 +7,20 @@ extension LabSuite {
         private let lab = Lab.here
         private let balancers = ["lb1", "lb2"]
 
-        private func write(stage: String, for controller: Controller) throws {
-            try controller.write("format: 1\nrunbook: own\nsummary: A test\nstages:\n\(stage)\n", to: "own.yaml")
+        /// Writes own.yaml: a stage with these keys that runs a script once on each host.
+        private func write(_ keys: String, script: String, for controller: Controller) throws {
+            let done = "/run/done-\(UUID().uuidString)"
+            let step = "{ uses: shell.run, with: { probe: 'test -e \(done)', script: '\(script); touch \(done)' } }"
+            let text = "format: 1\nrunbook: own\nsummary: A test\nstages: [{ name: Own, \(keys), steps: [\(step)] }]\n"
+            try controller.write(text, to: "own.yaml")
         }
 
         /// Restarts each worker's ingress with a pause, and returns the HTTP statuses that a client got meanwhile.
         private func restartIngress(_ key: String) async throws -> Set<Substring> {
             let controller = try Controller()
             try write(
-                stage: """
-                      - name: Workers
-                        on: workers
-                        \(key)
-                        steps:
-                          - uses: shell.run
-                            with: { script: systemctl stop lab-ingress; sleep 5; systemctl start lab-ingress; sleep 1 }
-                    """,
+                "on: workers, \(key)",
+                script: "systemctl stop lab-ingress; sleep 5; systemctl start lab-ingress; sleep 1",
                 for: controller
             )
             try await lab.shell("master1", ": >/run/ingress.log; systemctl start lab-ingress-client")
@@ -52,13 +50,8 @@ extension LabSuite {
             try await lab.heal()
             let controller = try Controller()
             try write(
-                stage: """
-                      - name: Outage
-                        on: loadBalancers
-                        takeOut: [api]
-                        steps:
-                          - { uses: shell.run, with: { script: systemctl stop haproxy; sleep 2; systemctl start haproxy; sleep 8 } }
-                    """,
+                "on: loadBalancers, takeOut: [api]",
+                script: "systemctl stop haproxy; sleep 2; systemctl start haproxy; sleep 8",
                 for: controller
             )
             try await controller.run(["own.yaml"], saying: "rollbook show lists the failed requests")
@@ -77,11 +70,7 @@ extension LabSuite {
         func leftWithoutKeepalived() async throws {
             try await lab.heal()
             let controller = try Controller()
-            try write(
-                stage:
-                    "  - { name: One, on: lb1, takeOut: [vip], steps: [{ uses: shell.run, with: { script: 'true' } }] }",
-                for: controller
-            )
+            try write("on: lb1, takeOut: [vip]", script: "true", for: controller)
             try await lab.shell("lb2", "systemctl stop keepalived")
             try await controller.run(["own.yaml"], code: 4, saying: "no other load balancer serves")
             try await lab.shell("lb2", "echo stopped >/run/rollbook-vip-released")

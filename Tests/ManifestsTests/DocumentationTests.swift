@@ -60,7 +60,10 @@ struct DocumentationTests {
         let fields =
             RunbookSchema.top(catalogue: SampleKinds()) + RunbookSchema.input
             + RunbookSchema.stage(catalogue: SampleKinds())
-        #expect(Set(try keys(documentedIn: "Runbooks/README.md")) == Set(fields.map(\.key) + ["uses", "with"]))
+        let duties = try #require(StepRegistry.shipped.takeOut).duties.map(\.name)
+        #expect(
+            Set(try keys(documentedIn: "Runbooks/README.md")) == Set(fields.map(\.key) + ["uses", "with"] + duties)
+        )
     }
 
     /// An unknown key that is like no other is answered with the known ones.

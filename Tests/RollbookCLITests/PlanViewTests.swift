@@ -87,7 +87,7 @@ struct PlanViewTests {
         for host in trial.cluster.hosts { trial.hosts[host.name.text].isUp = false }
         let all = try await trial.plan(Self.checks(20))
         let shown = try text(of: all, isVerbose: false)
-        #expect(shown.split(separator: "\n").count == 7, "\(shown)")
+        #expect(shown.split(separator: "\n").count == 6, "\(shown)")
         #expect(
             shown.contains("140 steps: 0 to do, 0 with nothing to do, 140 on hosts that cannot be read."),
             "\(shown)"

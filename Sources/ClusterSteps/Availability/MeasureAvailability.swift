@@ -86,11 +86,16 @@ struct MeasureAvailability: Step {
         var output = Output(unit: context.availabilityUnit)
         var reasons: [String] = []
         for host in all.filter({ atWork.contains($0.name) }) + all.filter({ !atWork.contains($0.name) }) {
-            guard let reason = try await start(on: host, context) else {
-                output.observer = host.name
-                break
+            switch try await start(on: host, context) {
+            case .failed(let reason):
+                reasons.append(reason)
+                continue
+            case .fromNothing where atWork.contains(host.name):
+                output.note = "what \(host.name) measured of clients before it was restarted is lost"
+            case .fromNothing, .renewed: break
             }
-            reasons.append(reason)
+            output.observer = host.name
+            break
         }
         guard let observer = output.observer else {
             output.note = Self.unmeasured(reasons)
@@ -100,16 +105,21 @@ struct MeasureAvailability: Step {
         if let leaving = atWork.first(where: { $0.text == except && $0 != observer }) {
             let count = try await context.endMeasuring(on: leaving, by: .relieve)
             output.relieved = AvailabilityObservers.Shift(observer: leaving, count: count)
-            output.note = count.note
+            output.note = count.note ?? output.note
         }
         return output
     }
 
-    /// Returns why it did not start.
-    private func start(on host: Host, _ context: StepContext) async throws -> String? {
-        if let reason = await Self.hindrance(on: host, context.freshFacts(readingAhead: [])) { return reason }
+    private enum Start {
+        case fromNothing, renewed
+        case failed(String)
+    }
+
+    private func start(on host: Host, _ context: StepContext) async throws -> Start {
+        if let reason = await Self.hindrance(on: host, context.freshFacts(readingAhead: [])) { return .failed(reason) }
         let result = try await AvailabilityScript.start.run(on: host, in: context, for: limit)
-        return result.succeeded ? nil : "\(host.name): \(result.errorOutput.lastLine)"
+        guard result.succeeded else { return .failed("\(host.name): \(result.errorOutput.lastLine)") }
+        return result.output.text.words == ["first"] ? .fromNothing : .renewed
     }
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {

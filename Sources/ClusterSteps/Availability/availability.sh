@@ -35,6 +35,7 @@ start() {
     mkdir -p "$folder" && exec 9<"$folder" && flock -w 50 9 || exit 1
     echo $(($(date +%s%3N) + seconds * 1000)) >"$folder/until.new" && mv "$folder/until.new" "$folder/until" || exit 1
     ! systemctl is-active -q "$unit" || exit 0
+    [ -f "$folder/log" ] || echo first
     write_credentials
     if ! services=$(ask "$server/apis/apiregistration.k8s.io/v1/apiservices"); then
         if [ -f "$folder/log" ]; then rm -f -- "$folder/client.key"; else rm -rf -- "$folder"; fi

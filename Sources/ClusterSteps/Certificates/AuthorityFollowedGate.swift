@@ -17,7 +17,8 @@ struct AuthorityFollowedGate: Gate {
         var phases: [RotationPhase?] = []
         for node in nodes { phases.append(try await facts.read(RotationState(paths), on: node.name)) }
         if phases.contains(.drop) { return .open(detail: "the old authorities are being dropped already", remarks: []) }
-        let late = zip(nodes, phases).filter { $1 ?? .create < .issue }.map(\.0.name.text)
+        func usesNewCA(_ phase: RotationPhase?) -> Bool { phase.map { $0 >= .issue } ?? false }
+        let late = zip(nodes, phases).filter { _, phase in !usesNewCA(phase) }.map { node, _ in node.name.text }
         guard late.isEmpty else {
             return .refused(.refusal("no new authority is in use on \(late.listed)", next: "rollbook run ca-rotate"))
         }

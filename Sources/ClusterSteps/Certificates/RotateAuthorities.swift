@@ -4,13 +4,15 @@ import RunEngine
 /// `ca.rotate`: takes a node through one phase of a rotation of the authorities of Kubernetes, the front proxy and etcd.
 ///
 /// The phase is noted on the node, beside the certificates. So backups include it, and any controller can continue days later.
-struct RotateAuthorities: RepeatableStep {
+struct RotateAuthorities: RepeatableStep, ConsequentialStep {
     static let kind = "ca.rotate"
     static let summary = "Take a node through one phase of a CA rotation"
     static let stepClass = StepClass.guarded
     static let reversal = Reversal.irreversible(reason: "a CA rotation only goes forward; run the same runbook again")
 
     @Parameter("the phase; they run in this order") var phase: RotationPhase
+
+    var notice: String? { phase == .serve ? "kubeconfigs and pods that know only the old CA stop working" : nil }
 
     func facts(on target: StepTarget) -> [FactRequest] {
         [FactRequest(RotationState(target.cluster.paths), on: target.name)]
@@ -44,7 +46,7 @@ struct RotateAuthorities: RepeatableStep {
     private var components: [String] {
         switch phase {
         case .accept, .drop: StaticPodRestart.components
-        case .issue: StaticPodRestart.components.suffix(3)
+        case .issue: StaticPodRestart.components.filter { $0 != "etcd" }
         case .create, .serve, .clear: []
         }
     }

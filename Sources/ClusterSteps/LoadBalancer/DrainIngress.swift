@@ -10,7 +10,7 @@ struct DrainIngress: Step {
     static let summary = "Send a node's ingress traffic elsewhere, on every load balancer that lists it"
     static let stepClass = StepClass.idempotent
     static let reversal = Reversal.undoable
-    var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, purpose: .preparation) }
+    var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true, purpose: .preparation) }
 
     @Parameter("how long open connections may take to end") var settle = Duration.seconds(30)
 

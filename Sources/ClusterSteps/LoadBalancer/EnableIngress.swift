@@ -3,15 +3,15 @@ import RunEngine
 
 /// `loadBalancer.enable-ingress`: a node gets ingress traffic again, where a run took it out.
 ///
-/// Done when each of its backends has as many healthy servers as before. The node itself need not be one of them: its ingress pod may
-/// have moved to another node for good.
+/// It waits until each of its backends has as many healthy servers as before. The ingress pod may have moved to a node that is not listed,
+/// so a lasting shortage is only noted, unless the next node to leave could be a backend's last.
 struct EnableIngress: RepeatableStep {
     static let kind = "loadBalancer.enable-ingress"
     static let summary = "Let a node have ingress traffic again, and wait until its backends are as healthy as before"
     static let stepClass = StepClass.idempotent
     var traits: StepTraits { StepTraits(Self.stepClass, purpose: .restoration) }
 
-    @Parameter("how long to wait for the health checks") var timeout = Duration.minutes(5)
+    @Parameter("how long to wait for the health checks") var timeout = Duration.minutes(2)
     @Parameter("false: do not wait, as for a node that was removed") var wait = true
 
     func facts(on target: StepTarget) -> [FactRequest] { Balancers.facts(on: target) }
@@ -37,28 +37,42 @@ struct EnableIngress: RepeatableStep {
         guard !balancers.isEmpty else { return StepNote() }
         _ = try await BalancerRelease.release(.ingress, heldBy: nil, on: balancers, context)
         guard wait else { return StepNote() }
-        let remedy =
-            "fix its ingress pod, or put that server into maintenance in HAProxy; then rollbook resume \(context.run)"
-        try await context.wait(within: timeout, next: remedy) {
-            Self.shortage(of: servers, in: try await IngressServers.now(context))
+        do {
+            try await context.wait(within: timeout) {
+                Self.shortages(of: servers, in: try await IngressServers.now(context)).first?.text
+            }
+            return StepNote()
+        } catch let late as OperatorMessage where late.code == .deadline {
+            let shortages = Self.shortages(of: servers, in: try await IngressServers.now(context))
+            guard let grave = shortages.first(where: \.isGrave) else { return StepNote(shortages.first?.text) }
+            throw OperatorMessage(
+                .deadline,
+                "after \(timeout.brief): \(grave.text)",
+                next:
+                    "fix the ingress pod, or put that server into maintenance in HAProxy for now; then rollbook resume \(context.run)"
+            )
         }
-        return StepNote()
     }
 
-    static func shortage(of servers: [DrainIngress.Output.Server], in now: IngressServers) -> String? {
-        for before in servers {
-            guard
-                let entry = now.entries.first(where: {
-                    $0.balancer.name == before.balancer && $0.server.path == before.path
-                })
-            else {
-                if now.unseen.isEmpty { continue }
-                return now.unseen.joined(separator: "; ")
+    private struct Shortage {
+        let text: String
+        /// Whether at most one server is left, or that is not known.
+        let isGrave: Bool
+    }
+
+    private static func shortages(of servers: [DrainIngress.Output.Server], in now: IngressServers) -> [Shortage] {
+        servers.compactMap { before in
+            let entry = now.entries.first { $0.balancer.name == before.balancer && $0.server.path == before.path }
+            guard let entry else {
+                return now.unseen.isEmpty ? nil : Shortage(text: now.unseen.joined(separator: "; "), isGrave: true)
             }
-            guard entry.soundServers < before.soundServers else { continue }
+            guard entry.soundServers < before.soundServers else { return nil }
             let down = entry.backend.filter { !$0.isServing && !$0.isAway }.map { "\($0.name) is \($0.displayName)" }
-            return "\(entry.server.backend) on \(before.balancer) has fewer healthy servers than before: \(down.listed)"
+            return Shortage(
+                text:
+                    "\(entry.server.backend) on \(before.balancer) has fewer healthy servers than before: \(down.listed)",
+                isGrave: entry.backend.count { $0.isServing || $0.heldBy != nil } < 2
+            )
         }
-        return nil
     }
 }

@@ -21,6 +21,14 @@ struct OfferVIP: RepeatableStep {
         guard try await facts.read(Self.note, on: target.name)[ReleaseVIP.note] != nil else {
             return .noop("no run left keepalived stopped")
         }
+        let state = try await UnboundFacts(facts).balancer(on: target.name)
+        guard try state.proxyUnit?.state.isActive == true || !state.otherBalancers(on: target.requiredHost).isEmpty
+        else {
+            return .warning(
+                "an earlier run stopped keepalived; it stays so, for \(state.proxy.rawValue) does not run",
+                next: "systemctl start \(state.proxy.rawValue) keepalived"
+            )
+        }
         return .change([PlannedChange("start keepalived, which an earlier run stopped")])
     }
 

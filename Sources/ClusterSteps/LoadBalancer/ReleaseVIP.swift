@@ -8,7 +8,7 @@ struct ReleaseVIP: RepeatableStep, ConsequentialStep {
     static let stepClass = StepClass.idempotent
     var notice: String? { "connections through the VIP are reset when it moves" }
     static let reversal = Reversal.undoable
-    var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, purpose: .preparation) }
+    var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true, purpose: .preparation) }
     var subjects: [StepSubject] { [Self.subject] }
 
     static let subject = StepSubject.thing("whether keepalived runs")

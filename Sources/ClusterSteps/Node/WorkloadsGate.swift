@@ -16,12 +16,11 @@ struct WorkloadsGate: Gate {
     }
 
     func evaluate(_ facts: any FactReader, on occasion: GateOccasion) async throws -> GateVerdict {
-        let evicted = try EvictedWorkloads(
-            try occasion.results(of: CordonNode.kind, DrainNode.kind)
-        )
+        let evicted = try EvictedWorkloads(try occasion.results(of: CordonNode.kind, DrainNode.kind))
         let api = try await KubernetesAPI.chosen(facts)
         let now = try await facts.read(ClusterWorkloads(api), on: api.master.name).workloads
-        let lacking = evicted.lacking(now)
+        let excused = try Self.evictedFromLaterNodes(occasion).lacking(now).map(\.entry.workload)
+        let lacking = evicted.lacking(now).filter { !excused.contains($0.entry.workload) }
         guard lacking.isEmpty else {
             let pods = try await facts.read(ClusterPods(api), on: api.master.name).pods
             return .closed(
@@ -38,6 +37,19 @@ struct WorkloadsGate: Gate {
             remarks: others.isEmpty
                 ? [] : ["short of replicas, but not by this run: \(Self.list(others.map(\.description)))"]
         )
+    }
+
+    /// A resumed run asks about a finished batch while a later node is still drained.
+    ///
+    /// That node's pods may have no other place to run, so waiting for them would keep it cordoned for good.
+    private static func evictedFromLaterNodes(_ occasion: GateOccasion) throws -> EvictedWorkloads {
+        let results = try occasion.results(of: CordonNode.kind, DrainNode.kind, UncordonNode.kind)
+        guard let batch = occasion.batch,
+            let last = results.lastIndex(where: { batch.contains($0.host) && $0.kind == UncordonNode.kind })
+        else { return try EvictedWorkloads([]) }
+        let later = results[(last + 1)...]
+        let areBack = later.filter { $0.kind == UncordonNode.kind && $0.succeeded }.map(\.host)
+        return try EvictedWorkloads(later.filter { $0.kind != UncordonNode.kind && !areBack.contains($0.host) })
     }
 
     /// What its first pod that is not ready waits for.

@@ -34,7 +34,7 @@ struct TakeOut {
     /// A gate that the stage names itself takes the place of a duty's gate of the same kind.
     func gates(besides own: [StepCall]) -> [StepCall] {
         let ofDuties = entries.filter(\.hasGates).flatMap { entry in
-            entry.duty.gates.map { StepCall(kind: $0, onlyOn: entry.duty.hosts, location: entry.location) }
+            entry.duty.gates.map { StepCall(kind: $0, onlyOn: entry.duty.gatedHosts, location: entry.location) }
         }
         return ofDuties.filter { gate in !own.contains { $0.kind == gate.kind } } + own
     }

@@ -28,8 +28,16 @@ struct PlanVerdict {
         ]
             + labelled("lost", active.flatMap(\.outline.losses))
             + labelled("cannot be undone", irreversible)
-            + labelled("noticed", active.compactMap(\.outline.notice))
+            + labelled("noticed", outage + active.compactMap(\.outline.notice))
             + labelled("time", active.isEmpty ? [] : [time])
+    }
+
+    private var outage: [String] {
+        let masters = plan.cluster.hosts(in: .master).map(\.name)
+        let stopsTheOnlyOne = active.contains { step, outline in
+            masters == [step.host] && step.takesHostAway == true && outline.part == nil
+        }
+        return stopsTheOnlyOne ? ["the API may be down while the only master changes"] : []
     }
 
     private var verdict: String {

@@ -56,8 +56,9 @@ struct StageView {
             lines += gate.remarks.map { "             note: \($0)" }
         }
         let served = Set(steps.filter { $0.isToBeDone && view.outlines[$0.id]?.part == nil }.map(\.host))
+        let leaving = Set(steps.filter { view.outlines[$0.id]?.part == .leaving }.map(\.host)).intersection(served)
         func part(of step: PlannedStep) -> StepOutline.Part? {
-            !isVerbose && served.contains(step.host) ? view.outlines[step.id]?.part : nil
+            !isVerbose && leaving.contains(step.host) ? view.outlines[step.id]?.part : nil
         }
         var entries = table(of: steps.map { ($0, part(of: $0)) })
         let back = steps.filter { part(of: $0) == .comingBack }.map(\.kind).uniqued.joined(separator: ", ")
@@ -93,6 +94,8 @@ struct StageView {
     /// Steps of one kind that are told together.
     private struct Entry {
         var steps: [PlannedStep]
+        /// The kind, and which of a host's steps of that kind it is.
+        let slot: [String]
         /// Whether the routine is told in the line of the way out or back, and only the rest here.
         let isRemark: Bool
     }
@@ -110,7 +113,7 @@ struct StageView {
         }
 
         var lines: [String] = []
-        var variants: [String: Int] = [:]
+        var variants: [[String]: Int] = [:]
         var untold: [PlannedStep] = []
         var toldDifferences: [String: [String]] = [:]
         for (entry, name) in zip(entries, names) {
@@ -120,8 +123,8 @@ struct StageView {
                 wayOut = nil
             }
             if first.isToBeDone, !isVerbose, hosts.count > Self.fewHosts {
-                variants[first.kind, default: 0] += 1
-                if variants[first.kind, default: 0] > Self.mostVariants {
+                variants[entry.slot, default: 0] += 1
+                if variants[entry.slot, default: 0] > Self.mostVariants {
                     untold += entry.steps
                     continue
                 }
@@ -133,7 +136,7 @@ struct StageView {
         if let wayOut { lines.append(wayOut.line) }
         for kind in untold.map(\.kind).uniqued {
             lines.append(
-                "   \(kind) is different again on \(untold.count { $0.kind == kind }) more hosts; -v lists them"
+                "   \(kind) is different again on \(Set(untold.filter { $0.kind == kind }.map(\.host)).count) more hosts; -v lists them"
             )
         }
         return lines
@@ -150,7 +153,7 @@ struct StageView {
             occurrences[[step.host.text, step.kind], default: 0] += 1
             let slot = [step.kind, "\(occurrences[[step.host.text, step.kind], default: 0])"]
             if places[slot] == nil { places[slot] = places.count }
-            let entry = Entry(steps: [step], isRemark: part != nil)
+            let entry = Entry(steps: [step], slot: slot, isRemark: part != nil)
             guard !entry.isRemark || changes(of: entry).count > 0 else { continue }
             let key = slot + likeness(of: entry)
             if let index = known[key] {

@@ -9,13 +9,10 @@ struct InputValues: Sendable {
     /// The hosts that inputs leave out, each with the input that says so.
     private(set) var leftOut: [(host: String, input: String)] = []
 
-    /// `includedNames` are the former names of inputs of included runbooks, by their present names.
-    ///
     /// - Throws: `OperatorMessage` with code `usage` for an unknown, missing or ill-typed input.
     init(
         declared: [RunbookInput],
-        given: [String: String],
-        includedNames: [String: String] = [:]
+        given: [String: String]
     ) throws(OperatorMessage) {
         let names = declared.map(\.name)
         for name in given.keys.sorted()
@@ -43,12 +40,20 @@ struct InputValues: Sendable {
                 )
             }
         }
-        for (present, former) in includedNames where values[present] == nil { values[present] = values[former] }
         for input in declared {
             guard let source = input.leavesOut, input.type != .boolean || values[input.name] == "true" else { continue }
             let hosts = (values[source] ?? "").split { $0 == "," || $0.isWhitespace }
             leftOut += hosts.map { (String($0), source) }
         }
+    }
+
+    /// The values as an included stage sees them.
+    ///
+    /// The former name wins: a runbook that was written against it may use the present name for something else.
+    func seen(by stage: RunbookStage) -> InputValues {
+        var seen = self
+        for (present, former) in stage.formerNames { seen.values[present] = values[former] ?? values[present] }
+        return seen
     }
 
     private static func givenName(of input: RunbookInput, in given: [String: String]) throws(OperatorMessage) -> String

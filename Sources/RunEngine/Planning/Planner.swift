@@ -69,8 +69,7 @@ package struct Planner: Sendable {
         let whole = try WholeRunbook(request.runbook, including: includes)
         let inputs = try InputValues(
             declared: request.runbook.inputs,
-            given: request.inputs,
-            includedNames: whole.formerNames
+            given: request.inputs
         )
         let without = try request.without + hostsLeftOut(by: inputs)
         var drafts = try draft(
@@ -274,7 +273,7 @@ package struct Planner: Sendable {
                 index: index,
                 cluster: cluster,
                 registry: registry,
-                inputs: inputs,
+                inputs: inputs.seen(by: stage),
                 views: views,
                 allowed: allowed,
                 without: without,

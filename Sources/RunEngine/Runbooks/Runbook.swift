@@ -89,6 +89,8 @@ package struct RunbookStage: Sendable, Hashable {
     package var isDeferred = false
     /// A label of hosts: batches count for each of its values, as well as for the whole stage.
     package var groupLabel: String?
+    /// In a stage of an included runbook: the former names of that runbook's inputs, by their present names.
+    var formerNames: [String: String] = [:]
     package let location: SourceLocation
 
     package init(
@@ -121,8 +123,11 @@ package struct RunbookStage: Sendable, Hashable {
 extension RunbookStage {
     /// The stage as it stands in the place of one that includes its runbook: told apart by that one's name, as much needed, and as
     /// patient.
-    func standing(for outer: RunbookStage) -> RunbookStage {
+    func standing(for outer: RunbookStage, from runbook: Runbook) -> RunbookStage {
         var stage = self
+        for input in runbook.inputs where stage.formerNames[input.name] == nil {
+            stage.formerNames[input.name] = input.formerName
+        }
         stage.name = "\(outer.name): \(name)"
         stage.isPreparation = isPreparation || outer.isPreparation
         stage.isDeferred = isDeferred || outer.isDeferred
@@ -150,7 +155,7 @@ package enum HostShare: Sendable, Hashable {
 package struct StepCall: Sendable, Hashable {
     package let kind: String
     package let parameters: [String: JSONValue]
-    /// A selector: a step is only for those hosts of its stage, and a gate only for a stage that has some. Nil for all.
+    /// A selector: a step is only for those hosts of its stage, and a gate only for a stage that has some; nil for all.
     package let onlyOn: String?
     package let location: SourceLocation
 

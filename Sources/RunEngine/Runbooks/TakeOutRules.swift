@@ -4,7 +4,7 @@ package import ClusterModel
 ///
 /// The loader expands it to ordinary steps, gates and stages, so plans and journals know nothing of it.
 package struct TakeOutRules: Sendable {
-    /// In the order in which a host gives them up. It takes them on again in the reverse order.
+    /// In the order in which a host gives them up; it takes them on again in the reverse order.
     package let duties: [Duty]
     /// Starts to measure what clients notice, before a host gives up anything.
     package let measure: Duty.Call
@@ -55,6 +55,8 @@ package struct Duty: Sendable {
     package let comeBack: [Call]
     /// Kinds of the gates that must open before the next batch.
     package let gates: [String]
+    /// A selector: only a stage with one of these hosts gets the gates.
+    package let gatedHosts: String
     /// Puts back what an earlier run left out of service, on all hosts with this duty, before the first one leaves.
     package let leftovers: OwnStage?
 
@@ -66,6 +68,7 @@ package struct Duty: Sendable {
         leave: [Call],
         comeBack: [Call] = [],
         gates: [String],
+        gatedHosts: String? = nil,
         leftovers: OwnStage? = nil
     ) {
         self.name = name
@@ -75,6 +78,7 @@ package struct Duty: Sendable {
         self.leave = leave
         self.comeBack = comeBack
         self.gates = gates
+        self.gatedHosts = gatedHosts ?? hosts
         self.leftovers = leftovers
     }
 

@@ -5,8 +5,6 @@ package struct WholeRunbook: Sendable {
     package private(set) var stages: [RunbookStage] = []
     /// Digests of the included runbooks, at any depth, by name.
     package private(set) var digests: [String: String] = [:]
-    /// The former names of inputs of the included runbooks, by their present names.
-    private(set) var formerNames: [String: String] = [:]
 
     /// Finds the runbooks that are included with `find`.
     ///
@@ -30,8 +28,9 @@ package struct WholeRunbook: Sendable {
             guard let name = stage.include else { return [stage] }
             let included = try find(name)
             digests[name] = included.digest
-            for input in included.inputs where input.formerName != nil { formerNames[input.name] = input.formerName }
-            return try expand(included, within: outer + [runbook.name], find).map { $0.standing(for: stage) }
+            return try expand(included, within: outer + [runbook.name], find).map {
+                $0.standing(for: stage, from: included)
+            }
         }
     }
 }

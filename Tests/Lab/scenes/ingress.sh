@@ -15,8 +15,9 @@ on:worker*)
     until curl -sf -o /dev/null http://127.0.0.1:8081/; do sleep 0.2; done
     ;;
 on:master*)
-    echo "while sleep 0.2; do curl -s -o /dev/null -m 20 -w '%{http_code}\n' http://$net.100:8080/; done >>/run/ingress.log" \
-        >/run/ingress-client
+    cat >/run/ingress-client <<TEXT
+while sleep 0.2; do curl -s -o /dev/null -m 20 -w '%{http_code}\n' http://$net.100:8080/; done >>/run/ingress.log
+TEXT
     unit lab-ingress-client '/bin/sh /run/ingress-client'
     ;;
 on:lb*)

@@ -145,6 +145,9 @@ extension LabSuite {
             let failure: (any Error)?
             do {
                 try await Self.setQuota(32 << 20)
+                // An API server takes some seconds to find its restarted etcd again.
+                try await Lab.here.heal()
+                try await UpgradeDrill.waitForMasters(outOfService: [])
                 try await expectRecovery(drill)
                 failure = nil
             } catch {

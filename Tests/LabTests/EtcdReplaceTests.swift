@@ -177,6 +177,10 @@ extension LabSuite {
             }
             #expect(try await drill.memberIDs().keys.sorted() == Array(drill.members.prefix(2)))
             try await Lab.here.run("fault", "power", "on", member)
+            try await Lab.here.shell(
+                member,
+                "timeout 90 sh -c 'until systemctl is-active -q kubelet; do sleep 1; done'"
+            )
             try await drill.controller.run(["etcd-member-replace", "member=\(member)", "reason=dead"])
             try await drill.expectWhole()
             try await drill.tidy()

@@ -104,6 +104,7 @@ extension LabSuite {
             try await expectPodUndisturbed()
             try await controller.run(["ca-rotate-finish"], code: 4, saying: "demo/api-user-")
             try await lab.kubectl("--request-timeout 0 delete pods -A -l app")
+            try await lab.kubectl("--request-timeout 0 -n kube-system delete pods -l k8s-app")
             try await Clients.undisturbed(by: "ca-rotate-finish") { try await controller.run(["ca-rotate-finish"]) }
             try await expectPodUndisturbed()
             await #expect(throws: (any Error).self) {

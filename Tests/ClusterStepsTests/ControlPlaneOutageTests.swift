@@ -35,7 +35,7 @@ struct ControlPlaneOutageTests {
                         ? CommandResult(exitCode: 1, text: "", errorText: "kube-apiserver still runs\n")
                         : CommandResult(text: "")
                 }
-                if script.contains(".rollbook-$p.yaml") {
+                if script == Script.startControlPlane.description {
                     host.values["pods"] = "running"
                     return CommandResult(text: "")
                 }

@@ -106,7 +106,7 @@ enum ShippedHosts {
         }
         if script.has("s after its manifest left") {
             host.values["pods"] = "parked"
-        } else if script.has(".rollbook-$p.yaml") {
+        } else if script == Script.startControlPlane.description {
             host.values["pods"] = "running"
         } else {
             return nil
@@ -166,7 +166,7 @@ enum ShippedHosts {
     ) -> CommandResult? {
         let fixes = [
             "swapoff \"$(printf": "swap", "modprobe \"$module\"": "modules",
-            "printf '%s\\n' \"$@\"; } >\"$file.new\"": "sysctl",
+            "sysctl -q -p": "sysctl",
         ]
         if let fix = fixes.first(where: { script.has($0.key) }) {
             host.values[fix.value] = "fixed"

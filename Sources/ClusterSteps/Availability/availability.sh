@@ -1,6 +1,7 @@
 # $1 action, $2 unit, $3 kubeadm's folder, $4 server, $5 the loop, $6 where files live meanwhile, $7 the seconds until it ends unasked.
 #
 # Asked as clients do, without any proxy: where admin.conf has a name, the certificates need not have the VIP's address.
+. General/file-writing.sh
 . Kubernetes/api-endpoint.sh
 . Kubernetes/aggregated-apis.sh
 
@@ -33,7 +34,7 @@ write_credentials() {
 start() {
     # The hosts of a batch all come here at once.
     mkdir -p "$folder" && exec 9<"$folder" && flock -w 50 9 || exit 1
-    echo $(($(date +%s%3N) + seconds * 1000)) >"$folder/until.new" && mv "$folder/until.new" "$folder/until" || exit 1
+    echo $(($(date +%s%3N) + seconds * 1000)) | replace "$folder/until" || exit 1
     ! systemctl is-active -q "$unit" || exit 0
     [ -f "$folder/log" ] || echo first
     write_credentials
@@ -81,7 +82,7 @@ count() {
 keep_count() {
     systemctl stop "$unit" 2>/dev/null
     if [ -f "$folder/log" ]; then
-        count >"$folder.count.new" && mv "$folder.count.new" "$folder.count" || exit 1
+        counted=$(count) && printf '%s\n' "$counted" | replace "$folder.count" || exit 1
     elif [ ! -f "$folder.count" ]; then
         echo 'the host was restarted meanwhile' >&2
         exit 1

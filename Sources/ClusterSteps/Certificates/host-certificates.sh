@@ -1,10 +1,11 @@
 # Read-only: the fact `host.certificates`, parsed by HostCertificates.
 # shellcheck disable=SC2086 # lists are split into words on purpose
+. Kubernetes/manifest-flags.sh
 pki=$1 etc=$2 address=$3
 # openssl spends most of its time on the system's authorities, which are not needed here.
 export SSL_CERT_FILE=/dev/null
 look() { openssl x509 -noout -startdate -enddate -fingerprint -sha256 -issuer 2>/dev/null; }
-option() { sed -n "s/^ *- --$2=//p" "$etc/manifests/$1.yaml" 2>/dev/null | tr -d '"' | head -n 1; }
+option() { manifest_flag "$etc/manifests/$1.yaml" "$2"; }
 setting() { sed -n "s/^ *$2: *//p" "$1" 2>/dev/null | tr -d "\"'" | head -n 1; }
 current=/var/lib/kubelet/pki/kubelet-client-current.pem
 apiserver=$(option kube-apiserver tls-cert-file); port=$(option kube-apiserver secure-port)
@@ -16,11 +17,11 @@ for file in "$pki"/*.crt "$pki"/etcd/*.crt "$current"; do
     [ -e "$file" ] && { echo "file $file"; look <"$file"; }
 done
 grep -Rhsv '^[[:space:]]*#' /etc/haproxy /etc/nginx --include='*.cfg' --include='*.conf' |
-  grep -oE '(^|[[:space:]])(crt|ssl_certificate)[[:space:]]+/[^[:space:];]+' | sort -u | while read -r _ place; do
-  grep -Rls 'BEGIN CERTIFICATE' "$place" | while read -r file; do echo "file $file"; look <"$file"; done
+    grep -oE '(^|[[:space:]])(crt|ssl_certificate)[[:space:]]+/[^[:space:];]+' | sort -u | while read -r _ place; do
+    grep -Rls 'BEGIN CERTIFICATE' "$place" | while read -r file; do echo "file $file"; look <"$file"; done
 done
 for file in admin super-admin controller-manager scheduler kubelet; do
-  file=$etc/$file.conf
+    file=$etc/$file.conf
     data=$(setting "$file" client-certificate-data)
     [ -n "$data" ] && { echo "kubeconfig $file"; printf %s "$data" | base64 -d 2>/dev/null | look; }
 done

@@ -1,7 +1,11 @@
 # $1 run, then names and certificates in turns. They are checked again: the files may have changed since the plan.
 . Certificates/check-signed.sh
+. Certificates/leaf-writing.sh
 . Certificates/renewal-folder.sh
 check_signed "$@"
 save_certificates
-echo "$run" | replace "$own/unfinished" || exit 1
-while [ $# -gt 0 ]; do leaf "$1" && store "$2"; shift 2; done
+note_unfinished
+while [ $# -gt 0 ]; do
+    store_leaf "$1" "$2" "$(leaf_key "$1")"
+    shift 2
+done

@@ -1,76 +1,93 @@
-# kubeadm's leaf certificates on a master. Source: kubernetes.io "PKI certificates and requirements".
+# What kubeadm's leaf certificates on a master are. Source: kubernetes.io "PKI certificates and requirements".
 #
-# `leaf NAME` sets `file authority usage subject cert key`, and fails for one that this master does not use. `wanted_names`, `store` and
-# `reissue` then act on it.
+# Each function takes the name that kubeadm has for a leaf. None changes anything.
 # shellcheck disable=SC2034 # sets variables for the scripts that include it
 . Certificates/x509.sh
-leaves='apiserver apiserver-kubelet-client apiserver-etcd-client front-proxy-client etcd-server etcd-peer etcd-healthcheck-client
-  admin.conf super-admin.conf controller-manager.conf scheduler.conf'
+. Kubernetes/manifest-flags.sh
+leaves='apiserver apiserver-kubelet-client apiserver-etcd-client front-proxy-client
+    etcd-server etcd-peer etcd-healthcheck-client
+    admin.conf super-admin.conf controller-manager.conf scheduler.conf'
 node=$(uname -n | tr '[:upper:]' '[:lower:]')
-api_flag() { sed -n "s/^ *- *[\"']*--$1=\([^\"' ]*\).*/\1/p" "$kubernetes/manifests/kube-apiserver.yaml"; }
-leaf() {
-  file=$pki/$1.crt authority=ca usage=clientAuth
-  case $1 in
-  apiserver) usage=serverAuth subject=/CN=kube-apiserver ;;
-  apiserver-kubelet-client) subject=/O=system:masters/CN=kube-$1 ;;
-  apiserver-etcd-client) authority=etcd/ca subject=/CN=kube-$1 ;;
-  front-proxy-client) authority=front-proxy-ca subject=/CN=$1 ;;
-  etcd-server | etcd-peer) file=$pki/etcd/${1#etcd-}.crt authority=etcd/ca usage=serverAuth,clientAuth subject=/CN=$node ;;
-  etcd-healthcheck-client) file=$pki/etcd/${1#etcd-}.crt authority=etcd/ca subject=/CN=kube-$1 ;;
-  admin.conf) subject=/O=kubeadm:cluster-admins/CN=kubernetes-admin ;;
-  super-admin.conf) subject=/O=system:masters/CN=kubernetes-super-admin ;;
-  *) subject=/CN=system:kube-${1%.conf} ;;
-  esac
-  case " $authorities " in *" $authority "*) ;; *) return 1 ;; esac
-  case $1 in
-  *.conf)
-    file=$kubernetes/$1; [ -e "$file" ] || return 1
-    cert=$(embedded "$file" client-certificate); key=$(embedded "$file" client-key) ;;
-  *) cert=$(cat "$file" 2>/dev/null); key=$(cat "${file%.crt}.key" 2>/dev/null) ;;
-  esac
-  return 0
+
+leaf_file() {
+    case $1 in
+    *.conf) echo "$kubernetes/$1" ;;
+    etcd-*) echo "$pki/etcd/${1#etcd-}.crt" ;;
+    *) echo "$pki/$1.crt" ;;
+    esac
 }
-keep_subject() { said=$(subject_of "$cert"); subject=${said:-$subject}; }
-# [MORE]: the names that it has, or kubeadm's if it cannot be read, and MORE; with commas.
-wanted_names() {
-  [ "$usage" != clientAuth ] || return 0
-  { names_of "$cert" | grep . || {
-      printf '%s\n' "DNS:$node" "IP:$(api_flag advertise-address)"
-      if [ "$authority" = ca ]; then
+leaf_key_file() { leaf_file "$1" | sed 's/[.]crt$/.key/'; }
+leaf_authority() {
+    case $1 in
+    etcd-* | apiserver-etcd-client) echo etcd/ca ;;
+    front-proxy-client) echo front-proxy-ca ;;
+    *) echo ca ;;
+    esac
+}
+leaf_usage() {
+    case $1 in
+    apiserver) echo serverAuth ;;
+    etcd-server | etcd-peer) echo serverAuth,clientAuth ;;
+    *) echo clientAuth ;;
+    esac
+}
+# Whether this master has the leaf's authority. A kubeconfig that is not there was removed on purpose.
+is_used() {
+    case " $authorities " in *" $(leaf_authority "$1") "*) ;; *) return 1 ;; esac
+    case $1 in *.conf) [ -e "$kubernetes/$1" ] ;; esac
+}
+leaf_certificate() {
+    case $1 in
+    *.conf) embedded "$(leaf_file "$1")" client-certificate ;;
+    *) cat "$(leaf_file "$1")" 2>/dev/null ;;
+    esac
+}
+leaf_key() {
+    case $1 in
+    *.conf) embedded "$(leaf_file "$1")" client-key ;;
+    *) cat "$(leaf_key_file "$1")" 2>/dev/null ;;
+    esac
+}
+
+kubeadm_subject() {
+    case $1 in
+    apiserver | apiserver-etcd-client | etcd-healthcheck-client) echo "/CN=kube-$1" ;;
+    apiserver-kubelet-client) echo "/O=system:masters/CN=kube-$1" ;;
+    front-proxy-client) echo "/CN=$1" ;;
+    etcd-server | etcd-peer) echo "/CN=$node" ;;
+    admin.conf) echo /O=kubeadm:cluster-admins/CN=kubernetes-admin ;;
+    super-admin.conf) echo /O=system:masters/CN=kubernetes-super-admin ;;
+    *) echo "/CN=system:kube-${1%.conf}" ;;
+    esac
+}
+# The subject that it has, or kubeadm's if it cannot be read.
+leaf_subject() { subject_of "$(leaf_certificate "$1")" | grep . || kubeadm_subject "$1"; }
+
+# The Service `kubernetes` has the first address of the first range.
+api_service_address() (
+    ranges=$(api_server_flag service-cluster-ip-range)
+    network=${ranges%%/*}
+    case $network in
+    *::) echo "${network}1" ;;
+    *:*) printf '%s:%x\n' "${network%:*}" $((0x${network##*:} + 1)) ;;
+    *.*) echo "${network%.*}.$((${network##*.} + 1))" ;;
+    esac
+)
+kubeadm_names() {
+    echo "DNS:$node"
+    api_server_flag advertise-address | sed 's/^/IP:/'
+    if [ "$1" = apiserver ]; then
         printf 'DNS:kubernetes%s\n' '' .default .default.svc .default.svc.cluster.local
-        api_flag service-cluster-ip-range | cut -d/ -f1 | awk -F. -v OFS=. 'NF == 4 { $4++ } NF == 1 { $0 = $0 "1" } { print "IP:" $0 }'
-      else printf '%s\n' DNS:localhost IP:127.0.0.1 IP:::1; fi
-    }
-    [ "$authority" != ca ] || printf '%s\n' "${1-}" | tr , '\n'
-  } | grep . | sort -u | paste -sd, -
+        api_service_address | sed 's/^/IP:/'
+    else
+        printf '%s\n' DNS:localhost IP:127.0.0.1 IP:::1
+    fi
 }
-# Runs a command that may change admin.conf; root's copy of it follows.
-with_own_copy() {
-  copy=/root/.kube/config; cmp -s "$kubernetes/admin.conf" "$copy" || copy=
-  "$@" || exit 1
-  [ -z "$copy" ] || replace "$copy" <"$kubernetes/admin.conf" || exit 1
-}
-store() {
-  case $file in
-  *.conf) with_own_copy embed "$file" client-key "$key"; with_own_copy embed "$file" client-certificate "$1" ;;
-  *) printf '%s\n' "$key" | replace "${file%.crt}.key" && printf '%s\n' "$1" | replace "$file" 644 || exit 1 ;;
-  esac
-}
-# [MORE_NAMES]: keeps a key that can be read, so that a running server never sees a certificate without its key.
-reissue() {
-  public_key "$key" >/dev/null || key=$(new_key)
-  keep_subject
-  issued=$(request "$key" "$subject" | sign_leaf "$authority" "$usage" "$(wanted_names "${1-}")") || exit 1
-  store "$issued"
-}
-# Makes the master's kubeconfigs trust what ca.crt holds.
-embed_authority() {
-  for conf in admin super-admin controller-manager scheduler; do
-    [ ! -s "$kubernetes/$conf.conf" ] || with_own_copy embed "$kubernetes/$conf.conf" certificate-authority "$(cat "$pki/ca.crt")"
-  done
-}
-# An API server may take a minute to notice a new file. One that does not listen reads it when it starts.
-is_served() {
-  served=$(timeout 4 openssl s_client -connect "localhost:$(api_flag secure-port)" </dev/null 2>/dev/null | openssl x509 2>/dev/null)
-  [ -z "$served" ] || [ "$served" = "$(openssl x509 -in "$pki/apiserver.crt")" ]
+# NAME [MORE]: a server's names with commas: those that it has, or kubeadm's if it cannot be read. The API's get MORE.
+leaf_names() {
+    [ "$(leaf_usage "$1")" != clientAuth ] || return 0
+    {
+        names_of "$(leaf_certificate "$1")" | grep . || kubeadm_names "$1"
+        [ "$1" != apiserver ] || printf '%s\n' "${2-}" | tr , '\n'
+    } | grep . | sort -u | paste -sd, -
 }

@@ -1,12 +1,11 @@
 # $1 folder of certificates, $2 of kubeconfigs, then names as kubeadm has them.
 #
 # kubeadm ends with 0 also where it renewed nothing, for want of an authority's key or of the file.
-. General/shell-basics.sh
 . Certificates/renewal-folder.sh
 
 pki=$1 kubernetes=$2; shift 2
 save_certificates
-printf '%s\n' "$run" >"$own/unfinished" && sync "$own/unfinished" "$own" || exit 1
+note_unfinished
 folder=; [ "$pki" = /etc/kubernetes/pki ] || folder="--cert-dir=$pki"
 for name in "$@"; do
     said=$(KUBECONFIG=$kubernetes/admin.conf kubeadm certs renew "$name" ${folder:+"$folder"} 2>&1) ||

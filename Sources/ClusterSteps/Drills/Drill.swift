@@ -12,12 +12,17 @@ struct Drill {
         guard let observer = context.target.otherMasters.first else {
             throw OperatorMessage.refusal("there is no master to measure from")
         }
-        (self.fault, self.duration, self.context, self.observer) = (fault, duration, context, observer)
+        self.fault = fault
+        self.duration = duration
+        self.context = context
+        self.observer = observer
     }
 
     /// The time since the fault started; nil if it has not.
     func age() async throws -> Duration? {
-        try await tellHost("age").words.first.flatMap { Int($0) }.map { .seconds($0) }
+        try await context.output(of: RemoteCommand(Script.drillAge, [context.changeName])).words.first.flatMap {
+            Int($0)
+        }.map { .seconds($0) }
     }
 
     func start() async throws {
@@ -32,7 +37,7 @@ struct Drill {
             ]
         )
         try await tellClients("note", ["before: \(await holders())"])
-        do { try await tellHost("start") } catch let refusal as OperatorMessage {
+        do { try await startFault() } catch let refusal as OperatorMessage {
             try await tellClients("stop")
             throw refusal
         }
@@ -45,10 +50,10 @@ struct Drill {
             within: duration + .minutes(2),
             next: "on \(context.target.name): journalctl -u rollbook-drill"
         ) {
-            guard try await tellHost("look").contains("armed") else { return nil }
+            guard try await isArmed() else { return nil }
             let gap = DrillResult.Client.all(in: try await tellClients("look")).gap("new")
             if gap > limit {
-                try await tellHost("heal")
+                try await context.output(of: RemoteCommand(Script.drillHeal))
             } else if !hasLooked, try await age() ?? .zero >= duration * 0.6 {
                 hasLooked = true
                 try await tellClients(
@@ -78,14 +83,18 @@ struct Drill {
         return fault.isOfVIP ? vip : "\(vip), etcd led by \(await EtcdHealth.read(facts, except: silent).leaderName)"
     }
 
-    @discardableResult
-    private func tellHost(_ action: String) async throws -> String {
-        let ports = Set(context.cluster.hosts.map(\.ssh.port) + [22]).sorted().map(String.init).listed
+    private func startFault() async throws {
+        let sshPorts = Set(context.cluster.hosts.map(\.ssh.port) + [22]).sorted().map(String.init).listed
         let arguments = [
-            action, context.changeName, context.cluster.paths.kubernetes, fault.rawValue,
-            "\(duration.components.seconds)", ports,
+            context.changeName, context.cluster.paths.kubernetes, fault.rawValue, "\(duration.components.seconds)",
+            sshPorts,
         ]
-        return try await context.output(of: RemoteCommand(Script.drillFault, arguments))
+        try await context.output(of: RemoteCommand(Script.drillFault, arguments))
+    }
+
+    /// Whether the way back still waits for its time.
+    private func isArmed() async throws -> Bool {
+        try await context.output(of: RemoteCommand(Script.drillLook)).words == ["armed"]
     }
 
     @discardableResult

@@ -5,11 +5,10 @@
 # no client meanwhile, and the kubelet starts it again.
 # shellcheck disable=SC2154 # the including script sets `kubernetes` and `client`
 . Kubernetes/control-plane-processes.sh
-api_server_flag() {
-    sed -n "s/^ *- *[\"']*--$1=\([^\"' ]*\).*/\1/p" "$kubernetes/manifests/kube-apiserver.yaml" 2>/dev/null
-}
+. Kubernetes/manifest-flags.sh
 has_only_this_etcd() {
-    case $(api_server_flag etcd-servers) in
+    told_servers=$(api_server_etcd)
+    case ${told_servers%,} in
     '' | *,*) return 1 ;;
     "$client") return 0 ;;
     # Another port there may be a proxy to all members.

@@ -20,6 +20,7 @@
 # With an empty $1, $2 is the folder of kubernetes, and it only looks at what is installed: see `EtcdInstallation`.
 # shellcheck disable=SC2086 # lists are split into words on purpose
 # shellcheck disable=SC2034 # sets variables for the scripts that include it
+. Kubernetes/manifest-flags.sh
 pki=$1; shift; if [ -n "$pki" ]; then kubernetes=${pki%/*}; else kubernetes=$1; shift; fi
 if [ -n "$pki" ] && [ ! -d "$kubernetes/manifests" ] && [ -d /etc/kubernetes/manifests ]; then kubernetes=/etc/kubernetes; fi
 parked=/var/lib/rollbook-host/parked/etcd.yaml; form=none; source=; unit=; args=; envs=; root=; folder=; version=; fixed=
@@ -65,7 +66,7 @@ for f in "$kubernetes/manifests/etcd.yaml" "$parked"; do
     if [ -f "$f" ]; then form=static-pod; source=$f; break; fi
 done
 if [ "$form" = static-pod ]; then
-    args=$(sed -n "s/^ *- *[\"']*\(--[a-z-]*=\)/\1/p" "$source" | sed "s/[\"' ]*\$//; s/^\([^=]*=\)[\"']/\1/")
+    args=$(manifest_flags "$source")
     envs=$(awk '
         /^ *- *name: *ETCD_/ { name = $NF; next }
         name != "" && /^ *value: / { sub(/^ *value: */, ""); gsub(/["\047]/, ""); print name "=" $0 }
@@ -112,7 +113,7 @@ of() { root=$1/root; args=$(tr '\0' '\n' <"$1/cmdline"); envs=$(tr '\0' '\n' <"$
 # installed in a way that is known: the only etcd in the host's own network that listens where the API server is told to look.
 process() {
     near=; alone=; known=$peer; case $peer in *'$('* | *//localhost:* | *//127.*) known= ;; esac
-    servers=$(sed -n "s/^ *- *[\"']*--etcd-servers=\([^\"']*\).*/\1,/p" "$kubernetes/manifests/kube-apiserver.yaml" 2>/dev/null)
+    servers=$(api_server_etcd)
     for d in /proc/[0-9]*; do
         { read -r c <"$d/comm"; } 2>/dev/null && [ "$c" = etcd ] || continue
         of "$d"; setting data-dir

@@ -1,26 +1,31 @@
-# $1 run, $2 all members as `--initial-cluster` wants them.
+# Starts etcd as a new member of an existing cluster. $1 run, $2 all members as `--initial-cluster` wants them.
 #
 # The file as it was is kept in the folder of parked manifests.
 . Etcd/installed-etcd.sh
+. Kubernetes/manifest-editing.sh
 
-[ -z "$fixed" ] || { printf '%s\n' "$fixed" >&2; exit 1; }
-umask 077; mkdir -p "${parked%/*}"; old=${parked%/*}/etcd-joined-with.$1; new=$source.rollbook
-[ "$form" != static-pod ] || new=${parked%/*}/.etcd.yaml.new
-[ -e "$old" ] || { cp -p -- "$source" "$old.new" && sync "$old.new" && mv -T -- "$old.new" "$old"; } || exit 1
-case $form in
-static-pod) separator='='; cluster='--initial-cluster'; state='--initial-cluster-state' ;;
-unit)
-    if [ "$source" = "$conf" ]; then separator=': '; cluster=initial-cluster; state=initial-cluster-state
-    else separator='='; cluster=ETCD_INITIAL_CLUSTER; state=ETCD_INITIAL_CLUSTER_STATE; fi ;;
-esac
-cp -p -- "$source" "$new" && awk -v cluster="$cluster" -v state="$state" -v sep="$separator" -v list="$2" -v form="$form" '
-    { bare = $0; sub(/^ *(- *)?/, "", bare); head = substr($0, 1, length($0) - length(bare)); sub(/^["\047]/, "", bare) }
-    index(bare, state) == 1 { next }
-    index(bare, cluster) == 1 && substr(bare, length(cluster) + 1, 1) ~ /[=:]/ {
-        print head cluster sep list; print head state sep "existing"; seen = 1; next }
-    { print }
-    END { if (!seen && form == "unit") { print cluster sep list; print state sep "existing" } }
-    ' "$source" >"$new" && sync "$new" || exit 1
-grep -qF -e "$2" "$new" || { echo "$source has no --initial-cluster to replace" >&2; exit 1; }
-if cmp -s "$new" "$source"; then rm -f "$new"; else mv -T -- "$new" "$source" && sync "${source%/*}" || exit 1; fi
+# MEMBERS_KEY STATE_KEY SEPARATOR: sets both in the unit's file of settings, and adds them if they are not there.
+set_unit_settings() {
+    edited=$(awk -v members_key="$1" -v state_key="$2" -v separator="$3" -v members="$members" '
+        function put() { print members_key separator members; print state_key separator "existing"; are_set = 1 }
+        { key = $0; sub(/^ */, "", key); sub(/ *[=:].*/, "", key) }
+        key == members_key && !are_set { put() }
+        key != members_key && key != state_key { print }
+        END { if (!are_set) put() }' "$source") || exit 1
+    [ "$edited" = "$(cat "$source")" ] || printf '%s\n' "$edited" | replace "$source" || exit 1
+}
+
+[ -z "$fixed" ] || fail "$fixed"
+members=$2
+umask 077
+mkdir -p "${parked%/*}"
+before=${parked%/*}/etcd-joined-with.$1
+[ -e "$before" ] || copy_file "$source" "$before" || exit 1
+if [ "$form" = static-pod ]; then
+    set_flags "$source" "--initial-cluster=$members" --initial-cluster-state=existing
+elif [ "$source" = "$conf" ]; then
+    set_unit_settings initial-cluster initial-cluster-state ': '
+else
+    set_unit_settings ETCD_INITIAL_CLUSTER ETCD_INITIAL_CLUSTER_STATE =
+fi
 . Etcd/start-etcd.sh

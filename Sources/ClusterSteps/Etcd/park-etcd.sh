@@ -1,5 +1,6 @@
 # Stops etcd, and keeps the kubelet or systemd from starting it again.
 . Etcd/installed-etcd.sh
+. General/file-writing.sh
 
 [ "$form" != none ] || { echo 'there is neither a manifest nor a unit of etcd' >&2; exit 1; }
 ! running || echo 'was running'
@@ -12,8 +13,7 @@ static-pod)
                 echo "the kubelet would start etcd again from $f: move that file out of the folder first" >&2; exit 1
             fi
         done
-        cp -p -- "$source" "$parked.new" && sync "$parked.new" && mv -T -- "$parked.new" "$parked" \
-            && rm -f -- "$source" && sync "${source%/*}" || exit 1
+        copy_file "$source" "$parked" && rm -f -- "$source" && sync "${source%/*}" || exit 1
     fi ;;
 unit)
     if systemctl is-enabled -q etcd 2>/dev/null; then : >"${parked%/*}/etcd.was-enabled"; fi

@@ -1,4 +1,4 @@
-# The manifest appears in the kubelet's folder by a rename from a dot file, which the kubelet does not look at.
+# Starts etcd: puts its parked manifest back, or starts its unit.
 . Etcd/installed-etcd.sh
 . Kubernetes/end-back-off.sh
 . Etcd/blocking-api-server.sh
@@ -11,10 +11,8 @@ has_started() {
 case $form in
 static-pod)
     if [ "$source" = "$parked" ]; then
-        new=$kubernetes/manifests/.rollbook-etcd.yaml
-        cp -p -- "$parked" "$new" && sync "$new" && mv -T -- "$new" "$kubernetes/manifests/etcd.yaml" \
-            && sync "$kubernetes/manifests" || exit 1
         source=$kubernetes/manifests/etcd.yaml
+        copy_file "$parked" "$source" || exit 1
     fi
     rm -f -- "$parked"; end_back_off "$source" has_started ;;
 unit)

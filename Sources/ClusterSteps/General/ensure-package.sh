@@ -9,8 +9,8 @@ name=$1; version=$2
 is_noted() { grep -qxF -- "$name" "$store/held" 2>/dev/null; }
 forget() {
     is_noted || return 0
-    grep -vxF -- "$name" "$store/held" >"$store/held.new"; [ -s "$store/held.new" ] || rm -f "$store/held" "$store/held.new"
-    [ ! -e "$store/held.new" ] || mv -fT "$store/held.new" "$store/held"
+    others=$(grep -vxF -- "$name" "$store/held")
+    if [ -n "$others" ]; then printf '%s\n' "$others" | replace "$store/held"; else rm -f "$store/held"; fi
 }
 is_wanted() { if [ -n "$version" ]; then is_at "$name" "$version"; else [ -n "$(installed "$name")" ]; fi; }
 was=free; if is_held "$name" || is_noted; then was=held; fi

@@ -1,6 +1,6 @@
 # $1 run, $2 step, $3 path, $4 digest of what the step put there.
 # shellcheck disable=SC2046 # lists are split into words on purpose
-fail() { printf '%s\n' "$1" >&2; exit 1; }
+. General/file-writing.sh
 sum() { set -- $(sha256sum <"$1"); printf %s "$1"; }
 path=$3; dir=${path%/*}; dir=${dir:-/}; kept=/var/lib/rollbook-host/previous/$1/$2
 if [ -e "$kept.absent" ]; then
@@ -15,5 +15,4 @@ found=$(sum "$path")
 [ "$found" = "$4" ] || [ "$found" = "$(sum "$kept")" ] \
     || fail "$path was changed since; what it was before this run is at $kept"
 rm -f -- "$dir/.rollbook.$1.$2".*; umask 077; tmp=$dir/.rollbook.$1.$2.undo
-cp --preserve=all -- "$kept" "$tmp" && sync "$tmp" && mv -T -- "$tmp" "$path" || { rm -f -- "$tmp"; exit 1; }
-sync "$dir"
+cp --preserve=all -- "$kept" "$tmp" && put_in_place "$tmp" "$path" || { rm -f -- "$tmp"; exit 1; }

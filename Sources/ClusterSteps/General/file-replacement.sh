@@ -3,7 +3,7 @@
 #
 # The temporary name begins with a dot, which no program reads that reads whole folders (kubelet, cron, sudo, sysctl).
 # shellcheck disable=SC2046 # lists are split into words on purpose
-fail() { printf '%s\n' "$1" >&2; exit 1; }
+. General/file-writing.sh
 sum() { set -- $(sha256sum <"$1"); printf %s "$1"; }
 now() { if [ -L "$1" ]; then echo link; elif [ -f "$1" ]; then sum "$1"; elif [ -e "$1" ]; then echo other
     else echo absent; fi; }
@@ -29,10 +29,10 @@ mkdir -p -- "$base/$1" || exit 1
 find "$base" -mindepth 1 -maxdepth 1 -mtime +90 -exec rm -rf {} +
 if [ ! -e "$kept" ] && [ ! -e "$kept.absent" ]; then
     if [ "$found" = absent ]; then : >"$kept.absent" && sync "$kept.absent" || exit 1
-    else cp --preserve=all -- "$path" "$kept.part" && sync "$kept.part" && mv -T -- "$kept.part" "$kept" || exit 1; fi
+    else cp --preserve=all -- "$path" "$kept.part" && put_in_place "$kept.part" "$kept" || exit 1; fi
     sync "$base/$1"
 fi
 sync "$tmp" || exit 1
 [ "$(now "$path")" = "$found" ] || fail "$path was changed meanwhile"
-mv -T -- "$tmp" "$path" || exit 1
-tmp=; ! command -v restorecon >/dev/null 2>&1 || restorecon -- "$path" 2>/dev/null; sync "$dir"
+put_in_place "$tmp" "$path" || exit 1
+tmp=; ! command -v restorecon >/dev/null 2>&1 || restorecon -- "$path" 2>/dev/null || :

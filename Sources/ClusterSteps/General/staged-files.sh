@@ -1,15 +1,22 @@
-# $1 names a change of several files, which is kept below `staged` as new/PATH and old/PATH; it is taken off the arguments.
+# $1 names a change of several files, which is kept below `staged` as new/PATH and old/PATH. It is taken off the arguments.
 #
 # Defines `paths`, which prints the files, `put_new`, and `put_old`, which also removes those that did not exist.
 # shellcheck disable=SC2094 # the copy is read, and the original is written
-. General/shell-basics.sh
-staged=/var/lib/rollbook-host/changes/$1; shift
-paths() { find "$staged/new" -type f ! -name '.rollbook-new.*' -printf '/%P\n' 2>/dev/null | sort; }
+. General/file-writing.sh
+staged=/var/lib/rollbook-host/changes/$1
+shift
+paths() { find "$staged/new" -type f ! -name '*.rollbook-new*' -printf '/%P\n' 2>/dev/null | sort; }
 put_new() {
-  paths | while IFS= read -r path; do replace "$path" "$(stat -c %a "$staged/new$path")" <"$staged/new$path" || exit 1; done
+    paths | while IFS= read -r path; do
+        replace "$path" "$(stat -c %a "$staged/new$path")" <"$staged/new$path" || exit 1
+    done
 }
 put_old() {
-  paths | while IFS= read -r path; do
-    if [ -s "$staged/old$path" ]; then replace "$path" <"$staged/old$path"; else rm -f -- "$path"; fi || exit 1
-  done
+    paths | while IFS= read -r path; do
+        if [ -s "$staged/old$path" ]; then
+            replace "$path" <"$staged/old$path" || exit 1
+        else
+            rm -f -- "$path" || exit 1
+        fi
+    done
 }

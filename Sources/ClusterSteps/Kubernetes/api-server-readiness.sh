@@ -9,7 +9,7 @@ behind() {
     for api in $(printf '%s\n' "$said" | aggregated); do ask "$(printf 'api\t%s' "$api")" "/apis/$api" & done
     wait
 }
-[ ! -f "$manifest" ] || echo manifest
+[ ! -f "$kubernetes/manifests/kube-apiserver.yaml" ] || echo manifest
 ask readyz /readyz &
 # This one is asked with kubectl: steps rely on it, and like all clients in Go it accepts fewer certificates than curl.
 (client_key=; ask cluster /api/v1/namespaces/kube-system 's/.*"uid":"\([^"]*\)".*/\1/p') &

@@ -4,6 +4,7 @@
 # control plane uses its host's network; the API server of another cluster that runs in pods here (vcluster, Kamaji) does not.
 #
 # Defines `is_component DIR`: whether the process of that folder of /proc is one; `component` is then which.
+# If it is none, `is_etcd_of DATA DIR` tells whether it is the etcd with that data: an application's etcd has other data.
 is_component() {
     { read -r component <"$1/comm"; } 2>/dev/null || return 1
     case $component in
@@ -14,4 +15,7 @@ is_component() {
     *) return 1 ;;
     esac
     [ ! -e "$1/ns/net" ] || [ "$1/ns/net" -ef /proc/self/ns/net ]
+}
+is_etcd_of() {
+    [ "$component" = etcd ] && { tr '\0' '\n' <"$2/cmdline"; } 2>/dev/null | grep -qxF -- "--data-dir=${1:-/}"
 }

@@ -14,12 +14,10 @@ for part in kube-apiserver kube-controller-manager kube-scheduler etcd; do
     [ -z "$image" ] || printf 'image\t%s\t%s\n' "$part" "$image"
 done
 manifests "$kubernetes/manifests"
-data=$(sed -n "s/^ *- *[\"']*--data-dir=\([^\"']*\).*/\1/p" "$kubernetes/manifests/etcd.yaml" 2>/dev/null)
+data=$(manifest_flag "$kubernetes/manifests/etcd.yaml" data-dir)
 read -r up rest </proc/uptime; up=${up%.*}; ticks=$(getconf CLK_TCK)
 for d in /proc/[0-9]*; do
-    # An application's etcd is none of it.
-    is_component "$d" || { [ "$component" = etcd ] &&
-        { tr '\0' '\n' <"$d/cmdline"; } 2>/dev/null | grep -qxF -- "--data-dir=${data:-/}"; } || continue
+    is_component "$d" || is_etcd_of "$data" "$d" || continue
     stat=$(cat "$d/stat" 2>/dev/null); set -- ${stat##*) }
     [ $# -lt 20 ] || printf 'age\t%s\t%s\n' "$component" "$((up - ${20} / ticks))"
 done

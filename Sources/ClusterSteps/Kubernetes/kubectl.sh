@@ -1,14 +1,13 @@
-# Defines `K`, `kubernetes`, `manifest` and `server`; takes its four values off the arguments.
+# Defines `K`, `kubernetes` and `server`; takes its four values off the arguments.
 #
 # Nothing is written on the host: kubectl's cache of what the API server offers goes nowhere. A proxy is never asked, whatever
-# the host's environment names. The administrator is asked as, whom masters may do without: then by super-admin.conf, or as the API
+# the host's environment names. It asks with admin.conf; a master without one asks with super-admin.conf, or as the API
 # server itself with its certificate for kubelets. `named` is for an address that the certificate does not have: the name that it has.
+. Kubernetes/manifest-flags.sh
 kubernetes=$1; address=$2; port=$3; limit=$4; shift 4
 unset http_proxy https_proxy all_proxy no_proxy HTTP_PROXY HTTPS_PROXY ALL_PROXY NO_PROXY
-manifest=$kubernetes/manifests/kube-apiserver.yaml
-flag() { sed -n "s/^ *- *[\"']*--$1=\([^\"' ]*\).*/\1/p" "$manifest" 2>/dev/null; }
-said=$(flag advertise-address); address=${said:-$address}
-said=$(flag secure-port); port=${said:-$port}
+said=$(api_server_flag advertise-address); address=${said:-$address}
+said=$(api_server_flag secure-port); port=${said:-$port}
 case $address in *:*) address="[$address]" ;; esac
 server=https://$address:$port; named=
 patience=20; [ "$limit" -ge 20 ] || patience=$limit

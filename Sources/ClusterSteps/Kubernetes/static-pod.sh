@@ -1,17 +1,23 @@
-# Defines `processes COMPONENT` and `is_restarted COMPONENT OLD_PROCESSES`.
+# Defines `processes COMPONENT`, which prints each id between spaces, and `is_restarted COMPONENT OLD_PROCESSES`.
 # shellcheck disable=SC2154 # the including script sets `kubernetes`
 . Kubernetes/control-plane-processes.sh
-. Kubernetes/relabel.sh
-processes() {
-  data=$(sed -n "s/^ *- *[\"']*--data-dir=\([^\"']*\).*/\1/p" "$kubernetes/manifests/$1.yaml" | head -n 1)
-  for d in /proc/[0-9]*; do
-    # An application's etcd has another data directory.
-    is_component "$d" || { [ "$component" = etcd ] &&
-      { tr '\0' '\n' <"$d/cmdline"; } 2>/dev/null | grep -qxF -- "--data-dir=${data:-/}"; } || continue
-    [ "$component" != "$1" ] || printf ' %s ' "${d##*/}"
-  done
+. Kubernetes/manifest-flags.sh
+. Kubernetes/manifest-editing.sh
+processes() (
+    data=$(manifest_flag "$kubernetes/manifests/$1.yaml" data-dir)
+    for process in /proc/[0-9]*; do
+        is_component "$process" || is_etcd_of "$data" "$process" || continue
+        [ "$component" != "$1" ] || printf ' %s ' "${process##*/}"
+    done
+)
+# PROCESSES OTHERS: whether one of the first is among the second.
+have_one_in_common() {
+    for id in $1; do
+        case $2 in *" $id "*) return 0 ;; esac
+    done
+    return 1
 }
 is_restarted() {
-  now=$(processes "$1"); [ -n "$now" ] || return 1
-  for p in $2; do case $now in *" $p "*) return 1 ;; esac; done
+    now=$(processes "$1")
+    [ -n "$now" ] && ! have_one_in_common "$2" "$now"
 }

@@ -1,9 +1,13 @@
 # Starts a pausing pod on every node, once those of an earlier attempt are gone.
 . Kubernetes/kubectl.sh
 . Node/runtime-client.sh
-[ -n "$(K -n kube-system get daemonset rollbook-network --ignore-not-found -o name)" ] || K -n kube-system delete pods -l app=rollbook-network || exit
+existing=$(K -n kube-system get daemonset rollbook-network --ignore-not-found -o name) || exit
+[ -n "$existing" ] || K -n kube-system delete pods -l app=rollbook-network || exit
 image=$(list_images | grep /pause: | head -n 1)
-[ -n "$image" ] || { echo 'the container runtime has no pause image' >&2; exit 1; }
+[ -n "$image" ] || {
+    echo 'the container runtime has no pause image' >&2
+    exit 1
+}
 K apply -f - <<TEXT
 apiVersion: apps/v1
 kind: DaemonSet

@@ -1,8 +1,9 @@
 # Read-only: the fact `node.traces`, parsed by NodeTraces; $3 is etcd's data.
 echo '[files]'
 for file in "$2"/*.conf "$2"/manifests/kube-[acs]*.yaml "$2/manifests/etcd.yaml" "$1/ca.crt" "$1/ca.key" "$3/member" \
-  /var/lib/kubelet/config.yaml /var/lib/rancher/k3s /var/lib/rancher/rke2 /var/lib/k0s /var/snap/microk8s; do
-  [ ! -e "$file" ] || echo "$file"
+    /var/lib/kubelet/config.yaml /var/lib/rancher/k3s /var/lib/rancher/rke2 /var/lib/k0s /var/snap/microk8s; do
+    [ ! -e "$file" ] || echo "$file"
 done
-echo '[claim]'; cat /var/lib/rollbook-host/node-claim 2>/dev/null
+echo '[claim]'
+cat /var/lib/rollbook-host/node-claim 2>/dev/null
 echo '[end]'

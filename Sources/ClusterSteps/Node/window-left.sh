@@ -3,6 +3,10 @@
 [ "$1" = UTC ] || [ -f "/usr/share/zoneinfo/$1" ] || fail "it does not know the time zone '$1' (package tzdata)"
 export TZ="$1"
 echo '[seconds]'
-seq -f @%.0f $(($4 - $4 % 60)) 60 $(($4 + 90000)) | date -f - '+%H:%M %s' 2>/dev/null | awk -v from="$2" -v to="$3" -v now="$4" '
-  from < to ? $1 < from || $1 >= to : $1 < from && $1 >= to { if (NR > 1) print $2 - now; exit }'
+# Each minute of the next 25 hours by the zone's clock, which may be put forward or back meanwhile.
+this_minute=$(($4 - $4 % 60))
+seq -f @%.0f "$this_minute" 60 $(($4 + 90000)) | date -f - '+%H:%M %s' 2>/dev/null |
+    awk -v from="$2" -v to="$3" -v now="$4" '
+        { is_outside = from < to ? $1 < from || $1 >= to : $1 < from && $1 >= to }
+        is_outside { if (NR > 1) print $2 - now; exit }'
 echo '[end]'

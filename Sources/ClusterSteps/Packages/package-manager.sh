@@ -9,8 +9,8 @@
 # - `note RUN NAME=VERSION …`: prints `was NAME VERSION` for each, as it was before the run first changed it.
 # shellcheck disable=SC2013,SC2086,SC2116 # lists are split into words on purpose
 . Packages/package-queries.sh
+. General/file-writing.sh
 
-fail() { printf '%s\n' "$1" >&2; exit 1; }
 store="/var/lib/rollbook-host/packages"; DEBIAN_FRONTEND=noninteractive; ZYPP_LOCK_TIMEOUT=300
 export DEBIAN_FRONTEND ZYPP_LOCK_TIMEOUT
 all=--disableexcludes=all; source=; down=
@@ -29,8 +29,7 @@ unhold() {
 release() {
     (umask 077; mkdir -p "$store") || exit 1
     list=$({ cat "$store/held" 2>/dev/null; held "$@"; } | sort -u); [ -n "$list" ] || return 0
-    printf '%s\n' "$list" >"$store/held.new" && sync "$store/held.new" && mv -fT "$store/held.new" "$store/held" \
-        && sync "$store" || fail "cannot note which packages are held"
+    printf '%s\n' "$list" | replace "$store/held" || fail "cannot note which packages are held"
     said=; i=0; while :; do
         now=$(held $list); [ -n "$now" ] || return 0
         [ "$i" -lt 150 ] || break; [ "$i" = 0 ] || sleep 2; i=$((i + 1)); why="cannot take the hold off $(echo $now)"
@@ -80,7 +79,7 @@ note() {
         n=${item%%=*}; n=${n#\?}; f=$store/before/$run-$n
         if [ ! -e "$f" ]; then
             v=$(installed "$n"); [ -n "$v" ] || continue
-            printf '%s\n' "$v" >"$f.new" && sync "$f.new" && mv -T "$f.new" "$f" && sync "$store/before" || exit 1
+            printf '%s\n' "$v" | replace "$f" || exit 1
         fi
         echo "was $n $(cat "$f")"
     done

@@ -2,6 +2,7 @@
 #
 # Lines of fstab are found by their third field, tabs or spaces, and kept as comments. As long as fstab has swap, systemd leaves
 # swap partitions that it finds by their GPT type alone; their units exist only once it has read fstab again.
+. General/file-writing.sh
 off() {
     systemctl stop "$1" 2>/dev/null
     file=/etc/systemd/system/$1
@@ -14,9 +15,9 @@ tail -n +2 /proc/swaps | awk '{ print $1 }' | while read -r device; do swapoff "
 keep() { [ -e "$1.rollbook-before" ] || cp -a "$1" "$1.rollbook-before"; }
 swap='$1 !~ /^#/ && $3 == "swap" && $4 !~ /(^|,)noauto(,|$)/'
 if awk "$swap { found = 1 } END { exit !found }" /etc/fstab; then
-    keep /etc/fstab && cp -a /etc/fstab /etc/fstab.rollbook-new || exit 1
-    awk "$swap"' { print "# rollbook: " $0; next } { print }' /etc/fstab >/etc/fstab.rollbook-new || exit 1
-    sync /etc/fstab.rollbook-new && mv /etc/fstab.rollbook-new /etc/fstab || exit 1
+    keep /etc/fstab || exit 1
+    without_swap=$(awk "$swap"' { print "# rollbook: " $0; next } { print }' /etc/fstab) || exit 1
+    printf '%s\n' "$without_swap" | replace /etc/fstab || exit 1
 fi
 if grep -q '^ResourceDisk.EnableSwap=y' /etc/waagent.conf 2>/dev/null; then
     keep /etc/waagent.conf || exit 1

@@ -1,5 +1,4 @@
 # `$@` the settings, one an argument; only this file is applied, never everybody's.
+. General/file-writing.sh
 file=/etc/sysctl.d/zz-rollbook.conf
-mkdir -p /etc/sysctl.d || exit 1
-{ echo "# Kubernetes needs these; written by rollbook"; printf '%s\n' "$@"; } >"$file.new" || exit 1
-chmod 0644 "$file.new" && sync "$file.new" && mv "$file.new" "$file" && sysctl -q -p "$file"
+printf '%s\n' '# Kubernetes needs these; written by rollbook' "$@" | replace "$file" 644 && sysctl -q -p "$file"

@@ -1,12 +1,12 @@
 # Moves the manifests of the control plane away, and waits until its processes have ended.
 . Kubernetes/control-plane-manifests.sh
+. General/file-writing.sh
 
 umask 077; mkdir -p "$kept"
 for p in $pods; do
     from=$kubernetes/manifests/$p.yaml
     [ -f "$from" ] || continue
-    cp -p -- "$from" "$kept/.$p.new" && sync "$kept/.$p.new" && mv -T -- "$kept/.$p.new" "$kept/$p.yaml" \
-        && rm -f -- "$from" || exit 1
+    copy_file "$from" "$kept/$p.yaml" && rm -f -- "$from" || exit 1
 done
 sync "$kubernetes/manifests"; i=0
 for p in $pods; do

@@ -9,7 +9,6 @@
 . Kubernetes/static-pod.sh
 
 version=$2; role=$3; data=$4; servers=$5; run=$6; shift 6
-fail() { printf '%s\n' "$1" >&2; exit 1; }
 [ -z "$data" ] || data=$(etcd_data "$kubernetes" "$data")
 say() { [ ! -d "$ROLLBOOK_OPERATION" ] || printf '%s\n' "$1" >"$ROLLBOOK_OPERATION/said"; }
 logs="/var/lib/rollbook-host/logs"; log=$logs/kubeadm-upgrade-$run.log
@@ -43,9 +42,7 @@ if [ "$role" = master ]; then
             fail "$c is parked: $manifests/$c.yaml is kept in /var/lib/rollbook-host/parked"
         if [ ! -f "$manifests/$c.yaml" ]; then
             old=$(backup_of "$c"); [ -n "$old" ] || fail "$manifests/$c.yaml is missing, and kubeadm kept no copy of it"
-            new=$manifests/.rollbook-$c.yaml
-            cp -p -- "$old" "$new" && sync "$new" && mv -T -- "$new" "$manifests/$c.yaml" && sync "$manifests" \
-                || fail "$c.yaml cannot be put back"
+            copy_file "$old" "$manifests/$c.yaml" || fail "$c.yaml cannot be put back"
             again=yes; echo "put back $manifests/$c.yaml from $old"
         fi
         grep -q "image:.*$c:v$version\$" "$manifests/$c.yaml" && again=yes
@@ -97,7 +94,7 @@ worker)
     [ -z "$known" ] || [ "$known" = "v$version" ] || fail "the cluster is at $known by ConfigMap kubeadm-config; its masters come first"
     set -- upgrade node "$@" ;;
 esac
-printf '%s\n' "$version" >"$begun.new" && sync "$begun.new" && mv -fT "$begun.new" "$begun" && sync "${begun%/*}" || exit 1
+printf '%s\n' "$version" | replace "$begun" || exit 1
 (umask 077; printf '%s kubeadm %s\n' "$(date -u +%FT%TZ)" "$*" >>"$log")
 [ ! -d "$ROLLBOOK_OPERATION" ] || ln -sfn -- "$log" "$ROLLBOOK_OPERATION/said"
 KUBECONFIG=$conf kubeadm "$@" >>"$log" 2>&1; code=$?

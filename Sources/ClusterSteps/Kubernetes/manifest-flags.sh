@@ -1,0 +1,22 @@
+# The one way to read the flags of a static pod's manifest, however they are quoted.
+#
+#   manifest_flags MANIFEST        prints all of them, as `--NAME=VALUE`
+#   manifest_flag MANIFEST NAME    prints the value that counts: the last one
+#   api_server_flag NAME           the same, of this master's API server
+#   api_server_etcd                prints the API server's etcd servers, each with a comma behind it
+# shellcheck disable=SC2154 # the including script sets `kubernetes`
+manifest_flags() {
+    sed -n -E "/^ *- +[\"']?--[a-z0-9-]+=/ {
+        s/^ *- +//
+        s/[[:space:]]+#.*//
+        s/[[:space:]]+\$//
+        s/[\"']//g
+        p
+    }" "$1" 2>/dev/null
+}
+manifest_flag() { manifest_flags "$1" | sed -n "s/^--$2=//p" | tail -n 1; }
+api_server_flag() { manifest_flag "$kubernetes/manifests/kube-apiserver.yaml" "$1"; }
+# This flag is a list, which grows each time that it is given.
+api_server_etcd() {
+    manifest_flags "$kubernetes/manifests/kube-apiserver.yaml" | sed -n 's/^--etcd-servers=//p' | tr '\n' ,
+}

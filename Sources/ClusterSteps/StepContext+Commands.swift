@@ -32,24 +32,6 @@ extension StepContext {
         let archive = try await output(of: RemoteCommand(Script.packFiles, paths), on: source)
         try await output(of: RemoteCommand(Script.unpackFiles), input: archive)
     }
-
-    /// Asks `problem` every second until it returns nil.
-    ///
-    /// - Throws: `deadline` with the last problem when `patience` is over.
-    func wait(
-        within patience: Duration,
-        next: String = "rollbook health",
-        for problem: () async throws -> String?
-    ) async throws {
-        let end = time.uptime + patience
-        while let problem = try await problem() {
-            guard time.uptime < end else {
-                throw OperatorMessage(.deadline, "after \(patience.brief): \(problem)", next: next)
-            }
-            progress(problem)
-            try await time.sleep(for: .seconds(1))
-        }
-    }
 }
 
 extension StepTarget {
@@ -87,6 +69,16 @@ extension String {
 
     /// `ADDRESS:PORT`, with brackets around an IPv6 address.
     func withPort(_ port: Int) -> String { contains(":") ? "[\(self)]:\(port)" : "\(self):\(port)" }
+
+    /// `10.0.1.2` of `https://10.0.1.2:2380`, `fd00::2` of `https://[fd00::2]:2380`.
+    var hostOfURL: String {
+        var rest = self[...]
+        if let slash = rest.firstIndex(of: "/"), rest[slash...].hasPrefix("//") { rest = rest[slash...].dropFirst(2) }
+        if rest.hasPrefix("["), let end = rest.firstIndex(of: "]") {
+            return String(rest[rest.index(after: rest.startIndex)..<end])
+        }
+        return String(rest.prefix { $0 != ":" && $0 != "/" })
+    }
 }
 
 extension Sequence<String> {

@@ -54,7 +54,7 @@ struct EtcdSurvivorsTests {
             ("https://etcd-1.example:2380/", "etcd-1.example"), ("10.0.1.2:2380", "10.0.1.2"), ("", ""),
         ]
     )
-    func hostOfURL(url: String, expected: String) { #expect(EtcdSurvivors.host(ofURL: url) == expected) }
+    func hostOfURL(url: String, expected: String) { #expect(url.hostOfURL == expected) }
 
     /// The view of a cluster in `Members`' words without its last member, which is the one taken out.
     ///

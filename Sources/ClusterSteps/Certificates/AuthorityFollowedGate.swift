@@ -13,7 +13,8 @@ struct AuthorityFollowedGate: Gate {
     }
 
     func evaluate(_ facts: any FactReader) async throws -> GateVerdict {
-        let (nodes, paths) = (facts.cluster.nodes, facts.cluster.paths)
+        let nodes = facts.cluster.nodes
+        let paths = facts.cluster.paths
         var phases: [RotationPhase?] = []
         for node in nodes { phases.append(try await facts.read(RotationState(paths), on: node.name)) }
         if phases.contains(.drop) { return .open(detail: "the old authorities are being dropped already", remarks: []) }

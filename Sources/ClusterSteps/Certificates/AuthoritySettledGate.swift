@@ -14,6 +14,10 @@ struct AuthoritySettledGate: Gate {
         let masters = await SharedReading(facts, of: facts.cluster.hosts(in: .master)) { _ in
             RotationState(facts.cluster.paths)
         }
+        guard !masters.known.isEmpty else {
+            let event = "whether a CA rotation is under way cannot be determined: no master could be read"
+            return .closed(.refusal(event, next: "rollbook facts --only \(RotationState.name)"))
+        }
         guard masters.known.contains(where: { $0.value != nil }) else {
             return .open(detail: "no CA rotation is under way", remarks: [])
         }

@@ -7,7 +7,10 @@ extension CheckCertificates {
         private let value: HostCertificates.Value
         private let paths: ClusterPaths
 
-        init(_ value: HostCertificates.Value, _ paths: ClusterPaths) { (self.value, self.paths) = (value, paths) }
+        init(_ value: HostCertificates.Value, _ paths: ClusterPaths) {
+            self.value = value
+            self.paths = paths
+        }
 
         static let recover = "rollbook run certificates-recover"
         private static let rotated = "/var/lib/kubelet/pki/kubelet-client-current.pem"

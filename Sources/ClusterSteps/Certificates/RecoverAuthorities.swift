@@ -68,7 +68,11 @@ struct RecoverAuthorities: RepeatableStep {
 
     /// A renewed CA starts by its host's clock, which may be a minute ahead; the next master would not take it before.
     private func waitUntilValid(_ names: [String], _ context: StepContext) async throws {
-        try await context.wait(within: .seconds(90), next: "rollbook plan certificates-recover") {
+        try await context.wait(
+            within: .seconds(90),
+            failure: "a certificate is still not valid",
+            next: "rollbook plan certificates-recover"
+        ) {
             let state = try await context.freshFacts().certificates(on: context.target.name)
             return names.lazy.compactMap { state[$0]?.problem(at: context.time.now) }.first
         }

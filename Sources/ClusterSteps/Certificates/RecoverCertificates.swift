@@ -35,7 +35,8 @@ struct RecoverCertificates: RepeatableStep {
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        let (state, now) = (try await facts.certificates(on: target.name), try facts.now)
+        let state = try await facts.certificates(on: target.name)
+        let now = try facts.now
         let broken = state.leaves.filter { $0.problem(at: now) != nil }
         let missing = missingNames(state, facts.cluster)
         try state.requireKeys(

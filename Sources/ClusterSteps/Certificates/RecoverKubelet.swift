@@ -12,7 +12,8 @@ struct RecoverKubelet: RepeatableStep {
     func facts(on target: StepTarget) -> [FactRequest] { target.certificateFacts }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        let (state, now) = (try await facts.certificates(on: target.name), try facts.now)
+        let state = try await facts.certificates(on: target.name)
+        let now = try facts.now
         guard let own = state["kubelet"] else { return .noop("it is not a node") }
         guard let problem = own.problem(at: now) ?? state["ca"]?.problem(at: now) else {
             return .noop("the kubelet's certificate is valid until \(own.end.date)")
@@ -42,7 +43,8 @@ extension StepTarget {
 extension StepContext {
     /// Makes the kubelet trust a master's ca.crt and restarts it; with `issuing` it also gets a certificate, whose key never leaves the node.
     func updateKubelet(issuing: Bool) async throws {
-        let (paths, signer) = (cluster.paths, try target.signer)
+        let paths = cluster.paths
+        let signer = try target.signer
         if signer.name != target.name { try await copy(["\(paths.pki)/ca.crt"], from: signer) }
         var certificate: String?
         if issuing {

@@ -27,7 +27,9 @@ struct RenewalOutlook {
         // With etcd on hosts of its own its authority is none of kubeadm's.
         let runsEtcd = found.certificates.contains { $0.path == "\(paths.pki)/etcd/server.crt" }
         managed = Set(all.filter { runsEtcd || $0.authority != "etcd/ca" }.map(\.path))
-        (self.found, self.paths, self.limit) = (found, paths, limit)
+        self.found = found
+        self.paths = paths
+        self.limit = limit
         wanted = found.certificates.filter { [managed] in $0.place != .served && managed.contains($0.path) }.compactMap
         {
             certificate in

@@ -13,7 +13,11 @@ struct ReviewCertificates: RepeatableStep {
         switch try? await CheckCertificates().assess(facts, on: target.requiredHost) {
         case .ok(let finding): .noop(finding)
         case .warn(let finding, let remedy), .fail(let finding, let remedy): .warning(finding, next: remedy)
-        default: .warning("its certificates cannot be read", next: "rollbook health")
+        default:
+            .warning(
+                "its certificates cannot be read",
+                next: "rollbook facts --only host.certificates --on \(target.name)"
+            )
         }
     }
 

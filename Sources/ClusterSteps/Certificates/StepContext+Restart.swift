@@ -7,10 +7,8 @@ extension StepContext {
         for component in components {
             progress("restarts \(component)")
             let restart = StaticPodRestart.command(component, in: cluster.paths.kubernetes)
-            let said = try await guarded(restart, part: component, deadline: StaticPodRestart.patience, state: state)
-                .text
-            // Without a manifest it does not run on this host, like an external etcd.
-            guard !said.contains("no manifest") else { continue }
+            let outcome = try await guarded(restart, part: component, deadline: StaticPodRestart.patience, state: state)
+            guard StaticPodRestart.Result(printed: outcome.text) == .restarted else { continue }
             if component == "etcd" { _ = try await StartEtcd.waitForLeader(self) }
             if component == "kube-apiserver" { try await proveAPIServer(of: target.requiredHost, within: .minutes(5)) }
         }

@@ -48,7 +48,8 @@ struct Drill {
         var hasLooked = false
         try await context.wait(
             within: duration + .minutes(2),
-            next: "on \(context.target.name): journalctl -u rollbook-drill"
+            failure: "the fault has not healed",
+            next: Diagnosis.journal(of: "rollbook-drill", on: context.target.name)
         ) {
             guard try await isArmed() else { return nil }
             let gap = DrillResult.Client.all(in: try await tellClients("look")).gap("new")

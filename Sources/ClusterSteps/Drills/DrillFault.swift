@@ -58,7 +58,8 @@ struct DrillFault: ConsequentialStep {
     }
 
     private func chosen(_ facts: any FactReader) async throws -> HostName? {
-        let (masters, members) = (facts.cluster.hosts(in: .master), facts.cluster.etcdHosts)
+        let masters = facts.cluster.hosts(in: .master)
+        let members = facts.cluster.etcdHosts
         guard host.isEmpty || (masters + members).contains(where: { $0.isCalled(host) }) else {
             throw OperatorMessage(.usage, at: "host", "'\(host)' is not a master or an etcd host")
         }
@@ -119,7 +120,7 @@ struct DrillFault: ConsequentialStep {
     }
 
     private func waitUntilWhole(_ context: StepContext) async throws {
-        try await context.wait(within: .minutes(5)) {
+        try await context.wait(within: .minutes(5), failure: "the cluster has not recovered", next: "rollbook health") {
             let facts = await context.freshFacts(
                 readingAhead: HostObservation.facts(in: context.cluster) + Balancers.facts(on: context.target)
             )

@@ -35,8 +35,11 @@ struct DrillResult: Codable, Sendable {
     /// `course` says who held what; `earlier` are the results of earlier runs, the newest first.
     init(_ fault: Fault, on host: HostName, _ clients: [Client], _ policy: DrillPolicy, course: String, earlier: [Self])
     {
-        (self.fault, self.host, self.clients) = (fault, host, clients)
-        let (new, kept) = (clients.gap("new"), clients.gap("kept"))
+        self.fault = fault
+        self.host = host
+        self.clients = clients
+        let new = clients.gap("new")
+        let kept = clients.gap("kept")
         verdict =
             new > policy.limit
             ? .aborted : clients.count == 4 && new <= policy.budget && kept <= policy.keptBudget ? .pass : .fail

@@ -8,7 +8,10 @@ struct EncryptionConfiguration {
     let path: String
     private var yaml: BlockYAML
 
-    init(path: String, text: String) { (self.path, yaml) = (path, BlockYAML(text)) }
+    init(path: String, text: String) {
+        self.path = path
+        yaml = BlockYAML(text)
+    }
 
     var text: String { yaml.text }
 
@@ -35,6 +38,15 @@ struct EncryptionConfiguration {
     /// The resources that get the new key, such as `secrets` and `widgets.example.com`.
     var resources: [String] { get throws { try groups.flatMap(Self.resources) } }
     var providers: [BlockYAML.Entry] { get throws { try groups.flatMap { try $0.entries(["providers"]) } } }
+
+    /// False only where every provider is seen to be `identity`: a file in a style that is not read may hold keys.
+    var mayHoldKeys: Bool {
+        guard let groups = try? yaml.entries(["resources"]).map(BlockYAML.init), !groups.isEmpty else { return true }
+        return groups.contains { group in
+            guard let providers = try? group.entries(["providers"]), !providers.isEmpty else { return true }
+            return providers.contains { Self.type(of: $0) != "identity" }
+        }
+    }
 
     /// Refuses what cannot be rotated here.
     func requireRotatable() throws {

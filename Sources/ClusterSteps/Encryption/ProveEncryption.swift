@@ -16,7 +16,8 @@ struct ProveEncryption: RepeatableStep {
     func perform(_ context: StepContext) async throws -> StepNote {
         let resources = try await EncryptionConfiguration.required(of: context.target.signer.name, context.facts)
             .resources
-        let (staged, tools) = (try await context.stagedBackup(), try context.service(BackupWorkspace.self).tools)
+        let staged = try await context.stagedBackup()
+        let tools = try context.service(BackupWorkspace.self).tools
         let name = BackupFileName.snapshot(of: context.target.name)
         try staged.remove(name)
         defer { try? staged.remove(name) }
@@ -45,7 +46,8 @@ struct ProveEncryption: RepeatableStep {
         let contents = try SnapshotContents(of: file, verifiedAs: SnapshotVerifier().verify(file))
         var live: [StoredRevision] = []
         try contents.forEachLiveKey { live.append($0) }
-        var (all, stale) = (0, [String]())
+        var all = 0
+        var stale: [String] = []
         for revision in live {
             let name = String(decoding: revision.key, as: UTF8.self)
             let head = try contents.value(of: revision, atMost: 100)

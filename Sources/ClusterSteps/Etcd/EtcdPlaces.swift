@@ -12,7 +12,7 @@ extension Cluster {
             else {
                 continue
             }
-            return placingEtcd(at: status.members.flatMap(\.peerURLs).map { EtcdSurvivors.host(ofURL: $0) })
+            return placingEtcd(at: status.members.flatMap(\.peerURLs).map { $0.hostOfURL })
         }
         return self
     }

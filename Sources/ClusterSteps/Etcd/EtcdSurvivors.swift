@@ -44,7 +44,7 @@ struct EtcdSurvivors: Sendable {
 
     /// The member in a list that was read later.
     func entry(in members: [EtcdMemberEntry]) throws(OperatorMessage) -> EtcdMemberEntry? {
-        try Self.entry(named: name, at: Self.host(ofURL: peerURL), in: members)
+        try Self.entry(named: name, at: peerURL.hostOfURL, in: members)
     }
 
     /// The facts that a view relies on, for reading ahead.
@@ -65,7 +65,7 @@ struct EtcdSurvivors: Sendable {
         at address: String,
         in members: [EtcdMemberEntry]
     ) throws(OperatorMessage) -> EtcdMemberEntry? {
-        let byAddress = members.filter { $0.peerURLs.contains { IPAddress.areSame(host(ofURL: $0), address) } }
+        let byAddress = members.filter { $0.peerURLs.contains { IPAddress.areSame($0.hostOfURL, address) } }
         let byName = members.filter { $0.name == name }
         guard byAddress.count <= 1, byName.count <= 1 else {
             throw OperatorMessage(.refused, at: name, "the member list has it more than once")
@@ -91,16 +91,6 @@ struct EtcdSurvivors: Sendable {
             )
         }
         return found
-    }
-
-    /// `10.0.1.2` of `https://10.0.1.2:2380`, `fd00::2` of `https://[fd00::2]:2380`.
-    static func host(ofURL url: String) -> String {
-        var rest = url[...]
-        if let slash = rest.firstIndex(of: "/"), rest[slash...].hasPrefix("//") { rest = rest[slash...].dropFirst(2) }
-        if rest.hasPrefix("["), let end = rest.firstIndex(of: "]") {
-            return String(rest[rest.index(after: rest.startIndex)..<end])
-        }
-        return String(rest.prefix { $0 != ":" && $0 != "/" })
     }
 
     /// Why the member may not be taken out of the cluster now; nil when all others are healthy and keep quorum without it.

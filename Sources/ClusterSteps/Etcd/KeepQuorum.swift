@@ -23,14 +23,14 @@ struct KeepQuorum: RepeatableStep {
             return .warning("it has the only etcd member: the cluster stops when that does")
         }
         if let obstacle = await obstacle(UnboundFacts(facts), target) {
-            return .blocked(.refusal(obstacle, next: "rollbook health"))
+            return .blocked(.refusal(obstacle, next: Diagnosis.etcdMembers))
         }
         return .change([PlannedChange("check that the other etcd members have quorum")])
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
         // An election passes within seconds.
-        try await context.wait(within: .minutes(1)) {
+        try await context.wait(within: .minutes(1), failure: "etcd cannot do without it", next: Diagnosis.etcdMembers) {
             await obstacle(context.freshFacts(readingAhead: facts(on: context.target)), context.target)
         }
         return StepNote()

@@ -17,6 +17,9 @@ struct ParkEtcd: Step {
         let wasRunning: Bool
     }
 
+    /// The line with which park-etcd.sh tells that it found a process. Operation records keep it.
+    private static let foundRunning = "was running"
+
     func facts(on target: StepTarget) -> [FactRequest] {
         [FactRequest(EtcdInstallation(paths: target.cluster.paths), on: target.name)]
     }
@@ -64,7 +67,7 @@ struct ParkEtcd: Step {
 
     func perform(_ context: StepContext) async throws -> Output {
         let output = try await EtcdScript.run(Script.parkEtcd, in: context, deadline: .seconds(180))
-        return Output(wasRunning: output.contains("was running"))
+        return Output(wasRunning: output.lines.contains(Self.foundRunning))
     }
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {

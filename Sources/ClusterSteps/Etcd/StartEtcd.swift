@@ -76,22 +76,13 @@ struct StartEtcd: Step {
         until isReady: (EtcdStatus.Value) -> String? = { _ in nil }
     ) async throws -> EtcdStatus.Value {
         let fact = EtcdStatus(pki: context.target.cluster.paths.pki)
-        let end = context.time.uptime + patience
-        while true {
+        return try await context.wait(within: patience, every: .milliseconds(500), failure: "etcd was started, but") {
             let status = try await context.freshFacts().read(fact, on: context.target.name)
             let lacks =
                 status.problem ?? (status.leader == 0 ? "it knows no leader" : nil) ?? status.errors.first
                 ?? isReady(status)
-            guard let lacks else { return status }
-            guard context.time.uptime < end else {
-                throw OperatorMessage(
-                    .stepFailed,
-                    "etcd was started, but after \(patience.brief): \(lacks)",
-                    next: "look at its log: /var/log/pods/kube-system_etcd-*, or journalctl -u etcd"
-                )
-            }
-            context.progress("waiting: \(lacks)")
-            try await context.time.sleep(for: .milliseconds(500))
+            guard let lacks else { return .done(status) }
+            return .notYet(lacks, next: "\(Diagnosis.log(of: "etcd", on: context.target.name)), or journalctl -u etcd")
         }
     }
 

@@ -47,60 +47,68 @@ struct RebootHost: Step {
         let end = context.time.uptime + timeout
         let before = try await tell(until: end, context)
         context.progress("restarting")
-        var last = "nothing was heard of it"
-        while true {
-            do {
-                let answer = try await context.connection.run(RemoteCommand(Script.rebootHostLook))
-                let words = answer.output.text.split(whereSeparator: \.isWhitespace).map(String.init)
-                if let boot = words.first, boot != before {
-                    let system = words.dropFirst().first ?? "unknown"
-                    if system == "running" || system == "degraded" {
-                        return Output(bootBefore: before, bootAfter: boot, system: system)
-                    }
-                    last = "it is back, and systemd is \(system)"
-                } else {
-                    last = "it has not gone down"
-                }
-            } catch let error as TransportError where Self.isAway(error) {
-                last = "it does not answer: \(error.event)"
+        return try await waitForHost(until: end, context) {
+            let words = try await context.connection.run(RemoteCommand(Script.rebootHostLook)).output.text.words
+            guard let boot = words.first, boot != before else { return Self.late("it has not gone down", context) }
+            let system = words.dropFirst().first ?? "unknown"
+            guard system == "running" || system == "degraded" else {
+                return Self.late("it is back, and systemd is \(system)", context)
             }
-            context.progress(last)
-            guard context.time.uptime < end else { throw late(last, context) }
-            await context.reconnect()
-            try await context.time.sleep(for: .seconds(3))
+            return .done(Output(bootBefore: before, bootAfter: boot, system: system))
         }
-    }
-
-    private func late(_ last: String, _ context: StepContext) -> OperatorMessage {
-        OperatorMessage(
-            .outcomeUnknown,
-            "\(timeout.brief) after it was asked to restart: \(last)",
-            state: "It is not asked a second time",
-            next: "look at its console; rollbook resume \(context.run) waits on"
-        )
     }
 
     /// Tells the host to restart, at most once; the boot id before, or nil when it was restarted before it told.
     private func tell(until end: Duration, _ context: StepContext) async throws -> String? {
         var mayHaveBegun = false
-        while true {
+        func isWorthWaiting(_ error: TransportError) -> Bool {
+            mayHaveBegun = mayHaveBegun || error.commandMayHaveStarted
+            return mayHaveBegun
+        }
+        return try await waitForHost(until: end, context, isWorthWaiting: isWorthWaiting) {
             do {
                 let outcome = try await context.guardedOutcome(RemoteCommand(Script.rebootHost), deadline: .seconds(60))
-                guard outcome.exitCode == 0, let boot = outcome.text.split(whereSeparator: \.isWhitespace).first else {
+                guard outcome.exitCode == 0, let boot = outcome.text.words.first else {
                     throw OperatorMessage(.stepFailed, outcome.reason)
                 }
-                return String(boot)
+                return .done(boot)
             } catch let message as OperatorMessage where message.code == .outcomeUnknown && context.hostWasRestarted {
-                return nil
-            } catch let error as TransportError where Self.isAway(error) {
-                mayHaveBegun = mayHaveBegun || error.commandMayHaveStarted
-                guard mayHaveBegun else { throw error }
-                guard context.time.uptime < end else { throw late("it does not answer: \(error.event)", context) }
-                context.progress("does not answer: \(error.event)")
-                await context.reconnect()
-                try await context.time.sleep(for: .seconds(3))
+                return .done(nil)
             }
         }
+    }
+
+    /// Looks over a new connection each time. A host that is late may still be restarting, so the outcome is unknown.
+    private func waitForHost<Value>(
+        until end: Duration,
+        _ context: StepContext,
+        isWorthWaiting: (TransportError) -> Bool = { _ in true },
+        _ look: () async throws -> Awaited<Value>
+    ) async throws -> Value {
+        let last = try await context.watch(within: end - context.time.uptime, every: .seconds(3)) {
+            let found: Awaited<Value>
+            do { found = try await look() } catch let error as TransportError
+                where Self.isAway(error) && isWorthWaiting(error)
+            {
+                found = Self.late("it does not answer: \(error.event)", context)
+            }
+            if case .notYet = found { await context.reconnect() }
+            return found
+        }
+        switch last {
+        case .done(let value): return value
+        case .notYet(let obstacle):
+            throw OperatorMessage(
+                .outcomeUnknown,
+                "\(timeout.brief) after it was asked to restart: \(obstacle.text)",
+                state: "It is not asked a second time",
+                next: obstacle.next
+            )
+        }
+    }
+
+    private static func late<Value>(_ why: String, _ context: StepContext) -> Awaited<Value> {
+        .notYet(why, next: "look at its console; rollbook resume \(context.run) waits on")
     }
 
     private static func isAway(_ error: TransportError) -> Bool {

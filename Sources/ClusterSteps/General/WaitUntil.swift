@@ -40,17 +40,16 @@ struct WaitUntil: Step {
     }
 
     func perform(_ context: StepContext) async throws -> Output {
-        let end = context.time.uptime + timeout
         let command = RemoteCommand(Self.runner, [run, "rollbook"] + arguments, as: self.as)
         var questions = 0
-        while true {
+        return try await context.wait(within: timeout, every: pause, failure: "still waits for \(purpose)") {
             questions += 1
             let said: String
             do {
                 let result = try await context.connection.run(command, limits: CommandLimits(deadline: .seconds(75)))
                 let answer = Self.trimmed(result.output.text)
                 if result.succeeded, equals == nil || equals == answer {
-                    return Output(answer: String(answer.prefix(1000)), questions: questions)
+                    return .done(Output(answer: String(answer.prefix(1000)), questions: questions))
                 }
                 said = result.succeeded ? "'\(Self.brief(answer))'" : "it ended with \(result.exitCode)"
             } catch let error as TransportError
@@ -60,15 +59,7 @@ struct WaitUntil: Step {
                 await context.reconnect()
                 said = error.event
             }
-            guard context.time.uptime < end else {
-                throw OperatorMessage(
-                    .deadline,
-                    "still waits for \(purpose) after \(timeout.brief); last answer: \(said)",
-                    next: "rollbook resume \(context.run) waits again"
-                )
-            }
-            context.progress("waits for \(purpose): \(said)")
-            try await context.time.sleep(for: pause)
+            return .notYet("last answer: \(said)", next: "rollbook resume \(context.run) waits again")
         }
     }
 

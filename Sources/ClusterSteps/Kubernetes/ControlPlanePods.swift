@@ -23,18 +23,15 @@ struct ControlPlanePods: Fact {
 
         /// Why nothing would come of changing or moving a manifest; nil when its kubelet goes by them.
         func obstacle(in paths: ClusterPaths) -> OperatorMessage? {
-            let (event, next) =
-                if !kubeletRuns {
-                    (
-                        "its kubelet does not run, so changing a manifest would not stop the pod",
-                        "systemctl start kubelet"
-                    )
-                } else if let finding = ManifestCopy.finding(copies) {
-                    (finding, ManifestCopy.remedy(copies, in: paths.kubernetes))
-                } else {
-                    ("", "")
-                }
-            return event.isEmpty ? nil : OperatorMessage(.refused, event, state: "Nothing was changed", next: next)
+            guard kubeletRuns else {
+                return .refusal(
+                    "its kubelet does not run, so changing a manifest would not stop the pod",
+                    next: "systemctl start kubelet"
+                )
+            }
+            return ManifestCopy.finding(copies).map {
+                .refusal($0, next: ManifestCopy.remedy(copies, in: paths.kubernetes))
+            }
         }
     }
 

@@ -33,7 +33,7 @@ struct ControlPlaneReadyGate: Gate {
         let judged = masters.filter { batch.contains($0.name) }
         var states: [HostName: ControlPlaneState.Value] = [:]
         var servers: [HostName: APIServerReadiness.Value] = [:]
-        var problems: [String] = []
+        var problems: [Obstacle] = []
         var remarks: [String] = []
         for master in masters {
             do {
@@ -44,8 +44,8 @@ struct ControlPlaneReadyGate: Gate {
                 guard judged.contains(master) else { continue }
                 states[master.name] = try await facts.read(ControlPlaneState(of: master, in: cluster), on: master.name)
             } catch {
-                let text = "\(master.name): \(error.message.event)"
-                if batch.contains(master.name) { problems.append(text) } else { remarks.append(text) }
+                let unseen = Obstacle(unseen: master.name, error.message)
+                if batch.contains(master.name) { problems.append(unseen) } else { remarks.append(unseen.text) }
             }
         }
         // Whose cluster it is comes first: nothing else matters when there are two.
@@ -58,7 +58,7 @@ struct ControlPlaneReadyGate: Gate {
                 OperatorMessage(
                     .refused,
                     "the API servers serve different clusters (uid of kube-system: \(list))",
-                    next: "rollbook facts --only etcd.status"
+                    next: Diagnosis.etcdMembers
                 )
             )
         }
@@ -66,10 +66,10 @@ struct ControlPlaneReadyGate: Gate {
         for master in judged {
             guard let server = servers[master.name], let state = states[master.name] else { continue }
             let problem = served.problem(of: server)
-            if let problem { problems.append("\(master.name): API server: \(problem)") }
+            if let problem { problems.append(.ofAPIServer(on: master.name, problem)) }
             // What cannot be asked has no version either.
             guard problem == nil || !state.version.isEmpty else { continue }
-            problems += Self.problems(of: state, version: version).map { "\(master.name): \($0)" }
+            problems += Self.problems(of: state, on: master.name, version: version).map { $0.on(master.name) }
         }
         if !judged.isEmpty {
             let api = try await KubernetesAPI.chosen(
@@ -82,27 +82,29 @@ struct ControlPlaneReadyGate: Gate {
             for master in judged {
                 guard let state = states[master.name] else { continue }
                 let name = nodes.node(of: master)?.name ?? master.name.text
-                problems += Self.problems(of: pods.filter { $0.node == name }, state, version: version)
-                    .map { "\(master.name): \($0)" }
+                problems += Self.problems(of: pods.filter { $0.node == name }, state)
+                    .map { Obstacle($0, next: Diagnosis.journal(of: "kubelet", on: master.name)).on(master.name) }
             }
             problems += ClusterNodes.components.sorted().compactMap { part in
+                let next = Diagnosis.log(of: part, on: judged[0].name)
                 guard let renewed = nodes.leases[part] else {
                     // Alone it needs none (--leader-elect=false).
                     let isAlone = masters.count == 1 && states.values.first?.ages[part] != nil
-                    return isAlone ? nil : "no leader for \(part)"
+                    return isAlone ? nil : Obstacle("no leader for \(part)", next: next)
                 }
                 let age = nodes.clock.seconds - renewed.seconds
-                return age > Self.leaseSeconds ? "no \(part) has renewed its lease for \(age) s" : nil
+                return age > Self.leaseSeconds
+                    ? Obstacle("no \(part) has renewed its lease for \(age) s", next: next) : nil
             }
         }
         // What runs from a copy works, but may be what is wrong with the rest.
         let copies = judged.compactMap { master in
-            ManifestCopy.finding(states[master.name]?.copies).map { "\(master.name): \($0)" }
+            ManifestCopy.obstacle(states[master.name]?.copies, on: master.name, cluster.paths)
         }
-        if problems.isEmpty { remarks += copies } else { problems += copies }
+        if problems.isEmpty { remarks += copies.map(\.text) } else { problems += copies }
         guard problems.isEmpty else {
             return .closed(
-                OperatorMessage(.refused, problems.joined(separator: "; "), next: "rollbook health"),
+                problems.refusal(),
                 isFinal: judged.contains { Self.isMisplaced(states[$0.name], version: version) }
             )
         }
@@ -130,26 +132,33 @@ struct ControlPlaneReadyGate: Gate {
     }
 
     /// What a master itself shows.
-    private static func problems(of state: ControlPlaneState.Value, version: KubernetesVersion?) -> [String] {
-        guard !state.version.isEmpty else { return ["its API server does not report a version"] }
-        var found: [String] = []
-        if let version, state.version != version.description {
-            found.append("its API server is \(state.version), not \(version)")
+    private static func problems(
+        of state: ControlPlaneState.Value,
+        on master: HostName,
+        version: KubernetesVersion?
+    ) -> [Obstacle] {
+        func log(_ part: String) -> String { Diagnosis.log(of: part, on: master) }
+        guard !state.version.isEmpty else {
+            return [Obstacle("its API server does not report a version", next: log("kube-apiserver"))]
         }
-        if let problem = state.livez { found.append(problem) }
-        if let problem = state.vip { found.append("through the VIP: \(problem)") }
+        let upgrade = "rollbook plan rolling-upgrade --set version=\(version?.description ?? state.version)"
+        var found: [Obstacle] = []
+        if let version, state.version != version.description {
+            found.append(Obstacle("its API server is \(state.version), not \(version)", next: upgrade))
+        }
+        if let problem = state.livez { found.append(Obstacle(problem, next: log("kube-apiserver"))) }
+        if let problem = state.vip { found.append(Obstacle("through the VIP: \(problem)", next: Diagnosis.vip)) }
         for part in parts {
             guard let image = state.images[part] else {
-                found.append("no manifest of \(part)")
+                let next = "on \(master): put \(part).yaml back from /var/lib/rollbook-host/parked or from a backup"
+                found.append(Obstacle("no manifest of \(part)", next: next))
                 continue
             }
-            if !has(image, version) {
-                found.append("the manifest of \(part) has \(image)")
-            }
-            if state.ages[part] == nil { found.append("\(part) does not run") }
+            if !has(image, version) { found.append(Obstacle("the manifest of \(part) has \(image)", next: upgrade)) }
+            if state.ages[part] == nil { found.append(Obstacle("\(part) does not run", next: log(part))) }
         }
         for (part, age) in state.ages.sorted(by: { $0.key < $1.key }) where age < settled[part] ?? 0 {
-            found.append("\(part) was started \(age) s ago")
+            found.append(Obstacle("\(part) was started \(age) s ago", next: log(part)))
         }
         return found
     }
@@ -157,8 +166,7 @@ struct ControlPlaneReadyGate: Gate {
     /// What its kubelet reports of the static pods.
     private static func problems(
         of pods: [StaticPods.Pod],
-        _ state: ControlPlaneState.Value,
-        version: KubernetesVersion?
+        _ state: ControlPlaneState.Value
     ) -> [String] {
         state.images.keys.sorted().compactMap { part in
             guard let pod = pods.first(where: { $0.component == part }) else { return "no pod of \(part) is reported" }

@@ -45,22 +45,24 @@ struct KubernetesAPI: Sendable, Hashable {
             candidates = Array(candidates[first...] + candidates[..<first])
         }
         if orItself { candidates += masters.filter { !candidates.contains($0) } }
-        var lacking: [String] = []
+        var lacking: [Obstacle] = []
         var isAnyUnseen = false
         for master in candidates {
             do {
                 let seen = try await facts.read(APIServerReadiness(of: master, in: facts.cluster), on: master.name)
                 guard let problem = seen.problem else { return KubernetesAPI(on: master, in: facts.cluster) }
-                lacking.append("\(master.name): \(problem)")
+                lacking.append(
+                    Obstacle(problem, next: Diagnosis.log(of: "kube-apiserver", on: master.name)).on(master.name)
+                )
             } catch {
                 isAnyUnseen = true
-                lacking.append("\(master.name): \(error.message.event)")
+                lacking.append(Obstacle(unseen: master.name, error.message))
             }
         }
         let state = isAnyUnseen ? "is known to be ready" : "is ready"
         let which = host.map { "no API server besides \($0)'s \(state)" } ?? "no API server \(state)"
-        let why = lacking.isEmpty ? "the inventory has no master" : lacking.joined(separator: "; ")
-        throw OperatorMessage(.refused, "\(which): \(why)", next: "rollbook health")
+        let why = lacking.isEmpty ? "the inventory has no master" : lacking.refusal().event
+        throw OperatorMessage(.refused, "\(which): \(why)", next: lacking.first?.next)
     }
 
     /// A script that may call `K ARGS…`, kubectl on this master's API server; its own values begin at `$1`.

@@ -15,7 +15,7 @@ struct KubernetesRows {
                 case 127: "there is no kubectl on this host"
                 default: KubernetesAPI.complaint(said) ?? "kubectl ended with \(answer.exitCode)"
                 }
-            throw OperatorMessage(.refused, why, next: "rollbook health")
+            throw OperatorMessage(.refused, why, next: APIAnswer.remedy)
         }
         var rows: [[String]] = []
         var list: (path: String, begin: Int)?

@@ -1,3 +1,4 @@
+import ClusterModel
 import RunEngine
 
 /// A file in the kubelet's folder of manifests that competes with the one that kubeadm writes.
@@ -66,5 +67,11 @@ struct ManifestCopy: Codable, Sendable, Hashable {
             let last = rivals.last { $0[1] == pod }?[0]
             return ManifestCopy(file: file, original: original[0], effect: last == file ? .wins : .waits)
         }
+    }
+}
+
+extension ManifestCopy {
+    static func obstacle(_ copies: [ManifestCopy]?, on master: HostName, _ paths: ClusterPaths) -> Obstacle? {
+        finding(copies).map { Obstacle($0, next: "on \(master): \(remedy(copies, in: paths.kubernetes))").on(master) }
     }
 }

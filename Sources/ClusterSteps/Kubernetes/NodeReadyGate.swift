@@ -23,18 +23,18 @@ struct NodeReadyGate: Gate {
         let hosts = facts.cluster.hosts.filter { batch.contains($0.name) && ($0.role == .master || $0.role == .worker) }
         let api = try await KubernetesAPI.chosen(facts, avoiding: batch.count == 1 ? batch.first : nil, orItself: true)
         let seen = try await facts.read(ClusterNodes(api), on: api.master.name)
-        var problems: [String] = []
+        var problems: [Obstacle] = []
         var remarks: [String] = []
         for host in hosts {
             guard let node = seen.node(of: host) else {
-                problems.append("\(host.name) is not a node of the cluster")
+                problems.append(.notANode(host.name))
                 continue
             }
-            problems += node.problems(at: seen.clock, version: version).map { "\(host.name): \($0)" }
+            problems += node.problems(on: host.name, at: seen.clock, version: version).map { $0.on(host.name) }
             if node.isCordoned, node.cordonedBy == nil { remarks.append("\(host.name) was cordoned by an operator") }
         }
         guard problems.isEmpty else {
-            return .closed(OperatorMessage(.refused, problems.joined(separator: "; "), next: "kubectl get nodes"))
+            return .closed(problems.refusal())
         }
         let at = version.map { " at \($0)" } ?? ""
         return .open(detail: "\(hosts.count == 1 ? "1 node" : "\(hosts.count) nodes") Ready\(at)", remarks: remarks)
@@ -46,17 +46,26 @@ extension NodeEntry {
     static let leaseSeconds: Int64 = 40
 
     /// What keeps the node from being in order.
-    func problems(at clock: UTCMoment, version wanted: KubernetesVersion?) -> [String] {
-        var found: [String] = []
-        if !isReady { found.append("not Ready (\(reason))") }
-        if let wanted, version != wanted { found.append("its kubelet is \(kubelet), not \(wanted.tag)") }
+    func problems(on host: HostName, at clock: UTCMoment, version wanted: KubernetesVersion?) -> [Obstacle] {
+        let kubeletLog = Diagnosis.journal(of: "kubelet", on: host)
+        var found: [Obstacle] = []
+        if !isReady { found.append(Obstacle("not Ready (\(reason))", next: "kubectl describe node \(name)")) }
+        if let wanted, version != wanted {
+            found.append(Obstacle("its kubelet is \(kubelet), not \(wanted.tag)", next: kubeletLog))
+        }
         if let renewed {
             let age = clock.seconds - renewed.seconds
-            if age > Self.leaseSeconds { found.append("its kubelet has not renewed its lease for \(age) s") }
+            if age > Self.leaseSeconds {
+                found.append(Obstacle("its kubelet has not renewed its lease for \(age) s", next: kubeletLog))
+            }
         } else {
-            found.append("its kubelet has no lease")
+            found.append(Obstacle("its kubelet has no lease", next: kubeletLog))
         }
-        if isCordoned, let run = cordonedBy { found.append("still cordoned by run \(run)") }
+        if isCordoned, let run = cordonedBy {
+            found.append(
+                Obstacle("still cordoned by run \(run)", next: "rollbook resume \(run), or kubectl uncordon \(name)")
+            )
+        }
         return found
     }
 }

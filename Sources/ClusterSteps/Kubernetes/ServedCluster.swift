@@ -43,24 +43,19 @@ extension StepContext {
     /// .seconds(300))`. `loadBalancer.enable-backend` asks for it by itself. The write is a Lease `rollbook-proof` in kube-system,
     /// made and deleted at once: a dry run would not reach etcd. It is measured by `served`, which `served(besides:)` finds out.
     ///
-    /// - Throws: `OperatorMessage` with what was lacking last, when `patience` is over.
+    /// - Throws: `deadline` with what was lacking last, when `patience` is over.
     func proveAPIServer(
         of master: Host,
         by served: ServedCluster = .unknown,
         within patience: Duration
     ) async throws {
-        let end = time.uptime + patience
-        while true {
-            guard let problem = try await problem(of: master, by: served) else { return }
-            guard time.uptime < end else {
-                throw OperatorMessage(
-                    .stepFailed,
-                    "the API server of \(master.name) does not serve after \(patience.brief): \(problem)",
-                    next: "rollbook health"
-                )
-            }
-            progress("API server: \(problem)")
-            try await time.sleep(for: .seconds(2))
+        try await wait(
+            within: patience,
+            every: .seconds(2),
+            failure: "the API server of \(master.name) does not serve",
+            next: Diagnosis.log(of: "kube-apiserver", on: master.name)
+        ) {
+            try await problem(of: master, by: served)
         }
     }
 

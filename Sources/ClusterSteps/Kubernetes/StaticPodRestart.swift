@@ -13,6 +13,15 @@ enum StaticPodRestart {
         RemoteCommand(Script.staticPodRestart, [kubernetes, component])
     }
 
+    enum Result {
+        case restarted
+        /// It has no manifest on this host, like an external etcd.
+        case notHere
+
+        /// Operation records keep what the script printed, so its one line stays as it is.
+        init(printed: String) { self = printed.lines == ["no manifest"] ? .notHere : .restarted }
+    }
+
     /// How long an API server may take: it waits up to 30 s for watches that never end.
     static let patience = Duration.seconds(240)
 

@@ -60,7 +60,8 @@ struct BalancerFiles {
             let head = Self.code(lines[index].replacing("{", with: " {"))
             guard head.first == keyword, head.joined().contains("{") || lines.dropFirst(index + 1).first?.words == ["{"]
             else { return nil }
-            var (opened, closed) = (0, 0)
+            var opened = 0
+            var closed = 0
             return lines[index...].firstIndex { line in
                 let code = Self.code(line).joined()
                 opened += code.count { $0 == "{" }

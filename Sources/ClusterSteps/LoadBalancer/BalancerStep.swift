@@ -88,7 +88,8 @@ extension BalancerStep {
     func undo(_ output: StepNote, _ context: StepContext) async throws { _ = try await reload("old", context) }
 
     private func reload(_ version: String, _ context: StepContext) async throws -> String {
-        let (cluster, host) = (context.cluster, try context.target.requiredHost)
+        let cluster = context.cluster
+        let host = try context.target.requiredHost
         let arguments =
             [cluster.paths.haproxy, context.changeName, version, cluster.vip ?? "", "\(cluster.apiPort)"]
             + [host.clusterAddress, cluster.vip ?? host.clusterAddress].map { $0.withPort(cluster.loadBalancerPort) }

@@ -75,7 +75,8 @@ struct Balancers: Sendable {
             case .failure(let problem): passed.append("\(host.name): \(problem.event)")
             }
         }
-        (self.members, self.passed) = (members, passed)
+        self.members = members
+        self.passed = passed
     }
 
     /// What is said where none of them can be told; nil when one can.

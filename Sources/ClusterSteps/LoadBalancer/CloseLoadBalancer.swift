@@ -39,7 +39,8 @@ struct CloseLoadBalancer: Step {
     }
 
     func perform(_ context: StepContext) async throws -> Output {
-        let (balancer, configuration) = (try context.balancer, context.target.cluster.paths.haproxy)
+        let balancer = try context.balancer
+        let configuration = context.target.cluster.paths.haproxy
         var records: [BalancerRecord] = []
         for server in try await context.apiServers() {
             let isOurs = !server.isAway || server.heldBy != nil

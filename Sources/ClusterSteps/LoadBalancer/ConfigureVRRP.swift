@@ -22,7 +22,9 @@ struct ConfigureVRRP: BalancerStep {
     func program(in state: LoadBalancerState.Value) -> LoadBalancerState.Program { .keepalived }
 
     func edit(_ files: BalancerFiles, _ facts: any FactReader, on target: StepTarget) async throws -> BalancerEdit {
-        let (host, vip, balancers) = (try target.requiredHost, facts.cluster.vip ?? "", Balancers.hosts(target))
+        let host = try target.requiredHost
+        let vip = facts.cluster.vip ?? ""
+        let balancers = Balancers.hosts(target)
         var own = VRRPConfiguration(files: files, vip: vip, cluster: facts.cluster.id)
         let old = own.files
         var peers: [(host: Host, configuration: VRRPConfiguration)] = []

@@ -42,12 +42,12 @@ struct DrainBackend: ConsequentialStep {
         case .seen(let lease?): return KubeVIP.drain(lease)
         case .seen(nil): break
         case .couldNotLook(let why) where required:
-            return .blocked(.refusal("kube-vip's lease cannot be read: \(why.event)", next: "rollbook health"))
+            return .blocked(.refusal("kube-vip's lease cannot be read: \(why.event)", next: why.next))
         case .couldNotLook(let why):
             // The lease is read through the master's own API server, which a repair may find dead.
             return .warning(
                 "whether kube-vip has the VIP here cannot be determined: \(why.event)",
-                next: "rollbook health"
+                next: why.next
             )
         }
         if let idle = Balancers.idle(target) { return idle }
@@ -87,7 +87,8 @@ struct DrainBackend: ConsequentialStep {
     }
 
     private func drain(_ context: StepContext) async throws -> Output {
-        let (target, configuration) = (context.target, context.target.cluster.paths.haproxy)
+        let target = context.target
+        let configuration = context.target.cluster.paths.haproxy
         guard let master = target.host else { throw StepFault("a step about a master's servers is on the master") }
         try await KubeVIP.move(context)
         var before = try await look(context)
@@ -202,12 +203,12 @@ struct DrainBackend: ConsequentialStep {
         do {
             let served = output.served ?? .unknown
             try await context.proveAPIServer(of: master, by: served, within: .seconds(120))
-        } catch let problem as OperatorMessage where problem.code == .stepFailed {
+        } catch let problem as OperatorMessage where problem.code == .deadline {
             throw OperatorMessage(
                 .partial,
                 "load balancers send it no clients: \(problem.event)",
                 state: "It stays in drain; the next run that takes a master out puts it back once it serves",
-                next: "rollbook health"
+                next: problem.next
             )
         }
         _ = try await BalancerRelease.release(

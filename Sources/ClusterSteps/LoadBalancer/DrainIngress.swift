@@ -50,16 +50,15 @@ struct DrainIngress: Step {
     func perform(_ context: StepContext) async throws -> Output {
         try await BalancerRelease.unlessItSucceeds(.ingress, context) {
             try await hold(context)
-            let end = context.time.uptime + settle
-            var now = try await IngressServers.now(context)
-            while context.time.uptime < end,
-                let busy = now.entries.first(where: { $0.server.isAway && $0.server.sessions > 0 })
-            {
-                context.progress("\(busy.name) has \(busy.server.sessions) open connections")
-                try await context.time.sleep(for: .seconds(1))
-                now = try await IngressServers.now(context)
+            // Connections that outlast the time stay open.
+            let _: Awaited<Void> = try await context.watch(within: settle) {
+                let now = try await IngressServers.now(context)
+                guard let busy = now.entries.first(where: { $0.server.isAway && $0.server.sessions > 0 }) else {
+                    return .done(())
+                }
+                return .notYet("\(busy.name) has \(busy.server.sessions) open connections", next: "raise settle")
             }
-            return output(now, context)
+            return output(try await IngressServers.now(context), context)
         }
     }
 

@@ -57,16 +57,14 @@ struct EnableBackend: Step {
     }
 
     func perform(_ context: StepContext) async throws -> Output {
-        let patience = timeout
         let drained = try context.results(of: DrainBackend.kind).last {
             $0.host == context.target.name && $0.output != .null
         }
         let record = try drained?.output.decode(DrainBackend.Output.self)
-        try await prove(context, by: record?.served, within: patience)
+        try await prove(context, by: record?.served, within: timeout)
         let told = !required ? Set((record?.servers ?? []).map(\.balancer)) : nil
         let enabled = try await BalancerRelease.release(.api, heldBy: nil, on: told, context)
-        let end = context.time.uptime + patience
-        while true {
+        return try await context.wait(within: timeout, every: .seconds(2), failure: "it is not in full service") {
             let now = try await look(context)
             let late = now.members.flatMap { member in
                 member.own.filter { !$0.isAway && !$0.isInFullService }.map { (member.host.name, $0) }
@@ -75,19 +73,13 @@ struct EnableBackend: Step {
                 let left = now.members.flatMap { member in
                     member.own.filter(\.isAway).map { "\(member.host.name): \($0.path)" }
                 }
-                return Output(enabled: enabled, left: left)
+                return .done(Output(enabled: enabled, left: left))
             }
-            guard context.time.uptime < end else {
-                throw OperatorMessage(
-                    .stepFailed,
-                    at: balancer.text,
-                    "\(server.path) is not in full service after \(patience.brief): \(server.displayName)"
-                        + (server.operation == 1 ? ", in slow start" : ""),
-                    next: "see why the API server of \(context.target.name) does not pass that check"
-                )
-            }
-            context.progress("\(balancer) has it as \(server.displayName)")
-            try await context.time.sleep(for: .seconds(2))
+            return .notYet(
+                "\(balancer) has \(server.path) as \(server.displayName)"
+                    + (server.operation == 1 ? ", in slow start" : ""),
+                next: "\(Diagnosis.journal(of: "haproxy", on: balancer)) shows why its check fails"
+            )
         }
     }
 

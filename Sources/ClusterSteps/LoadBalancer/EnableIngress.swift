@@ -37,21 +37,15 @@ struct EnableIngress: RepeatableStep {
         guard !balancers.isEmpty else { return StepNote() }
         _ = try await BalancerRelease.release(.ingress, heldBy: nil, on: balancers, context)
         guard wait else { return StepNote() }
-        do {
-            try await context.wait(within: timeout) {
-                Self.shortages(of: servers, in: try await IngressServers.now(context)).first?.text
-            }
-            return StepNote()
-        } catch let late as OperatorMessage where late.code == .deadline {
-            let shortages = Self.shortages(of: servers, in: try await IngressServers.now(context))
-            guard let grave = shortages.first(where: \.isGrave) else { return StepNote(shortages.first?.text) }
-            throw OperatorMessage(
-                .deadline,
-                "after \(timeout.brief): \(grave.text)",
-                next:
-                    "fix the ingress pod, or put that server into maintenance in HAProxy for now; then rollbook resume \(context.run)"
-            )
+        let next =
+            "fix the ingress pod, or put that server into maintenance in HAProxy for now; then rollbook resume \(context.run)"
+        var shortages: [Shortage] = []
+        let _: Awaited<Void> = try await context.watch(within: timeout) {
+            shortages = Self.shortages(of: servers, in: try await IngressServers.now(context))
+            return shortages.first.map { .notYet($0.text, next: next) } ?? .done(())
         }
+        guard let grave = shortages.first(where: \.isGrave) else { return StepNote(shortages.first?.text) }
+        throw OperatorMessage(.deadline, "after \(timeout.brief): \(grave.text)", next: next)
     }
 
     private struct Shortage {

@@ -54,7 +54,8 @@ package struct HAProxyBackends: Codable, Sendable, Hashable {
     /// Reads the lines that head sections, and those about binds, servers and backends; others may be missing.
     package init(_ lines: [String]) {
         // The options of `default-server`.
-        var (common, own) = ([String](), [String]())
+        var common: [String] = []
+        var own: [String] = []
         for line in lines {
             let words = line.prefix { $0 != "#" }.split(whereSeparator: \.isWhitespace).map(String.init)
             guard let key = words.first else { continue }

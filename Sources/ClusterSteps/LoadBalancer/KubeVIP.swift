@@ -64,7 +64,11 @@ struct KubeVIP: ChangingFact {
             in: context
         )
         try await context.output(of: RemoteCommand(Script.kubeVipRelease, [context.cluster.vip ?? ""]))
-        try await context.wait(within: .seconds(30)) {
+        try await context.wait(
+            within: .seconds(30),
+            failure: "the API does not answer at the VIP",
+            next: Diagnosis.log(of: "kube-vip", on: api.master.name)
+        ) {
             let fact = VIPReadiness(from: api.master, in: context.cluster)
             return switch await context.freshFacts().look(at: fact, on: api.master.name) {
             case .seen(let vip): vip.problem

@@ -37,7 +37,7 @@ struct OfferVIP: RepeatableStep {
         let wasReleased = releases.contains { $0.host == context.target.name && !$0.wasSkipped }
         guard leftBehind || wasReleased else { return StepNote() }
         try await context.output(of: ReleaseVIP.keepalived("start"))
-        try await context.wait(within: .minutes(2)) {
+        try await context.wait(within: .minutes(2), failure: "it does not serve", next: Diagnosis.loadBalancers) {
             await context.freshFacts().servingProblem(of: try context.target.requiredHost)
         }
         return StepNote()

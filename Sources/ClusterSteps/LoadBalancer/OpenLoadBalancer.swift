@@ -36,21 +36,15 @@ struct OpenLoadBalancer: Step {
     }
 
     func perform(_ context: StepContext) async throws -> Output {
-        let patience = timeout
         let masters = context.target.present(context.target.cluster.hosts(in: .master))
         let opened = try await context.open(only: nil, on: masters)
-        let end = context.time.uptime + patience
-        while true {
+        return try await context.wait(within: timeout, every: .seconds(2), failure: "no API server is in service") {
             let servers = try await context.apiServers()
             let open = servers.filter { !$0.isAway }
             if open.isEmpty || open.contains(where: \.isServing) {
-                return Output(opened: opened, left: servers.filter(\.isAway).map(\.path))
+                return .done(Output(opened: opened, left: servers.filter(\.isAway).map(\.path)))
             }
-            guard context.time.uptime < end else {
-                let list = open.map { "\($0.name) is \($0.displayName)" }.joined(separator: ", ")
-                throw OperatorMessage(.stepFailed, "no API server is in service after \(patience.brief): \(list)")
-            }
-            try await context.time.sleep(for: .seconds(2))
+            return .notYet(open.map { "\($0.name) is \($0.displayName)" }.listed, next: Diagnosis.loadBalancers)
         }
     }
 

@@ -79,7 +79,8 @@ struct ProxyConfiguration {
 
     /// The sections that a block replaces: those of the one that is there, or else those that are proven this cluster's.
     private func replaced() throws -> (listeners: [Int], pools: [Int]) {
-        let (spans, route) = (parts.spans, route)
+        let spans = parts.spans
+        let route = route
         if let managed = files.managed {
             let listeners = route.listeners.filter { managed.contains(spans[$0]) }
             return (listeners, route.pools(behind: listeners))
@@ -190,7 +191,8 @@ struct ProxyConfiguration {
 
     /// HAProxy accepts two frontends on one address, and the kernel then deals the clients of both out to both.
     private func requireOnlyListener() throws {
-        let (spans, route) = (parts.spans, route)
+        let spans = parts.spans
+        let route = route
         let rivals = route.reached.filter { files.managed?.contains(spans[$0]) != true }
         guard !rivals.isEmpty else { return }
         throw OperatorMessage.refusal(
@@ -205,7 +207,9 @@ struct ProxyConfiguration {
         var changes: [String] = []
         var strangers: [String] = []
         for pool in pools {
-            let (span, section, name) = (parts.spans[pool], parts.sections[pool], route.names([pool]))
+            let span = parts.spans[pool]
+            let section = parts.sections[pool]
+            let name = route.names([pool])
             let result = ServerList(section, of: cluster, isNginx: isNginx, removing: removal).applied(to: files[span])
             files.replace(span, with: result.lines)
             changes += result.added.map { "add \($0.name) (\($0.clusterAddress)) to \(name)" }

@@ -34,7 +34,10 @@ struct ReleaseVIP: RepeatableStep, ConsequentialStep {
         ])
     }
 
-    private static let noStandby = OperatorMessage.refusal("no other load balancer serves", next: "rollbook health")
+    private static let noStandby = OperatorMessage.refusal(
+        "no other load balancer serves",
+        next: Diagnosis.loadBalancers
+    )
 
     private func hasStandby(_ facts: any FactReader, _ target: StepTarget) async -> Bool {
         for other in Balancers.hosts(target) where other.name != target.name {
@@ -47,10 +50,14 @@ struct ReleaseVIP: RepeatableStep, ConsequentialStep {
         guard await hasStandby(context.facts, context.target) else { throw Self.noStandby }
         try await context.output(of: Self.keepalived("stop"))
         do {
-            try await context.wait(within: .seconds(6)) {
+            try await context.wait(
+                within: .seconds(6),
+                failure: "no other load balancer has taken the VIP",
+                next: Diagnosis.vip
+            ) {
                 let vip = await VIPHolders(context.freshFacts())
                 let hasMoved = vip.holders.count == 1 && vip.holders != [context.target.name]
-                return hasMoved ? nil : "no other load balancer has taken the VIP: it is on \(vip.text)"
+                return hasMoved ? nil : "it is on \(vip.text)"
             }
         } catch {
             try await undo(StepNote(), context)

@@ -13,7 +13,7 @@ struct ReviewVIP: RepeatableStep {
         if case .couldNotLook(let why) = look {
             return .warning(
                 "whether kube-vip carries the VIP cannot be determined: \(why.event)",
-                next: "rollbook health"
+                next: why.next
             )
         }
         guard let lease = try look.get() else {

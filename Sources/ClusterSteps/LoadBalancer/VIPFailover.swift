@@ -35,7 +35,8 @@ struct VIPFailover {
                 _ path: KeyPath<KeepalivedConfiguration.Instance, Value>,
                 _ show: (Value) -> String?
             ) -> String? {
-                let (mine, theirs) = (own.instance[keyPath: path], other.instance[keyPath: path])
+                let mine = own.instance[keyPath: path]
+                let theirs = other.instance[keyPath: path]
                 guard mine != theirs else { return nil }
                 let values = show(mine).flatMap { mine in
                     show(theirs).map { " (\(mine) on \(own.name), \($0) on \(other.name))" }

@@ -8,14 +8,15 @@ struct AdoptEndpoint: RepeatableStep {
     static let stepClass = StepClass.idempotent
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        let (host, cluster) = (try target.requiredHost, facts.cluster)
+        let host = try target.requiredHost
+        let cluster = facts.cluster
         var masters: [Host] = []
         for master in target.present(cluster.hosts(in: .master))
         where try await !facts.traces(on: master.name).files.isEmpty { masters.append(master) }
         guard masters.count == 1, cluster.hosts(in: .master).count > 1, try await facts.isNode(host, creating: false)
         else { return .noop("it needs no other address") }
         let known = BlockYAML(try await ConfigMapText.kubeadm(.chosen(facts)).read(facts))["controlPlaneEndpoint"] ?? ""
-        let endpoint = EtcdSurvivors.host(ofURL: known)
+        let endpoint = known.hostOfURL
         let own = try await facts.read(
             EndpointAddress(command: RemoteCommand(Script.endpointAddress, [endpoint])),
             on: host.name
@@ -40,7 +41,8 @@ struct AdoptEndpoint: RepeatableStep {
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
-        let (host, vip) = (try context.target.requiredHost, context.cluster.vip ?? "")
+        let host = try context.target.requiredHost
+        let vip = context.cluster.vip ?? ""
         let endpoint = vip.withPort(context.cluster.loadBalancerPort)
         if host.has(.master) { try await RecoverCertificates.reissue(["apiserver"], adding: [vip], context) }
         try await context.output(of: context.cluster.paths.command(Script.adoptEndpoint, [endpoint]))

@@ -50,7 +50,11 @@ struct ApplyNetwork: RepeatableStep {
         )
         let api = KubernetesAPI(on: try context.target.requiredHost, in: context.cluster)
         // Objects of a kind that the same file defines are accepted only at the second try.
-        try await context.wait(within: .seconds(20)) {
+        try await context.wait(
+            within: .seconds(20),
+            failure: "the network's manifest is not applied",
+            next: "kubectl apply --server-side --dry-run=server -f with that file shows all complaints"
+        ) {
             do { try await api.kubectl(["apply", "--server-side", "-f", "-"], input: text, in: context) } catch let
                 failure as OperatorMessage
             { return failure.event }

@@ -103,7 +103,7 @@ struct DrainNode: ConsequentialStep {
         context.progress("\(left == 1 ? "1 pod" : "\(left) pods") to evict")
         var lastProblem: OperatorMessage?
         var refusals: [String] = []
-        while true {
+        let last: Awaited<Void> = try await context.watch(within: end - context.time.uptime, every: .seconds(2)) {
             let remaining = (end - context.time.uptime).components.seconds
             do {
                 // Chosen again each time: the master it began with may be gone.
@@ -116,14 +116,10 @@ struct DrainNode: ConsequentialStep {
                 let command = Self.command(node, seconds: slice, flags, api)
                 let result = try await api.run(command, in: context, deadline: .seconds(slice + 60))
                 let answer = DrainAnswer(result)
-                if answer.isDone { return }
+                if answer.isDone { return .done(()) }
                 if let refusal = answer.refusal { throw DrainRefused(message: refusal) }
                 refusals = answer.refusals
-                if let pods = answer.pods {
-                    left = DrainOutlook(pods).evicted.count
-                    let why = refusals.first.map { "; \($0)" } ?? ""
-                    context.progress((left == 1 ? "1 pod left" : "\(left) pods left") + why)
-                }
+                if let pods = answer.pods { left = DrainOutlook(pods).evicted.count }
                 lastProblem = answer.complaint.map { OperatorMessage(.stepFailed, $0) }
             } catch let refused as DrainRefused {
                 throw refused.message.completed(state: "\(node) stays cordoned; \(count - left) pods were evicted")
@@ -133,11 +129,14 @@ struct DrainNode: ConsequentialStep {
                 // A master that many drains go through may have kept this one waiting.
                 lastProblem = OperatorMessage(.unreachable, error.description)
             }
-            guard context.time.uptime < end else {
-                throw try await late(node, evicted: count - left, lastProblem, refusals, in: context)
-            }
-            try await context.time.sleep(for: .seconds(2))
+            let why = refusals.first.map { "; \($0)" } ?? ""
+            return .notYet((left == 1 ? "1 pod left" : "\(left) pods left") + why, next: Self.wayOn(context))
         }
+        if case .notYet = last { throw try await late(node, evicted: count - left, lastProblem, refusals, in: context) }
+    }
+
+    private static func wayOn(_ context: StepContext) -> String {
+        "fix that, then rollbook resume \(context.run); or roll back: rollbook abandon \(context.run)"
     }
 
     /// What keeps the node from being empty at the deadline.
@@ -148,7 +147,7 @@ struct DrainNode: ConsequentialStep {
         _ refusals: [String],
         in context: StepContext
     ) async throws -> OperatorMessage {
-        let next = "fix that, then rollbook resume \(context.run); or roll back: rollbook abandon \(context.run)"
+        let next = Self.wayOn(context)
         let state = "\(node) stays cordoned; \(evicted) pods were evicted"
         do {
             let facts = context.freshFacts()

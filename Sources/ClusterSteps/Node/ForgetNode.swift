@@ -57,7 +57,7 @@ struct ForgetNode: RepeatableStep {
         if drained, found.isAlive, found.node?.isCordoned == false {
             throw OperatorMessage.refusal("\(host) was not drained")
         }
-        try await found.forget(context)
+        try await found.removeFromCluster(context)
         return StepNote()
     }
 }

@@ -51,7 +51,7 @@ struct JoinNode: RepeatableStep {
             if let left = try? await Membership(of: host.name.text, context.freshFacts()),
                 left.member?.isLearner == true
             {
-                try await left.forget(context)
+                try await left.removeFromCluster(context)
             }
             throw failure
         }
@@ -59,15 +59,18 @@ struct JoinNode: RepeatableStep {
 
     private func prepare(_ host: Host, isAgain: Bool, _ context: StepContext) async throws -> [String: String] {
         if isAgain {
-            try await Membership(of: host.name.text, context.freshFacts()).forget(context)
+            try await Membership(of: host.name.text, context.freshFacts()).removeFromCluster(context)
             try await context.resetNode()
         }
         if host.has(.master) {
-            try await context.wait(within: .minutes(1)) {
-                try await Membership(of: host.name.text, context.freshFacts()).obstacle(toJoining: host)?.event
+            try await context.wait(within: .minutes(1), failure: "it cannot join") {
+                let membership = try await Membership(of: host.name.text, context.freshFacts())
+                guard let obstacle = membership.obstacle(toJoining: host) else { return .done(()) }
+                return .notYet(obstacle.event, next: obstacle.next ?? Diagnosis.etcdMembers)
             }
         }
-        let (api, paths) = (try await KubernetesAPI.chosen(context.facts, avoiding: host.name), context.cluster.paths)
+        let api = try await KubernetesAPI.chosen(context.facts, avoiding: host.name)
+        let paths = context.cluster.paths
         if host.has(.master) {
             try await context.copy(
                 context.output(of: paths.command(Script.sharedFiles), on: api.master).lines,

@@ -20,7 +20,7 @@ struct Membership {
         let isOfEtcd = facts.cluster.topology == .stacked && host.map(facts.cluster.etcdHosts.contains) != false
         etcd = isOfEtcd ? await EtcdHealth.read(facts, except: host.map { [$0.name] } ?? []) : nil
         member = etcd?.members.first {
-            $0.name == name || $0.peerURLs.contains { host?.hasAddress(EtcdSurvivors.host(ofURL: $0)) == true }
+            $0.name == name || $0.peerURLs.contains { host?.hasAddress($0.hostOfURL) == true }
         }
     }
 
@@ -30,7 +30,7 @@ struct Membership {
         let reason = (etcd.degradations + etcd.refusals).first?.description ?? "no member lists the others"
         throw OperatorMessage.refusal(
             "whether it is a member of etcd cannot be determined: \(reason)",
-            next: "rollbook health"
+            next: Diagnosis.etcdMembers
         )
     }
 
@@ -49,15 +49,15 @@ struct Membership {
         guard let etcd else { return nil }
         let healthy = Set(etcd.healthy.map(\.status.memberID))
         guard !healthy.isEmpty, !etcd.members.isEmpty else {
-            return .refusal("no other etcd member is healthy", next: "rollbook health")
+            return .refusal("no other etcd member is healthy", next: Diagnosis.etcdMembers)
         }
         if let member, healthy.contains(member.id) {
-            return .refusal("its etcd member runs on another host of the inventory", next: "rollbook health")
+            return .refusal("its etcd member runs on another host of the inventory", next: Diagnosis.etcdMembers)
         }
         if let (host, status) = etcd.unasked.first {
             return .refusal(
                 "the etcd member on \(host) cannot be asked: \(status.problem ?? "")",
-                next: "rollbook health"
+                next: Diagnosis.etcdMembers
             )
         }
         return etcd.members.first { $0 != member && ($0.isLearner || !healthy.contains($0.id)) }.map {
@@ -77,7 +77,8 @@ struct Membership {
         return .refusal("the cluster still knows an earlier \(host.name)", next: "rollbook run \(command)")
     }
 
-    func forget(_ context: StepContext) async throws {
+    /// Removes its member from etcd, and deletes its Node.
+    func removeFromCluster(_ context: StepContext) async throws {
         try requireListOfMembers()
         if let member {
             if let obstacle { throw obstacle }

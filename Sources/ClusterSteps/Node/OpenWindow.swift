@@ -65,7 +65,8 @@ struct OpenWindow: Step {
     }
 
     func perform(_ context: StepContext) async throws -> Output {
-        let (now, left) = (context.time.now, try await timeLeft(context.facts, on: context.target.name) ?? 0)
+        let now = context.time.now
+        let left = try await timeLeft(context.facts, on: context.target.name) ?? 0
         let tonight = try context.results(of: Self.kind).compactMap { try? $0.output.decode(Output.self) }.filter {
             $0.end > now
         }.map(\.start.seconds).sorted()

@@ -54,7 +54,7 @@ struct PrepareNode: RepeatableStep {
             return (images, try facts.cluster.endpoint(endpoint))
         }
         let known = BlockYAML(try await ConfigMapText.kubeadm(.chosen(facts)).read(facts))
-        let endpoint = EtcdSurvivors.host(ofURL: known["controlPlaneEndpoint"] ?? "")
+        let endpoint = (known["controlPlaneEndpoint"] ?? "").hostOfURL
         return (try KubeadmImages(known, registry: registry), endpoint)
     }
 
@@ -90,9 +90,9 @@ struct PrepareNode: RepeatableStep {
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
-        let (host, cluster, wanted) = (
-            try context.target.requiredHost, context.cluster, try await wanted(context.facts)
-        )
+        let host = try context.target.requiredHost
+        let cluster = context.cluster
+        let wanted = try await wanted(context.facts)
         try await context.facts.traces(on: host.name).requireBare()
         try await context.guarded(
             RemoteCommand(Script.installPrograms, ["curl", "gpg", "openssl", "ping"]),

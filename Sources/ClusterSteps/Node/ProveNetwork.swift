@@ -14,12 +14,15 @@ struct ProveNetwork: RepeatableStep {
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
-        let (api, nodes) = (
-            try await KubernetesAPI.chosen(context.facts), context.target.present(context.cluster.nodes)
-        )
+        let api = try await KubernetesAPI.chosen(context.facts)
+        let nodes = context.target.present(context.cluster.nodes)
         try await context.output(of: api.command(Script.networkPods), on: api.master)
         var addresses: [String] = []
-        try await context.wait(within: .minutes(5), next: "kubectl get pods -A -o wide") {
+        try await context.wait(
+            within: .minutes(5),
+            failure: "the pod network is not up",
+            next: "kubectl get pods -A -o wide"
+        ) {
             addresses = try await api.kubectl(
                 [
                     "-n", "kube-system", "get", "pods", "-l", "app=rollbook-network", "-o",

@@ -15,7 +15,8 @@ struct ResetNode: RepeatableStep {
         guard try await !facts.traces(on: target.name).files.isEmpty else {
             return .noop("it has nothing of a cluster")
         }
-        let (authority, unbound) = (CertificateAuthority(pki: facts.cluster.paths.pki), UnboundFacts(facts))
+        let authority = CertificateAuthority(pki: facts.cluster.paths.pki)
+        let unbound = UnboundFacts(facts)
         let ours = try await unbound.read(authority, on: KubernetesAPI.chosen(facts, avoiding: target.name).master.name)
         if let own = try await unbound.read(authority, on: target.name).fingerprint, own != ours.fingerprint,
             ours.retired?.contains(own) != true

@@ -27,30 +27,29 @@ struct WaitForWorkloads: Step {
             drains.filter { context.target.host == nil || $0.host == context.target.name }
         )
         guard evicted.count > 0 else { return Output(workloads: 0) }
-        let end = context.time.uptime + timeout
-        while true {
-            let lacking: [String]
-            do {
-                let facts = context.freshFacts()
-                let api = try await KubernetesAPI.chosen(facts, avoiding: context.target.name)
-                lacking = evicted.lacking(try await facts.read(ClusterWorkloads(api), on: api.master.name).workloads)
-                    .map { "\($0.entry.workload) (\($0.entry.ready) of \($0.needed) ready)" }
-            } catch let failure as FactFailure { lacking = [failure.message.event] } catch let message
-                as OperatorMessage
-            {
-                lacking = [message.event]
-            }
-            if lacking.isEmpty { return Output(workloads: evicted.count) }
-            context.progress("waiting for \(lacking[0])\(lacking.count > 1 ? " and \(lacking.count - 1) more" : "")")
-            guard context.time.uptime < end else {
-                throw OperatorMessage(
-                    .deadline,
-                    "after \(timeout.brief) not all that was evicted runs again: "
-                        + lacking.prefix(10).joined(separator: ", "),
-                    next: "rollbook resume \(context.run)"
-                )
-            }
-            try await context.time.sleep(for: .seconds(5))
+        try await context.wait(
+            within: timeout,
+            every: .seconds(5),
+            failure: "not all that was evicted runs again",
+            next: "kubectl get pods -A --field-selector status.phase!=Running; then rollbook resume \(context.run)"
+        ) {
+            let lacking = try await lacking(of: evicted, context)
+            return lacking.isEmpty ? nil : WorkloadsGate.list(lacking)
+        }
+        return Output(workloads: evicted.count)
+    }
+
+    /// The workloads that are short of pods, or why that cannot be seen.
+    private func lacking(of evicted: EvictedWorkloads, _ context: StepContext) async throws -> [String] {
+        do {
+            let facts = context.freshFacts()
+            let api = try await KubernetesAPI.chosen(facts, avoiding: context.target.name)
+            return evicted.lacking(try await facts.read(ClusterWorkloads(api), on: api.master.name).workloads)
+                .map { "\($0.entry.workload) (\($0.entry.ready) of \($0.needed) ready)" }
+        } catch let failure as FactFailure {
+            return [failure.message.event]
+        } catch let message as OperatorMessage {
+            return [message.event]
         }
     }
 

@@ -37,7 +37,13 @@ struct StoppedGate: Gate {
             }
         }
         guard running.isEmpty else {
-            return .closed(OperatorMessage(.refused, "not stopped: \(running.joined(separator: ", "))"))
+            return .closed(
+                OperatorMessage(
+                    .refused,
+                    "not stopped: \(running.listed)",
+                    next: "stop what starts them again, such as configuration management; then rollbook resume"
+                )
+            )
         }
         return .open(
             detail: "stopped: etcd on \(etcd.count) hosts, the control plane on \(masters.count)",

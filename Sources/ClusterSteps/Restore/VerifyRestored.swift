@@ -81,13 +81,10 @@ struct VerifyRestored: Step {
 
     /// What the members say when `etcd.healthy` is open, for which it waits a minute.
     private func whenHealthy(_ context: StepContext) async throws -> EtcdHealth {
-        let end = context.time.uptime + .seconds(60)
-        while true {
+        try await context.wait(within: .minutes(1), failure: "etcd is not healthy") {
             let health = await EtcdHealth.now(context)
-            guard case .closed(let message) = EtcdHealthyGate().verdict(on: health) else { return health }
-            guard context.time.uptime < end else { throw message }
-            context.progress("waiting: \(message.event)")
-            try await context.time.sleep(for: .seconds(1))
+            guard case .closed(let message) = EtcdHealthyGate().verdict(on: health) else { return .done(health) }
+            return .notYet(message.event, next: message.next ?? Diagnosis.etcdMembers)
         }
     }
 

@@ -81,11 +81,13 @@ struct ApplySettings: RepeatableStep {
         _ facts: any FactReader,
         on master: HostName
     ) async throws {
-        guard let keys = try await EncryptionConfiguration.of(master, facts), keys.text.contains("name") else { return }
-        func flag(_ text: String?) -> [String]? { text?.lines.filter { $0.contains("--encryption-provider-config=") } }
-        guard wanted.contains(where: { $0.key == keys.path || flag($0.value) != flag(live[$0.key] ?? "") }) else {
-            return
+        guard let keys = try await EncryptionConfiguration.of(master, facts), keys.mayHoldKeys else { return }
+        func flag(in manifest: String?) -> [String] {
+            (manifest ?? "").lines.filter { $0.contains("--encryption-provider-config=") }
         }
+        let replacesFile = wanted[keys.path] != nil
+        let changesFlag = wanted.contains { path, text in flag(in: text) != flag(in: live[path]) }
+        guard replacesFile || changesFlag else { return }
         throw OperatorMessage.refusal(
             "these settings would replace the keys in \(keys.path)",
             next: "take that out of the file; rollbook run encryption-rotate changes keys"

@@ -31,7 +31,10 @@ struct UpgradeReadyGate: Gate {
         let servers = await findings.judgeMasters(facts)
         let kubelets = nodes.nodes.compactMap { node in node.version.map { SkewRules.Component(node.name, $0) } }
         for node in nodes.nodes where node.version == nil {
-            findings.refuse("the kubelet of \(node.name) has a version that cannot be read: \(node.kubelet)")
+            findings.refuse(
+                "the kubelet of \(node.name) has a version that cannot be read: \(node.kubelet)",
+                next: "install a released kubelet there"
+            )
         }
         let skew = SkewRules(
             apiServers: servers,
@@ -39,7 +42,13 @@ struct UpgradeReadyGate: Gate {
             configured: configured.version,
             etcd: cluster.topology == .stacked ? await Self.etcd(facts) : []
         )
-        for refusal in skew.refusals(to: target) { findings.refuse(refusal, isFinal: true) }
+        for refusal in skew.refusals(to: target) {
+            findings.refuse(
+                refusal,
+                next: "kubectl get nodes shows the versions; Docs/Upgrade.md has the rules",
+                isFinal: true
+            )
+        }
         if let tag = configured.etcdImageTag {
             findings.remark("kubeadm-config pins etcd's image to \(tag), so etcd is not upgraded")
         }
@@ -47,22 +56,14 @@ struct UpgradeReadyGate: Gate {
         findings.judgeNodes(nodes, of: hosts)
         try await judgePods(of: hosts, facts, api, nodes, upgrading: target, &findings)
         await findings.judgeWebhooks(facts, api)
-        guard let first = findings.refusals.first else {
+        guard !findings.refusals.isEmpty else {
             return .open(
                 detail: "from \(configured.kubernetesVersion) to \(target.tag): \(servers.count) API servers, "
                     + "\(kubelets.count) kubelets",
                 remarks: findings.remarks
             )
         }
-        return .closed(
-            OperatorMessage(
-                .refused,
-                ([first.text] + findings.refusals.dropFirst().map(\.text)).joined(separator: "; "),
-                state: "Nothing was changed",
-                next: findings.refusals.lazy.compactMap(\.next).first ?? "rollbook health"
-            ),
-            isFinal: findings.isFinal
-        )
+        return .closed(findings.refusals.refusal(state: "Nothing was changed"), isFinal: findings.isFinal)
     }
 
     private static func etcd(_ facts: any FactReader) async -> [SkewRules.Member] {
@@ -89,7 +90,11 @@ struct UpgradeReadyGate: Gate {
                 deleteLocalData: deleteLocalData,
                 allowUnmanaged: allowUnmanaged
             ) {
-                findings.refuse("\(host.name): \(obstacle.event)", next: obstacle.next, isFinal: true)
+                findings.refuse(
+                    "\(host.name): \(obstacle.event)",
+                    next: obstacle.next ?? "kubectl describe node \(node.name)",
+                    isFinal: true
+                )
             } else {
                 for (budget, pods) in outlook.held {
                     findings.remark(
@@ -106,17 +111,22 @@ struct UpgradeReadyGate: Gate {
         }
     }
 
-    /// What was found, refusals with the next command where there is one.
+    /// What was found, refusals with their next step.
     private struct Findings {
-        private(set) var refusals: [(text: String, next: String?)] = []
+        private(set) var refusals: [Obstacle] = []
         private(set) var remarks: [String] = []
         /// One of the refusals stays what it is until somebody does something.
         private(set) var isFinal = false
 
-        mutating func refuse(_ text: String, next: String? = nil, isFinal: Bool = false) {
-            refusals.append((text, next))
+        mutating func refuse(_ obstacle: Obstacle, isFinal: Bool = false) {
+            refusals.append(obstacle)
             self.isFinal = self.isFinal || isFinal
         }
+
+        mutating func refuse(_ text: String, next: String, isFinal: Bool = false) {
+            refuse(Obstacle(text, next: next), isFinal: isFinal)
+        }
+
         mutating func remark(_ text: String) { remarks.append(text) }
 
         /// The versions of the API servers; every one has to answer and to be ready.
@@ -134,15 +144,19 @@ struct UpgradeReadyGate: Gate {
                     judge(state.copies, on: master, facts.cluster.paths)
                     guard let version = KubernetesVersion(state.version) else { continue }
                     servers.append(SkewRules.Component(master.name.text, version))
-                    if let problem = state.livez, server.isReady { refuse("\(master.name): \(problem)") }
-                    if let problem = state.vip { refuse("\(master.name): through the VIP: \(problem)") }
+                    if let problem = state.livez, server.isReady {
+                        refuse("\(master.name): \(problem)", next: Diagnosis.log(of: "kube-apiserver", on: master.name))
+                    }
+                    if let problem = state.vip {
+                        refuse("\(master.name): through the VIP: \(problem)", next: Diagnosis.vip)
+                    }
                 } catch {
-                    refuse("\(master.name): \(error.message.event)", next: error.message.next)
+                    refuse(Obstacle(unseen: master.name, error.message))
                 }
             }
             let served = ServedCluster(by: answers.map(\.1))
             for (master, answer) in answers {
-                if let problem = served.problem(of: answer) { refuse("\(master): API server: \(problem)") }
+                if let problem = served.problem(of: answer) { refuse(.ofAPIServer(on: master, problem)) }
             }
             return servers
         }
@@ -161,7 +175,7 @@ struct UpgradeReadyGate: Gate {
         /// `hosts` are those that are to be upgraded; another node keeps nobody from that.
         mutating func judgeNodes(_ nodes: ClusterNodes.Value, of hosts: [Host]) {
             let hosts = hosts.filter { $0.role == .master || $0.role == .worker }
-            for host in hosts where nodes.node(of: host) == nil { refuse("\(host.name) is not a node of the cluster") }
+            for host in hosts where nodes.node(of: host) == nil { refuse(.notANode(host.name)) }
             let known = hosts.reduce(into: [:]) { $0[nodes.node(of: $1)?.name ?? ""] = $1 }
             let strangers = nodes.nodes.filter { known[$0.name] == nil }
             let areMany = strangers.count > 10

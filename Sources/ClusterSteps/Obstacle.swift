@@ -1,0 +1,61 @@
+import ClusterModel
+
+/// Why a gate is closed or a step still waits, and what an operator can do about that.
+struct Obstacle: Hashable {
+    let text: String
+    let next: String
+
+    init(_ text: String, next: String) {
+        self.text = text
+        self.next = next
+    }
+
+    /// A host that could not be looked at.
+    init(unseen host: HostName, _ why: OperatorMessage) {
+        self.init("\(host): \(why.event)", next: why.next ?? "rollbook plan preflight --only sudo --on \(host)")
+    }
+
+    static func ofAPIServer(on master: HostName, _ problem: String) -> Obstacle {
+        Obstacle("API server: \(problem)", next: Diagnosis.log(of: "kube-apiserver", on: master)).on(master)
+    }
+
+    static func notANode(_ host: HostName) -> Obstacle {
+        Obstacle(
+            "\(host) is not a node of the cluster",
+            next: "rollbook plan node-join, or take \(host) out of the inventory"
+        )
+    }
+
+    func on(_ host: HostName) -> Obstacle { Obstacle("\(host): \(text)", next: next) }
+}
+
+extension [Obstacle] {
+    /// More next steps than these are not read. The others show once the first are out of the way.
+    private static let mostNextSteps = 3
+
+    /// One message for all of them.
+    func refusal(state: String? = nil) -> OperatorMessage {
+        var nextSteps: [String] = []
+        for obstacle in self where !nextSteps.contains(obstacle.next) { nextSteps.append(obstacle.next) }
+        return OperatorMessage(
+            .refused,
+            map(\.text).joined(separator: "; "),
+            state: state,
+            next: nextSteps.prefix(Self.mostNextSteps).joined(separator: "; ")
+        )
+    }
+}
+
+/// The commands that show why a part of the cluster does not work.
+enum Diagnosis {
+    static let etcdMembers = "rollbook facts --only etcd.status"
+    static let loadBalancers = "rollbook plan preflight --only load-balancer"
+    static let vip = "rollbook plan preflight --only vip"
+
+    /// From the files, because `kubectl logs` needs the API.
+    static func log(of staticPod: String, on host: HostName) -> String {
+        "on \(host): tail /var/log/pods/kube-system_\(staticPod)-*/*/*.log"
+    }
+
+    static func journal(of unit: String, on host: HostName) -> String { "on \(host): journalctl -e -u \(unit)" }
+}

@@ -144,8 +144,8 @@ struct DrainBackendTests {
             ])
         )
         let (ending, _) = try await world.run(plan)
-        #expect(ending.result == .held && ending.exitCode == .stepFailed)
-        #expect(ending.problems.first?.event.hasPrefix("api/master2 is not in full service after") == true)
+        #expect(ending.result == .held && ending.exitCode == .deadline)
+        #expect(ending.problems.first?.event.contains(/not in full service after .* has api\/master2 as/) == true)
         #expect((world.lb1.now.told + world.lb2.now.told).allSatisfy { !$0.hasPrefix("drain") })
     }
 
@@ -222,10 +222,10 @@ struct DrainBackendTests {
         let doomed = try await failing.plan(Self.drain, World.call("enable-backend", ["timeout": .string("30s")]))
         failing.lb2.change("master1") { $0.isHealthy = false }
         let (ending, _) = try await failing.run(doomed)
-        #expect(ending.exitCode == .stepFailed)
+        #expect(ending.exitCode == .deadline)
         #expect(
             ending.problems.first?.event
-                == "api/master1 is not in full service after 30.0s: DOWN, L4CON Layer4 connection problem"
+                == "it is not in full service after 30.0s: lb2 has api/master1 as DOWN, L4CON Layer4 connection problem"
         )
         #expect(failing.lb1.now.servers[0].admin == 0)
     }
@@ -264,7 +264,7 @@ struct DrainBackendTests {
         // It fails once it is drained, as it does when its etcd is taken away.
         world.trial.hosts.watch { _ in if isDrained() { kubernetes.master("master1", lack.change) } }
         let (ending, journal) = try await world.run(plan)
-        #expect(ending.result == .held && ending.exitCode == .stepFailed)
+        #expect(ending.result == .held && ending.exitCode == .deadline)
         #expect(
             ending.problems.first?.event
                 == "the API server of master1 does not serve after 30.0s: \(lack.problem)"

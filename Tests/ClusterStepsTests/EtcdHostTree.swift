@@ -145,6 +145,8 @@ struct EtcdHostTree {
             begin() { mkdir -p @/proc/4711; echo etcd >@/proc/4711/comm; cp @/cmdline @/proc/4711/cmdline; : >@/proc/4711/environ; }
             case "$*" in
             'show -p '*) shift; while [ "$1" = -p ]; do [ ! -e "@/unit/$2" ] || sed "s/^/$2=/" "@/unit/$2"; shift 2; done ;;
+            'show --property=MainPID --value kubelet') echo 300 ;;
+            'restart kubelet') echo restart >>@/kubelet-restarts ;;
             is-enabled*) [ -e @/unit/enabled ] ;;
             'is-active kubelet') exit 0 ;;
             is-active*) [ -e @/proc/4711 ] ;;
@@ -157,6 +159,8 @@ struct EtcdHostTree {
             """
         )
         try tree.program("sleep", "[ -e @/unit ] || systemctl kubelet")
+        // The process ids are made up, and may be those of real processes.
+        try tree.program("kill", "echo \"$*\" >>@/killed")
     }
 
     private static let changing = ["mv", "cp", "rm", "mkdir", "rmdir", "chown", "awk", "systemctl"]

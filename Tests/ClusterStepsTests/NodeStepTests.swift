@@ -334,7 +334,7 @@ struct NodeStepTests {
         let ending = try await trial.engine.execute(plan, on: try trial.engine.foldJournal(for: plan))
         #expect(
             ending.problems.first?.event
-                == "after 2m00s not all that was evicted runs again: ReplicaSet demo/web (2 of 4 ready)"
+                == "not all that was evicted runs again after 2m00s: ReplicaSet demo/web (2 of 4 ready)"
         )
     }
 

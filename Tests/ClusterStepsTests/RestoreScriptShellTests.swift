@@ -46,8 +46,6 @@ struct RestoreScriptShellTests {
                 done
                 """
             )
-            // The process ids are made up, and may be those of real processes.
-            try host.tree.program("kill", "echo \"$*\" >>@/killed")
             let made = host.root + ".made"
             try FileManager.default.createDirectory(atPath: made + "/member/snap", withIntermediateDirectories: true)
             try FileManager.default.createDirectory(atPath: made + "/member/wal", withIntermediateDirectories: true)
@@ -239,7 +237,7 @@ struct RestoreScriptShellTests {
         try await master.host.do(master.command(.park))
         try tree.process(5002, "kube-controller", ["kube-controller-manager", "--v=2"])
         try tree.process(5003, "kube-scheduler", ["kube-scheduler", "--v=2"])
-        try tree.program("sleep", "exec /usr/bin/sleep 0.5")
+        try tree.program("sleep", ":")
         try await master.host.do(master.command(.start))
         let relabelled = try Self.pods.filter {
             try String(contentsOfFile: "\(master.root)\(manifests)\($0).yaml", encoding: .utf8)
@@ -259,7 +257,7 @@ struct RestoreScriptShellTests {
         if isHeldBack {
             try tree.program(
                 "sleep",
-                "if grep -q restarted @\(path); then systemctl kubelet; else /usr/bin/sleep 0.1; fi"
+                "if grep -q restarted @\(path); then systemctl kubelet; fi"
             )
         }
         try await master.host.do(master.etcd(Script.startEtcd))

@@ -72,6 +72,11 @@ struct SettingsEditTests {
         let exempt = "  - resources: [events]\n    providers:\n      - identity: {}\n"
         let text = try file("Lab/host/master/etc/kubernetes/enc/encryption.yaml") + exempt
         var file = EncryptionConfiguration(path: "/e", text: text)
+        let plain = "resources:\n- resources: [secrets]\n  providers:\n  - identity: {} # no name, no key\n"
+        #expect(file.mayHoldKeys && !EncryptionConfiguration(path: "/e", text: plain).mayHoldKeys)
+        #expect(
+            EncryptionConfiguration(path: "/e", text: #"{"resources": [{"providers": [{"aescbc": {}}]}]}"#).mayHoldKeys
+        )
         let (old, new) = (try file.providers, try file.provider(named: "n", secret: "s"))
         try file.read(with: [new, new])
         #expect(try file.providers == old + [new])

@@ -220,7 +220,7 @@ extension SimulatedEtcd.State {
         _ arguments: [String]
     ) -> CommandResult? {
         if let answer = onRestored(&site, script, arguments) { return answer }
-        if script.has("etcd still runs 90 s after") {
+        if script.has("etcd still runs long after") {
             let wasRunning = site.isRunning
             site.isParked = true
             return CommandResult(text: wasRunning ? "was running\n" : "")
@@ -242,7 +242,7 @@ extension SimulatedEtcd.State {
             }
             return CommandResult(text: "/var/lib/etcd.before-\(arguments[1])\n")
         }
-        if script.has("etcd was not started within 90 s") {
+        if script.has("etcd was not started within") {
             if script.has("etcd-joined-with") { site.initialCluster = arguments[2] }
             site.isParked = false
             return CommandResult(text: "")

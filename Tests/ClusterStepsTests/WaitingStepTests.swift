@@ -37,7 +37,7 @@ struct WaitingStepTests {
         #expect(late.exitCode == .deadline)
         #expect(
             late.problems.first?.event
-                == "still waits for its script to end with 0 after 20.0s; last answer: it ended with 4"
+                == "still waits for its script to end with 0 after 20.0s: it ended with 4"
         )
     }
 

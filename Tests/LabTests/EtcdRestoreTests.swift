@@ -206,6 +206,22 @@ extension LabSuite {
             try await destroyAndRestore("all data destroyed, minutes ago") { try await waitForLongBackOff() }
         }
 
+        @Test("so it is when the masters were rebooted since, and no kubelet has reached an API server")
+        func afterReboot() async throws {
+            try await destroyAndRestore("all data destroyed, then rebooted") {
+                for master in UpgradeDrill.masters {
+                    try await Lab.here.run("fault", "power", "off", master)
+                    try await Lab.here.run("fault", "power", "on", master)
+                }
+                for master in UpgradeDrill.masters {
+                    try await Lab.here.shell(
+                        master,
+                        "timeout 120 sh -c 'until pgrep -x kube-scheduler; do sleep 1; done'"
+                    )
+                }
+            }
+        }
+
         private func destroyAndRestore(_ title: String, meanwhile: () async throws -> Void) async throws {
             let drill = try await EtcdDrill()
             let entry = try await drill.controller.backup()

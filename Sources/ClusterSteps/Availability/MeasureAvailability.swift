@@ -58,7 +58,7 @@ struct MeasureAvailability: Step {
                 let address = vip.withPort(target.cluster.loadBalancerPort)
                 return .change([
                     PlannedChange(
-                        "read and write through \(address) five times a second, and count what fails",
+                        "count failed reads and writes (of ConfigMap kube-system/rollbook-availability) through \(address)",
                         commands: ["systemd-run --unit=\(Self.unit(of: "RUN")) …"]
                     )
                 ])

@@ -48,7 +48,7 @@ struct JoinEtcd: Step {
             Script.joinEtcd,
             with: [context.run.text, added.initialCluster],
             in: context,
-            deadline: .seconds(150)
+            deadline: .seconds(180)
         )
         let newest = try await newestRevision(context)
         let status = try await StartEtcd.waitForLeader(context) { status in

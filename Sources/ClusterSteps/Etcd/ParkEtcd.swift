@@ -51,7 +51,9 @@ struct ParkEtcd: Step {
             return .change([
                 PlannedChange(
                     "stop etcd: move its manifest away and wait until its process is gone",
-                    commands: ["mv \(found.source) /var/lib/rollbook-host/parked/etcd.yaml"]
+                    commands: [
+                        "mv \(found.source) /var/lib/rollbook-host/parked/etcd.yaml", StaticPodRestart.stopBySignal,
+                    ]
                 )
             ])
         case .unit:
@@ -89,7 +91,7 @@ struct ParkEtcd: Step {
         {
             return
         }
-        _ = try await EtcdScript.run(Script.startEtcd, in: context, part: "start", deadline: .seconds(120))
+        _ = try await EtcdScript.run(Script.startEtcd, in: context, part: "start", deadline: .seconds(180))
     }
 }
 

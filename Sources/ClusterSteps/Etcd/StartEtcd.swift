@@ -34,7 +34,7 @@ struct StartEtcd: Step {
                     "start etcd, and wait until it knows a leader (up to \(Self.patience.brief))",
                     commands: [
                         "mv /var/lib/rollbook-host/parked/etcd.yaml \(facts.cluster.paths.kubernetes)/manifests/etcd.yaml",
-                        StaticPodRestart.endOfBackOff,
+                        StaticPodRestart.endOfBackOff, StaticPodRestart.startByNewKubelet,
                         Self.endOfBlockingAPIServer,
                     ]
                 )
@@ -54,7 +54,7 @@ struct StartEtcd: Step {
             Script.startEtcdInOrder,
             with: await startedBefore(context),
             in: context,
-            deadline: .seconds(150)
+            deadline: .seconds(180)
         )
         return Output(try await Self.waitForLeader(context))
     }

@@ -1,7 +1,10 @@
 # Stops etcd, and keeps the kubelet or systemd from starting it again.
 . Etcd/installed-etcd.sh
 . General/file-writing.sh
+. Kubernetes/stuck-kubelet.sh
 
+has_stopped() { ! running; }
+etcd_process() { process 2>/dev/null; }
 [ "$form" != none ] || { echo 'there is neither a manifest nor a unit of etcd' >&2; exit 1; }
 ! running || echo 'was running'
 umask 077; mkdir -p "${parked%/*}"
@@ -14,12 +17,11 @@ static-pod)
             fi
         done
         copy_file "$source" "$parked" && rm -f -- "$source" && sync "${source%/*}" || exit 1
-    fi ;;
+    fi
+    # The kubelet kills an etcd that hangs after 30 s.
+    within 35 has_stopped || stop_by_signal etcd_process ;;
 unit)
     if systemctl is-enabled -q etcd 2>/dev/null; then : >"${parked%/*}/etcd.was-enabled"; fi
     systemctl disable -q etcd && systemctl stop etcd || exit 1 ;;
 esac
-i=0; while running; do
-    i=$((i + 1)); [ "$i" -lt 900 ] || { echo 'etcd still runs 90 s after it was asked to stop' >&2; exit 1; }
-    sleep 0.1
-done
+within 40 has_stopped || fail 'etcd still runs long after it was asked to stop'

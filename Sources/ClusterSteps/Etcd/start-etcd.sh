@@ -1,6 +1,7 @@
 # Starts etcd: puts its parked manifest back, or starts its unit.
 . Etcd/installed-etcd.sh
 . Kubernetes/end-back-off.sh
+. Kubernetes/stuck-kubelet.sh
 . Etcd/blocking-api-server.sh
 
 has_started() {
@@ -14,7 +15,9 @@ static-pod)
         source=$kubernetes/manifests/etcd.yaml
         copy_file "$parked" "$source" || exit 1
     fi
-    rm -f -- "$parked"; end_back_off "$source" has_started ;;
+    rm -f -- "$parked"; end_back_off "$source" has_started
+    # Longer than the 34 s for which an API server can hold the kubelet.
+    within 40 running || restart_kubelet ;;
 unit)
     if [ -e "${parked%/*}/etcd.was-enabled" ]; then
         systemctl enable -q etcd && rm -f "${parked%/*}/etcd.was-enabled" || exit 1
@@ -22,7 +25,4 @@ unit)
     systemctl start --no-block etcd || exit 1 ;;
 *) echo 'there is neither a manifest nor a unit of etcd' >&2; exit 1 ;;
 esac
-i=0; until running; do
-    i=$((i + 1)); [ "$i" -lt 900 ] || { echo 'etcd was not started within 90 s' >&2; exit 1; }
-    sleep 0.1
-done
+within 70 running || fail 'etcd was not started within its time: see journalctl -u kubelet -u etcd'

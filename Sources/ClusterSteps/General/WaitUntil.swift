@@ -51,7 +51,7 @@ struct WaitUntil: Step {
                 if result.succeeded, equals == nil || equals == answer {
                     return .done(Output(answer: String(answer.prefix(1000)), questions: questions))
                 }
-                said = result.succeeded ? "'\(Self.brief(answer))'" : "it ended with \(result.exitCode)"
+                said = result.succeeded ? "it printed '\(Self.brief(answer))'" : "it ended with \(result.exitCode)"
             } catch let error as TransportError
                 where error.exitCode == .unreachable || error.exitCode == .outcomeUnknown
             {
@@ -59,7 +59,7 @@ struct WaitUntil: Step {
                 await context.reconnect()
                 said = error.event
             }
-            return .notYet("last answer: \(said)", next: "rollbook resume \(context.run) waits again")
+            return .notYet(said, next: "rollbook resume \(context.run) waits again")
         }
     }
 

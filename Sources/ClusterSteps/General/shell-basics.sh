@@ -5,9 +5,12 @@ fail() {
 }
 within() {
     deadline=$(($(date +%s) + $1))
+    # The pauses are counted too, so that a clock which is put back does not prolong the wait.
+    pauses_left=$(($1 * 5))
     shift
     until "$@"; do
-        [ "$(date +%s)" -lt "$deadline" ] || return 1
-        sleep 0.5
+        [ "$pauses_left" -gt 0 ] && [ "$(date +%s)" -lt "$deadline" ] || return 1
+        pauses_left=$((pauses_left - 1))
+        sleep 0.2
     done
 }

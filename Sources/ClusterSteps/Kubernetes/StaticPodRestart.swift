@@ -27,4 +27,9 @@ enum StaticPodRestart {
 
     /// What plans say of `end-back-off.sh`.
     static let endOfBackOff = "set the label rollbook.io/restarted in a manifest whose pod does not run after 5 s"
+
+    /// What plans say of `stuck-kubelet.sh`.
+    static let startByNewKubelet = "systemctl restart kubelet, only if a pod does not start then either"
+    static let stopBySignal =
+        "systemctl restart kubelet, and kill the processes, only if the kubelet does not stop them"
 }

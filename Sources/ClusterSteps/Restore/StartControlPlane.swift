@@ -31,7 +31,7 @@ struct StartControlPlane: Step {
                 "start \(found.all.joined(separator: ", ")), and wait until objects can be read and written through the API server",
                 commands: found.all.map {
                     "mv /var/lib/rollbook-host/parked/\($0).yaml \(facts.cluster.paths.kubernetes)/manifests/"
-                } + [StaticPodRestart.endOfBackOff]
+                } + [StaticPodRestart.endOfBackOff, StaticPodRestart.startByNewKubelet]
             )
         ])
     }
@@ -42,7 +42,7 @@ struct StartControlPlane: Step {
             on: context.target.name
         )
         let command = RemoteCommand(Script.startControlPlane, [context.target.cluster.paths.kubernetes])
-        try await context.guarded(command, deadline: .seconds(60))
+        try await context.guarded(command, deadline: .seconds(150))
         if let master = context.target.host, before.all.contains("kube-apiserver") {
             try await context.proveAPIServer(of: master, within: Self.patience)
         }

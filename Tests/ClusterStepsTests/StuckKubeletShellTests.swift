@@ -1,0 +1,56 @@
+import ClusterModel
+import Foundation
+import RemoteShell
+import TestSupport
+import Testing
+
+@testable import ClusterSteps
+
+@Suite("A kubelet that has never reached an API server, in a real shell")
+struct StuckKubeletShellTests {
+    private let host: EtcdHostTree
+
+    init() throws { host = try EtcdHostTree(.manifest) }
+
+    private func run(_ script: StaticString) async throws {
+        try await host.do(RemoteCommand(script, [host.root + "/etc/kubernetes"]))
+    }
+
+    private func text(_ name: String) -> String? { try? String(contentsOfFile: host.root + name, encoding: .utf8) }
+
+    @Test("one that stops and starts pods is not restarted, and no process gets a signal")
+    func working() async throws {
+        defer { host.tree.remove() }
+        try await run(Script.parkEtcd)
+        try await run(Script.startEtcd)
+        #expect(text("/kubelet-restarts") == nil && text("/killed") == nil)
+    }
+
+    @Test("etcd is asked to end once the kubelet was restarted")
+    func stopped() async throws {
+        defer { host.tree.remove() }
+        try host.tree.program("sleep", ":")
+        try host.tree.program("kill", "[ -e @/kubelet-restarts ] && echo \"$*\" >>@/killed && rm -rf @/proc/4711")
+        try await run(Script.parkEtcd)
+        #expect(text("/killed") == "-s TERM 4711\n")
+    }
+
+    @Test("nothing is stopped when the new kubelet does not stay up")
+    func kubeletDies() async throws {
+        defer { host.tree.remove() }
+        try host.tree.program("sleep", ":")
+        try host.tree.program("systemctl", "[ \"$1\" != show ] || echo 0")
+        let failed = await #expect(throws: EtcdHostTree.Failed.self) { try await run(Script.parkEtcd) }
+        #expect(failed?.text.contains("the kubelet does not stay up") == true)
+        #expect(text("/killed") == nil)
+    }
+
+    @Test("etcd is started by a new kubelet when the old one waits for its predecessor")
+    func started() async throws {
+        defer { host.tree.remove() }
+        try await run(Script.parkEtcd)
+        try host.tree.program("sleep", "[ ! -e @/kubelet-restarts ] || systemctl kubelet")
+        try await run(Script.startEtcd)
+        #expect(text("/kubelet-restarts") == "restart\n")
+    }
+}

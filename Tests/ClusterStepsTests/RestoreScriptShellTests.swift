@@ -227,14 +227,13 @@ struct RestoreScriptShellTests {
         #expect(started.placed == Self.pods && started.parked == [] && started.running == Self.pods)
     }
 
-    @Test("a pod that the kubelet holds back after crashes is relabelled, and no other is")
+    @Test("of manifests in place, that of a pod which the kubelet holds back is relabelled, and no other")
     func backOff() async throws {
         let master = try await Master()
         defer { master.remove() }
         let tree = master.host.tree
         let manifests = "/etc/kubernetes/manifests/"
         for pod in Self.pods { try tree.write("\(manifests)\(pod).yaml", "metadata:\n  labels:\n    tier: a\n") }
-        try await master.host.do(master.command(.park))
         try tree.process(5002, "kube-controller", ["kube-controller-manager", "--v=2"])
         try tree.process(5003, "kube-scheduler", ["kube-scheduler", "--v=2"])
         try tree.program("sleep", ":")
@@ -246,22 +245,22 @@ struct RestoreScriptShellTests {
         #expect(relabelled == ["kube-apiserver"])
     }
 
-    @Test("so is etcd, only if it is held back", arguments: [true, false])
-    func etcdBackOff(isHeldBack: Bool) async throws {
+    @Test("a parked manifest is relabelled before the kubelet sees it, and only then")
+    func etcdBackOff() async throws {
         let master = try await Master()
         defer { master.remove() }
         let (tree, path) = (master.host.tree, "/etc/kubernetes/manifests/etcd.yaml")
         func manifest() throws -> String { try String(contentsOfFile: master.root + path, encoding: .utf8) }
         try tree.write(path, "metadata:\n  labels:\n    tier: a\n" + manifest())
         try await master.host.do(master.etcd(Script.parkEtcd))
-        if isHeldBack {
-            try tree.program(
-                "sleep",
-                "if grep -q restarted @\(path); then systemctl kubelet; fi"
-            )
-        }
+        // A slow kubelet, which notes the manifest that it saw first.
+        try tree.program(
+            "sleep",
+            "[ -e @/seen ] || cp @\(path) @/seen; [ ! -e @/kubelet-restarts ] || systemctl kubelet"
+        )
         try await master.host.do(master.etcd(Script.startEtcd))
-        #expect(try manifest().contains("rollbook.io/restarted") == isHeldBack)
+        #expect(try manifest().contains("rollbook.io/restarted"))
+        #expect(try manifest() == String(contentsOfFile: master.root + "/seen", encoding: .utf8))
     }
 
     @Test("pods of others that are called alike are neither waited for nor taken for the control plane")

@@ -30,9 +30,24 @@ struct StuckKubeletShellTests {
     func stopped() async throws {
         defer { host.tree.remove() }
         try host.tree.program("sleep", ":")
+        try host.tree.write("/proc/4711/fd/0", "")
+        try host.tree.write("/proc/4711/fdinfo/9", "flags:\t02\n")
+        try FileManager.default.createSymbolicLink(
+            atPath: host.root + "/proc/4711/fd/9",
+            withDestinationPath: host.root + "/var/lib/etcd/member/snap/db"
+        )
         try host.tree.program("kill", "[ -e @/kubelet-restarts ] && echo \"$*\" >>@/killed && rm -rf @/proc/4711")
         try await run(Script.parkEtcd)
         #expect(text("/killed") == "-s TERM 4711\n")
+    }
+
+    @Test("an etcd that does not write this member's data gets no signal")
+    func anotherEtcd() async throws {
+        defer { host.tree.remove() }
+        try host.tree.program("sleep", ":")
+        let failed = await #expect(throws: EtcdHostTree.Failed.self) { try await run(Script.parkEtcd) }
+        #expect(failed?.text.contains("etcd still runs") == true)
+        #expect(text("/killed") == nil)
     }
 
     @Test("nothing is stopped when the new kubelet does not stay up")

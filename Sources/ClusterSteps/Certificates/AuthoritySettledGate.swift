@@ -16,7 +16,7 @@ struct AuthoritySettledGate: Gate {
         }
         guard !masters.known.isEmpty else {
             let event = "whether a CA rotation is under way cannot be determined: no master could be read"
-            return .closed(.refusal(event, next: "rollbook facts --only \(RotationState.name)"))
+            return .closed(.refusal(event, next: "rollbook plan preflight --only sudo --on masters"))
         }
         guard masters.known.contains(where: { $0.value != nil }) else {
             return .open(detail: "no CA rotation is under way", remarks: [])

@@ -16,7 +16,7 @@ struct ReviewCertificates: RepeatableStep {
         default:
             .warning(
                 "its certificates cannot be read",
-                next: "rollbook facts --only host.certificates --on \(target.name)"
+                next: "rollbook plan preflight --only certificates --on \(target.name)"
             )
         }
     }

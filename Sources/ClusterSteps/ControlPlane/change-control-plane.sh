@@ -45,12 +45,14 @@ last_words() {
 }
 # REASON
 roll_back() {
-    # With the labels of before, the kubelet would hold back the pods that it has just stopped. A label counts seconds.
-    sleep 1
-    for each in $changed; do relabel "$staged/old$kubernetes/manifests/$each.yaml"; done
     put_old || fail "$1; its old files cannot be put back from $staged/old"
     rm -rf "$staged"
     fail "$1; rolled back after $(($(date +%s) - start)) s"
+}
+# With the labels of before, the kubelet would hold back the pods that it has just stopped. A label counts seconds.
+relabel_old() {
+    sleep 1
+    for each in $changed; do (relabel "$staged/old$kubernetes/manifests/$each.yaml"); done
 }
 
 changed=
@@ -64,5 +66,8 @@ done
 put_new || roll_back 'its new files cannot be written'
 for name in $changed; do
     echo "restarts $name"
-    comes_up "$name" || roll_back "$name does not serve: $(last_words "$name")"
+    comes_up "$name" && continue
+    reason="$name does not serve: $(last_words "$name")"
+    relabel_old
+    roll_back "$reason"
 done

@@ -4,7 +4,8 @@
 . Kubernetes/stuck-kubelet.sh
 
 has_stopped() { ! running; }
-etcd_process() { process 2>/dev/null; }
+# Only a process that writes this member's data gets a signal: another etcd can look like it in every other way.
+etcd_process() { pid=$(process 2>/dev/null) && is_installed_etcd && echo "$pid"; }
 [ "$form" != none ] || { echo 'there is neither a manifest nor a unit of etcd' >&2; exit 1; }
 ! running || echo 'was running'
 umask 077; mkdir -p "${parked%/*}"

@@ -12,10 +12,13 @@ has_started() {
 case $form in
 static-pod)
     if [ "$source" = "$parked" ]; then
+        unpark "$parked" "$kubernetes/manifests/etcd.yaml"
         source=$kubernetes/manifests/etcd.yaml
-        copy_file "$parked" "$source" || exit 1
+        within 5 has_started
+    else
+        rm -f -- "$parked"
+        end_back_off "$source" has_started
     fi
-    rm -f -- "$parked"; end_back_off "$source" has_started
     # Longer than the 34 s for which an API server can hold the kubelet.
     within 40 running || restart_kubelet ;;
 unit)

@@ -26,7 +26,7 @@ enum StaticPodRestart {
     static let patience = Duration.seconds(240)
 
     /// What plans say of `end-back-off.sh`.
-    static let endOfBackOff = "set the label rollbook.io/restarted in a manifest whose pod does not run after 5 s"
+    static let endOfBackOff = "set the label rollbook.io/restarted in the manifest, which ends a back-off"
 
     /// What plans say of `stuck-kubelet.sh`.
     static let startByNewKubelet = "systemctl restart kubelet, only if a pod does not start then either"

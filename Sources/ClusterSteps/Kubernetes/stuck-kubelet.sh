@@ -14,7 +14,7 @@ restart_kubelet() {
     new_kubelet=$(kubelet_process)
     sleep 5
     [ "${new_kubelet:-0}" != 0 ] && [ "$(kubelet_process)" = "$new_kubelet" ] ||
-        fail 'the kubelet does not stay up, so nothing was stopped: see journalctl -u kubelet'
+        fail 'the kubelet does not stay up: see journalctl -u kubelet'
 }
 # SIGNAL COMMAND…: succeeds once no process is left.
 signal_processes() {

@@ -8,11 +8,12 @@ have_started() {
         [ ! -f "$kubernetes/manifests/$pod.yaml" ] || is_running "$pod" || return 1
     done
 }
-for p in $pods; do
-    [ -f "$kept/$p.yaml" ] || continue
-    copy_file "$kept/$p.yaml" "$kubernetes/manifests/$p.yaml" && rm -f -- "$kept/$p.yaml" || exit 1
+for pod in $pods; do
+    manifest=$kubernetes/manifests/$pod.yaml
+    if [ -f "$kept/$pod.yaml" ]; then
+        unpark "$kept/$pod.yaml" "$manifest"
+    elif [ -f "$manifest" ]; then
+        end_back_off "$manifest" is_running "$pod"
+    fi
 done
-for p in $pods; do
-    [ ! -f "$kubernetes/manifests/$p.yaml" ] || end_back_off "$kubernetes/manifests/$p.yaml" is_running "$p"
-done
-within 25 have_started || restart_kubelet
+within 30 have_started || restart_kubelet

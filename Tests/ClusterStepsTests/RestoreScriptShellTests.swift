@@ -234,8 +234,7 @@ struct RestoreScriptShellTests {
         let tree = master.host.tree
         let manifests = "/etc/kubernetes/manifests/"
         for pod in Self.pods { try tree.write("\(manifests)\(pod).yaml", "metadata:\n  labels:\n    tier: a\n") }
-        try tree.process(5002, "kube-controller", ["kube-controller-manager", "--v=2"])
-        try tree.process(5003, "kube-scheduler", ["kube-scheduler", "--v=2"])
+        try FileManager.default.removeItem(atPath: master.root + "/proc/5001")
         try tree.program("sleep", ":")
         try await master.host.do(master.command(.start))
         let relabelled = try Self.pods.filter {

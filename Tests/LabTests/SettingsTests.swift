@@ -39,6 +39,11 @@ extension LabSuite {
             try await controller.abandonLast()
             let after = try await manifests()
             #expect(zip(before, after).count { $0 == $1 } == 2 && !after.joined().contains("/no/such.crt"))
+            // From 1.33 on a master's kubelet uses only its own API server, so its Node can be NotReady for a while.
+            let waited = try await ContinuousClock().measure {
+                try await lab.kubectl("--request-timeout 0 wait --for=condition=Ready nodes --all --timeout=3m")
+            }
+            Figure.note("until the master is Ready after a wrong flag", waited)
         }
 
         @Test("flags, a volume and a file reach every master and kubeadm")

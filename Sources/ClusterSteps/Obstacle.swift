@@ -30,7 +30,7 @@ struct Obstacle: Hashable {
 }
 
 extension [Obstacle] {
-    /// More next steps than these are not read. The others show once the first are out of the way.
+    /// More next steps than these are not read; the others show once the first are out of the way.
     private static let mostNextSteps = 3
 
     /// One message for all of them.

@@ -227,6 +227,8 @@ struct EtcdHostTree {
             let full = root + "/" + path
             let content = (try? String(contentsOfFile: full, encoding: .utf8)) ?? "folder"
             let text = content.replacing(root, with: "@").replacing("\u{0}", with: " ")
+                // A start sets this label, with the time, on purpose.
+                .replacing(/[ ]*rollbook\.io\/restarted: "\d+"\n/, with: "")
             return "\(path) \(String(try mode(full), radix: 8)) \(try owner(full)) \(text)"
         }
     }

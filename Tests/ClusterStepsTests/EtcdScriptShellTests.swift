@@ -122,7 +122,7 @@ struct EtcdScriptShellTests {
     }
 
     @Test(
-        "stopped and started again, every file is as it was, with its mode and owner",
+        "stopped and started again, every file is as it was but for the label, with its mode and owner",
         arguments: EtcdHostTree.Form.allCases
     )
     func parkAndStart(form: EtcdHostTree.Form) async throws {
@@ -241,7 +241,7 @@ struct EtcdScriptShellTests {
     }
 
     @Test(
-        "joining changes exactly the two settings, keeps mode and owner, and the file as it was",
+        "joining changes exactly the two settings and the label, keeps mode and owner, and the file as it was",
         arguments: EtcdHostTree.Form.allCases
     )
     func join(form: EtcdHostTree.Form) async throws {
@@ -259,7 +259,7 @@ struct EtcdScriptShellTests {
         #expect(try String(contentsOfFile: kept, encoding: .utf8) == before)
         let old = before.split(separator: "\n", omittingEmptySubsequences: false)
         let new = after.split(separator: "\n", omittingEmptySubsequences: false)
-        let added = new.filter { !old.contains($0) }
+        let added = new.filter { !old.contains($0) && !$0.hasPrefix("    rollbook.io/restarted: ") }
         let lines =
             switch form {
             case .manifest: ["    - --initial-cluster=\(Self.list)", "    - --initial-cluster-state=existing"]

@@ -17,7 +17,7 @@ struct ParkEtcd: Step {
         let wasRunning: Bool
     }
 
-    /// The line with which park-etcd.sh tells that it found a process. Operation records keep it.
+    /// The line with which park-etcd.sh tells that it found a process; operation records keep it.
     private static let foundRunning = "was running"
 
     func facts(on target: StepTarget) -> [FactRequest] {

@@ -78,7 +78,9 @@ struct RebootHost: Step {
         }
     }
 
-    /// Looks over a new connection each time. A host that is late may still be restarting, so the outcome is unknown.
+    /// Looks over a new connection each time.
+    ///
+    /// A host that is late may still be restarting, so the outcome is unknown.
     private func waitForHost<Value>(
         until end: Duration,
         _ context: StepContext,

@@ -12,7 +12,7 @@ unpark() {
         (relabel "$1")
         copy_file "$1" "$2" || exit 1
     fi
-    rm -f -- "$1" || exit 1
+    rm -f -- "$(draft_of "$1")" "$1" || exit 1
 }
 end_back_off() {
     held=$1

@@ -28,6 +28,13 @@ extension StepContext {
         }
     }
 
+    /// Gives something time to end, and goes on whether it has or not; `reason` says what is still there.
+    func linger(upTo patience: Duration, while reason: () async throws -> String?) async throws {
+        let _: Awaited<Void> = try await watch(within: patience) {
+            try await reason().map { .notYet($0, next: "") } ?? .done(())
+        }
+    }
+
     /// Looks until it is done.
     ///
     /// - Throws: `deadline`, as "FAILURE after PATIENCE: OBSTACLE", with the obstacle's next step.

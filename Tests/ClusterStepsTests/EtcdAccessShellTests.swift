@@ -183,6 +183,24 @@ struct EtcdAccessShellTests {
         #expect(asked == [] && value.couldNotLook == true)
     }
 
+    @Test("an etcd that ends while it is looked at is down, and not merely out of sight", arguments: [true, false])
+    func crashLoop(hasOpenedItsData: Bool) async throws {
+        defer { host.remove() }
+        try contain(holding: hasOpenedItsData ? "/var/lib/etcd/member/snap/db" : "/elsewhere/member/snap/db")
+        for program in ["nsenter", "sleep"] { try host.program(program, ": >@/proc/4711/cmdline; exit 1") }
+        let fact = EtcdStatus(pki: host.root + "/etc/kubernetes/pki")
+        let value = try fact.parse(try await host.run(fact.command))
+        #expect(value.problem == "no etcd process" && value.couldNotLook == nil)
+    }
+
+    @Test("an etcd that has just started is asked once it has opened its data")
+    func starting() async throws {
+        defer { host.remove() }
+        try contain(holding: "/elsewhere/member/snap/db")
+        try host.program("sleep", "ln -sf @/var/lib/etcd/member/snap/db @/proc/4711/fd/9")
+        #expect(try await endpoint() == "--endpoints=https://127.0.0.1:2379")
+    }
+
     private func endpoint() async throws -> String? {
         let fact = EtcdStatus(pki: host.root + "/etc/kubernetes/pki")
         let value = try fact.parse(try await host.run(fact.command))

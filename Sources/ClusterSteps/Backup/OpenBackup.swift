@@ -25,9 +25,6 @@ struct OpenBackup: Step {
 
     package func facts(on target: StepTarget) -> [FactRequest] {
         target.cluster.etcdHosts.map { FactRequest(EtcdStatus(pki: target.cluster.paths.pki), on: $0.name) }
-            + target.cluster.hosts(in: .master).map {
-                FactRequest(CertificateAuthority(pki: target.cluster.paths.pki), on: $0.name)
-            }
     }
 
     package func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {

@@ -154,7 +154,6 @@ writes_to() {
 }
 # Whether the process writes the data of the etcd that is installed here. Flags and links can be imitated by any pod; this cannot.
 is_installed_etcd() {
-    [ "$form" != none ] || return 1
     volumes=
     [ "$form" != static-pod ] || volumes=$(sed -n "s/^ *path: *[\"']*\(\/[^\"' ]*\).*/\1/p" "$source")
     for folder in "$data" $volumes; do
@@ -164,12 +163,30 @@ is_installed_etcd() {
     done
     return 1
 }
+# Ends the script if the process has ended since it was found: that etcd is down, which is more than "it cannot be asked".
+exit_if_ended() {
+    [ -z "$(tr -d '\0' 2>/dev/null <"/proc/$pid/cmdline")" ] || return 0
+    echo 'no etcd process' >&2
+    exit 44
+}
+# An etcd that has just started has not opened its data yet, and one in a crash loop ends before it does.
+opens_installed_data() {
+    for _ in 1 2 3 4 5; do
+        ! is_installed_etcd || return 0
+        exit_if_ended
+        sleep 0.5
+    done
+    return 1
+}
 # Sets `inner` to the path of etcdctl in the container of the process.
 find_inner_etcdctl() {
-    command -v nsenter >/dev/null 2>&1 && is_installed_etcd || return 1
+    command -v nsenter >/dev/null 2>&1 && [ "$form" != none ] || return 1
     search=$(printf '%s\n' "$envs" | sed -n 's/^PATH=//p' | tr : ' ')
-    for folder in $search /usr/local/bin /usr/bin /bin; do
-        if [ -x "$root$folder/etcdctl" ]; then inner=$folder/etcdctl; return 0; fi
+    for programs in $search /usr/local/bin /usr/bin /bin; do
+        [ -x "$root$programs/etcdctl" ] || continue
+        opens_installed_data || return 1
+        inner=$programs/etcdctl
+        return 0
     done
     return 1
 }
@@ -190,8 +207,13 @@ if [ -n "$pki" ]; then
             --state running -q 2>/dev/null | head -n 1)
     fi
     if [ -n "$inner" ] && [ ! -e "$root$cert" ]; then cert=$(flag cert-file); key=$(flag key-file); fi
-    if [ -n "$inner$cid" ]; then via=container; elif command -v etcdctl >/dev/null 2>&1; then via=host
-    else echo "etcd runs, but no etcdctl can be found to ask it: install etcdctl on the host" >&2; exit 45; fi
+    if [ -n "$inner$cid" ]; then via=container
+    elif command -v etcdctl >/dev/null 2>&1; then via=host
+    else
+        exit_if_ended
+        echo "etcd runs, but no etcdctl can be found to ask it: install etcdctl on the host" >&2
+        exit 45
+    fi
     LIMIT=5s
     E() {
         set -- "${inner:-etcdctl}" --endpoints="$url" --dial-timeout=3s --command-timeout="$LIMIT" \

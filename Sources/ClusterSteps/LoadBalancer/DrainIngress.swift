@@ -51,12 +51,10 @@ struct DrainIngress: Step {
         try await BalancerRelease.unlessItSucceeds(.ingress, context) {
             try await hold(context)
             // Connections that outlast the time stay open.
-            let _: Awaited<Void> = try await context.watch(within: settle) {
+            try await context.linger(upTo: settle) {
                 let now = try await IngressServers.now(context)
-                guard let busy = now.entries.first(where: { $0.server.isAway && $0.server.sessions > 0 }) else {
-                    return .done(())
-                }
-                return .notYet("\(busy.name) has \(busy.server.sessions) open connections", next: "raise settle")
+                let busy = now.entries.first { $0.server.isAway && $0.server.sessions > 0 }
+                return busy.map { "\($0.name) has \($0.server.sessions) open connections" }
             }
             return output(try await IngressServers.now(context), context)
         }

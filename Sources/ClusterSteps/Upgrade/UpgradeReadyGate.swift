@@ -163,12 +163,11 @@ struct UpgradeReadyGate: Gate {
 
         /// kubeadm writes its own manifest, waits for that pod, and takes the old one for it where the kubelet runs a copy.
         private mutating func judge(_ copies: [ManifestCopy]?, on master: Host, _ paths: ClusterPaths) {
-            guard let finding = ManifestCopy.finding(copies) else { return }
-            let remedy = ManifestCopy.remedy(copies, in: paths.kubernetes)
+            guard let obstacle = ManifestCopy.obstacle(copies, on: master.name, paths) else { return }
             if copies?.contains(where: \.isHarmful) == true {
-                refuse("\(master.name): \(finding)", next: "on \(master.name): \(remedy)", isFinal: true)
+                refuse(obstacle, isFinal: true)
             } else {
-                remark("\(master.name): \(finding): \(remedy)")
+                remark("\(obstacle.text): \(ManifestCopy.remedy(copies, in: paths.kubernetes))")
             }
         }
 

@@ -13,7 +13,7 @@ STATE := $(CURDIR)/.rollbook
 # C sources keep their file names for assertions. These start at this folder, so that the program does not contain its path.
 PLACELESS := -Xcc -ffile-prefix-map=$(CURDIR)/= -Xcxx -ffile-prefix-map=$(CURDIR)/=
 
-.PHONY: help build release test test-long unit-test crash-test ansible-test download-test lab-test kubernetes-test lint format demo \
+.PHONY: help build release test test-long unit-test crash-test release-test ansible-test download-test lab-test kubernetes-test lint format demo \
 	deb deb-test editor-test bench endurance fuzz lab-up lab-down clean
 
 help:
@@ -26,7 +26,7 @@ help:
 	@echo "make bench      speed, compared with other tools (Benchmarks/README.md)"
 	@echo "make endurance  500 kills, 10,000 runs with faults, 100 silent connections (Docs/Reliability.md)"
 	@echo "make fuzz       every parser fuzzed, FUZZ_SECONDS=300 each (Fuzz/README.md)"
-	@echo "make lab-up, make lab-down, make unit-test, make crash-test, make download-test, make lab-test, make ansible-test"
+	@echo "make lab-up, make lab-down, make unit-test, make crash-test, make release-test, make download-test, make lab-test, make ansible-test"
 	@echo "make lint, make format, make clean"
 
 build:
@@ -73,6 +73,10 @@ unit-test: build
 crash-test: build
 	swift test --skip-build --filter '$(CRASHES)'
 
+# What the releases stored and offered, with today's program.
+release-test: build
+	Tests/Releases/check .build/debug/rollbook
+
 # The import of Ansible's inventories, against Ansible itself.
 ANSIBLE := .build/ansible
 ansible-test: build
@@ -106,7 +110,7 @@ kubernetes-test: lab-test test-long
 test:
 	@.ci/install packages lab-packages
 	$(LAB) prepare & swift build --build-tests; built=$$?; wait $$! && exit $$built
-	@$(MAKE) --no-print-directory lint unit-test crash-test download-test lab-test
+	@$(MAKE) --no-print-directory lint unit-test crash-test release-test download-test lab-test
 
 # The numbers of Docs/Reliability.md: the tests that kill and disturb, many times as often.
 endurance: build

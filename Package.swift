@@ -87,8 +87,8 @@ let package = Package(
         library(
             "RollbookCLI",
             [
-                "BackupStore", "ClusterModel", "ClusterSteps", "EtcdSnapshot", "HTMLReport", "Journal", "LocalFiles",
-                "Manifests",
+                "BackupStore", "BuildCommit", "ClusterModel", "ClusterSteps", "EtcdSnapshot", "HTMLReport", "Journal",
+                "LocalFiles", "Manifests",
                 "RemoteShell", "RunEngine", "SSHTransport", "ShippedRunbooks", argumentParser, logging, crypto, system,
                 subprocess,
             ]
@@ -105,6 +105,8 @@ let package = Package(
             swiftSettings: strict,
             plugins: ["EmbedFiles"]
         ),
+        .target(name: "BuildCommit", swiftSettings: strict, plugins: ["RecordCommit"]),
+        .plugin(name: "RecordCommit", capability: .buildTool()),
 
         // Operations
         library("BackupStore", ["ClusterModel", "EtcdSnapshot", "LocalFiles", crypto, system, subprocess]),

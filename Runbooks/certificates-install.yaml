@@ -4,7 +4,7 @@ runbook: certificates-install
 summary: Check and install certificates signed by an external CA, one master at a time.
 inputs:
   folder:
-    type: string
+    type: folder
     required: true
     summary: the folder of certificates-request, with a NAME.crt beside each NAME.csr
 stages:

@@ -8,7 +8,7 @@ inputs:
     default: []
     summary: more names or addresses that the API servers' certificates must have
   identity:
-    type: string
+    type: file
     default: ""
     summary: the age identity file on the controller, for an encrypted backup
 stages:

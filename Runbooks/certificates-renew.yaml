@@ -14,6 +14,18 @@ inputs:
     summary: "only where a certificate ends within this time"
   names:
     type: strings
+    choices:
+      - apiserver
+      - apiserver-kubelet-client
+      - apiserver-etcd-client
+      - front-proxy-client
+      - etcd-server
+      - etcd-peer
+      - etcd-healthcheck-client
+      - admin.conf
+      - super-admin.conf
+      - controller-manager.conf
+      - scheduler.conf
     default: []
     summary: "only these, as kubeadm calls them: apiserver, admin.conf and so on; none for all"
 stages:

@@ -10,31 +10,31 @@ inputs:
     required: true
     summary: the version of Kubernetes
   network:
-    type: string
+    type: file
     default: kube-flannel.yml
     summary: the rendered manifest of a CNI, on the controller
   endpoint:
-    type: string
+    type: dnsName
     default: ""
     summary: the DNS name of the API, by default api.CLUSTER.internal; nodes that cannot resolve it get it in /etc/hosts
   repository:
-    type: string
+    type: url
     default: ""
     summary: a mirror of the Kubernetes packages
   registry:
-    type: string
+    type: registry
     default: registry.k8s.io
     summary: where the Kubernetes images come from
   etcdImageTag:
-    type: string
+    type: imageTag
     default: ""
     summary: the tag of etcd's image, if not kubeadm's default; it stays pinned in upgrades
   corednsImageTag:
-    type: string
+    type: imageTag
     default: ""
     summary: the same for CoreDNS
   kubelet:
-    type: string
+    type: file
     default: ""
     summary: a file with keys of the KubeletConfiguration
   skipPhases:

@@ -5,7 +5,7 @@ runbook: control-plane-settings
 summary: Apply a file of control plane settings, one master at a time, with automatic rollback.
 inputs:
   file:
-    type: string
+    type: file
     required: true
     summary: the file of wanted settings
   timeout:

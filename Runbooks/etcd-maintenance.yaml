@@ -10,14 +10,16 @@ summary: Defragment etcd where it is worth it, and recover from a full database.
 inputs:
   gain:
     type: integer
+    minimum: 0
     default: 100
     summary: "defragment a member only if that frees at least this many MiB; it is blocked for some seconds"
   share:
-    type: integer
+    type: percentage
     default: 20
     summary: "defragment a member only if that frees at least this percentage of its file"
   keep:
     type: integer
+    minimum: 0
     default: 100
     summary: "how many of the newest revisions to keep when etcd is out of space"
 stages:

@@ -6,7 +6,8 @@ runbook: etcd-member-remove
 summary: Remove the etcd member of a lost host from the member list.
 inputs:
   host:
-    type: string
+    type: host
+    among: masters:workers:etcd
     formerly: member
     required: true
     summary: the host that was lost

@@ -6,7 +6,8 @@ runbook: etcd-member-replace
 summary: Replace an etcd member whose data, disk or host was lost, while the others keep serving.
 inputs:
   host:
-    type: string
+    type: host
+    among: masters:workers:etcd
     formerly: member
     required: true
     summary: the host whose etcd member is replaced

@@ -6,7 +6,7 @@ runbook: etcd-restore
 summary: Restore all of etcd from a verified backup.
 inputs:
   backup:
-    type: string
+    type: backupId
     required: true
     summary: the id of the backup, from rollbook backups list
   confirm:
@@ -14,7 +14,7 @@ inputs:
     default: "no"
     summary: the cluster's id, to confirm that you want this
   identity:
-    type: string
+    type: file
     default: ""
     summary: the age identity file on the controller, for an encrypted backup
   poweredOff:

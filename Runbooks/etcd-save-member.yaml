@@ -5,7 +5,8 @@ runbook: etcd-save-member
 summary: Save the data of one etcd member as a backup, with or without quorum.
 inputs:
   host:
-    type: string
+    type: hosts
+    among: masters:workers:etcd
     formerly: member
     required: true
     summary: the host whose etcd member is saved

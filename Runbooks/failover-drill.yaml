@@ -6,10 +6,12 @@ summary: Try the failover with real faults that heal themselves, and measure wha
 inputs:
   faults:
     type: strings
+    choices: [proxy, keepalived, holder, apiserver, etcd, kubelet, master]
     default: []
     summary: "proxy, keepalived, holder, apiserver, etcd, kubelet, master; none for all"
   host:
-    type: string
+    type: host
+    among: masters:etcd
     default: ""
     summary: the master to drill, by default the one that leads etcd
   duration:

@@ -5,7 +5,7 @@ runbook: host-maintenance
 summary: Patch all hosts and reboot those that need it, while the cluster keeps serving.
 inputs:
   between:
-    type: string
+    type: window
     default: ""
     summary: "a daily window, such as 22:00-05:00, in the inventory's time zone"
   needs:

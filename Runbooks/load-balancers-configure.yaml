@@ -9,11 +9,11 @@ inputs:
     default: false
     summary: "true: replace what was written or changed by hand"
   proxy:
-    type: string
+    type: file
     default: ""
     summary: a template of your own for HAProxy or nginx
   keepalived:
-    type: string
+    type: file
     default: ""
     summary: a template of your own for keepalived
 stages:

@@ -5,7 +5,9 @@ runbook: master-replace
 summary: Replace a dead or reinstalled master with a bare host.
 inputs:
   host:
-    type: string
+    type: host
+    among: masters
+    mayBeGone: true
     formerly: old
     required: true
     summary: the name of the master that is gone

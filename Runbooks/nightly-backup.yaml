@@ -3,6 +3,7 @@
 format: 1
 runbook: nightly-backup
 summary: Verified etcd snapshots and configuration files, published as one backup set.
+report: backup
 stages:
   # Without a leader or quorum, a snapshot would succeed but be stale, so this is checked first.
   - name: Ready

@@ -4,7 +4,8 @@ runbook: node-remove
 summary: Drain a node, take it out of etcd, the API and the load balancers, and clean it.
 inputs:
   host:
-    type: string
+    type: host
+    among: masters:workers
     required: true
     summary: the master or worker; it must still be in the inventory
   dead:

@@ -9,7 +9,7 @@ inputs:
     default: false
     summary: "true: fix what is safe to fix; the plan shows what"
   version:
-    type: string
+    type: kubernetesVersion
     default: ""
     summary: "the Kubernetes version to install next: checks that it is available"
   measureDisk:

@@ -10,6 +10,8 @@ struct ChildProcess: Sendable {
     var deadline: Duration = .seconds(60)
     /// More than this on one of the streams is a failure.
     var outputLimit = 1 << 20
+    /// Added to its environment.
+    var variables: [String: String] = [:]
 
     struct Result: Sendable {
         let exitCode: Int32?
@@ -27,6 +29,11 @@ struct ChildProcess: Sendable {
 
     static let environment: Environment = .custom(["PATH": "/usr/bin:/bin", "LC_ALL": "C", "ETCDCTL_API": "3"])
 
+    private var environment: Environment {
+        let added = variables.map { (Environment.Key(stringLiteral: $0), Optional($1)) }
+        return Self.environment.updating(Dictionary(uniqueKeysWithValues: added))
+    }
+
     var name: String { program.split(separator: "/").last.map(String.init) ?? program }
 
     /// Runs with nothing on standard input and captures both streams.
@@ -35,7 +42,7 @@ struct ChildProcess: Sendable {
             let run = try await Subprocess.run(
                 .path(FilePath(program)),
                 arguments: Arguments(arguments),
-                environment: Self.environment,
+                environment: environment,
                 workingDirectory: directory.map { FilePath($0) },
                 input: .none,
                 output: .string(limit: outputLimit),
@@ -61,7 +68,7 @@ struct ChildProcess: Sendable {
             let run = try await Subprocess.run(
                 .path(FilePath(program)),
                 arguments: Arguments(arguments),
-                environment: Self.environment,
+                environment: environment,
                 workingDirectory: directory.map { FilePath($0) },
                 input: .fileDescriptor(input, closeAfterSpawningProcess: false),
                 output: .fileDescriptor(output, closeAfterSpawningProcess: false),

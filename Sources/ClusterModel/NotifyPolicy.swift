@@ -72,6 +72,10 @@ package struct NotifyPolicy: Sendable, Hashable {
     package var pings: [Ping] = []
     /// File for node_exporter's textfile collector on the controller, or nil.
     package var metricsFile: String?
+    /// The inventory's `backup.ping`: a ping for the runbooks with `report: backup`.
+    package var backupPing: WebAddress?
+    /// The inventory's `backup.metricsFile`: a file that takes the metrics of backups in place of `metricsFile`.
+    package var backupMetricsFile: String?
 
     package init() {}
 }

@@ -23,6 +23,10 @@ struct SharedReading<Value: Sendable>: Sendable {
 
     /// `; lb2 could not be asked`, or nothing.
     var remark: String {
-        silent.isEmpty ? "" : "; \(silent.map(\.text).joined(separator: ", ")) could not be asked"
+        guard !silent.isEmpty else { return "" }
+        // Every host's verdict has this text, so it must not grow with the hosts.
+        let named = silent.prefix(8).map(\.text)
+        let more = silent.count > named.count ? " and \(silent.count - named.count) more" : ""
+        return "; \(named.joined(separator: ", "))\(more) could not be asked"
     }
 }

@@ -19,7 +19,7 @@ package enum SettingsLoader {
             }
             top.finish()
         }
-        guard !log.hasErrors else { throw InvalidManifest(diagnostics: log.sorted) }
+        guard !log.hasErrors else { throw log.refusal() }
         return ControlPlaneSettings(parts: parts)
     }
 

@@ -63,6 +63,14 @@ package struct FrameScanner: Sendable {
         return .ended(exitCode: code, rest: Array(held[..<start]))
     }
 
+    /// The last line of what came in place of the begin line; nil once that has come.
+    package var noise: String? {
+        guard state == .awaitingBegin else { return nil }
+        return String(decoding: held.suffix(200), as: UTF8.self).split(whereSeparator: \.isNewline).last.map(
+            String.init
+        )
+    }
+
     private var endLine: (start: Int, exitCode: Int)? {
         let window = max(0, held.count - Self.longestEndLine)
         guard let start = Self.position(of: endPrefix, in: Array(held[window...])).map({ $0 + window }) else {

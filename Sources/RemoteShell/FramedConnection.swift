@@ -96,6 +96,15 @@ package struct FramedConnection: HostConnection {
                 next: SudoRefusal.next(after: said)
             )
         case .unfinished:
+            if failure == nil, let said = framed.noise {
+                throw TransportError(
+                    .noShell,
+                    host: host,
+                    "Rollbook needs a shell, and this login has none: \(said)",
+                    next: "log in as a user with a shell, and without a forced command",
+                    commandMayHaveStarted: true
+                )
+            }
             throw failure
                 ?? TransportError(
                     .lost,
@@ -120,6 +129,8 @@ package func randomNonce() -> String {
 private final class FrameSink: ByteSink {
     private let scanner: Mutex<FrameScanner>
     private let downstream: any ByteSink
+
+    var noise: String? { scanner.withLock { $0.noise } }
 
     init(nonce: String, downstream: any ByteSink) {
         scanner = Mutex(FrameScanner(nonce: nonce))

@@ -6,7 +6,13 @@ package struct RemoteCommand: Sendable, Hashable {
     /// Whose rights the script runs with.
     package enum Privilege: String, Sendable, Hashable, Codable, CaseIterable { case root, login }
 
-    package let script: String
+    private enum Source: Sendable {
+        /// Never copied: a plan for thousands of hosts holds as many commands for each script.
+        case fixed(StaticString)
+        case joined(String)
+    }
+
+    private let source: Source
     package let arguments: [String]
     package let privilege: Privilege
 
@@ -15,16 +21,36 @@ package struct RemoteCommand: Sendable, Hashable {
     /// - Precondition: no argument contains a NUL byte (inventory and runbook loading refuse them with a location).
     package init(_ script: StaticString, _ arguments: [String] = [], as privilege: Privilege = .root) {
         precondition(arguments.allSatisfy { !$0.utf8.contains(0) }, "a NUL byte cannot travel in an argument")
-        self.script = script.description
+        source = .fixed(script)
         self.arguments = arguments
         self.privilege = privilege
     }
 
     /// Joins fixed scripts into one, each with its own arguments: how all facts of a host become one round trip.
     init(joined script: String, _ arguments: [String], as privilege: Privilege) {
-        self.script = script
+        source = .joined(script)
         self.arguments = arguments
         self.privilege = privilege
+    }
+
+    package var script: String {
+        switch source {
+        case .fixed(let text): text.description
+        case .joined(let text): text
+        }
+    }
+
+    package static func == (left: Self, right: Self) -> Bool {
+        left.arguments == right.arguments && left.privilege == right.privilege && left.script == right.script
+    }
+
+    /// The length stands for the script, which may have tens of kilobytes.
+    package func hash(into hasher: inout Hasher) {
+        hasher.combine(arguments)
+        switch source {
+        case .fixed(let text): hasher.combine(text.utf8CodeUnitCount)
+        case .joined(let text): hasher.combine(text.utf8.count)
+        }
     }
 
     /// What an operator may paste into a root shell on the host to do the same.

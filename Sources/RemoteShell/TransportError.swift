@@ -13,6 +13,8 @@ package struct TransportError: Error, Sendable, Hashable, CustomStringConvertibl
         case localStream
         /// `sudo` refused before the command began: nothing ran.
         case becomeRefused
+        /// The host closed the channel in good order, and the command had not begun: the login runs something else than a shell.
+        case noShell
     }
 
     package let kind: Kind
@@ -41,7 +43,7 @@ package struct TransportError: Error, Sendable, Hashable, CustomStringConvertibl
     package var exitCode: ExitCode {
         switch kind {
         case .hostKeyUnknown, .hostKeyChanged, .hostKeyRevoked, .wrongMachine, .localFile: .security
-        case .becomeRefused: .refused
+        case .becomeRefused, .noShell: .refused
         case .localStream: .storage
         case .deadline, .idle, .lost, .cancelled: commandMayHaveStarted ? .outcomeUnknown : .unreachable
         default: .unreachable

@@ -47,7 +47,7 @@ struct Surroundings: Sendable {
     var clock: JournalClock { JournalClock(time: time, boot: boot) }
 
     var operatorIdentity: Operator {
-        Operator(program: Version.program, host: hostname, user: user, pid: pid)
+        Operator(program: Version.build, host: hostname, user: user, pid: pid)
     }
 
     /// `/var/lib/rollbook` for root, `$XDG_STATE_HOME/rollbook` for others; option and environment come first.

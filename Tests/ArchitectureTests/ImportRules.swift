@@ -4,6 +4,7 @@ import Testing
 struct ImportRules {
     /// What each module may import of ours and of packages; the picture is in Sources/README.md.
     static let allowed: [String: Set<String>] = [
+        "BuildCommit": [],
         "ClusterModel": [],
         "Cryptography": ["CLibCrypto"],
         "LocalFiles": ["SystemPackage"],
@@ -24,7 +25,8 @@ struct ImportRules {
         "RollbookCLI": [
             "BackupStore", "ClusterModel", "LocalFiles", "ClusterSteps", "EtcdSnapshot", "HTMLReport", "Journal",
             "Manifests",
-            "RemoteShell", "RunEngine", "SSHTransport", "ShippedRunbooks", "ArgumentParser", "Cryptography", "Logging",
+            "RemoteShell", "RunEngine", "SSHTransport", "ShippedRunbooks", "BuildCommit", "ArgumentParser",
+            "Cryptography", "Logging",
             "Subprocess",
             "SystemPackage",
         ],

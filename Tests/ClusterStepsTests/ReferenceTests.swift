@@ -73,10 +73,12 @@ struct ReferenceTests {
 
     @Test(
         "every step and gate of a recorded plan of that time can be made, with the same traits",
-        arguments: Fixtures.names(in: "older-plans")
+        arguments: ["older-plans", "../../Releases/fc2b03d/plans", "../../Releases/be244c8/plans"].flatMap { folder in
+            Fixtures.names(in: folder).map { "\(folder)/\($0)" }
+        }
     )
     func recordedPlan(name: String) throws {
-        let plan = try Plan.read(try #require(Fixtures.bytes("older-plans/\(name)")), from: name)
+        let plan = try Plan.read(try #require(Fixtures.bytes(name)), from: name)
         for planned in plan.steps {
             let traits = try registry.step(planned.kind, planned.parameters).traits
             #expect(

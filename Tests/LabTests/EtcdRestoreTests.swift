@@ -250,6 +250,29 @@ extension LabSuite {
             try await drill.tidy()
         }
 
+        @Test("a copy of the first release's runbook restores, also when it is killed with the old data set aside")
+        func releasedRunbook() async throws {
+            let drill = try await EtcdDrill()
+            let backup = try await drill.controller.backup().id
+            let before = try await keys(drill)
+            _ = try await drill.etcdctl("put", "/lab/later", "lost")
+            let runbook = URL(filePath: Lab.here.tool).appending(
+                path: "../../Releases/fc2b03d/runbooks/etcd-restore.yaml"
+            )
+            let stopped = try await drill.process(runbook.standardized.path, "backup=\(backup)", "confirm=lab").run {
+                running in
+                try await running.line(with: "etcd.restore-data begins", within: .seconds(300))
+                try running.kill()
+            }
+            try #require(stopped.code == -9, "\(stopped)")
+            var resume = drill.controller.process(["resume", try #require(try await drill.controller.runs().first).run])
+            resume.deadline = .seconds(900)
+            let answer = try await resume.run()
+            try #require(answer.code == 0, "\(answer)")
+            try await expectRestored(drill, to: before)
+            try await drill.tidy()
+        }
+
         @Test("API servers that refuse anonymous requests are backed up and restored")
         func notAnonymous() async throws {
             try await Lab.here.heal()

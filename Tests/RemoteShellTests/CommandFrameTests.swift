@@ -60,6 +60,11 @@ struct CommandFrameTests {
     @Test("a missing end line is an unknown outcome, whatever the exit status says")
     func lostEnd() async throws {
         let host = try #require(HostName("here"))
+        let sftp = CannedTransport(host: host, output: "This service allows sftp connections only.\n")
+        let refusal = await #expect(throws: TransportError.self) {
+            try await FramedConnection(sftp, become: .no).run(RemoteCommand("true"))
+        }
+        #expect(refusal?.kind == .noShell && refusal?.event.hasSuffix("sftp connections only.") == true)
         let silent = FramedConnection(CannedTransport(host: host, output: "\nRB1 n BEGIN\nhalf"), become: .no) { "n" }
         let error = await #expect(throws: TransportError.self) { try await silent.run(RemoteCommand("true")) }
         #expect(error?.kind == .lost)

@@ -1,5 +1,6 @@
 import ClusterModel
 import Foundation
+import RunEngine
 import Synchronization
 import TestSupport
 import Testing
@@ -267,6 +268,40 @@ final class NotifierTests {
         #expect(try await server.paths(3) == ["/success", "/failure", "/success"])
     }
 
+    @Test("backup.ping and backup.metricsFile are told of backups, and of no other run")
+    func backupKeys() async throws {
+        let server = try WebhookServer()
+        let (runs, backups) = (folder.appending(path: "runs.prom").path, folder.appending(path: "backups.prom").path)
+        var policy = NotifyPolicy()
+        policy.backupPing = WebAddress(server.url("/backup"))
+        policy.metricsFile = runs
+        func backup() throws -> Notifier {
+            var notifier = try notifier(policy)
+            notifier.report = .backup
+            return notifier
+        }
+        func text(_ path: String) throws -> String { try String(contentsOfFile: path, encoding: .utf8) }
+        try await backup().ended(RunOutcome(.done, "done"), took: .seconds(3))
+        #expect(try text(runs).contains("rollbook_backup_last_exit_code{cluster=\"prod\"} 0\n"))
+
+        policy.backupMetricsFile = backups
+        try await backup().started()
+        try await backup().ended(RunOutcome(.done, "done"), took: .seconds(3))
+        try await backup().ended(failure, took: .seconds(7))
+        try await notifier(policy).ended(RunOutcome(.partial, "partial"), took: .seconds(1))
+        try await backup().skipped()
+        #expect(try await server.paths(5) == ["/backup", "/backup/start", "/backup", "/backup/fail", "/backup/log"])
+        for sample in [
+            "last_exit_code@ 5", "duration_seconds@ 7", "skipped_total@ 1", "last_success_timestamp_seconds@",
+            "last_run_timestamp_seconds@",
+        ] {
+            #expect(try text(backups).contains("rollbook_backup_" + sample.replacing("@", with: "{cluster=\"prod\"}")))
+        }
+        // node_exporter refuses a sample that it finds in two files.
+        #expect(try !text(runs).contains("rollbook_backup_") && !text(backups).contains("rollbook_run_"))
+        #expect(try text(runs).contains("rollbook_run_last_exit_code"))
+    }
+
     @Test("metrics of other runbooks and clusters stay; the last success outlives failures")
     func metrics() async throws {
         let path = folder.appending(path: "runs.prom").path
@@ -310,7 +345,7 @@ final class NotifierTests {
         var policy = NotifyPolicy()
         policy.metricsFile = path
         let notifier = try notifier(policy)
-        try Metrics.update(path, of: notifier.cluster) { $0[.restoreTest] = 1500 }
+        #expect(Metrics.update(policy, of: notifier.cluster) { $0[.restoreTest] = 1500 }.isEmpty)
         await notifier.skipped()
         await notifier.ended(failure, took: .seconds(1))
         await notifier.skipped()

@@ -3,11 +3,12 @@ import SystemPackage
 
 /// Anything that rclone can reach: S3 and its kin, WebDAV, SFTP, another disk.
 ///
-/// Credentials are in rclone's own configuration file and nowhere else; its arguments name only the remote and paths.
+/// Credentials are in rclone's own configuration file or in the environment; its arguments name only the remote and paths.
 package struct RclonePlace: CopyPlace {
     private let remote: String
     private let configuration: String
     private let program: String
+    private let variables: [String: String]
     private let time: any TimeSource
 
     /// `remote` as rclone has it, `offsite:bucket/folder`; the file must be for this user's eyes only.
@@ -15,6 +16,7 @@ package struct RclonePlace: CopyPlace {
         remote: String,
         configuration: String,
         tools: ToolPath,
+        environment: [String: String] = [:],
         time: any TimeSource
     ) throws(BackupError) {
         guard let program = tools.find("rclone") else {
@@ -29,7 +31,23 @@ package struct RclonePlace: CopyPlace {
         self.remote = remote.hasSuffix("/") || remote.hasSuffix(":") ? remote : remote + "/"
         self.configuration = configuration
         self.program = program
+        variables = environment.filter { Self.isPassedOn($0.key) }
         self.time = time
+    }
+
+    /// Whether a variable says how a place is reached and who logs in there.
+    ///
+    /// Every flag of rclone is a variable, too. One like `RCLONE_EXCLUDE` or `RCLONE_DRY_RUN` would falsify listings and transfers.
+    static func isPassedOn(_ name: String) -> Bool {
+        let names: Set = [
+            "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY", "ALL_PROXY", "http_proxy", "https_proxy", "no_proxy", "all_proxy",
+            "SSL_CERT_FILE", "SSL_CERT_DIR", "SSH_AUTH_SOCK", "HOME", "USER", "PATH",
+            "RCLONE_PASSWORD_COMMAND", "RCLONE_CA_CERT", "RCLONE_CLIENT_CERT", "RCLONE_HTTP_PROXY",
+        ]
+        let families = ["RCLONE_CONFIG_", "AWS_", "AZURE_", "GOOGLE_", "OS_"]
+        let credentials = ["_KEY", "_KEY_ID", "_TOKEN", "_ACCOUNT", "_USER", "_PASS", "_SAS_URL", "_ENV_AUTH"]
+        return names.contains(name) || families.contains(where: name.hasPrefix)
+            || name.hasPrefix("RCLONE_") && credentials.contains(where: name.hasSuffix)
     }
 
     package func folders(in folder: String) async throws(BackupError) -> [String] {
@@ -83,7 +101,8 @@ package struct RclonePlace: CopyPlace {
             program: program,
             arguments: settings + arguments,
             deadline: .seconds(4 * 3600),
-            outputLimit: 64 << 20
+            outputLimit: 64 << 20,
+            variables: variables
         )
     }
 

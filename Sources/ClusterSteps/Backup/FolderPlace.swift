@@ -69,7 +69,8 @@ package struct FolderPlace: CopyPlace {
         do { result = try await work(try await connection()) } catch let error as TransportError {
             // A host key that is not known, or another one than before.
             if error.message.code == .security { throw .unsafePath(folder, why: error.message.event) }
-            throw .toolFailed("ssh", why: error.message.event)
+            let remedy = error.kind == .noShell ? " (for SFTP alone, use a place 'rclone:' of type sftp)" : ""
+            throw .toolFailed("ssh", why: error.message.event + remedy)
         } catch {
             throw .toolFailed("ssh", why: "\(error)")
         }

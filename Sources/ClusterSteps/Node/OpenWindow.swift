@@ -27,12 +27,9 @@ struct OpenWindow: Step {
         }
     }
 
-    private func timeLeft(_ facts: any FactReader, on host: HostName) async throws -> Int64? {
-        let ends = between.split(separator: "-", omittingEmptySubsequences: false).map(String.init)
-        let minutes = ends.compactMap { $0.wholeMatch(of: /([01][0-9]|2[0-3]):([0-5][0-9])/) }.map {
-            (Int($0.1) ?? 0) * 60 + (Int($0.2) ?? 0)
-        }
-        guard ends.count == 2, minutes.count == 2 else {
+    /// The window, if a host can be finished inside it.
+    private func window() throws(OperatorMessage) -> DailyWindow {
+        guard let window = DailyWindow(between) else {
             throw OperatorMessage(
                 .usage,
                 at: "between",
@@ -40,14 +37,29 @@ struct OpenWindow: Step {
                 next: "write it as 22:00-05:00"
             )
         }
-        guard needs < .minutes((minutes[1] - minutes[0] + 1440) % 1440) else {
+        guard needs < window.length else {
             throw OperatorMessage(.usage, at: "between", "\(between) is too short for a host that needs \(needs.brief)")
         }
+        return window
+    }
+
+    static func completed(
+        _ parameters: [String: JSONValue],
+        at location: SourceLocation,
+        _ views: StepServices
+    ) throws -> [String: JSONValue] {
+        let step = try Self(parameters: parameters)
+        if !step.between.isEmpty { _ = try step.window() }
+        return parameters
+    }
+
+    private func timeLeft(_ facts: any FactReader, on host: HostName) async throws -> Int64? {
+        let window = try window()
         return try await facts.read(
             TimeLeft(
                 command: RemoteCommand(
                     Script.windowLeft,
-                    [facts.cluster.timeZone ?? "UTC"] + ends + ["\(facts.now.seconds)"]
+                    [facts.cluster.timeZone ?? "UTC", window.start, window.end, "\(facts.now.seconds)"]
                 )
             ),
             on: host

@@ -67,6 +67,8 @@ struct CheckFirewall: PreflightCheck {
         let mayHoldVIP = DialPlan.holders(in: cluster).contains(host)
         var callers: [Int: [IPAddress]] = [:]
         for other in cluster.hosts where other.name != host.name {
+            // Workers do not dial each other, and there may be thousands.
+            guard host.roles != [.worker] || other.roles != [.worker] else { continue }
             guard let address = IPAddress(other.clusterAddress) else { continue }
             let dials = DialPlan(of: other, in: cluster).dials
             for dial in dials where dial.host == host.name || dial.host == nil && mayHoldVIP {

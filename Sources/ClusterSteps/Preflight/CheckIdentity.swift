@@ -13,8 +13,8 @@ struct CheckIdentity: PreflightCheck {
 
     func concerns(_ host: Host, in cluster: Cluster) -> Bool { true }
 
-    func facts(on target: StepTarget) -> [FactRequest] {
-        target.cluster.hosts.map { FactRequest(MachineIdentity(), on: $0.name) }
+    func sharedFacts(in cluster: Cluster) -> [FactRequest] {
+        cluster.hosts.map { FactRequest(MachineIdentity(), on: $0.name) }
     }
 
     func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {

@@ -19,8 +19,8 @@ struct CheckTime: PreflightCheck {
 
     func concerns(_ host: Host, in cluster: Cluster) -> Bool { true }
 
-    func facts(on target: StepTarget) -> [FactRequest] {
-        target.cluster.hosts.map { FactRequest(HostClock(), on: $0.name) }
+    func sharedFacts(in cluster: Cluster) -> [FactRequest] {
+        cluster.hosts.map { FactRequest(HostClock(), on: $0.name) }
     }
 
     func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {

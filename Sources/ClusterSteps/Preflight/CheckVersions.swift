@@ -11,10 +11,18 @@ struct CheckVersions: PreflightCheck {
     static let isLasting = true
 
     func facts(on target: StepTarget) -> [FactRequest] {
-        Self.asked(target.cluster).map { FactRequest(InstalledVersions(target.cluster.paths), on: $0.name) }
+        guard let host = target.host, concerns(host, in: target.cluster) else { return [] }
+        return [FactRequest(InstalledVersions(target.cluster.paths), on: host.name)]
     }
 
-    private static func asked(_ cluster: Cluster) -> [Host] { cluster.hosts.filter { $0.role != .loadBalancer } }
+    func sharedFacts(in cluster: Cluster) -> [FactRequest] {
+        Self.asked(cluster).map { FactRequest(InstalledVersions(cluster.paths), on: $0.name) }
+    }
+
+    /// The hosts that every other one is compared with: those with an API server or an etcd member.
+    private static func asked(_ cluster: Cluster) -> [Host] {
+        cluster.hosts.filter { $0.has(.master) || $0.has(.etcd) }
+    }
 
     func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
         let cluster = facts.cluster

@@ -54,6 +54,8 @@ extension PreflightCheck {
     static var stepClass: StepClass { .read }
     static var isLasting: Bool { false }
     var fix: Bool { false }
+    /// Runbooks may pass `fix` to a check that has nothing to fix.
+    static var ignoredParameters: [ParameterSignature] { [ParameterSignature("fix", .boolean, "")] }
 
     func concerns(_ host: Host, in cluster: Cluster) -> Bool { host.role != .loadBalancer }
 

@@ -33,9 +33,10 @@ struct PreflightGate: Gate {
 
     func facts(in cluster: Cluster) -> [FactRequest] {
         guard let checks = try? all(), let hosts = try? hosts(in: cluster) else { return [] }
-        return hosts.flatMap { host in
-            checks.filter { $0.concerns(host, in: cluster) }
-                .flatMap { $0.facts(on: StepTarget(host: host, cluster: cluster)) }
+        return checks.flatMap { check in
+            let concerned = hosts.filter { check.concerns($0, in: cluster) }
+            let own = concerned.flatMap { check.facts(on: StepTarget(host: $0, cluster: cluster)) }
+            return concerned.isEmpty ? [] : own + check.sharedFacts(in: cluster)
         }
     }
 

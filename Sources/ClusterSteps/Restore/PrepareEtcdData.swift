@@ -143,7 +143,7 @@ struct PrepareEtcdData: Step {
             throw OperatorMessage(
                 .storage,
                 "its data could not be made on the host: \(result.errorOutput.lastLine)",
-                state: "The old data is as it was, and nothing was stopped"
+                state: "The old data is as it was, and this step stopped nothing"
             )
         }
         return result.output.text

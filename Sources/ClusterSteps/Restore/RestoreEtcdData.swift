@@ -1,3 +1,4 @@
+import BackupStore
 import ClusterModel
 import RunEngine
 
@@ -12,26 +13,53 @@ struct RestoreEtcdData: ConsequentialStep {
     var losses: [String] { ["everything that was written to etcd after the backup"] }
     static let reversal = Reversal.undoable
 
-    typealias Output = PrepareEtcdData.Output
+    @Parameter("prepare the data from this backup first; better done earlier, by etcd.prepare-data") var backup: String?
+    @Parameter("with backup: age identity file on the controller, for an encrypted one") var identity: String?
+
+    struct Output: Codable, Sendable {
+        /// Of `member/snap/db`; nil where the step prepared it itself, and was interrupted since.
+        let database: FileDigest?
+    }
+
+    /// The step that this one stands in for as well, where it is given a backup.
+    private func preparation() throws -> PrepareEtcdData? {
+        try backup.map { try PrepareEtcdData(parameters: ["backup": .string($0), "identity": identity.parameter]) }
+    }
 
     func facts(on target: StepTarget) -> [FactRequest] {
         [FactRequest(EtcdInstallation(paths: target.cluster.paths), on: target.name)]
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        let prepared = try await preparation()?.decide(facts, on: target) ?? .change([])
+        guard case .change(let preparing) = prepared else { return prepared }
         let found = try await facts.read(EtcdInstallation(paths: facts.cluster.paths), on: target.name)
         let data = found.dataDirectory
         let place = found.isMountPoint ? "\(data)/.restore-RUN" : "\(data).restore-RUN"
         let log = found.walDirectory
-        return .change([
-            PlannedChange(
-                "put the prepared data into \(data)\(log.isEmpty ? "" : ", and its log into \(log)")",
-                commands: ["mv \(place)/member \(data)/member"] + (log.isEmpty ? [] : ["mv \(log).restore-RUN \(log)"])
-            )
-        ])
+        let placing = PlannedChange(
+            "put the prepared data into \(data)\(log.isEmpty ? "" : ", and its log into \(log)")",
+            commands: ["mv \(place)/member \(data)/member"] + (log.isEmpty ? [] : ["mv \(log).restore-RUN \(log)"])
+        )
+        return .change(preparing + [placing])
     }
 
     func perform(_ context: StepContext) async throws -> Output {
+        let database = try await preparedDatabase(context)
+        _ = try await EtcdScript.run(
+            Script.restoreEtcdData,
+            with: [context.run.text],
+            in: context,
+            deadline: .seconds(120)
+        )
+        return Output(database: database)
+    }
+
+    private func preparedDatabase(_ context: StepContext) async throws -> FileDigest? {
+        if let preparation = try preparation() {
+            // Preparing again would take the data away under a rename that may still be running.
+            return context.isAttaching ? nil : try await preparation.perform(context).database
+        }
         let made = try context.resultsOfAllStages(of: PrepareEtcdData.kind)
             .first { $0.host == context.target.name && $0.succeeded }
         guard let made else {
@@ -41,13 +69,7 @@ struct RestoreEtcdData: ConsequentialStep {
                 next: "rollbook abandon \(context.run), or put \(PrepareEtcdData.kind) before this step"
             )
         }
-        _ = try await EtcdScript.run(
-            Script.restoreEtcdData,
-            with: [context.run.text],
-            in: context,
-            deadline: .seconds(120)
-        )
-        return try made.output.decode(Output.self)
+        return try made.output.decode(PrepareEtcdData.Output.self).database
     }
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {

@@ -16,6 +16,6 @@ if [ ! -e "$data/member/$mark" ]; then
     fi
     mv -T -- "$new/member" "$data/member" || exit 1
 fi
-rm -rf -- "$new"
+forget "$1"
 ! command -v restorecon >/dev/null || restorecon -R "$data" ${wal:+"$wal"} 2>/dev/null
 sync -f "$data"

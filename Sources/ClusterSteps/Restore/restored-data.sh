@@ -15,7 +15,12 @@ beside() {
     new=$data.restore-$1; log=${wal:+"$wal.restore-$1"}; mark=.rollbook-restored-$1; logmark=rollbook-restored-$1.tmp
     [ ! -d "$data" ] || [ "$(stat -c %d "$data")" = "$(stat -c %d "$data/..")" ] || new=$data/.restore-$1
 }
-forget() { beside "$1"; rm -rf -- "$new" "$new".part-* ${log:+"$log"}; }
+forget() {
+    beside "$1"
+    # A run that the release fc2b03d began keeps its archive there, and always unpacks inside the data directory.
+    rm -rf -- /var/lib/rollbook-host/restore/"$1".* "$data/.restore-$1"
+    rm -rf -- "$new" "$new".part-* ${log:+"$log"}
+}
 withdraw() {
     forget "$1" || return 1
     if [ -e "$data/member/$mark" ]; then mv -T -- "$data/member" "$new" && rm -rf -- "$new" || return 1; fi

@@ -101,7 +101,8 @@ package struct AnsibleInventory: Sendable, Hashable {
     /// Reads an inventory in any of Ansible's forms.
     ///
     /// Ansible tries YAML first where the file's name allows it, then INI; a file that is neither is told of as what it looks like.
-    package init(_ bytes: [UInt8], from file: String) throws(OperatorMessage) {
+    package init(_ saved: [UInt8], from file: String) throws(OperatorMessage) {
+        let bytes = plainText(of: saved)
         let text = String(decoding: bytes, as: UTF8.self)
         if text.hasPrefix("$ANSIBLE_VAULT") {
             throw OperatorMessage(

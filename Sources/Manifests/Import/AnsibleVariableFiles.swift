@@ -33,7 +33,7 @@ package struct AnsibleVariableFiles {
                 guard let entry = Self.endings.lazy.map({ name + $0 }).first(where: found.contains) else { continue }
                 left.remove(entry)
                 for path in files(at: folder + kind.folder + "/" + entry, depth: 0) {
-                    try inventory.addFile(try read(path), from: path, of: kind.owner(name))
+                    try inventory.addFile(plainText(of: try read(path)), from: path, of: kind.owner(name))
                 }
             }
             for name in left.sorted() {

@@ -6,7 +6,9 @@ struct BackupReader {
     let paths: ControllerPaths
 
     /// The places for copies still lack what the rest of the file says of SSH.
-    func read(_ top: Section) -> (policy: BackupPolicy, copies: [CopyDraft]) {
+    ///
+    /// Who is told of backups goes into `notify`: plans store the policy, and the address of a ping is a secret.
+    func read(_ top: Section, notify: inout NotifyPolicy) -> (policy: BackupPolicy, copies: [CopyDraft]) {
         var policy = BackupPolicy()
         guard let section = top.section("backup") else { return (policy, []) }
         if let etcd = section.section("etcd") {
@@ -22,18 +24,54 @@ struct BackupReader {
             section.duration("interval", in: .seconds(300)...(.seconds(366 * 86400)))?.value ?? policy.interval
         policy.retention = section.section("retention").map { RetentionPolicy($0) } ?? policy.retention
         let copies = CopyReader(log: log, paths: paths).read(section)
-        for (old, new) in [("metricsFile", "notify.metricsFile"), ("ping", "notify.pings")] {
-            section.retired(old, "use '\(new)'")
-        }
-        checkEncryption(section, encryption, isForSomebody: !recipients.isEmpty)
+        notify.backupMetricsFile = metricsFile(section)
+        notify.backupPing = section.section("ping").flatMap(ping)
+        let hasRecipientsFile = warnOfRecipientsFile(section, policy)
+        checkEncryption(section, encryption, isForSomebody: !recipients.isEmpty, hasRecipientsFile: hasRecipientsFile)
         section.finish()
         return (policy, copies)
+    }
+
+    private func metricsFile(_ section: Section) -> String? {
+        guard let file = section.string("metricsFile") else { return nil }
+        if !file.value.hasSuffix(".prom") {
+            log.warning(
+                "node_exporter reads only files that end with '.prom'",
+                at: file.mark,
+                suggestion: "name it rollbook.prom"
+            )
+        }
+        return paths.resolve(file, section.name("metricsFile"), log: log)
+    }
+
+    private func ping(_ section: Section) -> WebAddress? {
+        let url = section.string("url", required: true)
+        section.finish()
+        return url.flatMap { webAddress($0, section.name("url"), log: log) }
+    }
+
+    /// No release has read that file, and an error here would stop every command; returns whether the key is there.
+    private func warnOfRecipientsFile(_ section: Section, _ policy: BackupPolicy) -> Bool {
+        guard section.string("recipientsFile") != nil else { return false }
+        let consequence =
+            switch (policy.encryption, policy.recipients.isEmpty) {
+            case (.none, _), (.optional, true): "backups are stored IN THE CLEAR"
+            case (.required, true): "every backup is refused"
+            case (_, false): "the keys in it cannot decrypt any backup"
+            }
+        log.warning(
+            "'\(section.name("recipientsFile"))' is never read: \(consequence)",
+            at: section.keyMark("recipientsFile"),
+            suggestion: "put its keys under 'recipients', and write 'encryption: required'"
+        )
+        return true
     }
 
     private func checkEncryption(
         _ section: Section,
         _ encryption: Located<BackupPolicy.Encryption>?,
-        isForSomebody: Bool
+        isForSomebody: Bool,
+        hasRecipientsFile: Bool
     ) {
         let encrypts = encryption.map { $0.value != BackupPolicy.Encryption.none } ?? false
         if section.has("copies"), !encrypts || !isForSomebody {
@@ -43,7 +81,7 @@ struct BackupReader {
                 suggestion: "write 'encryption: required' and 'recipients: [age1…]'"
             )
         }
-        if let encryption, encryption.value == .required, !isForSomebody {
+        if let encryption, encryption.value == .required, !isForSomebody, !hasRecipientsFile {
             log.error(
                 "'backup.encryption' is required, but there is no recipient to encrypt to",
                 at: encryption.mark,

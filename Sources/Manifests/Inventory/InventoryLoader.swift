@@ -13,13 +13,12 @@ package enum InventoryLoader {
     ) throws(InvalidManifest) -> Inventory {
         let log = ProblemLog(SourceText(bytes, path: path))
         let found = topSection(log).flatMap { read($0, path: path, context: context) }
-        let diagnostics = log.sorted
-        guard let found, !log.hasErrors else { throw InvalidManifest(diagnostics: diagnostics) }
+        guard let found, !log.hasErrors else { throw log.refusal() }
         return Inventory(
             path: path,
             cluster: found.cluster,
             notify: found.notify,
-            warnings: diagnostics,
+            warnings: log.sorted,
             digest: digest(of: bytes)
         )
     }
@@ -36,9 +35,9 @@ package enum InventoryLoader {
         let defaults = top.section("ssh").map { SSHDraft($0, paths: paths, isHost: false) } ?? SSHDraft()
         let groups = HostGroups(top, paths: paths)
         let clusterPaths = readClusterPaths(top)
-        var (backup, copies) = BackupReader(log: log, paths: paths).read(top)
+        var notify = NotifyReader(log: log, paths: paths).read(top)
+        var (backup, copies) = BackupReader(log: log, paths: paths).read(top, notify: &notify)
         let preflight = readChecks(top, known: context.checks)
-        let notify = NotifyReader(log: log, paths: paths).read(top)
         let drills = top.section("drills").map(readDrills)
         top.finish()
 

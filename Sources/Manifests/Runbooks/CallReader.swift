@@ -79,6 +79,10 @@ struct CallReader {
                 let parameter = signature.parameters.first(where: { $0.name == entry.key || $0.formerName == entry.key }
                 )
             else {
+                if let ignored = signature.ignored.first(where: { $0.name == entry.key }) {
+                    _ = value(entry.value, with?.name(entry.key) ?? entry.key, ignored.type)
+                    continue
+                }
                 let names = signature.parameters.map(\.name)
                 log.error(
                     "'\(kind.value)' has no parameter '\(entry.key)'",

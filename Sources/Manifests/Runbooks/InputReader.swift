@@ -3,7 +3,9 @@ import RunEngine
 
 /// Reads `inputs:` of a runbook, in the order of the file.
 struct InputReader {
-    static let typeWords = ["string", "integer", "boolean", "duration", "kubernetesVersion", "choice", "strings"]
+    static let typeWords =
+        ["string", "integer", "boolean", "duration", "kubernetesVersion", "choice", "strings", "host", "hosts"]
+        + InputForm.plain.map(\.word)
 
     private(set) var inputs: [RunbookInput] = []
     /// Where each input is declared.
@@ -55,17 +57,18 @@ struct InputReader {
         let required = section.boolean("required")
         let summary = section.string("summary")?.value.trimmedEnd
         let choices = section.strings("choices")
-        if let word, (word.value == "choice") != section.has("choices") {
+        if let word, word.value != "strings", (word.value == "choice") != section.has("choices") {
             log.error(
                 word.value == "choice"
                     ? "'\(section.path)' is a choice, but 'choices' is missing"
-                    : "'\(section.name("choices"))' belongs to 'type: choice' only",
+                    : "'\(section.name("choices"))' belongs to 'type: choice' or 'type: strings' only",
                 at: section.has("choices") ? section.keyMark("choices") : word.mark
             )
         } else if section.has("choices"), choices.isEmpty {
             log.error("'\(section.name("choices"))' names nothing to choose from", at: section.keyMark("choices"))
         }
-        let type = word.flatMap { parameterType($0.value, choices: choices.map(\.value)) }
+        let form = form(section, type: word?.value, choices: choices.map(\.value))
+        let type = form?.type ?? word.flatMap { parameterType($0.value, choices: choices.map(\.value)) }
         let written = section.node("default")
         let formerName = section.string("formerly")?.value
         let leavesOut = section.string("leavesOut")?.value
@@ -78,10 +81,7 @@ struct InputReader {
             )
         }
         guard let type else { return nil }
-        let defaultText = written.flatMap {
-            TypedValue.read($0, section.name("default"), type: type, log: log)?.inputText
-        }
-        if let written { refuseReference(in: defaultText, section.name("default"), at: written.mark, log: log) }
+        let defaultText = written.flatMap { readDefault($0, section.name("default"), type, form, log) }
         var input = RunbookInput(
             name: name,
             type: type,
@@ -91,7 +91,49 @@ struct InputReader {
         )
         input.formerName = formerName
         input.leavesOut = leavesOut
+        input.form = form
         return input
+    }
+
+    private func readDefault(
+        _ node: YAMLNode,
+        _ name: String,
+        _ type: ParameterType,
+        _ form: InputForm?,
+        _ log: ProblemLog
+    ) -> String? {
+        if type == .kubernetesVersion, !node.isNothing, case .scalar("", _) = node.content { return "" }
+        guard let text = TypedValue.read(node, name, type: type, log: log)?.inputText else { return nil }
+        refuseReference(in: text, name, at: node.mark, log: log)
+        if !text.isEmpty, let flaw = form?.flaw(of: text) { log.error("'\(name)': \(flaw)", at: node.mark) }
+        return text
+    }
+
+    /// What `type` and the keys that go with it ask of a value.
+    private func form(_ section: Section, type: String?, choices: [String]) -> InputForm? {
+        let among = section.string("among").flatMap { text -> HostSelector? in
+            do { return try HostSelector(text.value) } catch {
+                section.log.error("'\(section.name("among"))': \(error)", at: text.mark)
+                return nil
+            }
+        }
+        let mayBeGone = section.boolean("mayBeGone")?.value ?? false
+        let minimum = section.integer("minimum", in: Int.min...Int.max)?.value
+        guard let type else { return nil }
+        for (key, types) in [("among", ["host", "hosts"]), ("mayBeGone", ["host"]), ("minimum", ["integer"])]
+        where section.has(key) && !types.contains(type) {
+            section.log.error(
+                "'\(section.name(key))' belongs to \(types.map { "'type: \($0)'" }.joined(separator: " or ")) only",
+                at: section.keyMark(key)
+            )
+        }
+        return switch type {
+        case "host": .host(among: among, mayBeGone: mayBeGone)
+        case "hosts": .hosts(among: among)
+        case "integer": minimum.map(InputForm.atLeast)
+        case "strings": choices.isEmpty ? nil : .items(choices)
+        default: InputForm.plain.first { $0.word == type }
+        }
     }
 
     private func parameterType(_ word: String, choices: [String]) -> ParameterType? {

@@ -14,7 +14,7 @@ package enum RunbookLoader {
     ) throws(InvalidManifest) -> Runbook {
         let log = ProblemLog(SourceText(bytes, path: path))
         let runbook = topSection(log).flatMap { read($0, digest: digest(of: bytes), catalogue: catalogue) }
-        guard let runbook, !log.hasErrors else { throw InvalidManifest(diagnostics: log.sorted) }
+        guard let runbook, !log.hasErrors else { throw log.refusal() }
         return runbook
     }
 
@@ -23,7 +23,7 @@ package enum RunbookLoader {
         let name = top.string("runbook", required: true).flatMap { runbookName($0, "runbook", log: top.log) }
         let summary = top.string("summary", required: true)
         refuseReference(in: summary?.value, "summary", at: summary?.mark ?? top.mark, log: top.log)
-        top.retired("report", "remove it; the inventory's 'notify' covers every runbook")
+        let report = top.choice("report", Runbook.Report.self)?.value ?? Runbook.Report.none
         let inputs = InputReader(top)
         let references = References(inputs: inputs.inputs, log: top.log)
         let calls = CallReader(catalogue: catalogue, references: references, log: top.log)
@@ -58,13 +58,15 @@ package enum RunbookLoader {
         }
         top.finish()
         guard let name, let summary else { return nil }
-        return Runbook(
+        var runbook = Runbook(
             name: name,
             summary: summary.value.trimmedEnd,
             inputs: inputs.inputs,
             stages: TakeOut.expanded(stages),
             digest: digest
         )
+        runbook.report = report
+        return runbook
     }
 }
 

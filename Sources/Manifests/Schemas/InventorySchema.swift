@@ -111,6 +111,13 @@ enum InventorySchema {
         SchemaField("interval", .duration, "How often backups are expected, by default 24h."),
         SchemaField("retention", retention, "How long backups are kept."),
         SchemaField("copies", .list(.mapping(copy)), "Other places that keep encrypted copies."),
+        SchemaField("metricsFile", .text, "Takes the metrics of backups in place of notify.metricsFile."),
+        SchemaField(
+            "ping",
+            .mapping([SchemaField("url", .text, required: true, "Its http or https address.")]),
+            "A dead-man switch for backups."
+        ),
+        SchemaField("recipientsFile", .text, "Never read: put the keys under recipients."),
     ]
 
     static let retention = SchemaShape.mapping([

@@ -8,6 +8,11 @@ enum RunbookSchema {
             SchemaField("format", .raw(["const": .integer(1)]), required: true, "The version of this format."),
             SchemaField("runbook", .text(pattern: "^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$"), required: true, "The name."),
             SchemaField("summary", .text, required: true, "One sentence for the list of runbooks."),
+            SchemaField(
+                "report",
+                .words(Runbook.Report.allCases.map(\.rawValue)),
+                "backup: its runs count for backup.ping and for the metrics of backup runs."
+            ),
             SchemaField("inputs", .entries(.mapping(input)), "The values that can be set with --set name=value."),
             SchemaField(
                 "stages",
@@ -22,7 +27,10 @@ enum RunbookSchema {
         SchemaField("type", .words(InputReader.typeWords), required: true, "Which values it accepts."),
         SchemaField("required", .boolean, "Whether it must be set."),
         SchemaField("default", .raw([:]), "The value if it is not set."),
-        SchemaField("choices", .list(.text), "The values of a choice."),
+        SchemaField("choices", .list(.text), "The values of a choice, or of the items of strings."),
+        SchemaField("among", .text, "A selector: the hosts that a host or hosts may name."),
+        SchemaField("mayBeGone", .boolean, "Whether a host may also be one that the inventory no longer has."),
+        SchemaField("minimum", .raw(["type": .string("integer")]), "The least value of an integer."),
         SchemaField("summary", .text, "One sentence for runbooks show."),
         SchemaField("formerly", .text, "An earlier name that --set still accepts."),
         SchemaField("leavesOut", .text, "The input whose hosts are left out, as by --without, when this one is set."),

@@ -38,12 +38,6 @@ final class Section {
 
     func name(_ key: String) -> String { path.isEmpty ? key : "\(path).\(key)" }
 
-    /// Warns of a key that earlier releases had; an error would stop the nightly backup after an update.
-    func retired(_ key: String, _ suggestion: String) {
-        if has(key) { log.warning("'\(name(key))' no longer has any effect", at: keyMark(key), suggestion: suggestion) }
-        entries.removeAll { $0.key == key }
-    }
-
     func has(_ key: String) -> Bool { entries.contains { $0.key == key } }
 
     func keyMark(_ key: String) -> Mark { entries.first { $0.key == key }?.keyMark ?? mark }

@@ -75,8 +75,8 @@ func isReadable(_ source: SourceText, log: ProblemLog) -> Bool {
     for number in 1...source.lineCount {
         let line = source.lineBytes(number)
         guard line.contains(where: { $0 < 0x20 && $0 != UInt8(ascii: "\t") || $0 >= 0x7F }) else { continue }
-        guard let text = String(validating: line, as: UTF8.self) else {
-            let isUTF16 = source.bytes.starts(with: [0xFF, 0xFE]) || source.bytes.starts(with: [0xFE, 0xFF])
+        let isUTF16 = UTF16Order(of: source.bytes) != nil
+        guard !isUTF16, let text = String(validating: line, as: UTF8.self) else {
             log.error(
                 isUTF16 ? "the file is UTF-16" : "the line is not UTF-8 text",
                 at: Mark(line: number, column: 1),

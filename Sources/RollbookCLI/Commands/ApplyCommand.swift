@@ -45,7 +45,7 @@ struct ApplyCommand: AsyncParsableCommand {
         let lock = try session.lock(for: run, runbook: saved.runbook)
         defer { lock.release() }
         try Staleness(session: session).check(saved, id: id)
-        let report = session.notifier(for: run, saved.runbook, action: "apply")
+        let report = session.notifier(for: run, saved.runbook, saved.report, action: "apply")
         try await report.follow(since: began) {
             try await RunFlow(session: session, view: view, asks: !yes, takesOver: ownership.takeOver)
                 .execute(saved, run: run, since: began, report)

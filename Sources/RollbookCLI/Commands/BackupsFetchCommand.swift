@@ -37,7 +37,7 @@ struct BackupsFetchCommand: AsyncParsableCommand {
         let hostKeys = try KnownHostsStore(paths: copy.ssh?.knownHosts ?? [])
         let connections = ClusterContext.connections(hostKeys, surroundings, parallel: 1)
         do {
-            let source = try BackupPlaces(connections: connections, time: surroundings.time).open(copy)
+            let source = try BackupPlaces(connections: connections, surroundings: surroundings).open(copy)
             try await fetch(from: source, copy, try await clusterID(at: source, copy, known), surroundings)
         } catch {
             await connections.close()

@@ -112,7 +112,9 @@ struct BackupsVerifyCommand: AsyncParsableCommand {
     }
 
     private func noteRestoreTest(_ backups: Backups, failed: Bool) throws {
-        guard level == 3, !failed, let path = backups.metricsFile else { return }
-        try Metrics.update(path, of: backups.cluster.id) { $0[.restoreTest] = backups.surroundings.time.now.seconds }
+        guard level == 3, !failed else { return }
+        let now = backups.surroundings.time.now.seconds
+        let failures = Metrics.update(backups.notify, of: backups.cluster.id) { $0[.restoreTest] = now }
+        if let failure = failures.first { throw failure }
     }
 }

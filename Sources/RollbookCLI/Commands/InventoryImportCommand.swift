@@ -21,12 +21,8 @@ struct InventoryImportCommand: ParsableCommand {
     @Option(name: .shortAndLong, help: "File to write; it must not exist (else standard output).") var output: String?
 
     func run() throws {
-        var source = try AnsibleInventory(try ManifestFile.read(file), from: file)
-        try AnsibleVariableFiles(beside: file, names: Self.names).add(to: &source) { path throws(OperatorMessage) in
-            // An empty file says nothing, and ManifestFile refuses it.
-            let size = try? FileManager.default.attributesOfItem(atPath: path)[.size] as? Int
-            return size == 0 ? [] : try ManifestFile.read(path)
-        }
+        var source = try AnsibleInventory(try Self.read(file), from: file)
+        try AnsibleVariableFiles(beside: file, names: Self.names).add(to: &source, read: Self.read)
         let imported = try ImportedInventory(source, id: id, from: file)
         if let output {
             guard !FileManager.default.fileExists(atPath: output) else {
@@ -49,6 +45,13 @@ struct InventoryImportCommand: ParsableCommand {
             output.map { "rollbook inventory check \($0)" }
             ?? "rollbook inventory import \(file) --output inventory.yaml"
         _ = Terminal.error("\(count), \(imported.leftOut.count) things not carried over. Next: \(next)")
+    }
+
+    /// ManifestFile refuses an empty file, with advice for one of Rollbook's own.
+    private static func read(_ path: String) throws(OperatorMessage) -> [UInt8] {
+        let attributes = try? FileManager.default.attributesOfItem(atPath: path)
+        let isEmpty = attributes?[.type] as? FileAttributeType == .typeRegular && attributes?[.size] as? Int == 0
+        return isEmpty ? [] : try ManifestFile.read(path)
     }
 
     /// What is in a folder; nil for what is none.

@@ -38,7 +38,7 @@ struct PlanCommand: AsyncParsableCommand {
         await context.connections.close()
         let bytes = try plan.bytes()
         let id = ContentHash(of: bytes).text
-        let text = try SavedPlan.text(of: bytes, id: id)
+        let text = out != nil || cluster.state.format == .json ? try SavedPlan.text(of: bytes, id: id) : []
         if let out { try store(text, at: surroundings.absolute(out)) }
         if let junit { try store(Array(JUnitReport(plan).text.utf8), at: surroundings.absolute(junit)) }
         if cluster.state.format == .json {

@@ -95,7 +95,7 @@ struct ReopenedRun {
         defer { lock.release() }
         let options = Reopening(cluster: context.cluster.id, takesOver: takesOver, retry: retry)
         let plan = try session.plan(of: folder)
-        let report = session.notifier(for: folder.run, plan.runbook, action: purpose.rawValue)
+        let report = session.notifier(for: folder.run, plan.runbook, plan.report, action: purpose.rawValue)
         try await report.follow(since: began) {
             let reopened = try await session.reopen(folder, purpose, options, report)
             return try RunFlow(session: session, view: view, asks: false).finish(

@@ -39,7 +39,7 @@ struct RunCommand: AsyncParsableCommand {
         let person = PersonAtTerminal(surroundings, answers: try answers.answers(), mayAsk: !yes)
         let session = try RunSession(context, stateOption: cluster.state.stateDir, view: view, person: person)
         let run = session.newRunID()
-        let report = session.notifier(for: run, entry.runbook.name, action: "run")
+        let report = session.notifier(for: run, entry.runbook.name, entry.runbook.report, action: "run")
         let lock: RunLock
         do { lock = try session.lock(for: run, runbook: entry.runbook.name) } catch {
             if (error as? JournalError)?.code == .locked { await report.skipped() }

@@ -57,7 +57,7 @@ struct RunbooksShowCommand: ParsableCommand {
         var lines = ["\(runbook.name): \(runbook.summary)", "  from    \(entry.path ?? "built in")"]
         for input in runbook.inputs {
             let need = input.isRequired ? "required" : "default \(input.defaultValue ?? "none")"
-            lines.append("  input   \(input.name) (\(input.type.word), \(need)) \(input.summary ?? "")")
+            lines.append("  input   \(input.name) (\(input.typeWord), \(need)) \(input.summary ?? "")")
         }
         for (index, stage) in runbook.stages.enumerated() {
             lines.append("\(index + 1). \(stage.name)  on \(stage.selector)")

@@ -25,12 +25,14 @@ struct VersionCommand: ParsableCommand {
             return try JSONAnswer.print(
                 .object([
                     "v": .integer(1), "version": .string(Version.number),
+                    "commit": Version.commit.map { .string($0) } ?? .null,
                     "libraries": .object(libraries.reduce(into: [:]) { $0[$1.0] = .string($1.1) }),
                     "formats": .object(formats.reduce(into: [:]) { $0[$1.0] = .integer(Int64($1.1)) }),
                 ])
             )
         }
         Terminal.answer(Version.program)
+        Terminal.answer("  commit \(Version.commit ?? "unknown: built outside of git")")
         for (name, version) in libraries { Terminal.answer("  \(name) \(version)") }
         Terminal.answer("  formats: " + formats.map { "\($0.0) \($0.1)" }.joined(separator: ", "))
     }

@@ -10,7 +10,7 @@ import SSHTransport
 /// Opens the places for copies with the controller's own SSH connections and programs.
 struct BackupPlaces: CopyPlaces {
     let connections: any HostConnections
-    let time: any TimeSource
+    let surroundings: Surroundings
 
     func open(_ copy: BackupCopy) throws -> any CopyPlace {
         if let ssh = copy.ssh {
@@ -22,7 +22,8 @@ struct BackupPlaces: CopyPlaces {
             remote: copy.path,
             configuration: copy.rcloneConfig ?? "",
             tools: .standard,
-            time: time
+            environment: surroundings.environment,
+            time: surroundings.time
         )
     }
 }

@@ -11,7 +11,7 @@ import SystemPackage
 struct Backups {
     let surroundings: Surroundings
     let cluster: Cluster
-    let metricsFile: String?
+    let notify: NotifyPolicy
     private let local: LocalBackups
     private let state: String
 
@@ -19,7 +19,8 @@ struct Backups {
         surroundings = try Surroundings.current()
         let path = try InventoryFinder(surroundings).find(options.inventory)
         let inventory = try ClusterContext.loadInventory(path, surroundings)
-        (cluster, metricsFile) = (inventory.cluster, inventory.notify.metricsFile)
+        cluster = inventory.cluster
+        notify = inventory.notify
         state = surroundings.stateDirectory(options.state.stateDir)
         local = LocalBackups(state: state, cluster: cluster, time: surroundings.time)
     }

@@ -30,7 +30,7 @@ extension RunSession {
         services.add(RunFinder(state) as any EarlierOutputs)
         let time = surroundings.time
         let newID: @Sendable () -> BackupID = { BackupID(moment: time.now, random: .random(in: .min ... .max)) }
-        services.add(BackupPlaces(connections: context.connections, time: time) as any CopyPlaces)
+        services.add(BackupPlaces(connections: context.connections, surroundings: surroundings) as any CopyPlaces)
         services.add(
             RestoreWorkspace(
                 store: try BackupStore(root: backupRoot, cluster: context.cluster.id),
@@ -53,7 +53,7 @@ extension RunSession {
     }
 
     /// Who is told of a run, by the inventory as it is now.
-    func notifier(for run: RunID, _ runbook: String, action: String) -> Notifier {
+    func notifier(for run: RunID, _ runbook: String, _ report: Runbook.Report, action: String) -> Notifier {
         Notifier(
             policy: context.inventory.notify,
             cluster: context.cluster.id,
@@ -63,6 +63,7 @@ extension RunSession {
             controller: surroundings.hostname,
             user: surroundings.user,
             time: surroundings.time,
+            report: report,
             backups: {
                 [local = LocalBackups(state: state.path.string, cluster: context.cluster, time: surroundings.time)] in
                 try? local.existing()?.catalogue()

@@ -80,11 +80,12 @@ struct RunSession: Sendable {
             runbook: entry.runbook,
             inputs: inputs,
             bindings: bindings(of: entry),
-            program: Version.program,
+            program: Version.build,
             moment: surroundings.time.now,
             limit: selector,
             without: try scope.left(of: context.cluster),
-            skipped: skipped
+            skipped: skipped,
+            files: RunbookFolder(surroundings: surroundings)
         )
         func made(of cluster: Cluster) async throws -> Plan {
             let planner = Planner(cluster: cluster, registry: registry, facts: facts, views: views, includes: find)
@@ -239,6 +240,7 @@ struct RunSession: Sendable {
             }
         )
         executor.fence = fence
+        executor.isPlanOfAnotherBuild = plan.program != Version.build
         return executor
     }
 

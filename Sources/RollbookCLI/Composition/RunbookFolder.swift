@@ -2,6 +2,7 @@ import Manifests
 import ClusterModel
 import ClusterSteps
 import FoundationEssentials
+import RunEngine
 
 /// Files that steps name: beside their runbook, or in the current folder when the name comes from the command line.
 struct RunbookFolder: RunbookFiles {
@@ -34,6 +35,14 @@ struct RunbookFolder: RunbookFiles {
     }
 }
 
+extension RunbookFolder: InputFiles {
+    func isFolder(_ path: String) -> Bool? {
+        var isFolder = false
+        return FileManager.default.fileExists(atPath: surroundings.absolute(path), isDirectory: &isFolder)
+            ? isFolder : nil
+    }
+}
+
 extension RunbookFolder: OperatorFiles {
     func write(_ text: String, to path: String) throws {
         let file = URL(filePath: path)
@@ -51,6 +60,10 @@ extension RunbookFolder: OperatorFiles {
 
 extension RunbookFolder: SettingsFiles {
     func settings(at path: String) throws -> ControlPlaneSettings {
-        try SettingsLoader.load(ManifestFile.read(path), path: path)
+        let bytes = try ManifestFile.read(path)
+        do { return try SettingsLoader.load(bytes, path: path) } catch {
+            for diagnostic in error.diagnostics { Terminal.error(diagnostic.rendered) }
+            throw CommandEnding(code: .invalidInput)
+        }
     }
 }

@@ -14,9 +14,10 @@ struct RunbookSource: Sendable {
         let named = surroundings.environment["ROLLBOOK_RUNBOOKS"] ?? ""
         folders =
             (named.isEmpty ? [] : [surroundings.absolute(named)])
-            + [surroundings.absolute("Runbooks"), "/etc/rollbook/runbooks"]
+            + [surroundings.absolute("Runbooks"), Self.systemFolder]
     }
 
+    static let systemFolder = "/etc/rollbook/runbooks"
     /// Ends the place of a runbook that is no file.
     static let builtInMark = " (built in)"
 
@@ -30,6 +31,13 @@ struct RunbookSource: Sendable {
         let runbook: Runbook
         /// The file's text.
         let bytes: [UInt8]
+
+        /// Whether its name leads to it in any folder and any environment.
+        var isFoundFromAnywhere: Bool {
+            let installed = "\(RunbookSource.systemFolder)/\(name).yaml"
+            if path == nil || path == installed { return true }
+            return bytes == ShippedRunbooks.all[name] && !FileManager.default.fileExists(atPath: installed)
+        }
     }
 
     /// Finds a runbook by name, or reads the file that is named.

@@ -36,7 +36,9 @@ struct SavedPlan {
             )
         }
         let content = try encode(members)
-        guard ContentHash(of: content).text == id, try text(of: content, id: id) == bytes else {
+        // The release fc2b03d left invisible characters as they are.
+        let unescaped = try encode(members.merging(["id": .string(id)]) { $1 }) + [UInt8(ascii: "\n")]
+        guard ContentHash(of: content).text == id, try bytes == unescaped || bytes == text(of: content, id: id) else {
             throw OperatorMessage(
                 .integrity,
                 at: path,

@@ -14,6 +14,11 @@ struct Metrics {
         case exitCode = "rollbook_run_last_exit_code"
         case isSuccess = "rollbook_run_last_succeeded"
         case skipped = "rollbook_run_skipped_total"
+        case backupEnd = "rollbook_backup_last_run_timestamp_seconds"
+        case backupSuccess = "rollbook_backup_last_success_timestamp_seconds"
+        case backupExitCode = "rollbook_backup_last_exit_code"
+        case backupDuration = "rollbook_backup_duration_seconds"
+        case backupSkipped = "rollbook_backup_skipped_total"
         case snapshotBytes = "rollbook_backup_snapshot_bytes"
         case snapshotRevision = "rollbook_backup_snapshot_revision"
         case verifiedLevel = "rollbook_backup_verified_level"
@@ -21,6 +26,9 @@ struct Metrics {
         case certificateDays = "rollbook_certificate_days_left"
         case sets = "rollbook_backup_sets"
         case restoreTest = "rollbook_backup_restore_test_success_timestamp_seconds"
+
+        var isOfBackups: Bool { rawValue.hasPrefix("rollbook_backup_") }
+        var type: String { rawValue.hasSuffix("_total") ? "counter" : "gauge" }
 
         var help: String {
             switch self {
@@ -30,6 +38,11 @@ struct Metrics {
             case .exitCode: "Exit code of the last run (13: partial)."
             case .isSuccess: "1 if the last run had exit code 0, else 0."
             case .skipped: "Runs that did not start because another one was active."
+            case .backupEnd: "When the last backup run ended."
+            case .backupSuccess: "When the last backup run with exit code 0 ended."
+            case .backupExitCode: "Exit code of the last backup run."
+            case .backupDuration: "How long the last backup run took."
+            case .backupSkipped: "Backup runs that did not start because another run was active."
             case .snapshotBytes: "Size of the newest good etcd snapshot."
             case .snapshotRevision: "etcd revision of the newest good snapshot."
             case .verifiedLevel: "Verification level (0 to 3) of the newest good backup."
@@ -45,10 +58,34 @@ struct Metrics {
     /// By name, then by labels.
     private var samples: [Name: [String: Int64]] = [:]
 
-    /// Changes a cluster's samples in a file, which is always complete and has mode 0644; lines that are not Rollbook's are dropped.
+    /// Changes a cluster's samples in the policy's files; returns what could not be written.
     ///
-    /// - Throws: `storage`.
-    static func update(_ path: String, of cluster: ClusterID, _ change: (inout Self) -> Void) throws(OperatorMessage) {
+    /// A sample is in one file only, since node_exporter refuses one that it finds twice.
+    static func update(
+        _ policy: NotifyPolicy,
+        of cluster: ClusterID,
+        _ change: (inout Self) -> Void
+    ) -> [OperatorMessage] {
+        func path(of name: Name) -> String? {
+            (name.isOfBackups ? policy.backupMetricsFile : nil) ?? policy.metricsFile
+        }
+        return Name.allCases.compactMap(path).uniqued.compactMap { file in
+            do throws(OperatorMessage) {
+                try update(file, of: cluster) { metrics in
+                    change(&metrics)
+                    for name in Name.allCases where path(of: name) != file { metrics.remove(name) }
+                }
+                return nil
+            } catch { return error }
+        }
+    }
+
+    /// The file is always complete and has mode 0644; lines that are not Rollbook's are dropped.
+    private static func update(
+        _ path: String,
+        of cluster: ClusterID,
+        _ change: (inout Self) -> Void
+    ) throws(OperatorMessage) {
         let file = FilePath(path)
         var metrics = Self(String(decoding: (try? readFile(file, limit: 1 << 20)) ?? [], as: UTF8.self), of: cluster)
         change(&metrics)
@@ -70,6 +107,12 @@ struct Metrics {
         set { samples[name, default: [:]][labels(runbook)] = newValue }
     }
 
+    /// Removes this cluster's samples of that name.
+    private mutating func remove(_ name: Name) {
+        let own = labels(nil)
+        samples[name] = samples[name]?.filter { !$0.key.hasPrefix(own) }
+    }
+
     private func labels(_ runbook: String?) -> String {
         "cluster=\"\(cluster)\"" + (runbook.map { ",runbook=\"\($0)\"" } ?? "")
     }
@@ -87,8 +130,7 @@ struct Metrics {
         Name.allCases.map { name in
             guard let values = samples[name], !values.isEmpty else { return "" }
             let lines = values.sorted { $0.key < $1.key }.map { "\(name.rawValue){\($0.key)} \($0.value)\n" }
-            let type = name == .skipped ? "counter" : "gauge"
-            return "# HELP \(name.rawValue) \(name.help)\n# TYPE \(name.rawValue) \(type)\n" + lines.joined()
+            return "# HELP \(name.rawValue) \(name.help)\n# TYPE \(name.rawValue) \(name.type)\n" + lines.joined()
         }.joined()
     }
 }

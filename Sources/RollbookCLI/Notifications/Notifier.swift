@@ -21,6 +21,7 @@ struct Notifier: Sendable {
     let controller: String
     let user: String
     var time: any TimeSource
+    var report = Runbook.Report.none
     /// The cluster's backups, for the metrics.
     var backups: @Sendable () -> Catalogue? = { nil }
     /// Closes the connections to the hosts.
@@ -54,13 +55,16 @@ struct Notifier: Sendable {
 
     /// Another run was active: neither success nor failure.
     func skipped() async {
-        record { $0[.skipped, runbook] = ($0[.skipped, runbook] ?? 0) + 1 }
+        record { metrics in
+            metrics[.skipped, runbook] = (metrics[.skipped, runbook] ?? 0) + 1
+            if report == .backup { metrics[.backupSkipped] = (metrics[.backupSkipped] ?? 0) + 1 }
+        }
         await deliver(pings("/log"))
     }
 
     private func record(_ change: (inout Metrics) -> Void) {
-        guard counts, let path = policy.metricsFile else { return }
-        do { try Metrics.update(path, of: cluster, change) } catch { warn(error.description) }
+        guard counts else { return }
+        for failure in Metrics.update(policy, of: cluster, change) { warn(failure.description) }
     }
 
     func ended(_ outcome: RunOutcome, took: Duration) async {
@@ -72,6 +76,13 @@ struct Notifier: Sendable {
             metrics[.exitCode, runbook] = Int64(outcome.code.rawValue)
             metrics[.isSuccess, runbook] = outcome.code == .done ? 1 : 0
             if outcome.code == .done { metrics[.success, runbook] = time.now.seconds }
+            if report == .backup {
+                metrics[.backupEnd] = time.now.seconds
+                metrics[.backupDuration] = took.components.seconds
+                metrics[.backupExitCode] = Int64(outcome.code.rawValue)
+                metrics[.backupSkipped] = metrics[.backupSkipped] ?? 0
+                if outcome.code == .done { metrics[.backupSuccess] = time.now.seconds }
+            }
             if let first = outcome.certificates {
                 (metrics[.certificateEnd], metrics[.certificateDays]) = (first.end.seconds, first.daysLeft)
             }
@@ -134,10 +145,14 @@ struct Notifier: Sendable {
     }
 
     private func pings(_ suffix: String) -> [Delivery] {
-        policy.pings.enumerated().filter { $1.filter.passes(.start, of: runbook) }.map { index, ping in
-            Delivery(name: "pings[\(index)]") {
-                let address = try Self.address(ping.address)
-                guard let whole = WebAddress(address.text + suffix) else { return }
+        var targets = policy.pings.enumerated().filter { $1.filter.passes(.start, of: runbook) }
+            .map { (name: "pings[\($0)]", address: $1.address) }
+        if report == .backup, let url = policy.backupPing, !targets.contains(where: { $0.address == .url(url) }) {
+            targets.append((name: "backup.ping", address: .url(url)))
+        }
+        return targets.map { name, address in
+            Delivery(name: name) {
+                guard let whole = WebAddress(try Self.address(address).text + suffix) else { return }
                 try await HTTPCall(address: whole).send()
             }
         }

@@ -1,3 +1,6 @@
+import ClusterModel
+import RemoteShell
+
 /// The systemd service and timer that run a runbook every day: what `schedule` prints for one runbook, and the
 /// templates that packages install for all of them.
 struct ScheduledUnits {
@@ -10,6 +13,8 @@ struct ScheduledUnits {
     let minute: String
     /// A file of variables that need not be there.
     var environmentFile: String?
+    /// Whether `%i` in the command is systemd's to replace.
+    private(set) var isTemplate = false
 
     /// For `systemctl enable --now rollbook@RUNBOOK.timer`; the inventory is the one that the program finds.
     static let template = ScheduledUnits(
@@ -18,8 +23,46 @@ struct ScheduledUnits {
         command: ["/usr/bin/rollbook", "run", "%i", "--yes", "--quiet"],
         hour: "02",
         minute: "15",
-        environmentFile: "/etc/default/rollbook"
+        environmentFile: "/etc/default/rollbook",
+        isTemplate: true
     )
+
+    /// Whether a word means nothing to a shell, to cron and to systemd.
+    private static func isPlain(_ word: String) -> Bool { word.wholeMatch(of: #/[A-Za-z0-9_/.,:=+@-]+/#) != nil }
+
+    /// systemd.service(5), "Command lines": it replaces `%` and `$` even inside quotes.
+    private var execStart: String {
+        command.map { word in
+            guard !isTemplate, !Self.isPlain(word) else { return word }
+            let escapes: [Unicode.Scalar: String] = ["\\": "\\\\", "\"": "\\\"", "%": "%%", "$": "$$"]
+            return "\"\(word.unicodeScalars.map { escapes[$0] ?? String($0) }.joined())\""
+        }.joined(separator: " ")
+    }
+
+    /// A service with a `/tmp` of its own does not see what lies in the machine's.
+    private var needsSharedTmp: Bool { command.contains { $0.contains(#/(^|=)(/var)?/tmp(/|$)/#) } }
+
+    /// The same job as a file of `/etc/cron.d`.
+    ///
+    /// crontab(5): cron ends the command at a `%` without a backslash, whatever the shell's quotes say.
+    func crontab() throws(OperatorMessage) -> String {
+        if let word = command.first(where: { $0.contains("\\") }) {
+            throw OperatorMessage(
+                .usage,
+                at: word,
+                "versions of cron differ on backslashes",
+                next: "use --format systemd"
+            )
+        }
+        let line = command.map { Self.isPlain($0) ? $0 : quotedForShell($0) }.joined(separator: " ").replacing(
+            "%",
+            with: "\\%"
+        )
+        return """
+            # /etc/cron.d/\(name) — cron mails what the program prints; the exit code says the rest
+            \(Int(minute) ?? 0) \(Int(hour) ?? 0) * * * root \(line)
+            """
+    }
 
     /// The service is a oneshot: a timer that fires while it still runs starts nothing, and the lock says so besides.
     var service: String {
@@ -31,14 +74,14 @@ struct ScheduledUnits {
 
         [Service]
         Type=oneshot
-        \(environmentFile.map { "EnvironmentFile=-\($0)\n" } ?? "")ExecStart=\(command.joined(separator: " "))
+        \(environmentFile.map { "EnvironmentFile=-\($0)\n" } ?? "")ExecStart=\(execStart)
         TimeoutStartSec=4h
         TimeoutStopSec=2min
         UMask=0077
         Nice=10
         IOSchedulingClass=idle
         NoNewPrivileges=yes
-        PrivateTmp=yes
+        PrivateTmp=\(needsSharedTmp ? "no" : "yes")
         """
     }
 

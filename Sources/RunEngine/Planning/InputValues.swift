@@ -1,4 +1,4 @@
-import ClusterModel
+package import ClusterModel
 
 /// The values of a runbook's inputs in one plan, and the only substitutions there are: `${inputs.x}` and `${host.x}`.
 struct InputValues: Sendable {
@@ -9,11 +9,19 @@ struct InputValues: Sendable {
     /// The hosts that inputs leave out, each with the input that says so.
     private(set) var leftOut: [(host: String, input: String)] = []
 
-    /// - Throws: `OperatorMessage` with code `usage` for an unknown, missing or ill-typed input.
+    /// The values for a runbook and those that it includes, each of the form that its input asks for.
     init(
-        declared: [RunbookInput],
-        given: [String: String]
+        _ runbook: WholeRunbook,
+        given: [String: String],
+        in cluster: Cluster,
+        files: (any InputFiles)?
     ) throws(OperatorMessage) {
+        try self.init(declared: runbook.inputs, given: given)
+        for input in runbook.inputs + runbook.includedInputs { try checkForm(of: input, given, cluster, files) }
+    }
+
+    /// - Throws: `OperatorMessage` with code `usage` for an unknown, missing or ill-typed input.
+    init(declared: [RunbookInput], given: [String: String]) throws(OperatorMessage) {
         let names = declared.map(\.name)
         for name in given.keys.sorted()
         where !names.contains(name) && !declared.contains(where: { $0.formerName == name }) {
@@ -24,7 +32,7 @@ struct InputValues: Sendable {
         for input in declared {
             let name = try Self.givenName(of: input, in: given)
             if let value = given[name] ?? input.defaultValue {
-                guard input.type.accepts(value) else {
+                guard input.isNotGiven(value) || input.type.accepts(value) else {
                     let place =
                         given[name] == nil ? "the runbook's default of \(name)" : "--set \(name)"
                     throw OperatorMessage(.usage, at: place, "'\(value)' is not \(input.type.expectation)")
@@ -45,6 +53,22 @@ struct InputValues: Sendable {
             let hosts = (values[source] ?? "").split { $0 == "," || $0.isWhitespace }
             leftOut += hosts.map { (String($0), source) }
         }
+    }
+
+    private func checkForm(
+        of input: RunbookInput,
+        _ given: [String: String],
+        _ cluster: Cluster,
+        _ files: (any InputFiles)?
+    ) throws(OperatorMessage) {
+        // As `seen(by:)` has it, the former name wins.
+        let name = input.formerName.flatMap { asGiven[$0] == nil ? nil : $0 } ?? input.name
+        guard let form = input.form, let value = asGiven[name], !input.isNotGiven(value) else { return }
+        // A file that the runbook itself names lies beside it, where its step looks.
+        let files = given[name] == nil ? nil : files
+        guard let problem = form.flaw(of: value) ?? form.absence(of: value, in: cluster, files) else { return }
+        let place = given[name] == nil ? "the runbook's default of \(name)" : "--set \(name)"
+        throw OperatorMessage(.usage, at: place, problem, state: "Nothing was contacted")
     }
 
     /// The values as an included stage sees them.
@@ -141,43 +165,13 @@ struct InputValues: Sendable {
     }
 }
 
-extension ParameterType {
-    /// Whether a text given with `--set` can be a value of this type.
-    package func accepts(_ text: String) -> Bool {
-        switch self {
-        case .string, .strings, .script: true
-        case .integer: Int64(text).map { String($0) == text } ?? false
-        case .boolean: text == "true" || text == "false"
-        case .duration: parseDuration(text) != nil
-        case .kubernetesVersion:
-            canonical(text).split(separator: ".", omittingEmptySubsequences: false).count == 3
-                && canonical(text).split(separator: ".", omittingEmptySubsequences: false).allSatisfy(isCanonicalNumber)
-        case .choice(let words): words.contains(text)
-        }
-    }
-
-    /// The text as steps get it: versions without the `v` that Kubernetes itself writes.
-    func canonical(_ text: String) -> String {
-        self == .kubernetesVersion && text.hasPrefix("v") ? String(text.dropFirst()) : text
-    }
-}
-
-/// A whole number of at most nine digits without sign or leading zero.
-private func isCanonicalNumber(_ text: Substring) -> Bool {
-    (1...9).contains(text.utf8.count) && text.utf8.allSatisfy { (0x30...0x39).contains($0) }
-        && (text == "0" || !text.hasPrefix("0"))
-}
-
-/// Reads `90s`, `10m`, `2h` or `1d`: a whole number of at most nine digits without leading zeros, and one unit.
-package func parseDuration(_ text: String) -> Duration? {
-    guard let unit = text.last, isCanonicalNumber(text.dropLast()), let count = Int64(text.dropLast()) else {
-        return nil
-    }
-    switch unit {
-    case "s": return .seconds(count)
-    case "m": return .seconds(count * 60)
-    case "h": return .seconds(count * 3600)
-    case "d": return .seconds(count * 86400)
-    default: return nil
+extension WholeRunbook {
+    /// Refuses the values that a plan would refuse before it asks any host.
+    package func check(
+        inputs given: [String: String],
+        in cluster: Cluster,
+        files: any InputFiles
+    ) throws(OperatorMessage) {
+        _ = try InputValues(self, given: given, in: cluster, files: files)
     }
 }

@@ -26,51 +26,13 @@ package struct Planner: Sendable {
         self.includes = includes
     }
 
-    /// Everything a plan is made of besides cluster and facts; given by the caller so that equal inputs give equal bytes.
-    package struct Request: Sendable {
-        package let runbook: Runbook
-        package let inputs: [String: String]
-        package let bindings: PlanBindings
-        package let program: String
-        package let moment: UTCMoment
-        /// Only these of the hosts that the stages pick; steps on the controller stay.
-        package let limit: HostSelector?
-        /// Hosts left out of every stage: away, and not to be waited for.
-        package let without: [HostName]
-        /// Kinds whose steps are left out.
-        package let skipped: Set<String>
-
-        package init(
-            runbook: Runbook,
-            inputs: [String: String],
-            bindings: PlanBindings,
-            program: String,
-            moment: UTCMoment,
-            limit: HostSelector? = nil,
-            without: [HostName] = [],
-            skipped: Set<String> = []
-        ) {
-            self.skipped = skipped
-            self.without = without
-            self.limit = limit
-            self.runbook = runbook
-            self.inputs = inputs
-            self.bindings = bindings
-            self.program = program
-            self.moment = moment
-        }
-    }
-
     /// Computes the plan.
     ///
     /// - Throws: `OperatorMessage` with code `invalidInput` or `usage` when runbook, inputs and inventory do not fit;
     ///   what hosts say or fail to say never throws but becomes part of the plan.
     package func plan(_ request: Request) async throws -> Plan {
         let whole = try WholeRunbook(request.runbook, including: includes)
-        let inputs = try InputValues(
-            declared: request.runbook.inputs,
-            given: request.inputs
-        )
+        let inputs = try InputValues(whole, given: request.inputs, in: cluster, files: request.files)
         let without = try request.without + hostsLeftOut(by: inputs)
         var drafts = try draft(
             whole.stages,
@@ -79,18 +41,14 @@ package struct Planner: Sendable {
             without: without,
             skipped: request.skipped
         )
-        let identities = drafts.flatMap(\.hosts).map { FactRequest(HostIdentity(), on: $0.name) }
-        let wanted = drafts.filter { !$0.source.isDeferred }.flatMap {
-            $0.steps.flatMap { $0.step.facts(on: $0.target) } + $0.requireFacts
-        }
-        await facts.prefetch(identities + wanted)
+        await facts.prefetch(wantedFacts(of: drafts))
         for index in drafts.indices {
             await drafts[index].putLast(RecordingFactReader(cluster: cluster, cache: facts, views: views))
         }
 
         let occasion = GateOccasion(
             without: without,
-            planned: Set(drafts.flatMap(\.hosts).map(\.name))
+            planned: Set(drafts.lazy.flatMap(\.hosts).map(\.name))
         )
         var stages: [PlannedStage] = []
         var steps: [PlannedStep] = []
@@ -126,7 +84,7 @@ package struct Planner: Sendable {
             program: request.program,
             createdAt: request.moment,
             runbook: request.runbook.name,
-            report: "none",
+            report: request.runbook.report,
             inputs: inputs.asGiven,
             bindings: request.bindings.adding(whole.digests),
             cluster: cluster,
@@ -138,6 +96,23 @@ package struct Planner: Sendable {
         )
     }
 
+    /// What the stages will ask for, each once, beginning with who each host is.
+    private func wantedFacts(of drafts: [StageDraft]) -> [FactRequest] {
+        var wanted: [FactRequest] = []
+        var seen: Set<FactRequest> = []
+        func add(_ requests: [FactRequest]) { wanted += requests.filter { seen.insert($0).inserted } }
+        for draft in drafts { add(draft.hosts.map { FactRequest(HostIdentity(), on: $0.name) }) }
+        for draft in drafts where !draft.source.isDeferred {
+            var calls: Set<StepCall> = []
+            for step in draft.steps {
+                add(step.step.facts(on: step.target))
+                if calls.insert(step.call).inserted { add(step.step.sharedFacts(in: cluster)) }
+            }
+            add(draft.requireFacts)
+        }
+        return wanted
+    }
+
     private func hostsLeftOut(by inputs: InputValues) throws -> [HostName] {
         try inputs.leftOut.map { name, input in
             if let host = cluster.hosts.first(where: { $0.isCalled(name) }) { return host.name }
@@ -147,7 +122,7 @@ package struct Planner: Sendable {
     }
 
     private func hosts(of drafts: [StageDraft]) async throws -> [PlannedHost] {
-        let names = Set(drafts.flatMap(\.hosts).map(\.name))
+        let names = Set(drafts.lazy.flatMap(\.hosts).map(\.name))
         var planned: [PlannedHost] = []
         for host in cluster.hosts where names.contains(host.name) {
             let reader = RecordingFactReader(cluster: cluster, cache: facts, views: views)

@@ -13,8 +13,7 @@ package struct Plan: Sendable, Hashable, Codable {
     package let program: String
     package let createdAt: UTCMoment
     package let runbook: String
-    /// Without effect; format 1 requires it.
-    let report: String
+    package let report: Runbook.Report
     package let inputs: [String: String]
     package let bindings: PlanBindings
     package let cluster: Cluster

@@ -64,6 +64,8 @@ package struct KindSignature: Sendable, Hashable {
     package let kind: String
     package let summary: String
     package let parameters: [ParameterSignature]
+    /// Parameters that runbooks may give, and that have no effect.
+    package var ignored: [ParameterSignature] = []
 
     package init(kind: String, summary: String, parameters: [ParameterSignature]) {
         self.kind = kind

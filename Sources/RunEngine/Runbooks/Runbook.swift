@@ -10,6 +10,10 @@ package struct Runbook: Sendable, Hashable {
     package let stages: [RunbookStage]
     /// `sha256:…` of the file's bytes; plans bind it.
     package let digest: String
+    package var report = Report.none
+
+    /// What its runs count as for the inventory's `backup.ping`, and for the metrics of backup runs.
+    package enum Report: String, Sendable, Hashable, Codable, CaseIterable { case none, backup }
 
     package init(
         name: String,
@@ -37,6 +41,8 @@ package struct RunbookInput: Sendable, Hashable {
     package var formerName: String?
     /// The input that names hosts to leave out, as `--without` does, once this one is true or not empty; it may be this one.
     package var leavesOut: String?
+    /// What a value must be beyond its type.
+    package var form: InputForm?
 
     package init(
         name: String,
@@ -51,6 +57,12 @@ package struct RunbookInput: Sendable, Hashable {
         self.defaultValue = defaultValue
         self.summary = summary
     }
+
+    /// The word for what it accepts.
+    package var typeWord: String { form.flatMap { $0.type == .strings ? nil : $0.word } ?? type.word }
+
+    /// Whether a value stands for none: the empty text, where that is the default.
+    func isNotGiven(_ value: String) -> Bool { value.isEmpty && defaultValue == "" }
 }
 
 /// Steps on the hosts of one selector.

@@ -6,10 +6,16 @@ package struct WholeRunbook: Sendable {
     /// Digests of the included runbooks, at any depth, by name.
     package private(set) var digests: [String: String] = [:]
 
+    /// The inputs of the runbook itself: only those can be set.
+    package let inputs: [RunbookInput]
+    /// Those of the runbooks it includes, which get the values of the same names.
+    private(set) var includedInputs: [RunbookInput] = []
+
     /// Finds the runbooks that are included with `find`.
     ///
     /// - Throws: what `find` throws, and `OperatorMessage` with code `invalidInput` when runbooks include each other.
     package init(_ runbook: Runbook, including find: (String) throws -> Runbook) throws {
+        inputs = runbook.inputs
         stages = try expand(runbook, within: [], find)
     }
 
@@ -28,6 +34,7 @@ package struct WholeRunbook: Sendable {
             guard let name = stage.include else { return [stage] }
             let included = try find(name)
             digests[name] = included.digest
+            includedInputs += included.inputs
             return try expand(included, within: outer + [runbook.name], find).map {
                 $0.standing(for: stage, from: included)
             }

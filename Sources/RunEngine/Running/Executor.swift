@@ -25,6 +25,8 @@ package struct Executor: Sendable {
     package var fence: ClusterFence?
     /// Steps that failed and that an operator wants tried again, although they are not repeated by themselves.
     package var retry: Set<StepID> = []
+    /// Another build made the plan: its steps may have read other facts, and sent other scripts, than they do now.
+    package var isPlanOfAnotherBuild = false
     /// Nothing is begun any more, only what was done is rolled back.
     var isAbandoning = false
     /// The steps of each stage by host, in plan order.

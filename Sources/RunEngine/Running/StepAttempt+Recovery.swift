@@ -26,7 +26,7 @@ extension StepAttempt {
     /// its way cannot make two of it.
     private func attach(attempt: Int) async throws -> Recovery {
         let began = executor.time.uptime
-        let operations = OperationLedger(attaches: true)
+        let operations = OperationLedger(attaches: true, acceptsOtherScripts: executor.isPlanOfAnotherBuild)
         do {
             let effect = try await effect(attempt: attempt, operations)
             executor.events(.recovered(planned.id, detail: "the host had kept its outcome"))

@@ -118,7 +118,8 @@ struct StepAttempt {
             )
         }
         if let stale = await staleness() {
-            guard mayRepeat || executor.retry.contains(planned.id), state?.intent != nil else {
+            let isRepetition = (mayRepeat || executor.retry.contains(planned.id)) && state?.intent != nil
+            guard isRepetition || stale.isDoneAlready else {
                 try record(.refused, stale.message.event, attempt: attempt)
                 return stale.message
             }
@@ -162,51 +163,12 @@ struct StepAttempt {
         )
     }
 
-    /// A plan that was made for another state, and what would be decided now.
-    struct Stale {
-        let message: OperatorMessage
-        let decision: Decision
-    }
-
-    /// Reads again what the decision relied on; nil when all of it is as it was.
-    func staleness() async -> Stale? {
-        guard !planned.preconditions.isEmpty else { return nil }
-        let (decision, reader) = await decideNow()
-        return difference(in: reader).map { Stale(message: $0, decision: decision) }
-    }
-
-    private func difference(in reader: RecordingFactReader) -> OperatorMessage? {
-        for wanted in planned.preconditions {
-            if let found = reader.preconditions.first(where: { $0.host == wanted.host && $0.fact == wanted.fact }) {
-                if found.value == wanted.value { continue }
-                return stale("\(wanted.fact) of \(wanted.host) was \(wanted.value.brief), is \(found.value.brief)")
-            }
-            if let failure = reader.failures.first(where: { $0.host == wanted.host && $0.fact == wanted.fact }) {
-                return failure.message.completed(place: place, state: "Nothing was sent")
-            }
-            return stale("\(wanted.fact) of \(wanted.host) was \(wanted.value.brief), no longer exists")
-        }
-        return nil
-    }
-
-    private func stale(_ what: String) -> OperatorMessage {
-        OperatorMessage(.stale, at: place, "plan is stale: \(what)", state: "Nothing was sent", next: "plan again")
-    }
-
     /// The verdict on facts read now, and the facts themselves.
-    private func decideNow() async -> (decision: Decision, reader: RecordingFactReader) {
+    func decideNow() async -> (decision: Decision, reader: RecordingFactReader) {
         let cluster = executor.plan.cluster
         let cache = FactCache(cluster: cluster, connections: link, parallel: executor.parallel, time: executor.time)
-        await cache.prefetch(typed.facts(on: target))
+        await cache.prefetch(typed.facts(on: target) + typed.sharedFacts(in: cluster))
         let reader = RecordingFactReader(cluster: cluster, cache: cache, views: executor.services)
         return (await Planner.decision(of: typed, reader, target), reader)
-    }
-}
-
-extension JSONValue {
-    /// Short text for a message: the value itself, cut when long.
-    fileprivate var brief: String {
-        let text = String(decoding: CanonicalJSON.bytes(of: self), as: UTF8.self)
-        return text.count <= 120 ? text : text.prefix(117) + "…"
     }
 }

@@ -71,11 +71,12 @@ extension StepContext {
         let end = time.uptime + deadline
         var link = LostLink(wasSent: operations.attaches)
         var told: String?
+        var onlyLooks = operations.onlyLooks
         while true {
             let patience = Int(max(1, min(Self.look, (end - time.uptime).components.seconds)))
             let answer: CommandResult
             do {
-                let sent = operations.onlyLooks ? record.look(patience: patience) : record.start(patience: patience)
+                let sent = onlyLooks ? record.look(patience: patience) : record.start(patience: patience)
                 answer = try await connection.run(sent, limits: CommandLimits(deadline: .seconds(patience + 30)))
                 link.isBack()
             } catch let error as TransportError {
@@ -86,6 +87,10 @@ extension StepContext {
                 continue
             }
             let state = OperationRecord.state(from: answer.output.bytes)
+            if state == .conflict, operations.acceptsOtherScripts, !onlyLooks {
+                onlyLooks = true
+                continue
+            }
             if case .running(let said) = state, let text = telling(said), text != told {
                 progress(text)
                 told = text

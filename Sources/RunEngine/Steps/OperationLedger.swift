@@ -11,9 +11,14 @@ final class OperationLedger: Sendable {
 
     /// The attempt was sent by an earlier session, or may have been: nothing is begun before one of its records was seen.
     let attaches: Bool
+    /// That session may have been another build's, whose scripts differ from this one's under the same operation ids.
+    let acceptsOtherScripts: Bool
     private let core = Mutex(Core())
 
-    init(attaches: Bool) { self.attaches = attaches }
+    init(attaches: Bool, acceptsOtherScripts: Bool = false) {
+        self.attaches = attaches
+        self.acceptsOtherScripts = acceptsOtherScripts
+    }
 
     /// Operations that ended with an exit code.
     var settled: [OperationRecord] { core.withLock { $0.settled } }

@@ -6,18 +6,24 @@ package protocol RunbookKind: Decodable, Sendable {
     static var kind: String { get }
     /// One line for editors and the reference.
     static var summary: String { get }
+    /// Parameters that runbooks may give, and that have no effect; none by default.
+    static var ignoredParameters: [ParameterSignature] { get }
     /// Has the defaults, and placeholders for required parameters; the compiler provides it.
     init()
 }
 
 extension RunbookKind {
+    package static var ignoredParameters: [ParameterSignature] { [] }
+
     /// The kind as runbooks see it, read from its properties.
     package static var signature: KindSignature {
         let parameters = Mirror(reflecting: Self()).children.compactMap { child in
             // A wrapped property is stored under its name with an underscore in front.
             child.label.flatMap { (child.value as? any DeclaredParameter)?.signature(name: String($0.dropFirst())) }
         }
-        return KindSignature(kind: kind, summary: summary, parameters: parameters)
+        var signature = KindSignature(kind: kind, summary: summary, parameters: parameters)
+        signature.ignored = ignoredParameters
+        return signature
     }
 
     /// Makes it from the parameters of a runbook or a plan.

@@ -25,6 +25,8 @@ package protocol Step: RunbookKind {
 
     /// The facts `decide` will ask for; read ahead, all of a host in one round trip.
     func facts(on target: StepTarget) -> [FactRequest]
+    /// More of them that are the same for every host's step: listed by each, they would grow with the square of the hosts.
+    func sharedFacts(in cluster: Cluster) -> [FactRequest]
     /// Why its host should come last where hosts take turns; nil when the order does not matter to it, as for nearly every step.
     func reasonToBeLast(_ facts: any FactReader, on target: StepTarget) async -> String?
     /// Decides from facts alone what there is to do.
@@ -45,6 +47,7 @@ extension Step {
         _ views: StepServices
     ) throws -> [String: JSONValue] { parameters }
     package func facts(on target: StepTarget) -> [FactRequest] { [] }
+    package func sharedFacts(in cluster: Cluster) -> [FactRequest] { [] }
     package func reasonToBeLast(_ facts: any FactReader, on target: StepTarget) async -> String? { nil }
     package func undo(_ output: Output, _ context: StepContext) async throws {}
 }

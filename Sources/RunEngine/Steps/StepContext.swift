@@ -69,6 +69,9 @@ package struct StepContext: Sendable {
     /// Forgets the connection to the step's host after its link was lost; the next one is recreated, and checked again.
     package func reconnect() async { await connections.drop(target.name) }
 
+    /// The step is only run to learn what came of an earlier session's operation; if there is none, it is performed again.
+    package var isAttaching: Bool { operations.onlyLooks }
+
     /// An operation of this attempt began, and its host was restarted since: the boot ids differ.
     package var hostWasRestarted: Bool { operations.wasRestarted }
 

@@ -1,0 +1,92 @@
+import ClusterModel
+import ClusterSteps
+import FoundationEssentials
+import Manifests
+import RunEngine
+
+/// The command line of a run that a timer starts: in another folder, without this environment, and with nobody to ask.
+///
+/// What would keep it from starting is refused now, while somebody is there to read why.
+struct ScheduledJob {
+    /// As options name them; nil for what a command typed here would use.
+    struct Places {
+        var program: String?
+        var inventory: String?
+        var state: String?
+    }
+
+    /// The runbook's own name.
+    let runbook: String
+    let words: [String]
+
+    init(
+        runbook name: String,
+        inputs: [String: String],
+        answers: [String: Bool],
+        places: Places,
+        _ surroundings: Surroundings
+    ) throws {
+        let source = RunbookSource(surroundings, registry: .shipped)
+        let entry = try source.find(name)
+        let whole = try WholeRunbook(entry.runbook) { try Self.included($0, from: source) }
+        let inventory = surroundings.absolute(try InventoryFinder(surroundings).find(places.inventory))
+        let cluster = try ClusterContext.loadInventory(inventory, surroundings).cluster
+        try whole.check(inputs: inputs, in: cluster, files: RunbookFolder(surroundings: surroundings))
+        try Self.requireAnswers(answers, to: whole)
+
+        let file = entry.path.flatMap { entry.isFoundFromAnywhere ? nil : surroundings.absolute($0) }
+        var words = [try Self.program(places.program, surroundings), "run", file ?? name, "--yes", "--quiet"]
+        words += ["--inventory", inventory]
+        if places.state != nil || surroundings.environment["ROLLBOOK_STATE_DIR"]?.isEmpty == false {
+            words += ["--state-dir", surroundings.absolute(surroundings.stateDirectory(places.state))]
+        }
+        for (name, value) in inputs.sorted(by: { $0.key < $1.key }) {
+            let form = whole.inputs.first { $0.name == name || $0.formerName == name }?.form
+            let isPath = (form == .file || form == .folder) && !value.isEmpty
+            words += ["--set", "\(name)=\(isPath ? surroundings.absolute(value) : value)"]
+        }
+        for (name, isYes) in answers.sorted(by: { $0.key < $1.key }) {
+            words += ["--answer", "\(name)=\(isYes ? "yes" : "no")"]
+        }
+        if let word = words.first(where: { $0.escapedOnOneLine != $0 }) {
+            throw OperatorMessage(.usage, at: word, "a line break or an invisible character cannot stand in a schedule")
+        }
+        self.runbook = entry.runbook.name
+        self.words = words
+    }
+
+    private static func included(_ name: String, from source: RunbookSource) throws -> Runbook {
+        let entry = try source.find(name)
+        guard entry.isFoundFromAnywhere else {
+            throw OperatorMessage(
+                .usage,
+                at: entry.path,
+                "a scheduled run would not find this included runbook",
+                next: "copy it to \(RunbookSource.systemFolder)"
+            )
+        }
+        return entry.runbook
+    }
+
+    private static func requireAnswers(_ answers: [String: Bool], to runbook: WholeRunbook) throws(OperatorMessage) {
+        let questions = runbook.stages.flatMap(\.steps).filter { $0.kind == Confirm.kind }
+        guard
+            let open = questions.compactMap({ $0.parameters["name"]?.stringValue }).first(where: { answers[$0] == nil })
+        else { return }
+        throw OperatorMessage(
+            .usage,
+            at: open,
+            "the runbook asks this question, and a scheduled run has no terminal",
+            next: "add --answer \(open)=yes"
+        )
+    }
+
+    private static func program(_ given: String?, _ surroundings: Surroundings) throws(OperatorMessage) -> String {
+        let own = try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")
+        let path = surroundings.absolute(given ?? own ?? "/usr/local/bin/rollbook")
+        guard FileManager.default.isExecutableFile(atPath: path) else {
+            throw OperatorMessage(.usage, at: path, "there is no such program", next: "name it with --program")
+        }
+        return path
+    }
+}

@@ -1,0 +1,42 @@
+package import ClusterModel
+
+extension Planner {
+    /// Everything a plan is made of besides cluster and facts; given by the caller so that equal inputs give equal bytes.
+    package struct Request: Sendable {
+        package let runbook: Runbook
+        package let inputs: [String: String]
+        package let bindings: PlanBindings
+        package let program: String
+        package let moment: UTCMoment
+        /// Only these of the hosts that the stages pick; steps on the controller stay.
+        package let limit: HostSelector?
+        /// Hosts left out of every stage: away, and not to be waited for.
+        package let without: [HostName]
+        /// Kinds whose steps are left out.
+        package let skipped: Set<String>
+        /// Where the files are that inputs name; nil leaves them to the steps that read them.
+        package let files: (any InputFiles)?
+
+        package init(
+            runbook: Runbook,
+            inputs: [String: String],
+            bindings: PlanBindings,
+            program: String,
+            moment: UTCMoment,
+            limit: HostSelector? = nil,
+            without: [HostName] = [],
+            skipped: Set<String> = [],
+            files: (any InputFiles)? = nil
+        ) {
+            self.skipped = skipped
+            self.without = without
+            self.limit = limit
+            self.runbook = runbook
+            self.inputs = inputs
+            self.bindings = bindings
+            self.program = program
+            self.moment = moment
+            self.files = files
+        }
+    }
+}

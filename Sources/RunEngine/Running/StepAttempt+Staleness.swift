@@ -1,0 +1,72 @@
+import ClusterModel
+
+extension StepAttempt {
+    /// A plan that was made for another state, and what would be decided now.
+    struct Stale {
+        let message: OperatorMessage
+        let decision: Decision
+        /// Nothing is known to have changed, and this build finds nothing to do where the one that made the plan did.
+        var isDoneAlready = false
+    }
+
+    /// Reads again what the decision relied on; nil when all of it is as it was.
+    ///
+    /// The plan of another build may rely on facts, or on fields of them, that this one does not read. What both read is compared, and
+    /// for the rest the step has to decide again that it may act.
+    func staleness() async -> Stale? {
+        guard !planned.preconditions.isEmpty else { return nil }
+        let (decision, reader) = await decideNow()
+        var isPartlyCompared = false
+        for wanted in planned.preconditions {
+            let found = reader.preconditions.first { $0.host == wanted.host && $0.fact == wanted.fact }?.value
+            if found == wanted.value { continue }
+            let failure = reader.failures.first { $0.host == wanted.host && $0.fact == wanted.fact }
+            if found == nil, let failure {
+                let message = failure.message.completed(place: place, state: "Nothing was sent")
+                return Stale(message: message, decision: decision)
+            }
+            guard executor.isPlanOfAnotherBuild, found?.agreesInCommonFields(with: wanted.value) ?? true else {
+                let now = found.map { "is \($0.brief)" } ?? "no longer exists"
+                let what = "\(wanted.fact) of \(wanted.host) was \(wanted.value.brief), \(now)"
+                return Stale(message: stale(what), decision: decision)
+            }
+            isPartlyCompared = true
+        }
+        guard isPartlyCompared else { return nil }
+        switch decision {
+        case .change, .unknown: return nil
+        case .noop(let reason), .warning(let reason, _):
+            return Stale(message: stale(reason), decision: decision, isDoneAlready: true)
+        case .blocked(let message), .blockedUntil(_, let message):
+            return Stale(message: message.completed(place: place, state: "Nothing was sent"), decision: decision)
+        }
+    }
+
+    private func stale(_ what: String) -> OperatorMessage {
+        OperatorMessage(.stale, at: place, "plan is stale: \(what)", state: "Nothing was sent", next: "plan again")
+    }
+}
+
+extension JSONValue {
+    /// Whether two records, or two lists of records, are equal in the fields that both have.
+    ///
+    /// A mapping inside a record has to be equal as a whole: its keys are data, such as the names of files.
+    func agreesInCommonFields(with other: JSONValue) -> Bool {
+        switch (self, other) {
+        case (.array(let own), .array(let others)):
+            own.count == others.count && zip(own, others).allSatisfy { $0.agreesInCommonFields(with: $1) }
+        case (.object(let own), .object(let others)):
+            own.allSatisfy { name, value in
+                guard let theirs = others[name] else { return true }
+                return value.objectValue == nil ? value.agreesInCommonFields(with: theirs) : value == theirs
+            }
+        default: self == other
+        }
+    }
+
+    /// Short text for a message: the value itself, cut when long.
+    fileprivate var brief: String {
+        let text = String(decoding: CanonicalJSON.bytes(of: self), as: UTF8.self)
+        return text.count <= 120 ? text : text.prefix(117) + "…"
+    }
+}

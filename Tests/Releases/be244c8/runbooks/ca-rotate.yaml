@@ -1,0 +1,56 @@
+# The first half of a CA rotation. Afterwards old and new authorities both work, for as long as people and workloads need to follow.
+# ca-rotate-finish is the second half.
+format: 1
+runbook: ca-rotate
+summary: Bring in new certificate authorities beside the old ones; clients notice nothing.
+stages:
+  - name: Ready
+    on: controller
+    require:
+      - { uses: preflight.ready, with: { checks: [time] } }
+      - controlplane.ready
+      - etcd.healthy
+
+  - name: Backup before any change
+    purpose: preparation
+    include: nightly-backup
+
+  - name: New authorities
+    on: masters
+    serial: 1
+    steps:
+      - { uses: ca.rotate, with: { phase: create } }
+
+  - name: Masters accept them
+    on: masters
+    serial: 1
+    steps:
+      - { uses: loadBalancer.drain-backend, with: { required: false } }
+      - { uses: etcd.move-leader, with: { atItsTurn: true } }
+      - { uses: ca.rotate, with: { phase: accept } }
+      - { uses: loadBalancer.enable-backend, with: { required: false } }
+    gate: [controlplane.ready, etcd.healthy]
+
+  - name: Workers accept them
+    on: workers
+    serial: [1, 25%]
+    steps:
+      - { uses: ca.rotate, with: { phase: accept } }
+    gate: [node.ready]
+
+  - name: Masters use them
+    on: masters
+    serial: 1
+    steps:
+      - { uses: loadBalancer.drain-backend, with: { required: false } }
+      - { uses: ca.rotate, with: { phase: issue } }
+      - uses: ca.publish
+      - { uses: loadBalancer.enable-backend, with: { required: false } }
+    gate: [controlplane.ready, etcd.healthy]
+
+  - name: Workers use them
+    on: workers
+    serial: [1, 25%]
+    steps:
+      - { uses: ca.rotate, with: { phase: issue } }
+    gate: [node.ready]

@@ -1,0 +1,102 @@
+# Makes a highly available cluster of the inventory's bare hosts. A host with traces of any cluster refuses the run, and is never reset.
+#
+# Source: kubernetes.io "Creating Highly Available Clusters with kubeadm".
+format: 1
+runbook: cluster-create
+summary: Create a cluster from bare hosts, from the container runtime to the first proven backup.
+inputs:
+  version:
+    type: kubernetesVersion
+    required: true
+    summary: the version of Kubernetes
+  network:
+    type: string
+    default: kube-flannel.yml
+    summary: the rendered manifest of a CNI, on the controller
+  endpoint:
+    type: string
+    default: ""
+    summary: the DNS name of the API, by default api.CLUSTER.internal; nodes that cannot resolve it get it in /etc/hosts
+  repository:
+    type: string
+    default: ""
+    summary: a mirror of the Kubernetes packages
+  registry:
+    type: string
+    default: registry.k8s.io
+    summary: where the Kubernetes images come from
+  kubelet:
+    type: string
+    default: ""
+    summary: a file with keys of the KubeletConfiguration
+  skipPhases:
+    type: strings
+    default: []
+    summary: "phases of kubeadm init to leave out; for a CNI that replaces it: addon/kube-proxy"
+  ignorePreflightErrors:
+    type: strings
+    default: []
+    summary: kubeadm's own checks that may fail
+stages:
+  - name: Prepare the nodes
+    on: masters:workers
+    steps:
+      - uses: node.prepare
+        with:
+          version: "${inputs.version}"
+          repository: "${inputs.repository}"
+          registry: "${inputs.registry}"
+          endpoint: "${inputs.endpoint}"
+          network: "${inputs.network}"
+
+  - name: Load balancers
+    on: loadBalancers
+    serial: 1
+    steps:
+      - uses: loadBalancer.install
+      - uses: loadBalancer.configure-proxy
+      - uses: loadBalancer.configure-vip
+
+  - name: First master
+    on: masters[0]
+    steps:
+      - uses: cluster.init
+        with:
+          version: "${inputs.version}"
+          registry: "${inputs.registry}"
+          endpoint: "${inputs.endpoint}"
+          kubelet: "${inputs.kubelet}"
+          skipPhases: "${inputs.skipPhases}"
+          ignorePreflightErrors: "${inputs.ignorePreflightErrors}"
+      - { uses: network.apply, with: { manifest: "${inputs.network}" } }
+
+  - name: Other masters
+    on: masters[1:]
+    serial: 1
+    steps:
+      - { uses: node.join, with: { creating: true, ignorePreflightErrors: "${inputs.ignorePreflightErrors}" } }
+
+  - name: Workers
+    on: workers
+    parallel: 10
+    steps:
+      - { uses: node.join, with: { creating: true, ignorePreflightErrors: "${inputs.ignorePreflightErrors}" } }
+
+  - name: Pod network
+    on: controller
+    steps:
+      - uses: network.prove
+
+  - name: Everything is ready
+    on: masters:workers
+    gate: [node.ready, controlplane.ready, etcd.healthy]
+
+  - name: First backup
+    deferred: true
+    include: nightly-backup
+
+  - name: Prove the backup
+    on: controller
+    onFailure: continue
+    steps:
+      - uses: backup.prove

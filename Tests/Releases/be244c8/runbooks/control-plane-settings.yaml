@@ -1,0 +1,34 @@
+# Changes flags, volumes and files of the control plane: `--set file=settings.yaml`. A master that does not serve with them rolls back,
+# and the run stops there.
+format: 1
+runbook: control-plane-settings
+summary: Apply a file of control plane settings, one master at a time, with automatic rollback.
+inputs:
+  file:
+    type: string
+    required: true
+    summary: the file of wanted settings
+  timeout:
+    type: duration
+    default: 1m
+    summary: how long a component may take to serve, once the old one has stopped
+stages:
+  - name: Ready
+    on: controller
+    require: [controlplane.ready, etcd.healthy]
+
+  - name: Masters
+    on: masters
+    serial: 1
+    steps:
+      - { uses: loadBalancer.drain-backend, with: { required: false } }
+      - { uses: etcd.move-leader, with: { atItsTurn: true } }
+      - { uses: controlplane.settings, with: { file: "${inputs.file}", timeout: "${inputs.timeout}" } }
+      - { uses: loadBalancer.enable-backend, with: { required: false } }
+    gate: [controlplane.ready, etcd.healthy]
+
+  # Last, so that no upgrade is given settings that were never seen to work.
+  - name: Keep them for upgrades
+    on: controller
+    steps:
+      - { uses: kubeadm.settings, with: { file: "${inputs.file}" } }

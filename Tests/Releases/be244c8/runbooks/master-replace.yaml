@@ -1,0 +1,41 @@
+# Replaces a master that is dead or was reinstalled: `--set old=master1`. The inventory names the new host in its place, under the same
+# name or another. The old member leaves etcd first, so that the quorum never counts a dead voter and a new one together.
+format: 1
+runbook: master-replace
+summary: Replace a dead or reinstalled master with a bare host.
+inputs:
+  old:
+    type: string
+    required: true
+    summary: the name of the master that is gone
+  ignorePreflightErrors:
+    type: strings
+    default: []
+    summary: kubeadm's own checks that may fail
+stages:
+  - name: Prepare the new host
+    on: masters
+    require: [ca.settled]
+    steps:
+      - uses: node.prepare
+
+  - name: Forget the old one
+    on: controller
+    steps:
+      - { uses: node.forget, with: { host: "${inputs.old}" } }
+
+  - name: Join
+    on: masters
+    serial: 1
+    steps:
+      - { uses: node.join, with: { ignorePreflightErrors: "${inputs.ignorePreflightErrors}" } }
+
+  - name: Everything is ready
+    on: masters
+    gate: [node.ready, controlplane.ready, etcd.healthy]
+
+  - name: Load balancers
+    on: loadBalancers
+    serial: 1
+    steps:
+      - { uses: loadBalancer.configure-proxy, with: { serversOnly: true, prune: true } }

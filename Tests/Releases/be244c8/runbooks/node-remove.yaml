@@ -1,0 +1,49 @@
+# Takes one master or worker out of the cluster: `--set host=worker3`. For a host that is dead, add `--without worker3`.
+format: 1
+runbook: node-remove
+summary: Drain a node, take it out of etcd, the API and the load balancers, and clean it.
+inputs:
+  host:
+    type: string
+    required: true
+    summary: the master or worker; it must still be in the inventory
+  drainTimeout:
+    type: duration
+    default: 10m
+    summary: how long its pods may take to leave
+  deleteLocalData:
+    type: boolean
+    default: false
+    summary: "true: evict pods with emptyDir volumes too; the data in these volumes is lost"
+  allowUnmanaged:
+    type: boolean
+    default: false
+    summary: "true: delete pods that have no controller to recreate them"
+stages:
+  - name: Move its pods
+    on: "${inputs.host}"
+    steps:
+      - uses: node.drain
+        with: { timeout: "${inputs.drainTimeout}", deleteLocalData: "${inputs.deleteLocalData}", allowUnmanaged: "${inputs.allowUnmanaged}", required: false }
+
+  - name: Move its clients
+    on: "${inputs.host}:&masters"
+    steps:
+      - { uses: loadBalancer.drain-backend, with: { required: false, others: 1 } }
+      - { uses: etcd.move-leader, with: { atItsTurn: true } }
+
+  - name: Out of etcd and the API
+    on: controller
+    steps:
+      - { uses: node.forget, with: { host: "${inputs.host}", drained: true } }
+
+  - name: Clean the host
+    on: "${inputs.host}"
+    steps:
+      - uses: node.reset
+
+  - name: Out of the load balancers
+    on: loadBalancers
+    serial: 1
+    steps:
+      - { uses: loadBalancer.configure-proxy, with: { serversOnly: true, leaving: "${inputs.host}" } }

@@ -1,0 +1,117 @@
+# Upgrades the cluster, by at most one minor version: `--set version=1.32.13`. Masters come first, then workers. Whatever is
+# already done on a node is skipped, so a half-upgraded cluster gets a shorter plan.
+#
+# There are two passes over the masters. A kubelet must never be newer than an API server it talks to, and through the VIP it
+# may talk to any of them, so all API servers are upgraded first. A new minor version of the kubelet restarts every static pod
+# of its node, including etcd, so the second pass takes each master out of the load balancers as well. In both passes, the
+# master that leads etcd comes last, so that leadership moves only once.
+#
+# Source: kubernetes.io "Upgrading kubeadm clusters", "Version Skew Policy".
+format: 1
+runbook: rolling-upgrade
+summary: Upgrade Kubernetes to a newer patch or the next minor version, node by node, while it keeps serving.
+inputs:
+  version:
+    type: kubernetesVersion
+    required: true
+    summary: the version to upgrade every node to
+  drainTimeout:
+    type: duration
+    default: 10m
+    summary: how long the pods of one node may take to leave
+  deleteLocalData:
+    type: boolean
+    default: false
+    summary: "true: evict pods with emptyDir volumes too; the data in these volumes is lost"
+  allowUnmanaged:
+    type: boolean
+    default: false
+    summary: "true: delete pods that have no controller to recreate them"
+  ignorePreflightErrors:
+    type: strings
+    default: []
+    summary: "kubeadm's own checks that may fail; without CoreDNS: CoreDNSUnsupportedPlugins,CoreDNSMigration"
+stages:
+  - name: Ready
+    on: controller
+    require:
+      - { uses: upgrade.ready, with: { version: "${inputs.version}", deleteLocalData: "${inputs.deleteLocalData}", allowUnmanaged: "${inputs.allowUnmanaged}" } }
+      - etcd.healthy
+      - { uses: preflight.ready, with: { checks: [certificates, disk, identity, packages, time] } }
+      - ca.settled
+
+  # The only way back if everything else fails.
+  - name: Backup before any change
+    purpose: preparation
+    include: nightly-backup
+
+  - name: Watch what clients notice
+    purpose: preparation
+    on: masters[0]
+    steps:
+      - uses: availability.measure
+
+  # Every node must be able to get the packages before the first one changes. If this version brings etcd 3.6, the backup just
+  # made also shows whether etcd 3.6 would read the member list correctly.
+  - name: Package repository
+    on: masters:workers
+    require:
+      - { uses: etcd.stored-members, with: { version: "${inputs.version}" } }
+    steps:
+      - { uses: package.repository, with: { version: "${inputs.version}" } }
+
+  # An abandoned run, or one whose journal was lost, may have left a master out of the load balancers. Two must never be.
+  - name: Masters that an earlier run left drained
+    on: masters
+    serial: 1
+    steps:
+      - { uses: loadBalancer.enable-backend, with: { leftBehind: true } }
+
+  - name: Control plane
+    on: masters
+    serial: 1
+    steps:
+      - uses: loadBalancer.drain-backend
+      - { uses: etcd.move-leader, with: { atItsTurn: true } }
+      - { uses: kubeadm.upgrade, with: { version: "${inputs.version}", ignorePreflightErrors: "${inputs.ignorePreflightErrors}" } }
+      - uses: loadBalancer.enable-backend
+    gate:
+      - { uses: controlplane.ready, with: { version: "${inputs.version}" } }
+      - etcd.healthy
+
+  - name: Kubelets of the masters
+    on: masters
+    serial: 1
+    steps:
+      - uses: loadBalancer.drain-backend
+      - { uses: etcd.move-leader, with: { atItsTurn: true } }
+      - uses: node.cordon
+      - { uses: node.drain, with: { timeout: "${inputs.drainTimeout}", deleteLocalData: "${inputs.deleteLocalData}", allowUnmanaged: "${inputs.allowUnmanaged}" } }
+      - { uses: kubelet.upgrade, with: { version: "${inputs.version}" } }
+      - uses: node.uncordon
+      - uses: loadBalancer.enable-backend
+    gate:
+      - { uses: node.ready, with: { version: "${inputs.version}" } }
+      - { uses: controlplane.ready, with: { version: "${inputs.version}" } }
+      - etcd.healthy
+
+  # One first. If that goes well, a fifth of them at a time, and of each group (the label `group` in the inventory).
+  - name: Workers
+    on: workers
+    serial: [1, 20%]
+    per: group
+    steps:
+      - { uses: kubeadm.upgrade, with: { version: "${inputs.version}", ignorePreflightErrors: "${inputs.ignorePreflightErrors}" } }
+      - uses: node.cordon
+      - { uses: node.drain, with: { timeout: "${inputs.drainTimeout}", deleteLocalData: "${inputs.deleteLocalData}", allowUnmanaged: "${inputs.allowUnmanaged}" } }
+      - { uses: kubelet.upgrade, with: { version: "${inputs.version}" } }
+      - uses: node.uncordon
+    gate:
+      - { uses: node.ready, with: { version: "${inputs.version}" } }
+      - kubernetes.workloads
+
+  - name: What clients noticed
+    purpose: preparation
+    on: masters[0]
+    steps:
+      - uses: availability.report

@@ -1,0 +1,25 @@
+# The form of a practice cluster: common ssh settings, a worker behind a load balancer.
+format: 1
+cluster:
+  id: lab
+  topology: stacked
+  vip: 10.77.0.100
+  apiPort: 6443
+  networks: { nodes: 10.77.0.0/24, pods: 10.244.0.0/16, services: 10.96.0.0/12 }
+ssh:
+  user: ops
+  port: 22
+  identityFile: /abs/id_ed25519
+  knownHosts: /abs/known_hosts
+  become: sudo
+masters:
+  - { name: master1, address: 10.77.0.11 }
+  - { name: master2, address: 10.77.0.12 }
+  - { name: master3, address: 10.77.0.13 }
+workers:
+  - { name: worker1, address: 10.77.0.21, ssh: { jump: [lb1] } }
+loadBalancers:
+  - { name: lb1, address: 10.77.0.31 }
+backup:
+  etcd: { from: all }
+  retention: { last: 3, daily: 7, weekly: 5, monthly: 12, minGood: 3 }

@@ -1,0 +1,5 @@
+# A VIP needs somebody who carries it.
+format: 1
+cluster: { id: lab, vip: 10.77.0.100 }
+masters:
+  - { name: master1, address: 10.77.0.11 }

@@ -1,0 +1,107 @@
+import ClusterModel
+import Foundation
+import TestSupport
+import Testing
+
+@testable import RollbookCLI
+
+@Suite("The command line of a scheduled run")
+final class ScheduledJobTests {
+    private let folder = FileManager.default.temporaryDirectory.path + "/rollbook R&D 100% '$(x)' \(UUID().uuidString)"
+
+    init() throws {
+        try FileManager.default.createDirectory(atPath: folder + "/Runbooks", withIntermediateDirectories: true)
+        try write("i.yaml", "format: 1\ncluster: { id: prod }\nmasters: [{ name: m1, address: 10.0.0.1 }]\n")
+        let head = "format: 1\nsummary: s\n"
+        let question = "{ uses: confirm, with: { name: go, question: Go } }"
+        try write(
+            "Runbooks/asks.yaml",
+            head + "runbook: asks\nstages: [{ name: A, on: controller, steps: [\(question)] }]"
+        )
+        try write("outer.yaml", head + "runbook: outer\nstages: [{ name: A, include: asks }]")
+    }
+
+    deinit { try? FileManager.default.removeItem(atPath: folder) }
+
+    private func write(_ name: String, _ text: String) throws {
+        try text.write(toFile: "\(folder)/\(name)", atomically: false, encoding: .utf8)
+    }
+
+    private func job(
+        _ runbook: String,
+        inputs: [String: String] = [:],
+        answers: [String: Bool] = [:],
+        inventory: String = "i.yaml",
+        program: String = "/bin/echo"
+    ) throws -> ScheduledJob {
+        let surroundings = Surroundings(
+            environment: ["ROLLBOOK_STATE_DIR": "state"],
+            home: folder,
+            user: "root",
+            userID: 0,
+            workingDirectory: folder,
+            hostname: "controller",
+            boot: "boot",
+            pid: 1,
+            time: TestTime(),
+            answersToTerminal: false,
+            tellsOnTerminal: false,
+            asksOnTerminal: false
+        )
+        let places = ScheduledJob.Places(program: program, inventory: inventory)
+        return try ScheduledJob(runbook: runbook, inputs: inputs, answers: answers, places: places, surroundings)
+    }
+
+    private func units(_ words: [String]) -> ScheduledUnits {
+        ScheduledUnits(name: "rollbook-x", runbook: "x", command: words, hour: "02", minute: "05")
+    }
+
+    @Test("nothing in it depends on this folder or this environment")
+    func absolute() throws {
+        #expect(
+            try job("asks", answers: ["go": true]).words == [
+                "/bin/echo", "run", folder + "/Runbooks/asks.yaml", "--yes", "--quiet", "--inventory",
+                folder + "/i.yaml",
+                "--state-dir", folder + "/state", "--answer", "go=yes",
+            ]
+        )
+        let settings = try job("control-plane-settings", inputs: ["file": "i.yaml"]).words
+        #expect(settings[2] == "control-plane-settings" && settings.last == "file=\(folder)/i.yaml")
+    }
+
+    @Test("a job that could not run is refused")
+    func refused() {
+        func event(_ make: () throws -> ScheduledJob) -> String? {
+            #expect(throws: OperatorMessage.self) { try make() }?.event
+        }
+        #expect(event { try job("rolling-upgrade") } == "the runbook needs this input")
+        #expect(event { try job("host-maintenance", inputs: ["between": "night"]) }?.contains("valid window") == true)
+        #expect(event { try job("nightly-backup", inventory: "lost.yaml") } == "there is no such file")
+        #expect(event { try job("nightly-backup", program: "lost") } == "there is no such program")
+        #expect(event { try job("asks") }?.contains("has no terminal") == true)
+        #expect(event { try job(folder + "/outer.yaml") }?.contains("would not find") == true)
+        #expect(event { try job("certificates-request", inputs: ["folder": "a\nb"]) }?.contains("line break") == true)
+    }
+
+    @Test("cron's shell gets every word as it is")
+    func cron() throws {
+        let words = [folder, "a|b", "(c)", ">d", "é", ""]
+        let line = try #require(try units(["printf", "[%s]"] + words).crontab().split(separator: "\n").last)
+        try #require(line.hasPrefix("5 2 * * * root ") && !line.replacing("\\%", with: "").contains("%"))
+        let (shell, output) = (Process(), Pipe())
+        shell.executableURL = URL(filePath: "/bin/sh")
+        shell.arguments = ["-c", String(line.trimmingPrefix("5 2 * * * root ").replacing("\\%", with: "%"))]
+        shell.standardOutput = output
+        try shell.run()
+        let said = String(decoding: try output.fileHandleForReading.readToEnd() ?? Data(), as: UTF8.self)
+        #expect(said == words.map { "[\($0)]" }.joined())
+    }
+
+    @Test("systemd replaces nothing in a word, and hides no file that is named")
+    func systemd() {
+        let service = units(["/opt/rollbook", #"/srv/a "b" 5% $HOME \n"#]).service
+        #expect(service.contains(#"ExecStart=/opt/rollbook "/srv/a \"b\" 5%% $$HOME \\n""#))
+        #expect(service.hasSuffix("PrivateTmp=yes"))
+        #expect(units(["/opt/rollbook", "file=/tmp/a"]).service.hasSuffix("PrivateTmp=no"))
+    }
+}

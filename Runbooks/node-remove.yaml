@@ -25,6 +25,10 @@ inputs:
     type: boolean
     default: false
     summary: "true: delete pods that have no controller to recreate them"
+  abandonVolumes:
+    type: boolean
+    default: false
+    summary: "true: go on although PersistentVolumes in use have their only copy on it"
 stages:
   - name: Watch what clients notice
     purpose: preparation
@@ -48,7 +52,7 @@ stages:
   - name: Out of etcd and the API
     on: controller
     steps:
-      - { uses: node.forget, with: { host: "${inputs.host}", drained: true } }
+      - { uses: node.forget, with: { host: "${inputs.host}", drained: true, abandonVolumes: "${inputs.abandonVolumes}" } }
 
   - name: Clean the host
     on: "${inputs.host}"

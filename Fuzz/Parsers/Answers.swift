@@ -78,7 +78,7 @@ private func parse(_ fact: some Fact, _ answer: ProbeBatch.Answer) {
     }
 }
 
-private let cluster: Cluster? = {
+let cluster: Cluster? = {
     let text = """
         format: 1
         cluster: {id: lab, topology: stacked, vip: 10.77.0.100}

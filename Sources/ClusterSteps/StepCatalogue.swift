@@ -183,6 +183,7 @@ package enum StepCatalogue {
             KubernetesPackages(),
             KubernetesRepository(for: KubernetesVersion("1.32.13")),
             LoadBalancerState(paths),
+            LocalVolumes(api),
             MachineIdentity(),
             NameResolution(paths: paths),
             NodeTraces(paths),

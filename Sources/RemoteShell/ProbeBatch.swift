@@ -36,7 +36,11 @@ package struct ProbeBatch: Sendable {
             self.errorOutput = errorOutput
         }
 
-        package var text: String { String(decoding: output, as: UTF8.self) }
+        /// With Unix line ends: probes echo files that were edited on Windows, and to Swift `\r\n` is no `\n`.
+        package var text: String {
+            let text = String(decoding: output, as: UTF8.self)
+            return output.contains(UInt8(ascii: "\r")) ? text.replacing("\r\n", with: "\n") : text
+        }
     }
 
     /// The answers in the order of the probes; nil for a probe whose lines are not all there.

@@ -88,6 +88,31 @@ struct LoadBalancerShellTests {
         #expect(instance.tracks == [KeepalivedConfiguration.Track(name: "chk", weight: -20, seconds: 1)])
     }
 
+    @Test("checks and edits read the same, with links, Windows line ends and Latin-1")
+    func oneReader() async throws {
+        defer { try? FileManager.default.removeItem(at: folder) }
+        try put("vrrp_instance V {\r\n@lb1 include linked\r\n@lb2 priority 9\r\n}\r\n", "keepalived.conf")
+        let inner = Array("priority 120 # ".utf8) + [0xFC] + Array("\r\nvirtual_ipaddress { 10.9.9.9 }\r\n".utf8)
+        try Data(inner).write(to: folder.appending(path: "real"))
+        try FileManager.default.createSymbolicLink(atPath: folder.path + "/linked", withDestinationPath: "real")
+        try put("stream { upstream a { include servers; } }\n", "nginx.conf")
+        try put("server 10.0.1.1:6443;\n", "servers")
+        var paths = ClusterPaths()
+        paths.keepalived = folder.path + "/keepalived.conf"
+        paths.nginx = folder.path + "/nginx.conf"
+        let state = try LoadBalancerState(paths).parse(try await answer(LoadBalancerState(paths)))
+        func lines(_ program: LoadBalancerState.Program, _ main: String) async throws -> [String] {
+            let fact = FileTexts(
+                command: RemoteCommand(Script.balancerFiles, [program.rawValue, main]),
+                takesAnyBytes: true
+            )
+            return BalancerFiles(try fact.parse(try await answer(fact)), layout: state.layout(of: program)).lines
+        }
+        #expect(state.vrrp.instance(of: "10.9.9.9")?.priority == 120)
+        #expect(KeepalivedConfiguration(try await lines(.keepalived, paths.keepalived)) == state.vrrp)
+        #expect(try await lines(.nginx, paths.nginx) == ["stream { upstream a {", "server 10.0.1.1:6443;", " } }"])
+    }
+
     @Test("HAProxy's files are those that the running one was started with, folders too")
     func haproxy() async throws {
         defer { try? FileManager.default.removeItem(at: folder) }

@@ -86,6 +86,7 @@ struct PlanScene: Sendable {
         case "\(Script.signedCertificates)": "[new]\napiserver\n[end]\n"
         case "\(Script.clusterStragglers)", "\(Script.hostStragglers)": "end\n"
         case "\(Script.configMapText)": Self.kubeadmConfiguration + "\nend\n"
+        case "\(Script.localVolumes)": "end\n"
         case "\(Script.packFiles)": FileTexts.packed(Self.manifests(at: arguments))
         case "\(Script.pendingPatches)": "[packages]\nopenssl 3.0.19-1\n[actors]\n[end]\n"
         case "\(Script.rebootNeed)": "[reasons]\n/run/reboot-required exists\n[end]\n"

@@ -58,7 +58,7 @@ enum ShippedHosts {
 
     /// A hand-written HAProxy and no keepalived.
     static func balancerFiles(_ host: inout SimulatedHost, _ script: String, _ arguments: [String]) -> CommandResult? {
-        if script.has("follow() (") {
+        if script.has("files_of_layout)\n"), script.has("base64 -w 0") {
             return CommandResult(
                 text: FileTexts.packed(arguments[0] == "haproxy" ? [arguments[1]: BalancerFilesTests.haproxy] : [:])
             )

@@ -101,11 +101,12 @@ extension LabSuite {
             var arguments = ["run"] + Self.arguments + ["--yes"]
             for _ in 0..<10 {
                 var process = controller.process(arguments)
-                process.deadline = .seconds(900)
+                // kubeadm alone takes ten minutes for the three masters, which all come before the first kubelet.
+                process.deadline = .seconds(1800)
                 let moment = moments.first
                 let answer = try await process.run { running in
                     // It may end with a step to retry before.
-                    guard let moment, (try? await running.line(with: moment, within: .seconds(800))) != nil else {
+                    guard let moment, (try? await running.line(with: moment, within: .seconds(1700))) != nil else {
                         return
                     }
                     try await Task.sleep(for: .seconds(4))

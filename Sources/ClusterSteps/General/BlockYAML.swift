@@ -4,16 +4,16 @@ import RunEngine
 /// Edits lists and mappings of block-style YAML, as kubeadm writes it, and leaves every other line as it is.
 ///
 /// A YAML library would rewrite the whole file, and with it an operator's comments, quoting and order.
-struct BlockYAML {
+package struct BlockYAML {
     /// The lines of one list item or one key, without their common indentation.
-    typealias Entry = [String]
+    package typealias Entry = [String]
 
     private(set) var lines: [String]
 
-    init(_ text: String) { lines = text.lines }
+    package init(_ text: String) { lines = text.lines }
     init(_ entry: Entry) { lines = entry }
 
-    var text: String { lines.asText }
+    package var text: String { lines.asText }
 
     static func quoted(_ text: String) -> String {
         String(decoding: CanonicalJSON.bytes(of: .string(text)), as: UTF8.self)
@@ -35,7 +35,7 @@ struct BlockYAML {
     /// The entries below a path; none if it does not exist.
     ///
     /// - Throws: a refusal if they are written in flow style.
-    func entries(_ path: [String]) throws -> [Entry] {
+    package func entries(_ path: [String]) throws -> [Entry] {
         guard let (line, body) = find(path) else { return [] }
         guard ["", "{}", "[]", "null"].contains(value(at: line)) else {
             throw OperatorMessage.refusal(
@@ -55,7 +55,7 @@ struct BlockYAML {
     }
 
     /// Changes the entries below a path, and creates the path if that is needed.
-    mutating func edit(_ path: [String], _ change: (inout [Entry]) throws -> Void) throws {
+    package mutating func edit(_ path: [String], _ change: (inout [Entry]) throws -> Void) throws {
         let old = try entries(path)
         var new = old
         try change(&new)
@@ -65,10 +65,15 @@ struct BlockYAML {
         let isList = new.first?.first?.hasPrefix("- ") == true
         let depth =
             lines[body].first(where: Self.isCode).map(Self.indent) ?? Self.column(lines[line]) + (isList ? 0 : 2)
-        lines.replaceSubrange(
-            body,
-            with: new.joined().map { $0.isEmpty ? "" : String(repeating: " ", count: depth) + $0 }
-        )
+        // An entry that stays keeps its lines: a comment in it may stand further left than the entry does.
+        var written: [Entry: [String]] = [:]
+        var rest = lines[body]
+        for entry in old {
+            written[entry] = Array(rest.prefix(entry.count))
+            rest = rest.dropFirst(entry.count)
+        }
+        let indent = String(repeating: " ", count: depth)
+        lines.replaceSubrange(body, with: new.flatMap { written[$0] ?? $0.map { $0.isEmpty ? "" : indent + $0 } })
     }
 
     mutating func set(_ key: String, to value: String) {

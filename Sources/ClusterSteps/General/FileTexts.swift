@@ -9,6 +9,8 @@ struct FileTexts: Fact {
     let command: RemoteCommand
     /// False where earlier steps of the same plan change these files.
     var isReliedOn = true
+    /// True for the files of programs that take any bytes: see `String(anyBytes:)`.
+    var takesAnyBytes = false
 
     func parse(_ answer: ProbeBatch.Answer) throws -> [String: String] {
         guard answer.exitCode == 0 else { throw IncompleteAnswer(section: "files") }
@@ -17,7 +19,8 @@ struct FileTexts: Fact {
             guard parts.count == 3, let bytes = parts[1] == "-" ? Data() : Data(base64Encoded: parts[1]) else {
                 throw IncompleteAnswer(section: "files")
             }
-            guard let text = String(validating: bytes, as: UTF8.self) else {
+            guard let text = takesAnyBytes ? String(anyBytes: Array(bytes)) : String(validating: bytes, as: UTF8.self)
+            else {
                 throw OperatorMessage.refusal("\(parts[2]) is not UTF-8 text")
             }
             texts[parts[2]] = text
@@ -36,7 +39,8 @@ extension FileTexts {
 
     /// The form that `unpack-files.sh` and `stage-files.sh` read; `mode` is for files that are new.
     static func packed(_ texts: [String: String], mode: String = "600") -> String {
-        texts.sorted { $0.key < $1.key }.map { "\(mode) \(Data($0.value.utf8).base64EncodedString()) \($0.key)" }.asText
+        texts.sorted { $0.key < $1.key }.map { "\(mode) \(Data($0.value.anyBytes).base64EncodedString()) \($0.key)" }
+            .asText
     }
 
     /// One change for each file that differs.

@@ -54,7 +54,38 @@ struct APIRoute {
         }
     }
 
+    /// Why the way cannot be read from the files alone; nil where it can.
+    var doubt: String? {
+        if listeners.isEmpty, let index = sections.firstIndex(where: { $0.hasVariablePort == true }) {
+            return "\(names([index])) binds a port that is a variable, and may be \(port)"
+        }
+        let computed = pools(behind: reached).filter { sections[$0].servers.contains { $0.address.contains("$") } }
+        guard !computed.isEmpty,
+            !pools(behind: reached).contains(where: { !computed.contains($0) && evidence(in: $0) != nil })
+        else { return nil }
+        return "the servers of \(names(computed)) are variables, which Rollbook does not read"
+    }
+
+    /// What to say of timeouts that end silent connections within five minutes; nil for none.
+    ///
+    /// `timeout tunnel` takes the place of both others (HAProxy's configuration manual, section 4.2).
+    var shortTimeout: String? {
+        guard case .own(let own) = ownership else { return nil }
+        let limits = own.flatMap { pool -> [(name: String, seconds: Int?)] in
+            if let tunnel = sections[pool].timeouts?["tunnel"] { return [("tunnel", tunnel)] }
+            let fronts = listeners.filter { pools(behind: [$0]).contains(pool) }
+            return fronts.map { ("client", sections[$0].timeouts?["client"]) } + [
+                ("server", sections[pool].timeouts?["server"])
+            ]
+        }
+        // To HAProxy, 0 is no limit.
+        guard let short = limits.first(where: { (1..<300).contains($0.seconds ?? 0) }), let seconds = short.seconds
+        else { return nil }
+        return "with a \(short.name) timeout of \(seconds) s, a silent kubectl exec or logs -f is cut"
+    }
+
     var ownership: Ownership {
+        if let doubt { return .unproven(why: doubt) }
         let claimed = pools(behind: listeners).filter { evidence(in: $0) != nil }
         let certain = claimed.filter { evidence(in: $0) == .address }
         let best = certain.isEmpty ? claimed : certain

@@ -2,7 +2,9 @@ import ClusterModel
 import RunEngine
 
 /// The configuration files of HAProxy, nginx or keepalived, in which Rollbook manages one block for each cluster.
-struct BalancerFiles {
+///
+/// A line that no edit names keeps its bytes, its end included.
+package struct BalancerFiles {
     /// Lines of one file.
     struct Span {
         let path: String
@@ -18,27 +20,63 @@ struct BalancerFiles {
 
     /// Whose block is managed; without one, none is.
     var owner: BlockOwner?
+    /// Whether `!` begins a comment, as only in keepalived's files.
+    var hasBangComments = true
+    private let layout: ConfigurationLayout
     private let original: [String: String]
     private var files: [String: [String]]
+    /// For each line of `files`, whether it ends with CRLF.
+    private var hasCarriageReturn: [String: [Bool]]
 
-    init(_ texts: [String: String]) {
+    package init(_ texts: [String: String], layout: ConfigurationLayout = ConfigurationLayout()) {
+        self.layout = layout
         original = texts
-        files = texts.mapValues(\.lines)
+        let split = texts.mapValues(Self.split)
+        files = split.mapValues { $0.map(\.text) }
+        hasCarriageReturn = split.mapValues { $0.map(\.hasCarriageReturn) }
+    }
+
+    /// Only at line feeds, as these programs do: to `String`, a form feed or U+2028 in a comment would end it.
+    private static func split(_ text: String) -> [(text: String, hasCarriageReturn: Bool)] {
+        var lines = text.unicodeScalars.split(separator: "\n", omittingEmptySubsequences: false)
+        if lines.last?.isEmpty == true { lines.removeLast() }
+        return lines.map { line in (String(Substring(line.last == "\r" ? line.dropLast() : line)), line.last == "\r") }
     }
 
     /// The files as they were read.
-    var unedited: Self { Self(original) }
+    var unedited: Self { Self(original, layout: layout) }
 
-    var lines: [String] { files.sorted { $0.key < $1.key }.flatMap(\.value) }
+    /// As the program gets them.
+    var lines: [String] { layout.lines(of: files) }
+
+    /// The lines of a span as the program gets them, with what they include.
+    func expanded(_ span: Span) -> [String] { layout.expanded(self[span], in: span.path, of: files) }
+
     /// The files that were edited; one that lost all its lines keeps an empty one.
-    var edited: [String: String] {
-        files.filter { original[$0.key]?.lines != $0.value }.mapValues { $0.isEmpty ? "\n" : $0.asText }
+    package var edited: [String: String] {
+        var texts: [String: String] = [:]
+        for (path, lines) in files where original[path].map(Self.split)?.map(\.text) != lines {
+            let ended = zip(lines, hasCarriageReturn[path] ?? []).map { $0 + ($1 ? "\r\n" : "\n") }
+            texts[path] = ended.isEmpty ? "\n" : ended.joined()
+        }
+        return texts
     }
+
     var changes: [PlannedChange] { FileTexts.changes(from: original, to: edited) }
 
+    /// New lines end as the file's first one does.
     subscript(span: Span) -> [String] {
         get { Array(files[span.path, default: []][span.range]) }
-        set { files[span.path, default: []].replaceSubrange(span.range, with: newValue) }
+        set {
+            var ends = hasCarriageReturn[span.path, default: []]
+            var old = Array(zip(self[span], ends[span.range]))
+            let newEnds = newValue.map { line in
+                old.firstIndex { $0.0 == line }.map { old.remove(at: $0).1 } ?? ends.first ?? false
+            }
+            ends.replaceSubrange(span.range, with: newEnds)
+            hasCarriageReturn[span.path] = ends
+            files[span.path, default: []].replaceSubrange(span.range, with: newValue)
+        }
     }
 
     /// The words of a line, without its comment.
@@ -63,12 +101,30 @@ struct BalancerFiles {
             var opened = 0
             var closed = 0
             return lines[index...].firstIndex { line in
-                let code = Self.code(line).joined()
+                let code = structure(of: line)
                 opened += code.count { $0 == "{" }
                 closed += code.count { $0 == "}" }
                 return opened > 0 && closed >= opened
             }.map { $0 + 1 }
         }
+    }
+
+    /// A line without its comment and its quoted texts, whose braces open and close nothing.
+    private func structure(of line: String) -> String {
+        var quote: Character?
+        var code = ""
+        for character in line {
+            if let open = quote {
+                if character == open { quote = nil }
+            } else if character == "\"" || character == "'" && !hasBangComments {
+                quote = character
+            } else if character == "#" || character == "!" && hasBangComments {
+                break
+            } else {
+                code.append(character)
+            }
+        }
+        return code
     }
 
     func end(of path: String) -> Span {
@@ -82,7 +138,7 @@ struct BalancerFiles {
         _ values: [String: String],
         servers: [(name: String, address: String)] = []
     ) throws -> [String] {
-        try template.lines.flatMap { line in
+        try split(template).map(\.text).flatMap { line in
             let isRepeated = line.contains("{{master}}") || line.contains("{{server}}")
             return try (isRepeated ? servers.map { ["master": $0.name, "server": $0.address] } : [[:]]).map { own in
                 try line.replacing(/\{\{(.*?)\}\}/) { match in
@@ -93,7 +149,7 @@ struct BalancerFiles {
                     )
                 }
             }
-        }.asText.lines
+        }.flatMap { split($0 + "\n").map(\.text) }
     }
 
     /// Every run of lines for whose first `end` gives the index behind its last.

@@ -44,7 +44,12 @@ extension BalancerStep {
 
     func files(of host: HostName, _ facts: any FactReader, isReliedOn: Bool = true) async throws -> BalancerFiles {
         let command = RemoteCommand(Script.balancerFiles, try await programAndFiles(on: host, facts))
-        return BalancerFiles(try await facts.read(FileTexts(command: command, isReliedOn: isReliedOn), on: host))
+        let texts = try await facts.read(
+            FileTexts(command: command, isReliedOn: isReliedOn, takesAnyBytes: true),
+            on: host
+        )
+        let state = try await facts.balancer(on: host)
+        return BalancerFiles(texts, layout: state.layout(of: program(in: state)))
     }
 
     private func programAndFiles(on host: HostName, _ facts: any FactReader) async throws -> [String] {
@@ -93,12 +98,13 @@ extension BalancerStep {
         let arguments =
             [cluster.paths.haproxy, context.changeName, version, cluster.vip ?? "", "\(cluster.apiPort)"]
             + [host.clusterAddress, cluster.vip ?? host.clusterAddress].map { $0.withPort(cluster.loadBalancerPort) }
-        let command = RemoteCommand(
-            Script.reloadBalancer,
-            arguments + (try await programAndFiles(on: host.name, context.facts))
-        )
+        let program = try await programAndFiles(on: host.name, context.facts)
+        let command = RemoteCommand(Script.reloadBalancer, arguments + program)
         let outcome = try await context.guardedOutcome(command, deadline: .minutes(3))
         guard outcome.exitCode == 0 else {
+            if outcome.exitCode != 4, program.first == LoadBalancerState.Program.keepalived.rawValue {
+                await announceVIP(context)
+            }
             throw OperatorMessage(
                 outcome.exitCode == 4 ? .refused : .stepFailed,
                 outcome.reason,
@@ -106,5 +112,19 @@ extension BalancerStep {
             )
         }
         return outcome.text
+    }
+
+    /// Has the VIP's holder say so again: clients that heard another host claim it would send there for ten seconds more.
+    ///
+    /// It only shortens that time, so a host that cannot do it is passed over.
+    private func announceVIP(_ context: StepContext) async {
+        guard let vip = context.cluster.vip else { return }
+        for balancer in Balancers.hosts(context.target) {
+            _ = try? await context.output(
+                of: RemoteCommand(Script.announceVip, [vip]),
+                on: balancer,
+                deadline: .seconds(15)
+            )
+        }
     }
 }

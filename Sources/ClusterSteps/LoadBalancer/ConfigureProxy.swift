@@ -72,8 +72,7 @@ struct ConfigureProxy: BalancerStep {
         )
         let (changes, strangers) = proxy.list(removing: removal)
         let remarks = strangers + [proxy.misdirection].compactMap(\.self)
-        let slowness = HAProxyBackends(proxy.files.lines).slowness(for: cluster)
-        let faults = proxy.faults(masters: masters(of: cluster)) + [slowness].compactMap(\.self)
+        let faults = proxy.faults(masters: masters(of: cluster)) + proxy.nuisances
         let otherwise: Decision =
             if !faults.isEmpty {
                 .warning((faults + remarks).joined(separator: "; "), next: FailoverReview.remedy)

@@ -27,6 +27,10 @@ struct ConfigureVRRP: BalancerStep {
         let balancers = Balancers.hosts(target)
         var own = VRRPConfiguration(files: files, vip: vip, cluster: facts.cluster.id)
         let old = own.files
+        if let doubt = own.doubt, !overwrite {
+            return try BalancerEdit(old, otherwise: .warning("keepalived is left alone: \(doubt)"))
+        }
+        if own.instance == nil { try await requireNoForeignHolder(of: vip, facts, on: target) }
         var peers: [(host: Host, configuration: VRRPConfiguration)] = []
         for peer in balancers where peer.name != host.name {
             let theirs = try await self.files(of: peer.name, facts, isReliedOn: false)
@@ -68,6 +72,22 @@ struct ConfigureVRRP: BalancerStep {
             )
         }
         return try BalancerEdit(own.files, otherwise: .noop("its configuration is up to date"))
+    }
+
+    /// Refuses a VIP at which an API server answers although no load balancer has it, as with a copied inventory.
+    ///
+    /// Where that cannot be seen from here, the host still takes back a keepalived that seizes a live VIP.
+    private func requireNoForeignHolder(of vip: String, _ facts: any FactReader, on target: StepTarget) async throws {
+        guard let address = IPAddress(vip), let url = facts.cluster.vipURL, target.without.isEmpty else { return }
+        for balancer in Balancers.hosts(target) {
+            let own = try await UnboundFacts(facts).read(HostAddresses(facts.cluster.paths), on: balancer.name)
+            if !own.isKnown || own.holds(address) != nil { return }
+        }
+        guard case .seen(true) = await facts.look(at: VIPFromAfar(url: url), on: target.name) else { return }
+        throw OperatorMessage.refusal(
+            "an API server answers at the VIP \(vip), and no load balancer of the inventory holds it",
+            next: "set a cluster.vip that is free"
+        )
     }
 }
 

@@ -58,12 +58,10 @@ extension HAProxyBackends {
     /// Seconds until a server with these options counts as down; later options override earlier ones.
     static func detection(_ options: [String]) -> Int {
         func value(_ key: String) -> String? { options.dropLast().lastIndex(of: key).map { options[$0 + 1] } }
-        func milliseconds(_ text: String) -> Int {
-            Int(UInt32(text.prefix(while: \.isNumber)) ?? 0)
-                * (["s": 1000, "m": 60000, "us": 0][text.drop(while: \.isNumber)] ?? 1)
-        }
-        let inter = milliseconds(value("inter") ?? "2s")
+        // HAProxy's own limit, which also keeps the sum below from overflowing.
+        func interval(_ text: String) -> Int { min(milliseconds(text), Int(Int32.max)) }
+        let inter = interval(value("inter") ?? "2s")
         let fall = Int(value("fall").flatMap { UInt8($0) } ?? 3)
-        return (inter + (fall - 1) * (value("fastinter").map(milliseconds) ?? inter)) / 1000
+        return (inter + (fall - 1) * (value("fastinter").map(interval) ?? inter)) / 1000
     }
 }

@@ -41,6 +41,10 @@ package struct HAProxyBackends: Codable, Sendable, Hashable {
         package var servers: [Server] = []
         /// Servers that only the running program knows.
         package var hasTemplate = false
+        /// A `bind` whose port is a variable of the environment; nil for none.
+        package var hasVariablePort: Bool?
+        /// In seconds by their names, those of `defaults` included; nil for none.
+        package var timeouts: [String: Int]?
     }
 
     package var sections: [Section] = []
@@ -57,18 +61,25 @@ package struct HAProxyBackends: Codable, Sendable, Hashable {
         var common: [String] = []
         var own: [String] = []
         for line in lines {
-            let words = line.prefix { $0 != "#" }.split(whereSeparator: \.isWhitespace).map(String.init)
+            let words = String(line.prefix { $0 != "#" }.filter { $0 != "\"" && $0 != "'" }).words
             guard let key = words.first else { continue }
             let last = sections.count - 1
             switch key {
             case _ where Self.sectionKinds.contains(key):
-                sections.append(Section(kind: key, name: words.count > 1 ? words[1] : ""))
+                let named = words.dropLast().last == "from" ? words.last : nil
+                let defaults = sections.last { $0.kind == "defaults" && (named == nil || $0.name == named) }
+                let timeouts = key == "defaults" && named == nil ? nil : defaults?.timeouts
+                sections.append(Section(kind: key, name: words.count > 1 ? words[1] : "", timeouts: timeouts))
                 own = []
                 if key == "defaults" { common = [] }
             case _ where last < 0: continue
             case "default-server":
                 if sections[last].kind == "defaults" { common += words } else { own += words }
+            case "timeout" where words.count > 2 && ["client", "server", "tunnel"].contains(words[1]):
+                let seconds = Self.milliseconds(words[2]) / 1000
+                sections[last].timeouts = (sections[last].timeouts ?? [:]).merging([words[1]: seconds]) { $1 }
             case "bind" where words.count > 1:
+                if words[1].contains("$"), Bind(words[1]) == nil { sections[last].hasVariablePort = true }
                 let isTransparent = words.contains("transparent")
                 sections[last].binds += words[1].split(separator: ",").compactMap {
                     Bind(String($0), isTransparent: isTransparent)
@@ -93,6 +104,12 @@ package struct HAProxyBackends: Codable, Sendable, Hashable {
             default: continue
             }
         }
+    }
+
+    /// A time as HAProxy writes it: milliseconds, unless it has a unit.
+    static func milliseconds(_ text: String) -> Int {
+        let units: [Substring: Int] = ["us": 0, "s": 1000, "m": 60_000, "h": 3_600_000, "d": 86_400_000]
+        return Int(UInt32(text.prefix(while: \.isNumber)) ?? 0) * (units[text.drop(while: \.isNumber)] ?? 1)
     }
 
     /// What a line says about checks, or nil; the last word counts.

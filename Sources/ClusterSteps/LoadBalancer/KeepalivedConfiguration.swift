@@ -32,6 +32,11 @@ package struct KeepalivedConfiguration: Codable, Sendable, Hashable {
     }
 
     package var instances: [Instance] = []
+    /// The first thing in it that is not read here, and that may stand for whole instances; nil for none.
+    package var unread: String?
+
+    /// Why an instance may be there that is not among `instances`; nil where all is understood.
+    var doubt: String? { unread.map { "its configuration uses \($0), which Rollbook does not read" } }
 
     /// The instance that brings an address up.
     package func instance(of vip: String) -> Instance? {
@@ -44,10 +49,13 @@ package struct KeepalivedConfiguration: Codable, Sendable, Hashable {
         var values: [String: String] = [:]
         var tokens: [Token] = []
         for line in lines {
-            let code = line.prefix { $0 != "#" && $0 != "!" }
+            let code = line.prefix { $0 != "#" && $0 != "!" }.drop(while: \.isWhitespace)
+            unread = unread ?? Self.unread(in: code)
+            // One that is still here has matched no file.
+            if code.hasPrefix("include") { continue }
             if code.hasPrefix("$"), let equals = code.firstIndex(of: "=") {
-                values[String(code[code.index(after: code.startIndex)..<equals])] = code[code.index(after: equals)...]
-                    .filter { !$0.isWhitespace }
+                let name = code[..<equals].dropFirst().filter { !$0.isWhitespace }
+                values[name] = String(code[equals...].dropFirst()).words.joined(separator: " ")
                 continue
             }
             tokens += Self.tokens(code, values) + [.endOfLine]
@@ -71,6 +79,17 @@ package struct KeepalivedConfiguration: Codable, Sendable, Hashable {
                 instances[index].tracks += tracks
             }
         }
+    }
+
+    private static func unread(in code: Substring) -> String? {
+        if code.hasPrefix("~SEQ") || code.hasPrefix("~LST") { return String(code.prefix(4)) }
+        if code.hasPrefix("$"), code.last(where: { !$0.isWhitespace }) == "\\" {
+            return "a definition of several lines"
+        }
+        if code.hasPrefix("include"), code.contains(where: "${".contains) {
+            return "an include with braces or a parameter"
+        }
+        return nil
     }
 
     private static func instance(_ block: Block, _ checks: [String: Track]) -> Instance {
@@ -110,7 +129,10 @@ package struct KeepalivedConfiguration: Codable, Sendable, Hashable {
 
     private static func tokens(_ line: Substring, _ values: [String: String]) -> [Token] {
         var isQuoted = false
-        let spaced = line.reduce(into: "") { text, character in
+        let filled =
+            line.contains("$")
+            ? line.replacing(/\$\{(\w+)\}|\$(\w+)/) { values[String($0.1 ?? $0.2 ?? "")] ?? "$" } : line
+        let spaced = filled.reduce(into: "") { text, character in
             if character == "\"" { isQuoted.toggle() }
             switch character {
             case "{", "}": if !isQuoted { text += " \(character) " }
@@ -121,7 +143,6 @@ package struct KeepalivedConfiguration: Codable, Sendable, Hashable {
             switch word {
             case "{": .opens
             case "}": .closes
-            case _ where word.hasPrefix("$"): .word(values[String(word.dropFirst())] ?? String(word))
             default: .word(word.filter { $0 != "\"" })
             }
         }
@@ -141,7 +162,7 @@ package struct KeepalivedConfiguration: Codable, Sendable, Hashable {
         func value(_ key: String) -> String? { lines.last { $0.first == key && $0.count > 1 }?[1] }
         func number(_ key: String) -> Int? { value(key).flatMap { Int($0) } }
 
-        mutating func read(_ tokens: inout ArraySlice<Token>) {
+        mutating func read(_ tokens: inout ArraySlice<Token>, depth: Int = 0) {
             var line: [String] = []
             func isOpening(_ rest: ArraySlice<Token>) -> Bool {
                 for token in rest {
@@ -156,10 +177,12 @@ package struct KeepalivedConfiguration: Codable, Sendable, Hashable {
             while let token = tokens.popFirst() {
                 switch token {
                 case .word(let word): line.append(word)
+                // keepalived has no such depth, and the stack would end.
+                case .opens where depth > 32: continue
                 case .opens:
                     var child = Block(words: line)
                     line = []
-                    child.read(&tokens)
+                    child.read(&tokens, depth: depth + 1)
                     blocks.append(child)
                 case .closes:
                     if !line.isEmpty { lines.append(line) }

@@ -39,10 +39,12 @@ package struct LoadBalancerState: Fact {
 
         /// Whether it would not start with its configuration.
         ///
-        /// keepalived ends with 6 for scripts that run without script security, which hides the codes of real errors.
+        /// keepalived ends with 6 for scripts that run without script security, which hides the codes of real errors, and with 5 for
+        /// a password that it cuts to eight characters.
         var refusesConfiguration: Bool {
             guard let verdict, verdict.exitCode != 0, !verdict.isWithoutEnd else { return false }
-            return program != .keepalived || verdict.exitCode != 6 || !verdict.said.allSatisfy(Verdict.isRemark)
+            let mayBeRemarks = verdict.exitCode == 6 || verdict.exitCode == 5 && !verdict.said.isEmpty
+            return !(program == .keepalived && mayBeRemarks && verdict.said.allSatisfy(Verdict.isRemark))
         }
     }
 
@@ -56,6 +58,10 @@ package struct LoadBalancerState: Fact {
         package let bindsForeignAddresses: Bool
         /// What runs, whoever started it; nil for nothing.
         package var processes: [BalancingProcess]?
+        /// By the program's name; nil for none.
+        var layouts: [String: ConfigurationLayout]?
+
+        func layout(of program: Program) -> ConfigurationLayout { layouts?[program.rawValue] ?? ConfigurationLayout() }
 
         package subscript(_ program: Program) -> Unit? { units.first { $0.program == program } }
 
@@ -93,6 +99,10 @@ package struct LoadBalancerState: Fact {
         let installed = try output.lines("installed")
         let configured = try output.lines("configured")
         let states = try output.rows("units")
+        let layouts = Program.allCases.reduce(into: [String: ConfigurationLayout]()) { layouts, program in
+            layouts[program.rawValue] = (try? output.lines("layout-\(program)")).map(ConfigurationLayout.init)
+        }
+        let vrrp = layouts[Program.keepalived.rawValue] ?? ConfigurationLayout()
         return Value(
             units: Program.allCases.map { program in
                 let name = program.rawValue
@@ -106,10 +116,25 @@ package struct LoadBalancerState: Fact {
             },
             haproxyOptions: try output.rows("haproxy-options").first?.joined(separator: " ") ?? "",
             backends: HAProxyBackends(try output.lines("backends")),
-            vrrp: KeepalivedConfiguration(try output.lines("vrrp")),
+            vrrp: KeepalivedConfiguration(vrrp.lines(of: Self.files(try output.lines("vrrp")))),
             bindsForeignAddresses: try output.line("nonlocal") == "1",
-            processes: BalancingProcess.list(try? output.rows("processes"))
+            processes: BalancingProcess.list(try? output.rows("processes")),
+            layouts: layouts.isEmpty ? nil : layouts
         )
+    }
+
+    /// Lines of several files, each headed by `#file PATH`.
+    private static func files(_ lines: [String]) -> [String: [String]] {
+        var files: [String: [String]] = [:]
+        var path = ""
+        for line in lines {
+            if line.hasPrefix("#file ") {
+                path = String(line.dropFirst(6))
+            } else {
+                files[path, default: []].append(line)
+            }
+        }
+        return files
     }
 
     /// An exit code, and lines behind `| `.

@@ -1,19 +1,20 @@
-import ClusterModel
+package import ClusterModel
 import RunEngine
 
 /// The API's part of HAProxy's or nginx's configuration: what listens on its port, and the servers behind that.
-struct ProxyConfiguration {
-    private(set) var files: BalancerFiles
+package struct ProxyConfiguration {
+    package private(set) var files: BalancerFiles
     private let isNginx: Bool
     private let cluster: Cluster
 
     /// What `serverNames` resolve to on the load balancer.
     var addresses: [String: [String]] = [:]
 
-    init(files: BalancerFiles, isNginx: Bool, cluster: Cluster) {
+    package init(files: BalancerFiles, isNginx: Bool, cluster: Cluster) {
         self.files = files
         self.isNginx = isNginx
         self.cluster = cluster
+        self.files.hasBangComments = false
         self.files.owner = BlockOwner(cluster: cluster.id) { lines in
             let block = ProxySections(BalancerFiles(["": lines.asText]), isNginx: isNginx)
             let servers = block.sections.flatMap(\.servers)
@@ -119,7 +120,7 @@ struct ProxyConfiguration {
     }
 
     /// Replaces the API's part with a managed block; backend and servers keep their names, which drains and dashboards go by.
-    mutating func write(_ template: String?, masters: [Host]) throws {
+    package mutating func write(_ template: String?, masters: [Host]) throws {
         let (listeners, pools) = try replaced()
         try requireUnshared(listeners, pools)
         let old = Set(listeners + pools).sorted()
@@ -214,6 +215,9 @@ struct ProxyConfiguration {
             files.replace(span, with: result.lines)
             changes += result.added.map { "add \($0.name) (\($0.clusterAddress)) to \(name)" }
             changes += result.removed.map { "remove \($0.displayName) from \(name)" }
+            strangers += result.elsewhere.map {
+                "\($0.displayName) is not on a line of its own in \(name): remove it by hand"
+            }
             strangers += result.strangers.map {
                 "\($0.displayName) stays in \(name), and is not a master of the inventory"
             }
@@ -221,11 +225,21 @@ struct ProxyConfiguration {
         return (changes, strangers)
     }
 
+    /// Read as a whole, HAProxy's sections get the options of `defaults`.
+    private var wholeRoute: APIRoute {
+        guard !isNginx else { return route }
+        return APIRoute(ProxySections.resolving(HAProxyBackends(files.lines).sections, by: addresses), of: cluster)
+    }
+
+    /// What clients suffer from although all servers are right.
+    var nuisances: [String] {
+        isNginx
+            ? [] : [HAProxyBackends(files.lines).slowness(for: cluster), wholeRoute.shortTimeout].compactMap(\.self)
+    }
+
     /// What the program's own check would let pass, and clients would suffer from.
-    func faults(masters: [Host]) -> [String] {
-        // Read as a whole, HAProxy's sections get the options of `defaults`.
-        let whole = ProxySections.resolving(HAProxyBackends(files.lines).sections, by: addresses)
-        let pools = APIRoute(isNginx ? parts.sections : whole, of: cluster).judged
+    package func faults(masters: [Host]) -> [String] {
+        let pools = wholeRoute.judged
         guard !pools.isEmpty else { return ["nothing passes port \(port) on to a list of servers"] }
         let servers = pools.flatMap(\.servers)
         let missing = masters.filter { master in !servers.contains { $0.isAPIServer(of: master, in: cluster) } }

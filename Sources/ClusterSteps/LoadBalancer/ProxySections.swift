@@ -14,7 +14,7 @@ struct ProxySections {
         let sections: [Section]
         if isNginx {
             spans = files.blocks("server") + files.blocks("upstream")
-            sections = spans.map { Self.nginx(files[$0], head: $0.words) }
+            sections = spans.map { Self.nginx(files.expanded($0), head: $0.words) }
         } else {
             spans = files.sections.filter { ["frontend", "backend", "listen"].contains($0.words[0]) }
             sections = spans.map { HAProxyBackends(files[$0]).sections.first ?? Section(kind: $0.words[0], name: "") }

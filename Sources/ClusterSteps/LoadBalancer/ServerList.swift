@@ -62,21 +62,33 @@ struct ServerList {
     }
 
     /// The pool's new lines, and what a plan says of them.
-    func applied(to lines: [String]) -> (lines: [String], added: [Host], removed: [Server], strangers: [Server]) {
+    struct Result {
+        let lines: [String]
+        var added: [Host] = []
+        var removed: [Server] = []
+        let strangers: [Server]
+        /// Masters that should go, and stay because they share their line or stand in an included file.
+        let elsewhere: [Server]
+    }
+
+    func applied(to lines: [String]) -> Result {
         let servers = lines.map(server)
         let removed = servers.compactMap(\.self).filter(doomed.contains)
         let staying = strangers.filter { !removed.contains($0) }
         // A master's own line has the right options; a stranger's may be for quite another service.
         let model = servers.lastIndex { $0.map(isMaster) == true }
         let last = servers.lastIndex { $0 != nil }
-        guard let model, let last else { return (lines, [], [], strangers) }
+        guard let model, let last else {
+            return Result(lines: lines, strangers: strangers, elsewhere: doomed.filter(isMaster))
+        }
         var result: [String] = []
         for (index, line) in lines.enumerated() {
             if servers[index].map(removed.contains) != true { result.append(line) }
             guard index == last else { continue }
             result += missing.map { self.line(for: $0, like: lines[model], hasPort: servers[model]?.port != nil) }
         }
-        return (result, missing, removed, staying)
+        let elsewhere = doomed.filter { isMaster($0) && !removed.contains($0) }
+        return Result(lines: result, added: missing, removed: removed, strangers: staying, elsewhere: elsewhere)
     }
 
     /// The pool's server of that line; read alone, the line lacks the options of `default-server`.

@@ -1,13 +1,13 @@
-import ClusterModel
+package import ClusterModel
 import RunEngine
 
 /// The VIP's instance in keepalived's configuration.
-struct VRRPConfiguration {
-    private(set) var files: BalancerFiles
+package struct VRRPConfiguration {
+    package private(set) var files: BalancerFiles
     private let vip: String
     private let cluster: ClusterID
 
-    init(files: BalancerFiles, vip: String, cluster: ClusterID) {
+    package init(files: BalancerFiles, vip: String, cluster: ClusterID) {
         self.files = files
         self.vip = vip
         self.cluster = cluster
@@ -38,6 +38,11 @@ struct VRRPConfiguration {
             .instance(of: vip)
     }
 
+    /// Why a configuration in which no instance with the VIP is found may have one all the same; nil where it has none.
+    var doubt: String? {
+        instance == nil ? KeepalivedConfiguration(files.lines).doubt : nil
+    }
+
     private var span: BalancerFiles.Span? {
         files.blocks("vrrp_instance").first { $0.words.dropFirst().first == instance?.name }
     }
@@ -45,9 +50,15 @@ struct VRRPConfiguration {
     /// All that the instance says besides its checks.
     ///
     /// It is kept: peers that differ in router id, interval or password ignore each other, and both take the VIP.
-    private var settings: [String]? {
-        guard let span else { return nil }
-        var inner = BalancerFiles(["": files[span].drop { !$0.contains("{") }.dropFirst().dropLast().asText])
+    private var settings: [String]? { span.map { Self.settings(in: files[$0]) } }
+
+    /// The same for another host, which has neither this one's name nor the files that it includes.
+    private var portableSettings: [String]? {
+        span.map { Self.settings(in: files.expanded($0).filter { !$0.isEmpty }) }
+    }
+
+    private static func settings(in instance: [String]) -> [String] {
+        var inner = BalancerFiles(["": instance.drop { !$0.contains("{") }.dropFirst().dropLast().asText])
         while let track = (inner.blocks("track_script") + inner.blocks("track_process")).first { inner[track] = [] }
         return inner.lines
     }
@@ -55,7 +66,7 @@ struct VRRPConfiguration {
     /// Replaces the instance, and the checks that only it uses, with a managed block.
     ///
     /// A new instance takes its settings from `peer`, or gets defaults; `rank` is the host's place among the load balancers.
-    mutating func write(
+    package mutating func write(
         _ template: String?,
         main: String,
         proxy: String,
@@ -63,6 +74,7 @@ struct VRRPConfiguration {
         rank: Int,
         peer: Self?
     ) throws {
+        try requireReplaceable()
         let priority = instance?.priority ?? max(1, (peer?.instance?.priority ?? 200) - 10 * (rank + 1))
         guard settings != nil || interface != nil || template != nil else {
             throw OperatorMessage.refusal(
@@ -79,7 +91,7 @@ struct VRRPConfiguration {
         let own = ["state BACKUP", "nopreempt", "interface \(interface ?? "")", "priority \(priority)"]
         let routerID = 1 + (Int(Array(vip.utf8).sha256.prefix(4), radix: 16) ?? 0) % 255
         let shared =
-            peer?.settings?.filter { line in !own.contains { $0.words.first == line.words.first } }
+            peer?.portableSettings?.filter { line in !own.contains { $0.words.first == line.words.first } }
             ?? [
                 "    virtual_router_id \(routerID)", "    advert_int 1", "    virtual_ipaddress {", "        \(vip)",
                 "    }",
@@ -108,6 +120,18 @@ struct VRRPConfiguration {
         let addresses = instance?.addresses ?? []
         files.manage(block, replacing: [span ?? files.end(of: main)] + checks)
         try requireKept(addresses.filter { !IPAddress.areSame($0, vip) })
+    }
+
+    /// A second instance with the VIP would fight the first one for it.
+    private func requireReplaceable() throws {
+        if let doubt { throw OperatorMessage.refusal("keepalived may have an instance with the VIP \(vip): \(doubt)") }
+        guard let instance else { return }
+        guard let span, span.range.count > 2 else {
+            throw OperatorMessage.refusal(
+                "the vrrp_instance \(instance.name) is not a plain block of several lines, so it cannot be replaced",
+                next: "write it as one, without @NAME or parameters in its first line"
+            )
+        }
     }
 
     /// The name, with the cluster's id where something outside of its block has it already.

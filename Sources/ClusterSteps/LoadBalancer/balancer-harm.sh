@@ -9,10 +9,18 @@ answers() {
     if holds_vip; then target=$shared; fi
     curl -gsk --noproxy '*' -m 2 -o /dev/null -w '%{http_code}' "https://$target/version" | grep -qE '^(200|40[13])'
 }
+# Whatever answers there counts, or at least resolves the address: it may be another cluster's.
+is_vip_elsewhere() {
+    [ "$program" = keepalived ] && ! holds_vip || return 1
+    curl -gsk --noproxy '*' -m 2 -o /dev/null "https://$shared/version"
+    case $? in 7 | 28 | 127) ip neighbour show to "$vip" | grep -q REACHABLE ;; esac
+}
 note_state() {
     held_vip=$(yes_if holds_vip)
     answered=$(yes_if answers)
     was_active=$(yes_if systemctl is-active -q "$program")
+    joins_holder=no
+    [ "$was_active" = yes ] || joins_holder=$(yes_if is_vip_elsewhere)
 }
 
 # Prints the first API server that was up, and is down.
@@ -22,8 +30,11 @@ lost_api_server() {
         if printf '%s\n' "$before" | grep -q "^$address [^ ]* up "; then echo "$name"; fi
     done | head -n 1
 }
+# A keepalived that starts may take a VIP that no one has. One that does not hear the holder takes it too, and must not.
 has_vip_moved() {
-    [ "$program" = keepalived ] && [ "$was_active" = yes ] && [ "$(yes_if holds_vip)" != "$held_vip" ]
+    [ "$program" = keepalived ] || return 1
+    [ "$was_active" = yes ] || [ "$joins_holder" = yes ] || return 1
+    [ "$(yes_if holds_vip)" != "$held_vip" ]
 }
 is_harmed() {
     harm=

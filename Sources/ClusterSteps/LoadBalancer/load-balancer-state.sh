@@ -2,6 +2,7 @@
 # shellcheck disable=SC2086 # lists are split into words on purpose
 # shellcheck disable=SC2020 # several characters become the same one
 . LoadBalancer/balancing-process.sh
+. LoadBalancer/balancer-includes.sh
 
 export LC_ALL=C
 me=$(uname -n)
@@ -12,27 +13,29 @@ say() {
     echo "$?"
     printf '%s\n' "$said" | tail -n 20 | sed 's/^/| /'
 }
-show() (
-    [ -r "$1" ] && [ "$2" -lt 6 ] && cd "$(dirname "$1")" || exit 0
-    while read -r line || [ -n "$line" ]; do
+# FILE: its lines without comments and passwords; VRRP's is replaced with a digest.
+without_passwords() {
+    tr -d '\r' <"$1" | sed 's/[#!].*//' | while read -r line || [ -n "$line" ]; do
         case $line in
-        "@^$me "*) continue ;;
-        "@$me "* | "@^"*) line=${line#* } ;;
-        @*) continue ;;
-        esac
-        word=${line%%[[:space:]]*}
-        rest=${line#"$word"}
-        case $word in
-        include | include[rmwba]*) for file in $rest; do show "$file" $(($2 + 1)); done ;;
-        auth_pass)
-            set -- "$1" "$2" $rest
-            echo "auth_digest $(printf %.8s "$3" | sha256sum | cut -c1-4)"
+        *auth_pass[[:space:]]*)
+            printf '%s\n' "${line#*auth_pass}" | {
+                read -r password rest
+                digest=$(printf %.8s "$password" | sha256sum | cut -c1-4)
+                printf '%sauth_digest %s%s\n' "${line%%auth_pass*}" "$digest" "$(printf %s "$rest" | tr -cd '}')"
+            }
             ;;
-        [#!]*) ;;
-        *) case $line in *[Pp]ass*word* | *auth_pass*) ;; *) printf '%s\n' "$line" ;; esac ;;
+        *[Pp]ass*word* | *auth_pass*) ;;
+        *) printf '%s\n' "$line" ;;
         esac
-    done <"$(basename "$1")"
-)
+    done
+}
+# The name that keepalived compares with `@NAME`: that of its option --config-id, else the host's.
+config_id() {
+    for process in /proc/[0-9]*; do
+        read -r name 2>/dev/null <"$process/comm" && [ "$name" = keepalived ] || continue
+        tr '\0' '\n' <"$process/cmdline" | sed -En '/^(-i|--config-id)$/{n;p;q;}; s/^(-i|--config-id=)(.+)/\2/p'
+    done | grep -m 1 . || echo "$me"
+}
 echo '[processes]'; balancing
 echo '[installed]'
 for program in haproxy keepalived nginx; do command -v "$program" >/dev/null 2>&1 && echo "$program"; done
@@ -75,15 +78,23 @@ echo "$options"
 [ -n "$options" ] && [ -z "$root" ] && command -v haproxy >/dev/null 2>&1 && say haproxy 4 "-c $options"
 [ -s "$2" ] && command -v keepalived >/dev/null 2>&1 && say keepalived 3 "-t -f $2"
 [ -s "$3" ] && command -v nginx >/dev/null 2>&1 && say nginx 2 "-t -c $3"
+proxy=$(layout haproxy $files)
+vrrp=$(layout keepalived "$2")
+printf '[layout-haproxy]\n%s\n' "$proxy"
+printf '[layout-nginx]\n%s\n' "$(layout nginx "$3")"
+printf '[layout-keepalived]\nid\t%s\n%s\n' "$(config_id)" "$vrrp"
+# Only the lines that HAProxyBackends reads: others have passwords.
+heads='backend|cache|crt-store|defaults|fcgi-app|frontend|global|http-errors|listen|log-forward|mailers|peers|program|resolvers|ring|traces|userlist'
+routing='bind|server|default-server|server-template|default_backend|use_backend|timeout'
 echo '[backends]'
-for place in $files; do
-    [ ! -d "$place" ] || place="$place/*.cfg"
-    for file in $place; do
-        grep -hE '^[[:space:]]*(frontend|backend|listen|defaults|global|peers|ring|log-forward|bind|server|default-server|server-template|default_backend|use_backend)([[:space:]]|$)' "$file" 2>/dev/null
-    done
-done | head -n 2000
+for file in $(printf '%s\n' "$proxy" | files_of_layout); do
+    grep -ahE "^[[:space:]]*($heads|$routing)([[:space:]]|\$)" "$file"
+done
 echo '[nonlocal]'
 cat /proc/sys/net/ipv4/ip_nonlocal_bind 2>/dev/null
 echo '[vrrp]'
-show "$2" 0 | head -n 2000
+for file in $(printf '%s\n' "$vrrp" | files_of_layout); do
+    echo "#file $file"
+    without_passwords "$file"
+done
 echo '[end]'

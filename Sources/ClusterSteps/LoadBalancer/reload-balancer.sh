@@ -35,7 +35,10 @@ roll_back() {
 }
 # Long enough for a silent peer or a failing check to show. A proxy that served no one cannot get worse.
 seconds_to_watch() {
-    if [ "$answered" = yes ] || [ -n "$before" ] || [ "$program" = keepalived ]; then echo 6; else echo 0; fi
+    # A new keepalived first waits for its check, and then for three advertisements.
+    if [ "$joins_holder" = yes ]; then echo 8
+    elif [ "$answered" = yes ] || [ -n "$before" ] || [ "$program" = keepalived ]; then echo 6
+    else echo 0; fi
 }
 # A connection may have reached a drained API server in the moment after the reload. Short requests are over by now.
 close_sessions_of_drained() {

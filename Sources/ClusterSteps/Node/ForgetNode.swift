@@ -10,6 +10,40 @@ struct ForgetNode: RepeatableStep {
 
     @Parameter("its name; it need not be in the inventory") var host: String
     @Parameter("true: earlier steps drain it, so it may still be running") var drained = false
+    @Parameter("true: go on although volumes in use have their only copy on it") var abandonVolumes = false
+
+    /// Asked for so that the plan learns of a member on a host for which the inventory names none.
+    func facts(on target: StepTarget) -> [FactRequest] {
+        target.present(target.cluster.etcdHosts).map {
+            FactRequest(EtcdStatus(pki: target.cluster.paths.pki), on: $0.name)
+        }
+    }
+
+    /// Refuses what would break the cluster or strand data; returns the claims that are stranded with the operator's leave.
+    private func abandonedClaims(
+        _ found: Membership,
+        _ facts: any FactReader,
+        _ target: StepTarget
+    ) async throws -> [String] {
+        guard drained, let known = facts.cluster.hosts.first(where: { $0.isCalled(host) }) else { return [] }
+        let departure = Departure(host: known, membership: found, facts: UnboundFacts(facts))
+        let claims = try await departure.strandedClaims()
+        // What was on a dead host is lost already.
+        guard !target.without.contains(known.name) else { return claims }
+        try facts.cluster.requireNoExternalMember(on: known)
+        try await departure.requireOtherEndpoint()
+        guard claims.isEmpty || abandonVolumes else {
+            throw OperatorMessage.refusal(
+                "the volumes of \(Self.list(claims)) are only on \(host), so their pods could run nowhere else",
+                next: "move their data first; or if it may be left behind: --set abandonVolumes=true"
+            )
+        }
+        return claims
+    }
+
+    private static func list(_ claims: [String]) -> String {
+        claims.prefix(10).joined(separator: ", ") + (claims.count > 10 ? " and \(claims.count - 10) more" : "")
+    }
 
     private func membership(_ facts: any FactReader, _ target: StepTarget) async throws -> Membership {
         let known = facts.cluster.hosts.first { $0.isCalled(host) }
@@ -35,6 +69,7 @@ struct ForgetNode: RepeatableStep {
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let found = try await membership(facts, target)
+        let claims = try await abandonedClaims(found, facts, target)
         let changes = [
             found.member.map {
                 PlannedChange(
@@ -48,12 +83,16 @@ struct ForgetNode: RepeatableStep {
                     commands: ["kubectl delete node \($0.name)"]
                 )
             },
+            claims.isEmpty
+                ? nil
+                : PlannedChange("the cluster loses the volumes of \(Self.list(claims)); their files stay on \(host)"),
         ].compactMap(\.self)
         return changes.isEmpty ? .warning("neither etcd nor the API knows \(host)") : .change(changes)
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
         let found = try await membership(context.facts, context.target)
+        _ = try await abandonedClaims(found, context.facts, context.target)
         if drained, found.isAlive, found.node?.isCordoned == false {
             throw OperatorMessage.refusal("\(host) was not drained")
         }

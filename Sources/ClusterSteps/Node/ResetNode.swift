@@ -27,11 +27,26 @@ struct ResetNode: RepeatableStep {
             )
         }
         try await facts.requireRuntimeClient(on: target.name)
+        let unit = try await hasMemberAsUnit(try target.requiredHost, unbound) ? "disable etcd.service, " : ""
         return .change([
             PlannedChange(
-                "stop its containers, and delete its certificates, kubeconfigs and network setup; etcd's data is renamed, and local volumes stay"
+                "\(unit)stop its containers, and delete its certificates, kubeconfigs and network setup; etcd's data is renamed, and local volumes stay"
             )
         ])
+    }
+
+    /// Whether the member that has left is a systemd unit; refuses a host with a member that is not known to have left.
+    private func hasMemberAsUnit(_ host: Host, _ facts: any FactReader) async throws -> Bool {
+        try facts.cluster.requireNoExternalMember(on: host)
+        let form = try await facts.read(EtcdInstallation(paths: facts.cluster.paths), on: host.name).form
+        if facts.cluster.etcdHosts.contains(host) { return form == .unit }
+        guard form != .staticPod else {
+            throw OperatorMessage.refusal(
+                "it has etcd's static pod, and neither the inventory nor etcd names it as a member",
+                next: "if that etcd is of no use, move \(facts.cluster.paths.kubernetes)/manifests/etcd.yaml away"
+            )
+        }
+        return false
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
@@ -41,8 +56,9 @@ struct ResetNode: RepeatableStep {
             throw OperatorMessage.refusal("it is still part of the cluster", next: "put node.forget before this step")
         }
         let paths = context.cluster.paths
+        let unit = try await hasMemberAsUnit(try context.target.requiredHost, context.facts) ? ["unit"] : []
         let said = try await context.guarded(
-            paths.command(Script.resetNode, [paths.etcdData, context.run.text, "all"]),
+            paths.command(Script.resetNode, [paths.etcdData, context.run.text, "all"] + unit),
             deadline: .minutes(20)
         ).text
         return StepNote((said.lines + ["take \(context.target.name) out of the inventory"]).listed)

@@ -1,7 +1,7 @@
 # Stops Kubernetes on this host and deletes its files. etcd's data is only moved aside.
 #
 # $1 the folder of certificates, $2 that of kubernetes, $3 etcd's data, $4 the suffix that it gets, $5 `all`, or `attempt`
-# to keep the network and this run's claim for another try.
+# to keep the network and this run's claim for another try. $6 is `unit` where its etcd member is etcd.service.
 . General/shell-basics.sh
 . Etcd/etcd-data-folder.sh
 . Node/runtime-client.sh
@@ -24,9 +24,19 @@ move_etcd_data() {
     find "$1/" -mindepth 1 -maxdepth 1 ! -name lost+found -exec mv -t "$2" {} + || exit 1
     echo "etcd's data is in $2"
 }
+# PKI: a folder that it links to, as with Kubespray, may hold other things too. So only what kubeadm names goes there.
+delete_linked_certificates() {
+    [ -L "$1" ] || return 0
+    rm -f -- "$1"/ca.crt "$1"/ca.key "$1"/sa.key "$1"/sa.pub "$1"/retired/*.pem || exit 1
+    for name in apiserver apiserver-kubelet-client apiserver-etcd-client front-proxy-ca front-proxy-client \
+        etcd/ca etcd/server etcd/peer etcd/healthcheck-client; do
+        rm -f -- "$1/$name.crt" "$1/$name.key" || exit 1
+    done
+}
 # PKI KUBERNETES: other files in the folder of kubernetes are the operator's.
 delete_files() {
     if cmp -s "$2/admin.conf" /root/.kube/config; then rm /root/.kube/config; fi
+    delete_linked_certificates "$1"
     rm -rf --one-file-system -- "${kubelet:?}"/* "${1:?}" "${2:?}"/*.conf \
         "$2"/manifests/kube-[acs]*.yaml "$2/manifests/etcd.yaml" || exit 1
 }
@@ -47,7 +57,10 @@ systemctl disable -q --now kubelet || exit 1
 within 120 stop_pods || fail 'its containers do not stop, or the container runtime does not answer'
 unmount_volumes
 data=$(etcd_data "$2" "$3")
-if [ -e "$2/manifests/etcd.yaml" ] && [ -e "$data/member" ]; then move_etcd_data "$data" "$data.removed-$4"; fi
+if [ "${6-}" = unit ]; then systemctl disable -q --now etcd || exit 1; fi
+if [ "${6-}" = unit ] || [ -e "$2/manifests/etcd.yaml" ]; then
+    [ ! -e "$data/member" ] || move_etcd_data "$data" "$data.removed-$4"
+fi
 delete_files "$1" "$2"
 [ "$5" = all ] || exit 0
 rm -rf --one-file-system /etc/cni/net.d/* /var/lib/cni /run/flannel

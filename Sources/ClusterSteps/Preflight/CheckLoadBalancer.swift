@@ -103,6 +103,7 @@ struct CheckLoadBalancer: PreflightCheck {
         let edit = "edit the files of haproxy -c \(state.haproxyOptions), then systemctl reload haproxy"
         let route = APIRoute(state.backends.sections, of: cluster)
         let accepting = route.listeners.map { route.sections[$0] }
+        if let doubt = route.doubt { return report.doubt(doubt) }
         guard !accepting.isEmpty, route.ownership != .free else {
             let place = accepting.isEmpty ? "" : " on the VIP"
             report.fail("no frontend of haproxy binds port \(cluster.loadBalancerPort)\(place)", edit)
@@ -142,6 +143,7 @@ struct CheckLoadBalancer: PreflightCheck {
         }
         if let misdirection = route.misdirection { report.doubt(misdirection) }
         if let slow = state.backends.slowness(for: cluster) { report.doubt(slow) }
+        if let cutting = route.shortTimeout { report.doubt(cutting) }
         if missing.isEmpty { report.fine.append("\(name) has the \(masters.count) masters") }
     }
 
@@ -173,7 +175,11 @@ struct CheckLoadBalancer: PreflightCheck {
             judge(unit, state, &report)
         }
         guard let instance = state.vrrp.instance(of: vip) else {
-            report.fail("no vrrp_instance of keepalived has the VIP \(vip)", "edit \(cluster.paths.keepalived)")
+            if let doubt = state.vrrp.doubt {
+                report.doubt("keepalived is not judged: \(doubt)")
+            } else {
+                report.fail("no vrrp_instance of keepalived has the VIP \(vip)", "edit \(cluster.paths.keepalived)")
+            }
             return
         }
         let edit = "edit \(cluster.paths.keepalived) or what it includes, then systemctl reload keepalived"

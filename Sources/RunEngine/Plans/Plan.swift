@@ -29,7 +29,23 @@ package struct Plan: Sendable, Hashable, Codable {
     package func bytes() throws -> [UInt8] {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        return Array(try encoder.encode(self))
+        // The encoder holds a tree of all that it is given, several times the size of the bytes. So it gets one step at a time.
+        let frame = Plan(
+            v: v, program: program, createdAt: createdAt, runbook: runbook, report: report, inputs: inputs, bindings: bindings,
+            cluster: cluster, hosts: hosts, without: without, skipped: skipped, stages: stages, steps: []
+        )
+        let framed = Array(try encoder.encode(frame))
+        // Only a number and names of hosts sort behind it, so the last match is the plan's own member.
+        guard let opening = framed.ranges(of: Array(#""steps":["#.utf8)).last else {
+            throw OperatorMessage(.fault, "a plan was encoded without its steps")
+        }
+        var bytes = Array(framed[..<opening.upperBound])
+        for (index, step) in steps.enumerated() {
+            if index > 0 { bytes.append(UInt8(ascii: ",")) }
+            bytes += try encoder.encode(step)
+        }
+        bytes += framed[opening.upperBound...]
+        return bytes
     }
 
     /// Reads a stored plan; a plan of another format is refused with code `stale`, an unreadable one with `integrity`.

@@ -1,0 +1,65 @@
+/// In which order a load balancer's program reads its files, as `balancer-includes.sh` found it on the host.
+///
+/// Checks, health and edits all see the lines through `lines(of:)`, so they cannot differ on what is included where, or on whose
+/// line it is. Source: keepalived.conf(5), "Conditional configuration and configuration id".
+package struct ConfigurationLayout: Codable, Sendable, Hashable {
+    struct Include: Codable, Sendable, Hashable {
+        let from: String
+        let pattern: String
+        let file: String
+    }
+
+    /// The files that the program is started with.
+    var starts: [String] = []
+    var includes: [Include] = []
+    /// What keepalived compares `@NAME` with.
+    var hostID: String?
+
+    package init() {}
+
+    /// Reads the script's lines.
+    init(_ rows: [String]) {
+        for row in rows {
+            let parts = row.split(separator: "\t").map(String.init)
+            switch (parts.first, parts.count) {
+            case ("start", 2): starts.append(parts[1])
+            case ("include", 4): includes.append(Include(from: parts[1], pattern: parts[2], file: parts[3]))
+            case ("id", 2): hostID = parts[1]
+            default: continue
+            }
+        }
+    }
+
+    /// All lines as the program gets them: files in its order, includes in their place, other hosts' lines left out.
+    ///
+    /// A file that nothing leads to is one that an edit has just made; it comes last.
+    func lines(of files: [String: [String]]) -> [String] {
+        let known = Set(starts + includes.map(\.file))
+        let roots = starts + files.keys.filter { !known.contains($0) }.sorted()
+        return roots.flatMap { expanded(files[$0] ?? [], in: $0, of: files) }
+    }
+
+    /// Some lines of the file at `path`, with what they include in its place.
+    func expanded(_ lines: [String], in path: String, of files: [String: [String]], callers: [String] = []) -> [String]
+    {
+        let own = includes.filter { $0.from == path && !(callers + [path]).contains($0.file) }
+        // nginx has statements, and several may share a line.
+        let statement = /([^#]*[;{}])?\s*include[rmwba]?\s+["']?([^\s"';#!]+)["']?\s*;?(.*)/.dotMatchesNewlines()
+        return lines.compactMap(forThisHost).flatMap { line -> [String] in
+            guard !own.isEmpty, line.contains("include"), let match = line.wholeMatch(of: statement) else { return [line] }
+            let included = own.filter { $0.pattern == match.2 }
+            guard !included.isEmpty else { return [line] }
+            let before = expanded([String(match.1 ?? "")], in: path, of: files, callers: callers)
+            let inner = included.flatMap { expanded(files[$0.file] ?? [], in: $0.file, of: files, callers: callers + [path]) }
+            return before + inner + expanded([String(match.3)], in: path, of: files, callers: callers)
+        }
+    }
+
+    /// The line without its conditions `@NAME` and `@^NAME`; nil where one of them does not hold here.
+    private func forThisHost(_ line: String) -> String? {
+        guard let hostID, line.contains("@"), let match = line.wholeMatch(of: /\s*@(\^?)(\S*)\s*(.*)/.dotMatchesNewlines()) else {
+            return line
+        }
+        return (match.2 == hostID) == match.1.isEmpty ? forThisHost(String(match.3)) : nil
+    }
+}

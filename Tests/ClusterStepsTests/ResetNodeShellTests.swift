@@ -1,0 +1,49 @@
+import ClusterModel
+import Foundation
+import RemoteShell
+import RunEngine
+import TestSupport
+import Testing
+
+@testable import ClusterSteps
+
+@Suite("What a reset may delete")
+struct ResetNodeShellTests {
+    @Test("keys go from a folder that is only linked, other files there stay, and a member's unit is stopped first")
+    func linkedFolderAndUnit() async throws {
+        let host = try HostTree(try #require(HostName("master3")))
+        defer { host.remove() }
+        for name in ["ca.key", "sa.key", "etcd/ca.key", "company.pem"] { try host.write("/ssl/\(name)", "secret") }
+        try host.write("/kubernetes/manifests/kube-apiserver.yaml", "")
+        try host.write("/data/member/snap/db", "data")
+        try FileManager.default.createSymbolicLink(atPath: host.root + "/kubernetes/pki", withDestinationPath: "../ssl")
+        try host.program("systemctl", #"[ "$1" != disable ] || ls @/data/member >/dev/null && echo "$*" >>@/calls"#)
+        for program in ["ctr", "crictl", "containerd", "findmnt"] { try host.program(program, "exit 0") }
+        let kubelet = try await host.run(RemoteCommand("readlink -m /var/lib/kubelet")).text
+        try #require(kubelet.contains("/rollbook-host-"), "the script would empty this machine's own folder")
+        let places = ["/kubernetes/pki", "/kubernetes", "/data"].map { host.root + $0 }
+        // `attempt` leaves this machine's network alone.
+        let answer = try await host.run(RemoteCommand(Script.resetNode, places + ["RUN", "attempt", "unit"]))
+        try #require(answer.exitCode == 0, "\(String(decoding: answer.errorOutput, as: UTF8.self))")
+        let files = FileManager.default
+        #expect(try files.subpathsOfDirectory(atPath: host.root + "/ssl").sorted() == ["company.pem", "etcd"])
+        #expect(files.fileExists(atPath: host.root + "/data.removed-RUN/member/snap/db"))
+        #expect(try String(contentsOfFile: host.root + "/calls", encoding: .utf8).contains("disable -q --now etcd"))
+    }
+
+    @Test("a host with a member of an external etcd is refused")
+    func external() throws {
+        let name = try #require(HostName("worker1"))
+        let host = ClusterModel.Host(
+            name: name,
+            role: .worker,
+            otherRoles: [.etcd],
+            ssh: SSHSettings(address: "10.0.2.1")
+        )
+        let id = Cluster.sample().id
+        #expect(throws: OperatorMessage.self) {
+            try Cluster(id: id, topology: .external, hosts: [host]).requireNoExternalMember(on: host)
+        }
+        try Cluster(id: id, topology: .stacked, hosts: [host]).requireNoExternalMember(on: host)
+    }
+}

@@ -85,6 +85,41 @@ struct BalancerFilesTests {
         #expect(first.instance?.priority != second.instance?.priority && !second.files.lines.joined().contains("eth0"))
     }
 
+    @Test("a main file that is a link keeps what it has")
+    func linkedMain() throws {
+        let shop = "listen shop\n  bind :443\n  server web 10.0.2.1:30443\n"
+        let files = BalancerFiles(["/srv/real.cfg": shop], layout: ConfigurationLayout(["start\t/srv/real.cfg"]))
+        var own = ProxyConfiguration(files: files, isNginx: false, cluster: cluster)
+        try own.write(nil, masters: masters)
+        #expect(own.files.created == [] && own.files.edited["/srv/real.cfg"]?.hasPrefix(shop) == true)
+    }
+
+    private static func instance(_ address: String, password: String = "x") -> String {
+        "vrrp_instance V {\n authentication {\n  auth_pass \(password)\n }\n virtual_ipaddress {\n  \(address)\n }\n}\n"
+    }
+
+    @Test("parameters hide no instance, or else the doubt is said")
+    func parameters() {
+        func read(_ text: String) -> VRRPConfiguration {
+            VRRPConfiguration(files: BalancerFiles(["/k": text]), vip: "10.0.9.1", cluster: cluster.id)
+        }
+        let secret = read("$AUTH_PASS=long-password\n" + Self.instance("10.0.9.1", password: "${AUTH_PASS}"))
+        #expect(secret.instance?.authDigest == "long-pas")
+        #expect(read("$NET=10.0.9\n$VIP=${NET}.1\n" + Self.instance("$VIP")).instance != nil)
+        #expect(read("$VIP=$VIP$VIP\n" + Self.instance("$VIP")).doubt != nil)
+        #expect(read(Self.instance("${ELSEWHERE}")).doubt != nil)
+    }
+
+    @Test("a file that only another host includes is not edited")
+    func otherHostsFile() throws {
+        let layout = ConfigurationLayout(["id\tlb2", "start\t/k", "include\t/k\ta\t/a", "include\t/k\tb\t/b"])
+        let own = Self.instance("10.0.9.1")
+        let files = BalancerFiles(["/k": "@lb1 include a\n@lb2 include b\n", "/a": own, "/b": own], layout: layout)
+        var vrrp = VRRPConfiguration(files: files, vip: "10.0.9.1", cluster: cluster.id)
+        try vrrp.write(nil, main: "/k", proxy: "haproxy", interface: "eth0", rank: 1, peer: nil)
+        #expect(Array(vrrp.files.edited.keys) == ["/b"])
+    }
+
     @Test("killed before and after every call, it ends with the file loaded")
     func killed() async throws {
         let (matrix, whole) = try await ShippedRunbookCase(runbook: "load-balancers-configure", masters: 3).prepared()

@@ -154,11 +154,12 @@ struct KubernetesListShellTests {
         #expect(found.filter { $0.judgesEvictions == true }.map(\.name) == ["all", "evictions", "open", "core"])
     }
 
-    @Test("a volume in use is on one node if each alternative of its affinity names only that")
+    @Test("a volume in use is on one node if its affinity allows no other")
     func localVolumes() async throws {
         defer { tree.remove() }
         func term(_ values: String, in kind: String = "matchExpressions", _ operation: String = "In") -> String {
-            #"{"\#(kind)":[{"key":"k","operator":"\#(operation)","values":[\#(values)]}]}"#
+            let key = kind == "matchFields" ? "metadata.name" : "k"
+            return #"{"\#(kind)":[{"key":"\#(key)","operator":"\#(operation)","values":[\#(values)]}]}"#
         }
         func volume(_ name: String, _ terms: String..., phase: String = "Bound") -> String {
             let affinity = #","nodeAffinity":{"required":{"nodeSelectorTerms":[\#(terms.joined(separator: ","))]}}"#
@@ -166,14 +167,16 @@ struct KubernetesListShellTests {
                 + (terms.isEmpty ? "" : affinity) + #"},"status":{"phase":"\#(phase)"}}"#
         }
         let all = [
-            volume("local", term(#""w1""#)), volume("nfs"), volume("field", term(#""w1""#, in: "matchFields")),
+            volume("local", term(#""w1""#)), volume("nfs"), volume("field", term(#""node-w1""#, in: "matchFields")),
             volume("two", term(#""w1","w2""#)), volume("either", term(#""w1""#), term(#""w2""#)),
             volume("not", term(#""w1""#, "NotIn")), volume("free", term(#""w1""#), phase: "Released"),
         ]
         try tree.write("/1", #"{"metadata":{},"items":["# + all.joined(separator: ",") + "]}")
+        let nodes = ["w1", "w2"].map { #"{"metadata":{"name":"node-\#($0)","labels":{"k":"\#($0)"}}}"# }
+        try tree.write("/2", #"{"metadata":{},"items":["# + nodes.joined(separator: ",") + "]}")
         let fact = LocalVolumes(api)
         let found = try fact.parse(try await tree.run(fact.command))
-        #expect(found.filter { $0.isOnly(on: ["w1"]) }.map(\.claim) == ["n/local", "n/field"])
+        #expect(found.filter { $0.nodes == ["node-w1"] }.map(\.claim) == ["n/local", "n/field"])
     }
 
     @Test("copied objects are those of the API, each with its type, without managed fields")

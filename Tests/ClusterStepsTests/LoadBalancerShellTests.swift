@@ -93,8 +93,8 @@ struct LoadBalancerShellTests {
         defer { try? FileManager.default.removeItem(at: folder) }
         try put("vrrp_instance V {\r\n@lb1 include linked\r\n@lb2 priority 9\r\n}\r\n", "keepalived.conf")
         let inner = Array("priority 120 # ".utf8) + [0xFC] + Array("\r\nvirtual_ipaddress { 10.9.9.9 }\r\n".utf8)
-        try Data(inner).write(to: folder.appending(path: "real"))
-        try FileManager.default.createSymbolicLink(atPath: folder.path + "/linked", withDestinationPath: "real")
+        try Data(inner).write(to: folder.appending(path: "the real one"))
+        try FileManager.default.createSymbolicLink(atPath: folder.path + "/linked", withDestinationPath: "the real one")
         try put("stream { upstream a { include servers; } }\n", "nginx.conf")
         try put("server 10.0.1.1:6443;\n", "servers")
         var paths = ClusterPaths()

@@ -82,9 +82,12 @@ struct ReferenceTests {
         for planned in plan.steps {
             let traits = try registry.step(planned.kind, planned.parameters).traits
             // The first release planned a check with `fix` as guarded, even one that has nothing to fix.
-            let hasIdleFix = planned.parameters["fix"] == .bool(true) && registry.stepSignatures[planned.kind]?.parameters.contains { $0.name == "fix" } == false
+            let hasIdleFix =
+                planned.parameters["fix"] == .bool(true)
+                && registry.stepSignatures[planned.kind]?.parameters.contains { $0.name == "fix" } == false
             #expect(
-                traits.stepClass == (hasIdleFix ? .read : planned.stepClass) && traits.isDisruptive == (planned.takesHostAway == true),
+                traits.stepClass == (hasIdleFix ? .read : planned.stepClass)
+                    && traits.isDisruptive == (planned.takesHostAway == true),
                 "\(planned.id)"
             )
         }

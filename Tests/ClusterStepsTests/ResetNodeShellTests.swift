@@ -13,7 +13,9 @@ struct ResetNodeShellTests {
     func linkedFolderAndUnit() async throws {
         let host = try HostTree(try #require(HostName("master3")))
         defer { host.remove() }
-        for name in ["ca.key", "sa.key", "etcd/ca.key", "company.pem"] { try host.write("/ssl/\(name)", "secret") }
+        for name in ["ca.key", "sa.key", "etcd/ca.key", "rotation/new/ca.key", "company.pem"] {
+            try host.write("/ssl/\(name)", "secret")
+        }
         try host.write("/kubernetes/manifests/kube-apiserver.yaml", "")
         try host.write("/data/member/snap/db", "data")
         try FileManager.default.createSymbolicLink(atPath: host.root + "/kubernetes/pki", withDestinationPath: "../ssl")
@@ -29,6 +31,10 @@ struct ResetNodeShellTests {
         #expect(try files.subpathsOfDirectory(atPath: host.root + "/ssl").sorted() == ["company.pem", "etcd"])
         #expect(files.fileExists(atPath: host.root + "/data.removed-RUN/member/snap/db"))
         #expect(try String(contentsOfFile: host.root + "/calls", encoding: .utf8).contains("disable -q --now etcd"))
+
+        try host.write("/data/member/snap/db", "another program's")
+        let again = try await host.run(RemoteCommand(Script.resetNode, places + ["AGAIN", "attempt", "unit"]))
+        #expect(again.exitCode == 0 && files.fileExists(atPath: host.root + "/data/member/snap/db"))
     }
 
     @Test("a host with a member of an external etcd is refused")

@@ -32,10 +32,10 @@ final class ScheduledJobTests {
         inputs: [String: String] = [:],
         answers: [String: Bool] = [:],
         inventory: String = "i.yaml",
-        program: String = "/bin/echo"
+        program: String = "echo"
     ) throws -> ScheduledJob {
         let surroundings = Surroundings(
-            environment: ["ROLLBOOK_STATE_DIR": "state"],
+            environment: ["ROLLBOOK_STATE_DIR": "state", "PATH": "/none:/bin"],
             home: folder,
             user: "root",
             userID: 0,
@@ -67,6 +67,9 @@ final class ScheduledJobTests {
         )
         let settings = try job("control-plane-settings", inputs: ["file": "i.yaml"]).words
         #expect(settings[2] == "control-plane-settings" && settings.last == "file=\(folder)/i.yaml")
+        try write("kube-flannel.yml", "")
+        let creation = try job("cluster-create", inputs: ["version": "1.33.4"]).words
+        #expect(creation.contains { $0.hasSuffix("=\(folder)/kube-flannel.yml") })
     }
 
     @Test("a job that could not run is refused")
@@ -78,6 +81,9 @@ final class ScheduledJobTests {
         #expect(event { try job("host-maintenance", inputs: ["between": "night"]) }?.contains("valid window") == true)
         #expect(event { try job("nightly-backup", inventory: "lost.yaml") } == "there is no such file")
         #expect(event { try job("nightly-backup", program: "lost") } == "there is no such program")
+        #expect(event { try job("nightly-backup", program: "/bin") } == "there is no such program")
+        #expect(event { try job("nightly-backup", answers: ["go": true]) } == "the runbook has no such question")
+        #expect(event { try job("asks", answers: ["go": false]) }?.contains("has no terminal") == true)
         #expect(event { try job("asks") }?.contains("has no terminal") == true)
         #expect(event { try job(folder + "/outer.yaml") }?.contains("would not find") == true)
         #expect(event { try job("certificates-request", inputs: ["folder": "a\nb"]) }?.contains("line break") == true)
@@ -99,8 +105,8 @@ final class ScheduledJobTests {
 
     @Test("systemd replaces nothing in a word, and hides no file that is named")
     func systemd() {
-        let service = units(["/opt/rollbook", #"/srv/a "b" 5% $HOME \n"#]).service
-        #expect(service.contains(#"ExecStart=/opt/rollbook "/srv/a \"b\" 5%% $$HOME \\n""#))
+        let service = units(["/opt/$/rollbook", #"/srv/a "b" 5% $HOME \n"#]).service
+        #expect(service.contains(#"ExecStart="/opt/$/rollbook" "/srv/a \"b\" 5%% $$HOME \\n""#))
         #expect(service.hasSuffix("PrivateTmp=yes"))
         #expect(units(["/opt/rollbook", "file=/tmp/a"]).service.hasSuffix("PrivateTmp=no"))
     }

@@ -12,20 +12,22 @@ struct LocalVolumes: ChangingFact {
         let name: String
         /// `NAMESPACE/NAME`.
         let claim: String
-        /// For each alternative of its node affinity, the values that a node must have exactly.
-        let terms: [[String]]
-
-        /// Whether only the node with one of these names can have it.
-        ///
-        /// The label does not count: local-path, TopoLVM and OpenEBS each have their own, and all put the node's name into it.
-        func isOnly(on names: Set<String>) -> Bool { terms.allSatisfy { !names.isDisjoint(with: $0) } }
+        /// The first two nodes that its affinity allows.
+        let nodes: [String]
     }
 
     var command: RemoteCommand { api.listing(Script.localVolumes) }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> [Volume] {
-        try KubernetesRows(answer).about("volume", columns: 3).map { row in
-            Volume(name: row[0], claim: row[1], terms: row.dropFirst(2).map(\.words))
+        let rows = try KubernetesRows(answer)
+        let nodes = try rows.about("node", columns: 2).map { row in
+            // An affinity may also ask for the name, as a field.
+            (name: row[0], labels: LabelSelector.pairs(row[1] + "metadata.name=\(row[0])"))
+        }
+        return try rows.about("volume", columns: 3).map { row in
+            let alternatives = row.dropFirst(2).map { LabelSelector(labels: "", expressions: $0) }
+            let allowed = nodes.lazy.filter { node in alternatives.contains { $0.matches(node.labels) } }
+            return Volume(name: row[0], claim: row[1], nodes: allowed.prefix(2).map(\.name))
         }
     }
 }

@@ -2,14 +2,15 @@
 . Kubernetes/kubernetes-list.sh
 
 terms=spec.nodeAffinity.required.nodeSelectorTerms
-list /api/v1/persistentvolumes "metadata status spec.claimRef $terms.matchExpressions $terms.matchFields" '
+list /api/v1/persistentvolumes "metadata status spec.claimRef $terms.matchExpressions.values $terms.matchFields.values" '
     function ended(at) {
-        if (at ~ /[.]match(Expressions|Fields)$/ && seen[at ".operator"] == "In" && split(seen[at ".values"], values) == 1)
-            term = term " " values[1]
+        if (at ~ /[.]match(Expressions|Fields)$/) term = term seen[at ".key"] " " seen[at ".operator"] seen[at ".values"] ";"
         if (at ~ /[.]nodeSelectorTerms$/) { terms = terms "\t" term; term = "" }
         if (at != "") return
         if (terms != "" && seen["status.phase"] == "Bound")
             print "volume", seen["metadata.name"], seen["spec.claimRef.namespace"] "/" seen["spec.claimRef.name"] terms
         terms = ""
     }' || exit
+list /api/v1/nodes 'metadata.labels=' '
+    function ended(at) { if (at == "") print "node", seen["metadata.name"], seen["metadata.labels"] }' || exit
 echo end

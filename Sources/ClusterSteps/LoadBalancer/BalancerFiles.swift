@@ -25,6 +25,8 @@ package struct BalancerFiles {
     private let layout: ConfigurationLayout
     private let original: [String: String]
     private var files: [String: [String]]
+    /// The files that only lines of other hosts include.
+    private let ofOtherHosts: Set<String>
     /// For each line of `files`, whether it ends with CRLF.
     private var hasCarriageReturn: [String: [Bool]]
 
@@ -33,6 +35,7 @@ package struct BalancerFiles {
         original = texts
         let split = texts.mapValues(Self.split)
         files = split.mapValues { $0.map(\.text) }
+        ofOtherHosts = layout.filesOfOtherHosts(among: files)
         hasCarriageReturn = split.mapValues { $0.map(\.hasCarriageReturn) }
     }
 
@@ -61,6 +64,9 @@ package struct BalancerFiles {
         }
         return texts
     }
+
+    /// The edited files that were not among those read.
+    var created: [String] { edited.keys.filter { original[$0] == nil }.sorted() }
 
     var changes: [PlannedChange] { FileTexts.changes(from: original, to: edited) }
 
@@ -127,7 +133,9 @@ package struct BalancerFiles {
         return code
     }
 
-    func end(of path: String) -> Span {
+    /// Behind the last line of the main file, which is known by its real path if `main` is a link, or not what the program reads.
+    func end(of main: String) -> Span {
+        let path = files[main] != nil ? main : layout.starts.first ?? main
         let count = files[path]?.count ?? 0
         return Span(path: path, range: count..<count, words: [])
     }
@@ -154,7 +162,7 @@ package struct BalancerFiles {
 
     /// Every run of lines for whose first `end` gives the index behind its last.
     func spans(endingAt end: ([String], Int) -> Int?) -> [Span] {
-        files.sorted { $0.key < $1.key }.flatMap { path, lines in
+        files.filter { !ofOtherHosts.contains($0.key) }.sorted { $0.key < $1.key }.flatMap { path, lines in
             lines.indices.compactMap { index in
                 end(lines, index).map {
                     Span(path: path, range: index..<$0, words: Self.code(lines[index].replacing("{", with: " {")))

@@ -64,6 +64,19 @@ extension BalancerStep {
         }
     }
 
+    /// Refuses to create a file that is there: the program does not read it, and what it holds was never seen.
+    private func wantedFiles(_ facts: any FactReader, on target: StepTarget) async throws -> BalancerEdit {
+        let wanted = try await edit(files(of: target.name, facts), facts, on: target)
+        let created = wanted.files.created
+        guard !created.isEmpty else { return wanted }
+        let found = try await facts.read(FileTexts(created, isReliedOn: false), on: target.name)
+        guard let path = created.first(where: { found[$0] != nil }) else { return wanted }
+        throw OperatorMessage.refusal(
+            "\(path) exists, and is not among the files that the program reads",
+            next: "name the file that it reads under 'paths' in the inventory"
+        )
+    }
+
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let state = try await facts.balancer(on: target.name)
         let program = program(in: state)
@@ -77,14 +90,14 @@ extension BalancerStep {
                 .refusal("\(program) is not installed", next: "rollbook run load-balancers-configure")
             )
         }
-        let wanted = try await edit(files(of: target.name, facts), facts, on: target)
+        let wanted = try await wantedFiles(facts, on: target)
         guard !wanted.files.edited.isEmpty else { return wanted.otherwise }
         let reload = PlannedChange("have \(program) check it, reload, and roll back if it is worse than before")
         return .change(wanted.files.changes + wanted.meaning.map { PlannedChange($0) } + [reload])
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
-        let wanted = try await edit(files(of: context.target.name, context.facts), context.facts, on: context.target)
+        let wanted = try await wantedFiles(context.facts, on: context.target)
         try await context.stage(wanted.files.edited)
         let said = try await reload("new", context)
         return StepNote(said.lines.last.map { "\(context.target.name): \($0)" })

@@ -42,24 +42,44 @@ package struct ConfigurationLayout: Codable, Sendable, Hashable {
     /// Some lines of the file at `path`, with what they include in its place.
     func expanded(_ lines: [String], in path: String, of files: [String: [String]], callers: [String] = []) -> [String]
     {
-        let own = includes.filter { $0.from == path && !(callers + [path]).contains($0.file) }
-        // nginx has statements, and several may share a line.
-        let statement = /([^#]*[;{}])?\s*include[rmwba]?\s+["']?([^\s"';#!]+)["']?\s*;?(.*)/.dotMatchesNewlines()
-        return lines.compactMap(forThisHost).flatMap { line -> [String] in
-            guard !own.isEmpty, line.contains("include"), let match = line.wholeMatch(of: statement) else { return [line] }
-            let included = own.filter { $0.pattern == match.2 }
-            guard !included.isEmpty else { return [line] }
-            let before = expanded([String(match.1 ?? "")], in: path, of: files, callers: callers)
-            let inner = included.flatMap { expanded(files[$0.file] ?? [], in: $0.file, of: files, callers: callers + [path]) }
-            return before + inner + expanded([String(match.3)], in: path, of: files, callers: callers)
+        lines.compactMap(forThisHost).flatMap { line -> [String] in
+            guard let include = inclusion(in: line, of: path) else { return [line] }
+            let way = callers + [path]
+            let inner = include.files.filter { !way.contains($0) }.flatMap { file in
+                expanded(files[file] ?? [], in: file, of: files, callers: way)
+            }
+            let before = expanded([include.before], in: path, of: files, callers: callers)
+            return before + inner + expanded([include.after], in: path, of: files, callers: callers)
         }
+    }
+
+    /// The included files that this host's program never gets.
+    func filesOfOtherHosts(among files: [String: [String]]) -> Set<String> {
+        guard hostID != nil else { return [] }
+        var unreached = Set(includes.map(\.file)).subtracting(starts)
+        var pending = starts
+        while let path = pending.popLast() {
+            for line in (files[path] ?? []).compactMap(forThisHost) {
+                pending += (inclusion(in: line, of: path)?.files ?? []).filter { unreached.remove($0) != nil }
+            }
+        }
+        return unreached
+    }
+
+    /// The files that a line includes, and what stands around that statement: in nginx several may share a line.
+    private func inclusion(in line: String, of path: String) -> (before: String, files: [String], after: String)? {
+        guard !includes.isEmpty, line.contains("include") else { return nil }
+        let statement = /([^#]*[;{}])?\s*include[rmwba]?\s+["']?([^\s"';#!]+)["']?\s*;?(.*)/.dotMatchesNewlines()
+        guard let match = line.wholeMatch(of: statement) else { return nil }
+        let files = includes.filter { $0.from == path && $0.pattern == match.2 }.map(\.file)
+        return files.isEmpty ? nil : (String(match.1 ?? ""), files, String(match.3))
     }
 
     /// The line without its conditions `@NAME` and `@^NAME`; nil where one of them does not hold here.
     private func forThisHost(_ line: String) -> String? {
-        guard let hostID, line.contains("@"), let match = line.wholeMatch(of: /\s*@(\^?)(\S*)\s*(.*)/.dotMatchesNewlines()) else {
-            return line
-        }
+        guard let hostID, line.contains("@") else { return line }
+        let condition = /\s*@(\^?)(\S*)\s*(.*)/.dotMatchesNewlines()
+        guard let match = line.wholeMatch(of: condition) else { return line }
         return (match.2 == hostID) == match.1.isEmpty ? forThisHost(String(match.3)) : nil
     }
 }

@@ -72,6 +72,9 @@ package struct KeepalivedConfiguration: Codable, Sendable, Hashable {
             )
         }
         instances = root.blocks.filter { $0.kind == "vrrp_instance" }.map { Self.instance($0, checks) }
+        if instances.contains(where: { $0.addresses.contains { $0.contains("$") } }) {
+            unread = unread ?? "a parameter without a definition in an address"
+        }
         for group in root.blocks where group.kind == "vrrp_sync_group" {
             let members = group.blocks.first { $0.kind == "group" }?.lines.flatMap { $0 } ?? []
             let tracks = Self.tracks(group, checks)
@@ -105,7 +108,8 @@ package struct KeepalivedConfiguration: Codable, Sendable, Hashable {
                 instance.addresses += child.lines.compactMap { $0.first.map { String($0.prefix { $0 != "/" }) } }
             case "authentication":
                 instance.authType = child.value("auth_type")
-                instance.authDigest = child.value("auth_digest")
+                // A fact has only the digest. Of a password, keepalived takes eight characters.
+                instance.authDigest = child.value("auth_digest") ?? child.value("auth_pass").map { String($0.prefix(8)) }
             case "unicast_peer": instance.unicastPeers += child.lines.compactMap(\.first)
             default: break
             }
@@ -127,12 +131,19 @@ package struct KeepalivedConfiguration: Codable, Sendable, Hashable {
 
     private enum Token { case word(String), opens, closes, endOfLine }
 
+    /// A line with its parameters replaced, and those in their values; a `$` stays for each that is not known.
+    private static func filled(_ line: Substring, _ values: [String: String]) -> Substring {
+        var line = line
+        // Both limits end definitions that name themselves.
+        for _ in 0..<8 where line.contains("$") && line.utf8.count < 4096 {
+            line = line.replacing(/\$\{(\w+)\}|\$(\w+)/) { values[String($0.1 ?? $0.2 ?? "")] ?? "$?" }
+        }
+        return line
+    }
+
     private static func tokens(_ line: Substring, _ values: [String: String]) -> [Token] {
         var isQuoted = false
-        let filled =
-            line.contains("$")
-            ? line.replacing(/\$\{(\w+)\}|\$(\w+)/) { values[String($0.1 ?? $0.2 ?? "")] ?? "$" } : line
-        let spaced = filled.reduce(into: "") { text, character in
+        let spaced = filled(line, values).reduce(into: "") { text, character in
             if character == "\"" { isQuoted.toggle() }
             switch character {
             case "{", "}": if !isQuoted { text += " \(character) " }

@@ -33,10 +33,7 @@ package struct VRRPConfiguration {
         """
 
     /// With its password in place of the digest: it is only compared, in memory.
-    var instance: KeepalivedConfiguration.Instance? {
-        KeepalivedConfiguration(files.lines.map { $0.replacing(/auth_pass\s+(\S{1,8})\S*/) { "auth_digest \($0.1)" } })
-            .instance(of: vip)
-    }
+    var instance: KeepalivedConfiguration.Instance? { KeepalivedConfiguration(files.lines).instance(of: vip) }
 
     /// Why a configuration in which no instance with the VIP is found may have one all the same; nil where it has none.
     var doubt: String? {

@@ -1,6 +1,11 @@
 # Read-only: all configuration files of the program $1, starting at the other arguments.
-# shellcheck disable=SC2046 # the list is split into words on purpose
+# shellcheck disable=SC2086 # the list is split into words on purpose
 . LoadBalancer/balancer-includes.sh
 export LC_ALL=C
-set -- $(layout "$@" | files_of_layout)
+found=$(layout "$@" | files_of_layout)
+# One name a line: it may have blanks.
+IFS='
+'
+set -f
+set -- $found
 . General/pack-files.sh

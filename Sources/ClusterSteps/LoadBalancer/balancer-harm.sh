@@ -19,8 +19,7 @@ note_state() {
     held_vip=$(yes_if holds_vip)
     answered=$(yes_if answers)
     was_active=$(yes_if systemctl is-active -q "$program")
-    joins_holder=no
-    [ "$was_active" = yes ] || joins_holder=$(yes_if is_vip_elsewhere)
+    joins_holder=$(yes_if is_vip_elsewhere)
 }
 
 # Prints the first API server that was up, and is down.
@@ -30,10 +29,11 @@ lost_api_server() {
         if printf '%s\n' "$before" | grep -q "^$address [^ ]* up "; then echo "$name"; fi
     done | head -n 1
 }
-# A keepalived that starts may take a VIP that no one has. One that does not hear the holder takes it too, and must not.
+is_new_to_vip() { [ "$was_active" = no ] || ! grep -rqswF -- "$vip" "$staged/old"; }
+# A keepalived that is new to a VIP may take it if no one has it. One that does not hear the holder takes it too, and must not.
 has_vip_moved() {
     [ "$program" = keepalived ] || return 1
-    [ "$was_active" = yes ] || [ "$joins_holder" = yes ] || return 1
+    if [ "$held_vip" = no ] && [ "$joins_holder" = no ] && is_new_to_vip; then return 1; fi
     [ "$(yes_if holds_vip)" != "$held_vip" ]
 }
 is_harmed() {

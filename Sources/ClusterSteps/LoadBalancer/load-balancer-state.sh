@@ -87,13 +87,13 @@ printf '[layout-keepalived]\nid\t%s\n%s\n' "$(config_id)" "$vrrp"
 heads='backend|cache|crt-store|defaults|fcgi-app|frontend|global|http-errors|listen|log-forward|mailers|peers|program|resolvers|ring|traces|userlist'
 routing='bind|server|default-server|server-template|default_backend|use_backend|timeout'
 echo '[backends]'
-for file in $(printf '%s\n' "$proxy" | files_of_layout); do
+printf '%s' "$proxy" | files_of_layout | while IFS= read -r file; do
     grep -ahE "^[[:space:]]*($heads|$routing)([[:space:]]|\$)" "$file"
 done
 echo '[nonlocal]'
 cat /proc/sys/net/ipv4/ip_nonlocal_bind 2>/dev/null
 echo '[vrrp]'
-for file in $(printf '%s\n' "$vrrp" | files_of_layout); do
+printf '%s' "$vrrp" | files_of_layout | while IFS= read -r file; do
     echo "#file $file"
     without_passwords "$file"
 done

@@ -1,4 +1,4 @@
-# Puts a staged configuration in place, and takes it back within 10 s if the load balancer is worse off.
+# Puts a staged configuration in place, and takes it back if the load balancer is worse off.
 #
 # $1 `new`, or `old` for an undo; $2 the VIP; $3 the API servers' port; $4 and $5 this host and the VIP as ADDRESS:PORT;
 # $6 the program; then its files. Exits with 4 when nothing was touched.
@@ -33,10 +33,17 @@ roll_back() {
     rm -rf "$staged"
     fail "with the new configuration $1; rolled back after $(($(date +%s) - start)) s"
 }
+# A keepalived that hears no holder waits for its check and its startup delay, and then for up to four advertisements.
+seconds_to_take_over() {
+    find "$staged/new" -type f -exec cat {} + | awk '
+        BEGIN { interval = 1 }
+        $1 == "advert_int" && $2 + 0 > interval { interval = $2 + 0 }
+        $1 == "vrrp_startup_delay" { delay = $2 + 0 }
+        END { seconds = 4 + delay + 4 * interval; printf "%d\n", (seconds < 90 ? seconds : 90) }'
+}
 # Long enough for a silent peer or a failing check to show. A proxy that served no one cannot get worse.
 seconds_to_watch() {
-    # A new keepalived first waits for its check, and then for three advertisements.
-    if [ "$joins_holder" = yes ]; then echo 8
+    if [ "$joins_holder" = yes ]; then seconds_to_take_over
     elif [ "$answered" = yes ] || [ -n "$before" ] || [ "$program" = keepalived ]; then echo 6
     else echo 0; fi
 }

@@ -12,8 +12,11 @@ struct Departure {
         let api = membership.api
         let configured = BlockYAML(try await ConfigMapText.kubeadm(api).read(facts))["controlPlaneEndpoint"] ?? ""
         let endpoint = configured.hostOfURL
+        guard host.has(.master), !endpoint.isEmpty else { return }
         // A load balancer on the same host stays, and so does a VIP's address.
-        guard host.has(.master), !endpoint.isEmpty, !host.has(.loadBalancer) else { return }
+        let cluster = facts.cluster
+        let isOfProxy = cluster.loadBalancerPort != cluster.apiPort && configured.hasSuffix(":\(cluster.loadBalancerPort)")
+        if host.has(.loadBalancer), isOfProxy { return }
         let lookup = EndpointAddress(command: RemoteCommand(Script.endpointAddress, [endpoint]))
         let addresses = try await IPAddress(endpoint) == nil ? facts.read(lookup, on: api.master.name) : [endpoint]
         guard host.isCalled(endpoint) || addresses.contains(where: host.hasAddress) else { return }
@@ -28,9 +31,8 @@ struct Departure {
     /// The claims whose only copy of the data is on this node.
     func strandedClaims() async throws -> [String] {
         guard let node = membership.node else { return [] }
-        let names = Set([node.name, host.name.text.lowercased(), String(node.name.prefix { $0 != "." })])
         let volumes = try await facts.read(LocalVolumes(membership.api), on: membership.api.master.name)
-        return volumes.filter { $0.isOnly(on: names) }.map(\.claim).sorted()
+        return volumes.filter { $0.nodes == [node.name] }.map(\.claim).sorted()
     }
 }
 

@@ -27,7 +27,7 @@ struct ResetNode: RepeatableStep {
             )
         }
         try await facts.requireRuntimeClient(on: target.name)
-        let unit = try await hasMemberAsUnit(try target.requiredHost, unbound) ? "disable etcd.service, " : ""
+        let unit = try await hasMemberAsUnit(try target.requiredHost, unbound) ? "disable etcd.service (its certificates stay), " : ""
         return .change([
             PlannedChange(
                 "\(unit)stop its containers, and delete its certificates, kubeconfigs and network setup; etcd's data is renamed, and local volumes stay"
@@ -38,9 +38,20 @@ struct ResetNode: RepeatableStep {
     /// Whether the member that has left is a systemd unit; refuses a host with a member that is not known to have left.
     private func hasMemberAsUnit(_ host: Host, _ facts: any FactReader) async throws -> Bool {
         try facts.cluster.requireNoExternalMember(on: host)
-        let form = try await facts.read(EtcdInstallation(paths: facts.cluster.paths), on: host.name).form
-        if facts.cluster.etcdHosts.contains(host) { return form == .unit }
-        guard form != .staticPod else {
+        let installed = try await facts.read(EtcdInstallation(paths: facts.cluster.paths), on: host.name)
+        if facts.cluster.etcdHosts.contains(host) {
+            guard installed.form == .unit else { return false }
+            // It is listed while the plan is made.
+            let member = try await Membership(of: host.name.text, facts).member
+            if let member, !installed.peerURL.split(separator: ",").contains(where: { member.peerURLs.contains(String($0)) }) {
+                throw OperatorMessage.refusal(
+                    "its etcd.service, at \(installed.peerURL), is not the member \(member.name) of this cluster",
+                    next: "put the member's manifest back, or: rollbook run etcd-member-remove --set host=\(host.name)"
+                )
+            }
+            return true
+        }
+        guard installed.form != .staticPod else {
             throw OperatorMessage.refusal(
                 "it has etcd's static pod, and neither the inventory nor etcd names it as a member",
                 next: "if that etcd is of no use, move \(facts.cluster.paths.kubernetes)/manifests/etcd.yaml away"

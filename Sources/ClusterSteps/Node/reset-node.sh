@@ -24,9 +24,9 @@ move_etcd_data() {
     find "$1/" -mindepth 1 -maxdepth 1 ! -name lost+found -exec mv -t "$2" {} + || exit 1
     echo "etcd's data is in $2"
 }
-# PKI: a folder that it links to, as with Kubespray, may hold other things too. So only what kubeadm names goes there.
+# PKI: a folder that it or its etcd links to, as with Kubespray, may hold other things too. So only what kubeadm names goes there.
 delete_linked_certificates() {
-    [ -L "$1" ] || return 0
+    rm -rf --one-file-system -- "${1:?}/rotation" || exit 1
     rm -f -- "$1"/ca.crt "$1"/ca.key "$1"/sa.key "$1"/sa.pub "$1"/retired/*.pem || exit 1
     for name in apiserver apiserver-kubelet-client apiserver-etcd-client front-proxy-ca front-proxy-client \
         etcd/ca etcd/server etcd/peer etcd/healthcheck-client; do
@@ -57,8 +57,11 @@ systemctl disable -q --now kubelet || exit 1
 within 120 stop_pods || fail 'its containers do not stop, or the container runtime does not answer'
 unmount_volumes
 data=$(etcd_data "$2" "$3")
-if [ "${6-}" = unit ]; then systemctl disable -q --now etcd || exit 1; fi
-if [ "${6-}" = unit ] || [ -e "$2/manifests/etcd.yaml" ]; then
+# The manifests go after the member. An etcd.service that is found once they are gone is another program's.
+is_unit=no
+if [ "${6-}" = unit ] && [ -e "$2/manifests/kube-apiserver.yaml" ]; then is_unit=yes; fi
+if [ "$is_unit" = yes ]; then systemctl disable -q --now etcd || exit 1; fi
+if [ "$is_unit" = yes ] || [ -e "$2/manifests/etcd.yaml" ]; then
     [ ! -e "$data/member" ] || move_etcd_data "$data" "$data.removed-$4"
 fi
 delete_files "$1" "$2"

@@ -40,7 +40,7 @@ struct ScheduledJob {
         if places.state != nil || surroundings.environment["ROLLBOOK_STATE_DIR"]?.isEmpty == false {
             words += ["--state-dir", surroundings.absolute(surroundings.stateDirectory(places.state))]
         }
-        for (name, value) in inputs.sorted(by: { $0.key < $1.key }) {
+        for (name, value) in Self.withDefaultPaths(inputs, of: whole).sorted(by: { $0.key < $1.key }) {
             let form = whole.inputs.first { $0.name == name || $0.formerName == name }?.form
             let isPath = (form == .file || form == .folder) && !value.isEmpty
             words += ["--set", "\(name)=\(isPath ? surroundings.absolute(value) : value)"]
@@ -53,6 +53,16 @@ struct ScheduledJob {
         }
         self.runbook = entry.runbook.name
         self.words = words
+    }
+
+    /// A default that names a file would be looked for in the job's folder, so it is written out.
+    private static func withDefaultPaths(_ given: [String: String], of runbook: WholeRunbook) -> [String: String] {
+        var values = given
+        for input in runbook.inputs where input.form == .file || input.form == .folder {
+            let isGiven = given[input.name] != nil || input.formerName.flatMap { given[$0] } != nil
+            if !isGiven, let path = input.defaultValue, !path.isEmpty { values[input.name] = path }
+        }
+        return values
     }
 
     private static func included(_ name: String, from source: RunbookSource) throws -> Runbook {
@@ -70,9 +80,11 @@ struct ScheduledJob {
 
     private static func requireAnswers(_ answers: [String: Bool], to runbook: WholeRunbook) throws(OperatorMessage) {
         let questions = runbook.stages.flatMap(\.steps).filter { $0.kind == Confirm.kind }
-        guard
-            let open = questions.compactMap({ $0.parameters["name"]?.stringValue }).first(where: { answers[$0] == nil })
-        else { return }
+        let names = questions.compactMap { $0.parameters["name"]?.stringValue }
+        if let unknown = answers.keys.sorted().first(where: { !names.contains($0) }) {
+            throw OperatorMessage(.usage, at: "--answer \(unknown)", "the runbook has no such question")
+        }
+        guard let open = names.first(where: { answers[$0] != true }) else { return }
         throw OperatorMessage(
             .usage,
             at: open,
@@ -83,10 +95,17 @@ struct ScheduledJob {
 
     private static func program(_ given: String?, _ surroundings: Surroundings) throws(OperatorMessage) -> String {
         let own = try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")
-        let path = surroundings.absolute(given ?? own ?? "/usr/local/bin/rollbook")
-        guard FileManager.default.isExecutableFile(atPath: path) else {
-            throw OperatorMessage(.usage, at: path, "there is no such program", next: "name it with --program")
+        let name = given ?? own ?? "/usr/local/bin/rollbook"
+        let folders = name.contains("/") ? [] : (surroundings.environment["PATH"] ?? "").split(separator: ":")
+        let places = (folders.map { "\($0)/\(name)" } + [name]).map(surroundings.absolute)
+        guard let path = places.first(where: isProgram) else {
+            throw OperatorMessage(.usage, at: name, "there is no such program", next: "give its whole path with --program")
         }
         return path
+    }
+
+    private static func isProgram(_ path: String) -> Bool {
+        let isFolder = FileManager.default.fileExists(atPath: path + "/.")
+        return !isFolder && FileManager.default.isExecutableFile(atPath: path)
     }
 }

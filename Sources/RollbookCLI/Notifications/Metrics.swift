@@ -66,18 +66,21 @@ struct Metrics {
         of cluster: ClusterID,
         _ change: (inout Self) -> Void
     ) -> [OperatorMessage] {
-        func path(of name: Name) -> String? {
-            (name.isOfBackups ? policy.backupMetricsFile : nil) ?? policy.metricsFile
-        }
-        return Name.allCases.compactMap(path).uniqued.compactMap { file in
+        func write(_ file: String, without isElsewhere: (Name) -> Bool) -> OperatorMessage? {
             do throws(OperatorMessage) {
                 try update(file, of: cluster) { metrics in
                     change(&metrics)
-                    for name in Name.allCases where path(of: name) != file { metrics.remove(name) }
+                    for name in Name.allCases where isElsewhere(name) { metrics.remove(name) }
                 }
                 return nil
             } catch { return error }
         }
+        let ownFile = policy.backupMetricsFile == policy.metricsFile ? nil : policy.backupMetricsFile
+        let failure = ownFile.flatMap { write($0) { !$0.isOfBackups } }
+        // Alerts on backups must not fall silent because their own file cannot be written.
+        let hasBackupsApart = ownFile != nil && failure == nil
+        let otherFailure = policy.metricsFile.flatMap { write($0) { $0.isOfBackups && hasBackupsApart } }
+        return [failure, otherFailure].compactMap(\.self)
     }
 
     /// The file is always complete and has mode 0644; lines that are not Rollbook's are dropped.

@@ -30,11 +30,11 @@ struct ScheduledUnits {
     /// Whether a word means nothing to a shell, to cron and to systemd.
     private static func isPlain(_ word: String) -> Bool { word.wholeMatch(of: #/[A-Za-z0-9_/.,:=+@-]+/#) != nil }
 
-    /// systemd.service(5), "Command lines": it replaces `%` and `$` even inside quotes.
+    /// systemd.service(5), "Command lines": it replaces `%` and `$` even inside quotes, but no `$` in the program's path.
     private var execStart: String {
-        command.map { word in
+        command.enumerated().map { index, word in
             guard !isTemplate, !Self.isPlain(word) else { return word }
-            let escapes: [Unicode.Scalar: String] = ["\\": "\\\\", "\"": "\\\"", "%": "%%", "$": "$$"]
+            let escapes: [Unicode.Scalar: String] = ["\\": "\\\\", "\"": "\\\"", "%": "%%", "$": index == 0 ? "$" : "$$"]
             return "\"\(word.unicodeScalars.map { escapes[$0] ?? String($0) }.joined())\""
         }.joined(separator: " ")
     }

@@ -31,8 +31,19 @@ package struct Plan: Sendable, Hashable, Codable {
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         // The encoder holds a tree of all that it is given, several times the size of the bytes. So it gets one step at a time.
         let frame = Plan(
-            v: v, program: program, createdAt: createdAt, runbook: runbook, report: report, inputs: inputs, bindings: bindings,
-            cluster: cluster, hosts: hosts, without: without, skipped: skipped, stages: stages, steps: []
+            v: v,
+            program: program,
+            createdAt: createdAt,
+            runbook: runbook,
+            report: report,
+            inputs: inputs,
+            bindings: bindings,
+            cluster: cluster,
+            hosts: hosts,
+            without: without,
+            skipped: skipped,
+            stages: stages,
+            steps: []
         )
         let framed = Array(try encoder.encode(frame))
         // Only a number and names of hosts sort behind it, so the last match is the plan's own member.

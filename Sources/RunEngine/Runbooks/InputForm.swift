@@ -70,7 +70,7 @@ package enum InputForm: Sendable, Hashable {
         case .backupId: return unless(isTimestampedID(text), "a valid backup id; rollbook backups list shows them")
         case .window: return unless(DailyWindow(text) != nil, "a valid window, such as 22:00-05:00")
         case .url:
-            let isURL = text.wholeMatch(of: /[a-z][a-z0-9+.-]*:\/\/[!-~]+/) != nil
+            let isURL = text.wholeMatch(of: /[a-z][a-z0-9+.-]*:\/[!-~]+/) != nil
             return unless(isURL, "a valid URL, such as https://mirror.example/path")
         case .dnsName: return unless(isSafeName(text), "a valid DNS name, in lower case and without a port")
         case .registry:

@@ -34,7 +34,13 @@ extension StepAttempt {
         }
         guard isPartlyCompared else { return nil }
         switch decision {
-        case .change, .unknown: return nil
+        case .unknown: return nil
+        case .change(let changes):
+            // Builds may differ in their words, but not in the lines that they change.
+            guard case .change(let shown) = planned.decision, shown.flatMap(\.diff) != changes.flatMap(\.diff) else {
+                return nil
+            }
+            return Stale(message: stale("the step would now change other lines than the plan shows"), decision: decision)
         case .noop(let reason), .warning(let reason, _):
             return Stale(message: stale(reason), decision: decision, isDoneAlready: true)
         case .blocked(let message), .blockedUntil(_, let message):
@@ -50,18 +56,24 @@ extension StepAttempt {
 extension JSONValue {
     /// Whether two records, or two lists of records, are equal in the fields that both have.
     ///
-    /// A mapping inside a record has to be equal as a whole: its keys are data, such as the names of files.
+    /// A mapping whose keys are data has to be equal as a whole: one inside a record, and one of paths. Records without a common field
+    /// say different things, such as that a file is missing and what it holds.
     func agreesInCommonFields(with other: JSONValue) -> Bool {
         switch (self, other) {
         case (.array(let own), .array(let others)):
             own.count == others.count && zip(own, others).allSatisfy { $0.agreesInCommonFields(with: $1) }
-        case (.object(let own), .object(let others)):
+        case (.object(let own), .object(let others)) where Self.areRecordsOfOneKind(own, others):
             own.allSatisfy { name, value in
                 guard let theirs = others[name] else { return true }
                 return value.objectValue == nil ? value.agreesInCommonFields(with: theirs) : value == theirs
             }
         default: self == other
         }
+    }
+
+    private static func areRecordsOfOneKind(_ one: [String: JSONValue], _ other: [String: JSONValue]) -> Bool {
+        let names = Set(one.keys)
+        return !names.isDisjoint(with: other.keys) && !names.contains { $0.hasPrefix("/") }
     }
 
     /// Short text for a message: the value itself, cut when long.

@@ -112,16 +112,14 @@ let package = Package(
         library("BackupStore", ["ClusterModel", "EtcdSnapshot", "LocalFiles", crypto, system, subprocess]),
         .target(
             name: "ClusterSteps",
-            dependencies: ["BackupStore", "ClusterModel", "EtcdSnapshot", "RemoteShell", "RunEngine"],
+            dependencies: ["BackupStore", "ClusterModel", "EtcdSnapshot", "RemoteShell", "RunEngine", "YAMLParser"],
             swiftSettings: strict,
             plugins: ["EmbedFiles"]
         ),
         .plugin(name: "EmbedFiles", capability: .buildTool()),
         library("EtcdSnapshot", [crypto]),
-        library(
-            "Manifests",
-            ["ClusterModel", "LocalFiles", "RunEngine", crypto, system, .product(name: "Yams", package: "Yams")]
-        ),
+        library("Manifests", ["ClusterModel", "LocalFiles", "RunEngine", "YAMLParser", crypto, system]),
+        library("YAMLParser", [.product(name: "Yams", package: "Yams")]),
 
         // Engine
         .systemLibrary(name: "CLibCrypto", pkgConfig: "libcrypto", providers: [.apt(["libssl-dev"])]),

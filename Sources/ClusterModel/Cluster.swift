@@ -9,6 +9,8 @@ package struct ClusterPaths: Sendable, Hashable, Codable {
     package var haproxy = "/etc/haproxy/haproxy.cfg"
     package var keepalived = "/etc/keepalived/keepalived.conf"
     package var nginx = "/etc/nginx/nginx.conf"
+    /// The folder that kubeadm gets as `--patches`, which it does not remember; nil for none.
+    package var patches: String?
 
     package init() {}
 }

@@ -1,5 +1,6 @@
 import ClusterModel
 import Cryptography
+import YAMLParser
 
 /// The top of a manifest as a section, when the file is well-formed at all.
 func topSection(_ log: ProblemLog) -> Section? {

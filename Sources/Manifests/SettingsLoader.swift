@@ -1,14 +1,8 @@
 package import ClusterModel
+import YAMLParser
 
 /// Reads files of control plane settings, format 1; the format is specified in Docs/Settings.md.
 package enum SettingsLoader {
-    /// Flags that say which host or which data a component is; one value for all masters would break the cluster.
-    private static let ofOneHost: Set = [
-        "advertise-address", "advertise-client-urls", "data-dir", "force-new-cluster", "initial-advertise-peer-urls",
-        "initial-cluster",
-        "listen-client-urls", "listen-peer-urls", "name", "wal-dir",
-    ]
-
     /// Reads the bytes of a file; all its problems are in the error.
     package static func load(_ bytes: [UInt8], path: String) throws(InvalidManifest) -> ControlPlaneSettings {
         let log = ProblemLog(SourceText(bytes, path: path))
@@ -31,21 +25,11 @@ package enum SettingsLoader {
         var part = ControlPlaneSettings.Part(component)
         for entry in section.section("flags")?.allEntries() ?? [] {
             check(flag: entry.key, at: entry.keyMark, log)
-            guard case .scalar(let text, _) = entry.value.content, !entry.value.isNothing,
-                !text.contains(where: \.isNewline)
-            else {
-                log.error(
-                    "'\(entry.key)' expects a value on one line",
-                    at: entry.value.mark,
-                    suggestion: "separate several with commas"
-                )
-                continue
-            }
-            part.flags[entry.key] = text
+            if let values = values(of: entry, log) { part.set(entry.key, to: values) }
         }
         for flag in section.strings("remove") {
             check(flag: flag.value, at: flag.mark, log)
-            if part.flags[flag.value] != nil { log.error("'\(flag.value)' is both set and removed", at: flag.mark) }
+            if part.allFlags[flag.value] != nil { log.error("'\(flag.value)' is both set and removed", at: flag.mark) }
             part.removedFlags.append(flag.value)
         }
         for entry in section.section("files")?.allEntries() ?? []
@@ -62,6 +46,25 @@ package enum SettingsLoader {
         return part
     }
 
+    /// A list stands for a flag that is given once for each value.
+    private static func values(of entry: YAMLEntry, _ log: ProblemLog) -> [String]? {
+        var nodes = [entry.value]
+        if case .sequence(let items) = entry.value.content, !items.isEmpty { nodes = items }
+        var values: [String] = []
+        for node in nodes {
+            guard case .scalar(let text, _) = node.content, !node.isNothing, !text.contains(where: \.isNewline) else {
+                log.error(
+                    "'\(entry.key)' expects a value on one line",
+                    at: node.mark,
+                    suggestion: "a list of such values repeats the flag; 'remove' takes it out"
+                )
+                return nil
+            }
+            values.append(text)
+        }
+        return values
+    }
+
     private static func check(flag: String, at mark: Mark, _ log: ProblemLog) {
         if !isSafeName(flag) {
             log.error(
@@ -70,7 +73,7 @@ package enum SettingsLoader {
                 suggestion: "write it without dashes in front"
             )
         }
-        if ofOneHost.contains(flag) {
+        if ControlPlaneSettings.flagsOfOneHost.contains(flag) {
             log.error("'\(flag)' belongs to one master, and cannot be set for all", at: mark)
         }
     }

@@ -13,8 +13,11 @@ struct ImportRules {
         "RunEngine": ["ClusterModel", "Journal", "RemoteShell", "Cryptography", "Logging"],
         "EtcdSnapshot": ["Cryptography"],
         "BackupStore": ["ClusterModel", "LocalFiles", "EtcdSnapshot", "Cryptography", "SystemPackage", "Subprocess"],
-        "ClusterSteps": ["BackupStore", "ClusterModel", "EtcdSnapshot", "Journal", "RemoteShell", "RunEngine"],
-        "Manifests": ["ClusterModel", "LocalFiles", "RunEngine", "CYaml", "Cryptography", "SystemPackage", "Yams"],
+        "ClusterSteps": [
+            "BackupStore", "ClusterModel", "EtcdSnapshot", "Journal", "RemoteShell", "RunEngine", "YAMLParser",
+        ],
+        "Manifests": ["ClusterModel", "LocalFiles", "RunEngine", "YAMLParser", "Cryptography", "SystemPackage"],
+        "YAMLParser": ["CYaml"],
         "SSHTransport": [
             "CLibSSH2", "ClusterModel", "LocalFiles", "RemoteShell", "Cryptography", "Logging",
             "NIOConcurrencyHelpers",

@@ -52,7 +52,7 @@ struct SourceRules {
     static let unsafeModules: Set<String> = ["Cryptography", "SSHTransport"]
     static let unsafeFiles: Set<String> = [
         "BackupStore", "ClusterModel/Secret.swift", "EtcdSnapshot/ByteLoads.swift", "EtcdSnapshot/SnapshotFile.swift",
-        "Journal/OutputFile.swift", "LocalFiles/SystemCalls.swift", "Manifests/YAML/YAMLEvents.swift", "RemoteShell",
+        "Journal/OutputFile.swift", "LocalFiles/SystemCalls.swift", "YAMLParser", "RemoteShell",
         "RollbookCLI", "RunEngine/Facts/FactCache.swift", "TestSupport",
     ]
 

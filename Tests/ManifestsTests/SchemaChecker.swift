@@ -1,4 +1,5 @@
 import ClusterModel
+import YAMLParser
 
 @testable import Manifests
 

@@ -58,7 +58,11 @@ struct OtherBuildTests {
     @Test("records are compared in the fields that both have, and mappings inside them as a whole")
     func fields() {
         func swap(_ files: [String: JSONValue], _ more: [String: JSONValue] = [:]) -> JSONValue {
-            .object(more.merging(["units": .array([.object(more.merging(["name": .null]) { $1 })]), "files": .object(files)]) { $1 })
+            .object(
+                more.merging([
+                    "units": .array([.object(more.merging(["name": .null]) { $1 })]), "files": .object(files),
+                ]) { $1 }
+            )
         }
         #expect(swap([:], ["old": .bool(true)]).agreesInCommonFields(with: swap([:], ["new": .bool(false)])))
         #expect(!swap([:], ["on": .bool(true)]).agreesInCommonFields(with: swap([:], ["on": .bool(false)])))

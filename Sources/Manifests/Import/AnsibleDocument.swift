@@ -1,4 +1,5 @@
 import ClusterModel
+import YAMLParser
 
 /// Reads YAML and JSON as Ansible does, with anchors, merge keys and YAML 1.1's idea of numbers.
 struct AnsibleDocument {

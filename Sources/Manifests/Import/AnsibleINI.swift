@@ -1,4 +1,5 @@
 import ClusterModel
+import YAMLParser
 
 /// The INI form: `[group]`, `[group:children]`, `[group:vars]`, hosts with `key=value` behind them, and ranges.
 struct AnsibleINI {

@@ -1,5 +1,6 @@
 package import ClusterModel
 import RunEngine
+import YAMLParser
 
 /// An inventory of Rollbook made from one of Ansible's or Kubespray's, and what did not come along.
 ///

@@ -1,4 +1,5 @@
 import ClusterModel
+import YAMLParser
 
 /// The `cluster:` section, and the rules that tie it to the hosts.
 struct ClusterShape {

@@ -1,4 +1,5 @@
 package import ClusterModel
+import YAMLParser
 
 /// A place for copies as the file has it; its host is merged with the inventory's SSH settings like any other.
 struct CopyDraft {

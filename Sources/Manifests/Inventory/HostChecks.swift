@@ -1,4 +1,5 @@
 import ClusterModel
+import YAMLParser
 
 /// Refuses what two hosts cannot share; each message has the lines of both.
 func checkHosts(_ hosts: [HostDraft], log: ProblemLog) {

@@ -1,4 +1,5 @@
 import ClusterModel
+import YAMLParser
 
 /// Reads inventory files, format 1; the format is specified in Inventory/README.md.
 package enum InventoryLoader {
@@ -110,6 +111,9 @@ package enum InventoryLoader {
         take("haproxy", \.haproxy)
         take("keepalived", \.keepalived)
         take("nginx", \.nginx)
+        if let found = section.string("patches"), isHostPath(found, section.name("patches"), log: section.log) {
+            paths.patches = found.value
+        }
         section.finish()
         return paths
     }

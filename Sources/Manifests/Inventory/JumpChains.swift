@@ -1,4 +1,5 @@
 import ClusterModel
+import YAMLParser
 
 /// Expands `jump:` lists into the hops from the controller outwards.
 ///

@@ -1,4 +1,5 @@
 import ClusterModel
+import YAMLParser
 
 /// Makes one host of all entries that mean one machine.
 ///

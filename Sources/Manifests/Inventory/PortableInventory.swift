@@ -1,4 +1,5 @@
 import ClusterModel
+import YAMLParser
 
 /// An inventory that works in any folder of any machine, with the files that it needs to log in beside it.
 ///

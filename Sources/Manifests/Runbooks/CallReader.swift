@@ -1,5 +1,6 @@
 import ClusterModel
 import RunEngine
+import YAMLParser
 
 /// Reads `{ uses: kind, with: {…} }` and compares it with the kind's signature.
 struct CallReader {

@@ -1,5 +1,6 @@
 import ClusterModel
 import RunEngine
+import YAMLParser
 
 /// Reads `inputs:` of a runbook, in the order of the file.
 struct InputReader {

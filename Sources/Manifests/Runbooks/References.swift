@@ -1,5 +1,6 @@
 import ClusterModel
 import RunEngine
+import YAMLParser
 
 /// Logs a substitution where none is made.
 func refuseReference(in text: String?, _ name: String, at mark: Mark, log: ProblemLog) {

@@ -1,5 +1,6 @@
 import ClusterModel
 package import RunEngine
+import YAMLParser
 
 /// Reads runbook files, format 1; the format is specified in Runbooks/README.md.
 package enum RunbookLoader {

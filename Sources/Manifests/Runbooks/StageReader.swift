@@ -1,5 +1,6 @@
 import ClusterModel
 import RunEngine
+import YAMLParser
 
 /// What a stage is for, where it is not there for its own sake.
 enum StagePurpose: String, CaseIterable { case preparation }

@@ -91,6 +91,7 @@ enum InventorySchema {
         SchemaField("haproxy", .hostPath, "HAProxy's configuration."),
         SchemaField("keepalived", .hostPath, "keepalived's configuration."),
         SchemaField("nginx", .hostPath, "nginx's configuration."),
+        SchemaField("patches", .hostPath, "kubeadm's patches, for every upgrade and join."),
     ]
 
     static let backup = [

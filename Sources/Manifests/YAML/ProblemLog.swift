@@ -1,4 +1,5 @@
 package import ClusterModel
+import YAMLParser
 
 /// Collects the problems of one file, so that an operator sees all of them at once.
 final class ProblemLog {

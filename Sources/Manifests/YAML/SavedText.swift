@@ -1,4 +1,5 @@
 import ClusterModel
+import YAMLParser
 
 /// The byte order of a file in UTF-16, as Windows' editors and PowerShell's `>` save it.
 enum UTF16Order {

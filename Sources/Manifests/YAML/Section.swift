@@ -1,4 +1,5 @@
 import ClusterModel
+import YAMLParser
 
 /// A value with the place where it is written.
 struct Located<Value> {

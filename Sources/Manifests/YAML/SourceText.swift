@@ -1,12 +1,5 @@
 import ClusterModel
-
-/// A place in a file: 1-based line, and 1-based column counted in Unicode scalars, as libyaml counts.
-struct Mark: Hashable, Comparable {
-    var line: Int
-    var column: Int
-
-    static func < (left: Mark, right: Mark) -> Bool { (left.line, left.column) < (right.line, right.column) }
-}
+import YAMLParser
 
 /// The bytes of one manifest and where its lines begin; a byte order mark is taken off.
 struct SourceText {

@@ -1,4 +1,5 @@
 import ClusterModel
+import YAMLParser
 
 extension ProblemLog {
     /// Reports what the YAML parser says, with the cause people usually have.

@@ -1,4 +1,5 @@
 import ClusterModel
+import YAMLParser
 
 /// Typed reading of single nodes; each logs why a node is not what is wanted and then returns nil.
 extension ProblemLog {

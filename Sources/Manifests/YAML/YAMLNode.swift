@@ -1,3 +1,5 @@
+import YAMLParser
+
 /// A value of a manifest and where it begins: the small part of YAML that manifests may use.
 struct YAMLNode {
     enum Content {

@@ -1,4 +1,5 @@
 import ClusterModel
+import YAMLParser
 
 /// Builds the tree of a manifest from parser events and refuses what manifests may not use.
 ///

@@ -99,7 +99,12 @@ struct ScheduledJob {
         let folders = name.contains("/") ? [] : (surroundings.environment["PATH"] ?? "").split(separator: ":")
         let places = (folders.map { "\($0)/\(name)" } + [name]).map(surroundings.absolute)
         guard let path = places.first(where: isProgram) else {
-            throw OperatorMessage(.usage, at: name, "there is no such program", next: "give its whole path with --program")
+            throw OperatorMessage(
+                .usage,
+                at: name,
+                "there is no such program",
+                next: "give its whole path with --program"
+            )
         }
         return path
     }

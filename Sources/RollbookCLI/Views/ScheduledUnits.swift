@@ -34,7 +34,9 @@ struct ScheduledUnits {
     private var execStart: String {
         command.enumerated().map { index, word in
             guard !isTemplate, !Self.isPlain(word) else { return word }
-            let escapes: [Unicode.Scalar: String] = ["\\": "\\\\", "\"": "\\\"", "%": "%%", "$": index == 0 ? "$" : "$$"]
+            let escapes: [Unicode.Scalar: String] = [
+                "\\": "\\\\", "\"": "\\\"", "%": "%%", "$": index == 0 ? "$" : "$$",
+            ]
             return "\"\(word.unicodeScalars.map { escapes[$0] ?? String($0) }.joined())\""
         }.joined(separator: " ")
     }

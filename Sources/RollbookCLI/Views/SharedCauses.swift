@@ -131,11 +131,3 @@ extension String {
         return result + rest
     }
 }
-
-extension Array where Element: Hashable {
-    /// Each element once, in order.
-    var uniqued: [Element] {
-        var seen: Set<Element> = []
-        return filter { seen.insert($0).inserted }
-    }
-}

@@ -40,7 +40,10 @@ extension StepAttempt {
             guard case .change(let shown) = planned.decision, shown.flatMap(\.diff) != changes.flatMap(\.diff) else {
                 return nil
             }
-            return Stale(message: stale("the step would now change other lines than the plan shows"), decision: decision)
+            return Stale(
+                message: stale("the step would now change other lines than the plan shows"),
+                decision: decision
+            )
         case .noop(let reason), .warning(let reason, _):
             return Stale(message: stale(reason), decision: decision, isDoneAlready: true)
         case .blocked(let message), .blockedUntil(_, let message):

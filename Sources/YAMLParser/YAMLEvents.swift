@@ -3,7 +3,7 @@
 import CYaml
 
 /// What the YAML parser meets, in the order of the file.
-enum YAMLEvent {
+package enum YAMLEvent {
     /// `hasDirectives` is true after a `%YAML` or `%TAG` line.
     case documentStart(hasDirectives: Bool)
     case documentEnd
@@ -15,30 +15,30 @@ enum YAMLEvent {
 }
 
 /// How a scalar is written; only a plain one can be a number or a boolean.
-enum ScalarStyle: Hashable { case plain, quoted, block }
+package enum ScalarStyle: Hashable { case plain, quoted, block }
 
 /// What stands before a node and is refused: `&anchor`, `!tag`.
-struct NodeProperties: Hashable {
-    var anchor: String?
-    var tag: String?
+package struct NodeProperties: Hashable {
+    package var anchor: String?
+    package var tag: String?
 }
 
 /// Why the parser stopped.
-struct SyntaxProblem: Error, Hashable {
-    var message: String
-    var mark: Mark
+package struct SyntaxProblem: Error, Hashable {
+    package var message: String
+    package var mark: Mark
     /// `while parsing a block mapping`, and where that began.
-    var context: String?
-    var contextMark: Mark?
+    package var context: String?
+    package var contextMark: Mark?
 }
 
-/// The one place with unsafe code of this module: libyaml's pull parser, wrapped so that no pointer leaves it.
-enum YAMLEvents {
+/// libyaml's pull parser, wrapped so that no pointer leaves it.
+package enum YAMLEvents {
     /// Calls `body` with each event and where it begins, until it returns false or the file ends.
     ///
     /// `bytes` must be valid UTF-8 without a byte order mark. Memory does not grow with the file; nesting is not
     /// recursion here.
-    static func read(_ bytes: [UInt8], _ body: (YAMLEvent, Mark) -> Bool) throws(SyntaxProblem) {
+    package static func read(_ bytes: [UInt8], _ body: (YAMLEvent, Mark) -> Bool) throws(SyntaxProblem) {
         // The parser keeps pointers to itself and to the input: it lives at one address, and the input outlives it.
         let parser = UnsafeMutablePointer<yaml_parser_t>.allocate(capacity: 1)
         defer { unsafe parser.deallocate() }

@@ -41,6 +41,24 @@ struct CollectFilesShellTests {
         try file.close()
     }
 
+    @Test("the key beside a CA that is named is taken, and kubeadm's patches, wherever they lie")
+    func keyAndPatches() async throws {
+        try makeMaster()
+        try host.write("/etc/etcd.env", "")
+        try host.process(9, "etcd", ["etcd"], environment: ["ETCD_TRUSTED_CA_FILE=\(host.root)/etc/ssl/etcd/ca.pem"])
+        for file in [
+            "/etc/ssl/etcd/ca.pem", "/etc/ssl/etcd/ca-key.pem", "/etc/ssl/etcd/other-key.pem", "/srv/patches/etcd.yaml",
+        ] {
+            try host.write(file, "12345")
+        }
+        var paths = paths
+        paths.patches = host.root + "/srv/patches"
+        let said = try await host.run(CollectableFiles(kind: .controlPlane, paths: paths).command).text
+        #expect(
+            said.contains("/etc/ssl/etcd/ca-key.pem") && said.contains("/srv/patches") && !said.contains("other-key")
+        )
+    }
+
     /// A master as kubeadm 1.31 leaves it, its absolute paths led into the tree.
     private func makeMaster() throws {
         for name in Fixtures.names(in: "shell/etc/kubernetes/manifests") {

@@ -42,6 +42,7 @@ package struct CollectableFiles: Fact {
         return RemoteCommand(
             script,
             [paths.kubernetes, paths.pki, paths.etcdData, paths.haproxy, paths.keepalived, paths.nginx]
+                + (paths.patches.map { [$0] } ?? [])
         )
     }
 

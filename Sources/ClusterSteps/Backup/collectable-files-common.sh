@@ -1,7 +1,7 @@
 # What the lists of files to back up have in common. The script that includes this defines `roots` and `required`.
 # shellcheck disable=SC2119 # without arguments, `names` reads its input
 # shellcheck disable=SC2034 # sets variables for the scripts that include it
-kube=$1; pki=$2; data=$3; haproxy=$4; keepalived=$5; nginx=$6
+kube=$1; pki=$2; data=$3; haproxy=$4; keepalived=$5; nginx=$6; patches=${7-}
 . Backup/named-files-left-out.sh
 . Backup/named-files-paths.sh
 . Backup/named-files-names.sh

@@ -7,6 +7,7 @@ roots() {
         /etc/modules-load.d/k8s.conf /etc/sysctl.d/k8s.conf
     printf 'c %s\n' "$kube/manifests/*.y*ml" /etc/containerd/config.toml /var/lib/kubelet/config.yaml \
         /var/lib/kubelet/kubeadm-flags.env
+    [ -z "$patches" ] || printf 't %s\n' "$patches"
     units kubelet containerd crio; etcd
 }
 required="$kube/manifests $pki/ca.crt $kube/admin.conf"

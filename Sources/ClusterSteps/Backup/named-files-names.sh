@@ -31,6 +31,9 @@ names() { awk -v pods="$kube/manifests/" '
             if (path !~ /^\/[^\/]/) continue
             kind = kind ? tolower(class(word[i - 1], word[i - 2])) : class(word[i - 1], word[i - 2])
             if (kind != "") print kind, path
+            # No flag names the key of a CA, but no new member can be made without it.
+            if (kind != "" && tolower(word[i - 1]) ~ /ca[-_]?file:?$/ && sub(/[.](crt|pem)$/, "", path))
+                printf "f %s.key\nf %s-key.pem\n", path, path
         }
     }
     function value(text) { sub(/^[^:]*: */, "", text); gsub(/["\047]|[ \t]+$/, "", text); return text }

@@ -25,7 +25,10 @@ package struct CertificateExpiry: Codable, Sendable, Hashable {
     /// Leaves out the kubelet's, which may be short-lived and renews itself.
     static func first(of masters: [(host: Host, value: HostCertificates.Value)], _ paths: ClusterPaths) -> Self? {
         masters.flatMap { host, found in
-            found.certificates.filter { $0.place != .served && !$0.path.hasPrefix("/var/lib/kubelet/") }.compactMap {
+            let chains = (found.others ?? []).filter { !CheckCertificates.isDispensable($0) }
+            return (found.certificates + chains).filter {
+                $0.place != .served && !$0.path.hasPrefix("/var/lib/kubelet/")
+            }.compactMap {
                 certificate in
                 certificate.notAfter.map {
                     Self(
@@ -33,7 +36,8 @@ package struct CertificateExpiry: Codable, Sendable, Hashable {
                         path: certificate.path,
                         end: $0,
                         daysLeft: ($0.seconds - found.now.seconds + 86399) / 86400,
-                        next: CheckCertificates.Renewal(found, paths).remedy(for: [certificate]) ?? ""
+                        next: CheckCertificates.remedy(for: [certificate], CheckCertificates.Renewal(found, paths))
+                            ?? ""
                     )
                 }
             }

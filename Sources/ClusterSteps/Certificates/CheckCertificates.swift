@@ -39,9 +39,9 @@ struct CheckCertificates: PreflightCheck {
         }
         var graver: [(Trouble, HostCertificates.Certificate)] = []
         var lighter: [(Trouble, HostCertificates.Certificate)] = []
-        for certificate in told {
+        for certificate in told + (value.others ?? []) {
             guard let trouble = Self.trouble(with: certificate, at: value.now) else { continue }
-            if trouble.isGrave, !Self.isUnverified(certificate) {
+            if trouble.isGrave, !Self.isUnverified(certificate), !Self.isDispensable(certificate) {
                 graver.append((trouble, certificate))
             } else {
                 lighter.append((trouble, certificate))
@@ -53,7 +53,7 @@ struct CheckCertificates: PreflightCheck {
         let more = graver.isEmpty || lighter.isEmpty ? "" : "; \(lighter.count) more end soon"
         guard findings.isEmpty else {
             let text = findings.joined(separator: "; ") + more
-            let remedy = worst.isEmpty ? stale.first?.remedy : renewal.remedy(for: worst.map(\.1))
+            let remedy = worst.isEmpty ? stale.first?.remedy : Self.remedy(for: worst.map(\.1), renewal)
             if !graver.isEmpty { return .fail(text, remedy: remedy) }
             return .warn(text, remedy: remedy)
         }
@@ -103,6 +103,21 @@ struct CheckCertificates: PreflightCheck {
         certificate.port == kubeletPort && certificate.issuer.contains("-ca@")
     }
 
+    /// Nothing uses a leftover.
+    ///
+    /// A file of CAs may keep an old one beside the one in use.
+    static func isDispensable(_ certificate: HostCertificates.Certificate) -> Bool {
+        let isFurtherCA = certificate.place == .chain && certificate.path.contains(/(\/|-)ca[.]\w+$/)
+        return certificate.place == .leftover || isFurtherCA
+    }
+
+    static func remedy(for certificates: [HostCertificates.Certificate], _ renewal: Renewal) -> String? {
+        let renewable = certificates.filter { $0.place != .chain && $0.place != .leftover }
+        guard renewable.isEmpty, let first = certificates.first else { return renewal.remedy(for: renewable) }
+        return first.place == .leftover
+            ? "move \(first.path) away" : "get a new chain for \(first.path) from the CA that issued it"
+    }
+
     static let kubeletPort = 10250
 
     /// Processes that use another certificate than the one in their file.
@@ -149,7 +164,12 @@ struct CheckCertificates: PreflightCheck {
         var names: [String: [String]] = [:]
         for (trouble, certificate) in found {
             if names[trouble.text] == nil { order.append(trouble.text) }
-            let name = certificate.port.map { "port \($0)" } ?? certificate.path
+            let name =
+                switch certificate.place {
+                case .chain: "a CA in \(certificate.path)"
+                case .leftover: "\(certificate.path) (not in use)"
+                case .file, .kubeconfig, .served: certificate.port.map { "port \($0)" } ?? certificate.path
+                }
             names[trouble.text, default: []].append(name)
         }
         return order.map { text in

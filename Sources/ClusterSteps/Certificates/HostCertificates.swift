@@ -25,6 +25,10 @@ package struct HostCertificates: Fact {
             case kubeconfig
             /// What a process answers with.
             case served
+            /// Behind the first one of a file: an intermediate CA, or a further one that is trusted.
+            case chain
+            /// In a file among kubeadm's that nothing names.
+            case leftover
         }
 
         package let place: Place
@@ -61,6 +65,8 @@ package struct HostCertificates: Fact {
         package var unfinished: String?
         /// Kubeconfigs of people that are copies of admin.conf, with the same certificate; nil for none.
         package var copies: [String]?
+        /// Those of the places `chain` and `leftover`, which no renewal replaces; nil for none.
+        package var others: [Certificate]?
     }
 
     /// Servers are asked all at once and for 4 s at most; each answer is printed in one piece.
@@ -79,17 +85,20 @@ package struct HostCertificates: Fact {
         // Earlier programs recorded neither part.
         let copies = (try? output.lines("copies")) ?? []
         let missing = try output.rows("missing").filter { $0.count == 2 }.map { ($0[0], $0[1]) }
+        let inFiles = Self.certificates(try output.lines("files"))
+        let others = inFiles.filter { $0.place == .chain || $0.place == .leftover }
         return Value(
             hasOpenSSL: try !output.lines("openssl").isEmpty,
             now: UTCMoment(seconds: now),
-            certificates: Self.certificates(try output.lines("files")) + served,
+            certificates: inFiles.filter { !others.contains($0) } + served,
             missing: Dictionary(missing) { first, _ in first },
             clients: Self.clients(try output.rows("clients")),
             authorities: try output.lines("keys").map { key in
                 String((key.hasPrefix(pki + "/") ? key.dropFirst(pki.count + 1) : key[...]).dropLast(".key".count))
             },
             unfinished: (try? output.lines("unfinished"))?.first,
-            copies: copies.isEmpty ? nil : copies
+            copies: copies.isEmpty ? nil : copies,
+            others: others.isEmpty ? nil : others
         )
     }
 
@@ -103,7 +112,7 @@ package struct HostCertificates: Fact {
         return found.values.sorted { $0.process < $1.process }
     }
 
-    /// Heads (`file PATH`, `kubeconfig PATH`, `served PORT PATH`), each followed by what openssl said, or by nothing.
+    /// Heads (`file PATH`, `kubeconfig PATH`, `served PORT PATH` and so on), each followed by what openssl said, or by nothing.
     private static func certificates(_ lines: [String]) -> [Certificate] {
         var found: [Certificate] = []
         var head: (place: Certificate.Place, path: String, port: Int?)?

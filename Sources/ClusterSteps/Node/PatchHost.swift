@@ -12,11 +12,21 @@ struct PendingPatches: ChangingFact {
         let packages: [String]
         /// What else reboots this host.
         let actors: [String]
+        /// Container runtimes of another major version, as `NAME VERSION`.
+        let withheld: [String]
+        /// Whether a repository says which of its updates are for security.
+        let hasSecuritySource: Bool
     }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         let output = try SectionedOutput(succeeded: answer)
-        return Value(packages: try output.lines("packages"), actors: try output.lines("actors"))
+        let rows = try output.rows("packages")
+        return Value(
+            packages: rows.filter { $0.count == 2 }.map { $0.joined(separator: " ") },
+            actors: try output.lines("actors"),
+            withheld: rows.filter { $0.count > 2 }.map { $0.prefix(2).joined(separator: " ") },
+            hasSecuritySource: try output.line("security") == "yes"
+        )
     }
 }
 
@@ -33,14 +43,19 @@ struct PatchHost: RepeatableStep {
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let pending = try await facts.read(PendingPatches(), on: target.name)
-        let rival = pending.actors.isEmpty ? "" : "; \(pending.actors.listed) may also reboot it, without these gates"
+        var remarks = pending.withheld.map { "\($0) is a new major version, and is not installed" }
+        if !pending.hasSecuritySource {
+            remarks.append("none of its repositories marks security updates, so it may lack some")
+        }
+        if !pending.actors.isEmpty {
+            remarks.append("\(pending.actors.listed) may also reboot it, without these gates")
+        }
         guard !pending.packages.isEmpty else {
-            return rival.isEmpty
-                ? .noop("it has all security updates") : .warning("it has all security updates" + rival)
+            return remarks.isEmpty ? .noop("it has all security updates") : .warning(remarks.joined(separator: "; "))
         }
         return .change([
             PlannedChange(
-                "install these updates, and any that come out before its turn" + rival,
+                (["install these updates, and any that come out before its turn"] + remarks).joined(separator: "; "),
                 diff: pending.packages.map { "+ \($0)" }
             )
         ])

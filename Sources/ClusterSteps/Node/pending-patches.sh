@@ -6,8 +6,15 @@ echo '[packages]'
 if [ "$pm" = apt-get ]; then
     cp -a /var/lib/apt/lists/. "$work"
     mkdir -p "$work/partial"
-    patches -o "Dir::State::lists=$work" -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache=
-else patches "--setopt=cachedir=$work"; fi
+    set -- -o "Dir::State::lists=$work" -o "Dir::Cache::pkgcache=$work/cache" -o Dir::Cache::srcpkgcache=
+    patches "$@"
+    echo '[security]'
+    if apt-cache "$@" policy | grep -qi '[-/]security'; then echo yes; else echo no; fi
+else
+    patches "--setopt=cachedir=$work"
+    echo '[security]'
+    if dnf "--setopt=cachedir=$work" -q updateinfo list --all --security 2>/dev/null | grep -q .; then echo yes; else echo no; fi
+fi
 echo '[actors]'
 ! grep -qsx kured /proc/[0-9]*/comm || echo kured
 ! apt-config dump 2>/dev/null | grep -Eqi '^Unattended-Upgrade::Automatic-Reboot "(true|1|yes)"' ||

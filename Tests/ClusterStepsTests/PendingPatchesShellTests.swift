@@ -1,0 +1,44 @@
+import ClusterModel
+import RemoteShell
+import RunEngine
+import TestSupport
+import Testing
+
+@testable import ClusterSteps
+
+@Suite("Which updates are patches, with the real apt")
+struct PendingPatchesShellTests {
+    private static func packages(_ versions: [String: String], more: String) -> String {
+        versions.map { "Package: \($0)\nVersion: \($1)\nArchitecture: all\nMaintainer: x\nDescription: x\n\(more)\n\n" }
+            .joined()
+    }
+
+    @Test("a security update counts behind a later ordinary one, and the runtime keeps its major version")
+    func hiddenAndWithheld() async throws {
+        let tree = try HostTree(try #require(HostName("worker1")))
+        defer { tree.remove() }
+        let installed = ["hidden": "1.0", "ordinary": "1.0", "fixed": "1.1", "containerd": "1.7.2", "runc": "1.1"]
+        try tree.write("/dpkg/status", Self.packages(installed, more: "Status: install ok installed"))
+        let suites = [
+            "noble-security": ["hidden": "1.1", "fixed": "1.1", "containerd": "2.2.1"],
+            "noble-updates": ["hidden": "1.2", "ordinary": "1.2", "fixed": "1.2", "runc": "1.3"],
+        ]
+        for (suite, versions) in suites {
+            try tree.write("/\(suite)/Packages", Self.packages(versions, more: "Filename: x.deb\nSize: 1"))
+        }
+        try tree.write("/apt/sources.list", suites.keys.map { "deb [trusted=yes] file:@/\($0) ./" }.asText)
+        try tree.write(
+            "/apt.conf",
+            #"Dir::Etc "@/apt"; Dir::State::status "@/dpkg/status"; APT::Sandbox::User "root";"# + "\n"
+        )
+        for program in ["apt-get", "apt-cache", "apt-config", "apt-mark"] {
+            try tree.program(program, #"APT_CONFIG=@/apt.conf exec /usr/bin/\#(program) "$@""#)
+        }
+        try tree.program("dpkg-query", #"exec /usr/bin/dpkg-query --admindir @/dpkg "$@""#)
+        // This machine's own lists are not needed.
+        try tree.program("cp", "exit 0")
+        let found = try PendingPatches().parse(try await tree.run(PendingPatches().command))
+        #expect(found.packages == ["hidden 1.2", "runc 1.3"] && found.withheld == ["containerd 2.2.1"])
+        #expect(found.hasSecuritySource)
+    }
+}

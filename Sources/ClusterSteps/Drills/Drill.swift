@@ -9,13 +9,27 @@ struct Drill {
     private let observer: Host
 
     init(_ fault: Fault, _ duration: Duration, _ context: StepContext) throws {
-        guard let observer = context.target.otherMasters.first else {
+        guard let observer = Self.observer(of: context.target) else {
             throw OperatorMessage.refusal("there is no master to measure from")
         }
         self.fault = fault
         self.duration = duration
         self.context = context
         self.observer = observer
+    }
+
+    /// No load balancer, if possible: one that takes the VIP over reaches it whatever the network does.
+    static func observer(of target: StepTarget) -> Host? {
+        target.otherMasters.first { !$0.has(.loadBalancer) } ?? target.otherMasters.first
+    }
+
+    /// What the measurement cannot show; nil where it is as a real client's.
+    static func blindSpot(of fault: Fault, on target: StepTarget) -> String? {
+        guard fault.movesVIP(on: target.host), let observer = observer(of: target), observer.has(.loadBalancer) else {
+            return nil
+        }
+        return
+            "measured on the load balancer \(observer.name), which does not show that other hosts reach the moved VIP"
     }
 
     /// The time since the fault started; nil if it has not.
@@ -71,9 +85,8 @@ struct Drill {
         let seconds = try await age()?.components.seconds ?? 0
         // The VIP may move back, which clients notice too, and the next drill must find it where it stays.
         if context.target.host?.has(.loadBalancer) == true { try await context.time.sleep(for: .seconds(6)) }
-        return try await tellClients("note", ["whole again within \(seconds) s: \(await holders())"]).lines.joined(
-            separator: "; "
-        )
+        let notes = try await tellClients("note", ["whole again within \(seconds) s: \(await holders())"]).lines
+        return (notes + [Self.blindSpot(of: fault, on: context.target)].compactMap(\.self)).joined(separator: "; ")
     }
 
     func finish() async throws -> [DrillResult.Client] { DrillResult.Client.all(in: try await tellClients("stop")) }

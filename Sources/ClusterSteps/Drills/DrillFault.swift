@@ -46,15 +46,39 @@ struct DrillFault: ConsequentialStep {
         if let obstacle = await obstacle(facts, target) {
             throw OperatorMessage.refusal(obstacle, next: "rollbook health")
         }
+        let host = try target.requiredHost
+        if fault.silencesNode(host), duration > Self.longestSilence {
+            throw OperatorMessage.refusal(
+                "after about five minutes without its kubelet, the pods of \(host.name) would be evicted",
+                next: "--set duration=\(Self.longestSilence.brief), or less"
+            )
+        }
         var condition = ""
         if fault.isOfVIP, try await !facts.holdsVIP(target.name).get() {
             condition = "only if it holds the VIP by then: "
         }
-        return .change([
-            PlannedChange(
-                "\(condition)\(fault.action); it heals itself after \(duration.brief). Clients notice: \(fault.effect)"
-            )
-        ])
+        let summary =
+            "\(condition)\(fault.action); it heals itself after \(duration.brief). Clients notice: \(fault.effect)"
+        let remarks =
+            try await bystanders(on: host, facts) + [Drill.blindSpot(of: fault, on: target)].compactMap(\.self)
+        return .change(([summary] + remarks).map { PlannedChange($0) })
+    }
+
+    private static let longestSilence = Duration.minutes(4)
+
+    /// What else the fault hits, and the drill's clients do not measure.
+    private func bystanders(on host: Host, _ facts: any FactReader) async throws -> [String] {
+        var found: [String] = []
+        if fault.movesVIP(on: host) {
+            let sections = try await facts.balancer(on: host.name).backends.sections
+            let route = APIRoute(sections, of: facts.cluster)
+            let others = sections.indices.filter { !sections[$0].binds.isEmpty && !route.reached.contains($0) }
+            if !others.isEmpty { found.append("also hit, and not measured: \(route.names(others))") }
+        }
+        if fault.cutsOff, fault.silencesNode(host) {
+            found.append("its pods are not drained, and are cut off from their clients and network volumes")
+        }
+        return found
     }
 
     private func chosen(_ facts: any FactReader) async throws -> HostName? {
@@ -77,12 +101,13 @@ struct DrillFault: ConsequentialStep {
         if let finding = (health.down + health.wrong).first(where: { !health.failoverFaults.contains($0) }) {
             return "the cluster is not whole: \(finding.host?.text ?? "cluster"): \(finding.what)"
         }
-        let isCutOff = fault == .holder || fault == .master
-        if fault.isOfVIP || isCutOff && target.host?.has(.loadBalancer) == true, health.spareBalancers ?? 0 < 1 {
+        if fault.movesVIP(on: target.host), health.spareBalancers ?? 0 < 1 {
             return "the cluster cannot lose a load balancer"
         }
         let spare = fault == .etcd ? health.spareMembers : health.spareMasters
-        if !fault.isOfVIP || isCutOff && target.host?.has(.master) == true, spare < 1 {
+        let cutsOffMember = fault.cutsOff && facts.cluster.etcdHosts.contains { $0.name == target.name }
+        if cutsOffMember, health.spareMembers < 1 { return "the cluster cannot lose an etcd member" }
+        if !fault.isOfVIP || fault.cutsOff && target.host?.has(.master) == true, spare < 1 {
             return "the cluster cannot lose a master or an etcd member"
         }
         return nil

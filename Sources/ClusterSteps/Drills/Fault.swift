@@ -7,6 +7,15 @@ enum Fault: String, ParameterValue, CaseIterable {
 
     var isOfVIP: Bool { [.proxy, .keepalived, .holder].contains(self) }
 
+    var cutsOff: Bool { self == .holder || self == .master }
+
+    func movesVIP(on host: Host?) -> Bool { isOfVIP || cutsOff && host?.has(.loadBalancer) == true }
+
+    /// Whether the host's Node stops reporting.
+    func silencesNode(_ host: Host) -> Bool {
+        (cutsOff || self == .kubelet) && (host.has(.master) || host.has(.worker))
+    }
+
     var action: String {
         switch self {
         case .proxy: "stop HAProxy or nginx"

@@ -13,6 +13,7 @@ stages:
     require:
       - { uses: ca.followed, with: { force: "${inputs.force}" } }
       - controlplane.ready
+      - controlplane.alike
       - etcd.healthy
 
   # On all masters before any drops the old authority: through the VIP, a node may reach any of them.

@@ -9,6 +9,7 @@ stages:
     require:
       - { uses: preflight.ready, with: { checks: [time] } }
       - controlplane.ready
+      - controlplane.alike
       - etcd.healthy
 
   - name: Backup before any change

@@ -10,7 +10,7 @@ inputs:
 stages:
   - name: Ready
     on: controller
-    require: [controlplane.ready, etcd.healthy]
+    require: [controlplane.ready, controlplane.alike, etcd.healthy]
 
   - name: Certificates
     on: masters

@@ -35,6 +35,7 @@ stages:
     require:
       - { uses: preflight.ready, with: { checks: [time] } }
       - controlplane.ready
+      - controlplane.alike
       - etcd.quorum
       - ca.settled
 

@@ -7,7 +7,7 @@ summary: Encrypt Secrets with a new key, prove it in a snapshot, and remove the 
 stages:
   - name: Ready
     on: controller
-    require: [controlplane.ready, etcd.healthy]
+    require: [controlplane.ready, controlplane.alike, etcd.healthy]
 
   - name: Read with the new key
     on: masters

@@ -31,7 +31,7 @@ inputs:
 stages:
   - name: Masters
     on: masters
-    require: [controlplane.ready, etcd.healthy]
+    require: [controlplane.ready, controlplane.alike, etcd.healthy]
     takeOut:
       - api: { required: true, timeout: "${inputs.rebootTimeout}" }
       - etcd

@@ -15,10 +15,16 @@ inputs:
     type: strings
     default: []
     summary: kubeadm's own checks that may fail
+  acceptLoss:
+    type: strings
+    default: []
+    summary: settings made by hand that a new master may lack, by the names that the refusal gives
 stages:
   - name: Prepare the new host
     on: masters
-    require: [ca.settled]
+    require:
+      - ca.settled
+      - { uses: kubeadm.keeps-settings, with: { acceptLoss: "${inputs.acceptLoss}" } }
     steps:
       - uses: node.prepare
 

@@ -7,11 +7,17 @@ inputs:
     type: strings
     default: []
     summary: kubeadm's own checks that may fail
+  acceptLoss:
+    type: strings
+    default: []
+    summary: settings made by hand that a new master may lack, by the names that the refusal gives
 stages:
   # Only where a single master gets company.
   - name: One address for all masters
     on: masters
-    require: [ca.settled]
+    require:
+      - ca.settled
+      - { uses: kubeadm.keeps-settings, with: { acceptLoss: "${inputs.acceptLoss}" } }
     steps:
       - uses: cluster.adopt-endpoint
 

@@ -31,11 +31,17 @@ inputs:
     type: strings
     default: []
     summary: "kubeadm's own checks that may fail; without CoreDNS: CoreDNSUnsupportedPlugins,CoreDNSMigration"
+  acceptLoss:
+    type: strings
+    default: []
+    summary: settings made by hand that may be lost, by the names that the refusal gives
 stages:
   - name: Ready
     on: controller
     require:
       - { uses: upgrade.ready, with: { version: "${inputs.version}", deleteLocalData: "${inputs.deleteLocalData}", allowUnmanaged: "${inputs.allowUnmanaged}" } }
+      - { uses: kubeadm.keeps-settings, with: { version: "${inputs.version}", acceptLoss: "${inputs.acceptLoss}" } }
+      - controlplane.alike
       - etcd.healthy
       - { uses: preflight.ready, with: { checks: [certificates, disk, identity, packages, time] } }
       - ca.settled

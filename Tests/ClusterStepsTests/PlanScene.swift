@@ -85,13 +85,12 @@ struct PlanScene: Sendable {
         case "\(Script.pkiState)": certificates(of: host)
         case "\(Script.signedCertificates)": "[new]\napiserver\n[end]\n"
         case "\(Script.clusterStragglers)", "\(Script.hostStragglers)": "end\n"
-        case "\(Script.configMapText)": Self.kubeadmConfiguration + "\nend\n"
         case "\(Script.localVolumes)": "end\n"
         case "\(Script.packFiles)": FileTexts.packed(Self.manifests(at: arguments))
-        case "\(Script.pendingPatches)": "[packages]\nopenssl 3.0.19-1\n[actors]\n[end]\n"
+        case "\(Script.pendingPatches)": "[packages]\nopenssl 3.0.19-1\n[security]\nyes\n[actors]\n[end]\n"
         case "\(Script.rebootNeed)": "[reasons]\n/run/reboot-required exists\n[end]\n"
         case "\(Script.balancerFiles)" where runbook != "load-balancers-configure": balancerFiles(arguments)
-        default: nil
+        default: SimulatedSettings.answer(script, arguments, isMaster: host.has(.master))
         }
     }
 
@@ -119,16 +118,6 @@ struct PlanScene: Sendable {
             texts[path] = Fixtures.bytes("shell" + path).map { String(decoding: $0, as: UTF8.self) }
         }
     }
-
-    private static let kubeadmConfiguration = """
-        apiServer: {}
-        apiVersion: kubeadm.k8s.io/v1beta4
-        controlPlaneEndpoint: api.example:6443
-        imageRepository: registry.k8s.io
-        kind: ClusterConfiguration
-        kubernetesVersion: v1.31.14
-
-        """
 
     private static let encryption = """
         apiVersion: apiserver.config.k8s.io/v1

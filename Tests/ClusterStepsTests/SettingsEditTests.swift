@@ -61,11 +61,56 @@ struct SettingsEditTests {
         "a wrong file is refused",
         arguments: [
             "apiserver: {}", "etcd: { flags: { data-dir: /x } }", "etcd: { volumes: [] }",
-            "scheduler: { flags: { --v: 2 } }", "scheduler: { flags: { v: [1] } }",
+            "scheduler: { flags: { --v: 2 } }", "scheduler: { flags: { v: [[1]] }", "scheduler: { flags: { v: [] } } }",
             "scheduler: { flags: { v: 2 }, remove: [v] }", "apiServer: { files: { relative: x } }",
         ]
     )
     func refused(text: String) { #expect(throws: InvalidManifest.self) { try part(text) } }
+
+    @Test("a flag is changed where it has the last word, and repeated where a list says so")
+    func argumentsAndLists() throws {
+        let head = "spec:\n  containers:\n  - command:\n    - kube-scheduler\n"
+        let old = head + "    - --v=1\n    - --i=old\n    args:\n    - --v=3\n"
+        let wanted = try part("scheduler: { flags: { v: 2, i: [new, old] } }")
+        #expect(try wanted.applied(toManifest: old) == head + "    - --i=new\n    - --i=old\n    args:\n    - --v=2\n")
+        let recorded = try wanted.applied(toConfiguration: "apiVersion: kubeadm.k8s.io/v1beta4\n")
+        #expect(recorded.ranges(of: "- name: i").count == 2)
+        #expect(throws: OperatorMessage.self) {
+            try wanted.applied(toConfiguration: "apiVersion: kubeadm.k8s.io/v1beta3\n")
+        }
+        #expect(throws: OperatorMessage.self) { try wanted.applied(toManifest: head + "    - --v\n    - \"3\"\n") }
+    }
+
+    @Test("no path is mounted twice")
+    func mountedTwice() throws {
+        let one = try part("scheduler: { volumes: [{ name: one, hostPath: /v }] }")
+        let other = try part("scheduler: { volumes: [{ name: other, hostPath: /v }] }")
+        let recorded = try other.applied(toConfiguration: try one.applied(toConfiguration: "kind: X\n"))
+        #expect(recorded.ranges(of: "mountPath: /v").count == 1)
+        let manifest = try one.applied(
+            toManifest: try file("ClusterStepsTests/Fixtures/kubeadm/1.33.4/kube-scheduler.yaml")
+        )
+        #expect(throws: OperatorMessage.self) { try other.applied(toManifest: manifest) }
+    }
+
+    @Test("tokens in use stay valid, and the kubelet's probes answered")
+    func hazards() throws {
+        let old = try file("ClusterStepsTests/Fixtures/shell/etc/kubernetes/manifests/kube-apiserver.yaml")
+        func hazards(_ flags: String) throws -> SettingsHazards {
+            let new = try part("apiServer: { flags: { \(flags) } }").applied(toManifest: old)
+            return SettingsHazards(
+                old: try ComponentSettings(manifest: old, program: "kube-apiserver"),
+                new: try ComponentSettings(manifest: new, program: "kube-apiserver")
+            )
+        }
+        let replaced = try hazards("service-account-issuer: 'https://id.example'")
+        #expect(throws: OperatorMessage.self) { try replaced.requireTokensKept(unless: []) }
+        try replaced.requireTokensKept(unless: ["apiServer.service-account-issuer"])
+        try hazards("service-account-issuer: ['https://id.example', 'https://kubernetes.default.svc.cluster.local']")
+            .requireTokensKept(unless: [])
+        try replaced.requireProbesAnswered()
+        #expect(throws: OperatorMessage.self) { try hazards("anonymous-auth: false").requireProbesAnswered() }
+    }
 
     @Test("a key reads before it writes, exemptions stay, and KMS is refused")
     func encryption() throws {
@@ -96,9 +141,18 @@ struct SettingsEditTests {
     func proof() throws {
         let found = try ProveEncryption.objects(
             of: ["secrets", "configmaps", "pods"],
+            below: "/registry",
             in: Fixtures.root.appending(path: "Tests/EtcdSnapshotTests/Fixtures/kubernetes-3.5.30.db").path,
             without: "new"
         )
         #expect(found.all > 0 && found.stale.count == found.all)
+        let path = Fixtures.root.appending(path: "Tests/EtcdSnapshotTests/Fixtures/kubernetes-3.5.30.db").path
+        for resource in ["deployments.apps", "nodes", "clusterroles.rbac.authorization.k8s.io"] {
+            #expect(try ProveEncryption.objects(of: [resource], below: "registry/", in: path, without: "new").all > 0)
+        }
+        #expect(throws: OperatorMessage.self) {
+            try ProveEncryption.objects(of: ["secrets"], below: "/other", in: path, without: "new")
+        }
+        #expect(ProveEncryption.folders(of: "deployments.example.com") == ["example.com/deployments"])
     }
 }

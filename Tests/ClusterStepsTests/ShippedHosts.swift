@@ -36,6 +36,7 @@ enum ShippedHosts {
                 archive: Fixtures.bytes("run/\(host.role == .master ? "control-plane" : "load-balancer").tar") ?? []
             )
             let known = known(of: host, in: trial.cluster)
+            let isMaster = host.has(.master)
             if scene != nil { trial.hosts[name].values["name"] = name }
             trial.hosts[name].responder = { host, script, arguments in
                 defer {
@@ -46,6 +47,9 @@ enum ShippedHosts {
                     }
                 }
                 if let answer = balancerFiles(&host, script, arguments) { return answer }
+                if let text = SimulatedSettings.answer(script, arguments, isMaster: isMaster) {
+                    return CommandResult(text: text)
+                }
                 return scene?.answer(&host, name, script, arguments)
                     ?? certificates(&host, name, script, arguments, balancers, etcd)
                     ?? apiServer(&host, name, script, arguments, kubernetes, etcd)
@@ -58,6 +62,9 @@ enum ShippedHosts {
 
     /// A hand-written HAProxy and no keepalived.
     static func balancerFiles(_ host: inout SimulatedHost, _ script: String, _ arguments: [String]) -> CommandResult? {
+        if script == Script.packFiles.description, arguments.allSatisfy({ $0.contains("keepalived") }) {
+            return CommandResult(text: "")
+        }
         if script.has("files_of_layout)\n"), script.has("base64 -w 0") {
             return CommandResult(
                 text: FileTexts.packed(arguments[0] == "haproxy" ? [arguments[1]: BalancerFilesTests.haproxy] : [:])

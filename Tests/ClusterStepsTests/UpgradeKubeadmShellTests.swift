@@ -77,7 +77,7 @@ struct UpgradeKubeadmShellTests {
         default: Issue.record("died at \(phase): \(between)")
         }
         #expect(between.remark != nil)
-        try await host.do(host.upgrade("1.32.13"))
+        #expect(try await host.do(host.upgrade("1.32.13")).contains("command kubeadm upgrade apply"))
         #expect(isWhole(host))
         #expect(try await host.situation(Self.version) == .done)
         #expect(!host.names("/etc/kubernetes/tmp").contains { $0.hasPrefix("kubeadm-upgraded-manifests") })

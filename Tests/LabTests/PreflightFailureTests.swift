@@ -16,7 +16,7 @@ extension LabSuite {
 
         private static func plan(_ controller: Controller, _ failure: PreflightFailure) async throws -> Answer {
             try await controller.process(
-                ["plan", "preflight", "--check", "--set", "fix=true", "--only", failure.check]
+                ["plan", "preflight", "-v", "--check", "--set", "fix=true", "--only", failure.check]
                     + failure.on.flatMap { ["--on", $0] } + failure.more
             ).run()
         }

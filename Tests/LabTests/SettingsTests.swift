@@ -46,6 +46,31 @@ extension LabSuite {
             Figure.note("until the master is Ready after a wrong flag", waited)
         }
 
+        @Test(
+            "a flag that only the leader or the kubelet's probe would meet is rolled back too",
+            arguments: [
+                ("controllerManager: { flags: { node-cidr-mask-size: 8 } }", "ends when it leads"),
+                ("scheduler: { flags: { bind-address: 127.0.0.2 } }", "the kubelet's probe"),
+            ]
+        )
+        func failsLater(settings: String, reason: String) async throws {
+            try await lab.heal()
+            let (controller, before) = (try Controller(), try await manifests())
+            try controller.write("format: 1\n\(settings)\n", to: "settings.yaml")
+            try await Clients.undisturbed(by: "a flag that fails later") {
+                print(try await controller.run(inputs, code: 5, saying: reason).errors)
+            }
+            try await controller.abandonLast()
+            let label = /.*rollbook.io\/restarted.*\n/
+            #expect(
+                try await manifests().map { $0.replacing(label, with: "") }
+                    == before.map { $0.replacing(label, with: "") }
+            )
+            // Only a working controller manager and scheduler can do this.
+            try await lab.kubectl("-n demo rollout restart deployment/web")
+            try await lab.kubectl("--request-timeout 0 -n demo rollout status deployment/web --timeout=3m")
+        }
+
         @Test("flags, a volume and a file reach every master and kubeadm")
         func applied() async throws {
             try await lab.heal()

@@ -24,7 +24,9 @@ struct ProveEncryption: RepeatableStep {
         _ = try await SaveEtcdSnapshot.fetch(name, into: staged, tools, context)
         _ = try await staged.unpack(name, with: tools, time: context.time)
         let key = EncryptionConfiguration.keyName(of: context.run)
-        let (all, stale) = try Self.objects(of: resources, in: staged.path(of: name), without: key)
+        let server = try await context.facts.read(NodeSettings(context.cluster.paths), on: context.target.signer.name)
+        let root = server[.apiServer]?.flags["etcd-prefix"]?.last ?? "/registry"
+        let (all, stale) = try Self.objects(of: resources, below: root, in: staged.path(of: name), without: key)
         guard stale.isEmpty else {
             throw OperatorMessage(
                 .stepFailed,
@@ -36,9 +38,26 @@ struct ProveEncryption: RepeatableStep {
         return StepNote("in a snapshot, all \(all) \(resources.listed) use the key \(key)")
     }
 
+    /// Where the API server stores a resource such as `secrets`, `deployments.apps` or `widgets.example.com`.
+    ///
+    /// Built-in resources lie under their name alone, custom ones under their group. `k8s.io` has both.
+    /// Source: `SpecialDefaultResourcePrefixes` in Kubernetes' pkg/kubeapiserver.
+    static func folders(of resource: String) -> [String] {
+        let special = [
+            "replicationcontrollers": "controllers", "endpoints": "services/endpoints", "nodes": "minions",
+            "services": "services/specs", "ingresses": "ingress",
+        ]
+        let name = String(resource.prefix { $0 != "." })
+        let group = resource.dropFirst(name.count + 1)
+        let builtIn = special[name] ?? name
+        guard group.contains(".") else { return [builtIn] }
+        return ["\(group)/\(name)"] + (group.hasSuffix(".k8s.io") ? [builtIn] : [])
+    }
+
     /// Counts whatever is encrypted or should be; a value starts with `k8s:enc:PROVIDER:v1:KEY:`.
     static func objects(
         of resources: [String],
+        below root: String,
         in path: String,
         without key: String
     ) throws -> (all: Int, stale: [String]) {
@@ -46,13 +65,22 @@ struct ProveEncryption: RepeatableStep {
         let contents = try SnapshotContents(of: file, verifiedAs: SnapshotVerifier().verify(file))
         var live: [StoredRevision] = []
         try contents.forEachLiveKey { live.append($0) }
+        let root = "/" + root.split(separator: "/").map { $0 + "/" }.joined()
+        guard live.contains(where: { $0.key.starts(with: "\(root)namespaces/".utf8) }) else {
+            throw OperatorMessage(
+                .stepFailed,
+                "the snapshot has no Kubernetes objects below \(root)",
+                state: "The old keys stay"
+            )
+        }
+        let prefixes = resources.flatMap(folders).map { "\(root)\($0)/" }
         var all = 0
         var stale: [String] = []
         for revision in live {
             let name = String(decoding: revision.key, as: UTF8.self)
             let head = try contents.value(of: revision, atMost: 100)
             guard
-                head.starts(with: "k8s:enc:".utf8) || resources.contains(where: { name.hasPrefix("/registry/\($0)/") })
+                head.starts(with: "k8s:enc:".utf8) || prefixes.contains(where: { name.hasPrefix($0) })
             else { continue }
             all += 1
             if head.firstRange(of: ":v1:\(key):".utf8) == nil { stale.append(name) }

@@ -72,6 +72,8 @@ struct RotateEncryptionKey: RepeatableStep {
         )
         files[own.path] = own.text
         try await context.changeControlPlane(files, within: .minutes(3))
+        // They hold keys.
+        try await context.discardOldFiles()
         return StepNote()
     }
 }

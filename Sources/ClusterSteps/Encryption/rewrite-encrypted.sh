@@ -7,8 +7,13 @@
 . Kubernetes/kubectl.sh
 identities='{{range .items}}{"apiVersion":"{{.apiVersion}}","kind":"{{.kind}}","metadata":{
 {{- with .metadata.namespace}}"namespace":"{{.}}",{{end}}"name":{{printf "%q" .metadata.name}}}}{{"\n"}}{{end}}'
+# RESOURCE: the configuration may name one whose CRD is not installed. If it is built in after all, the proof finds its objects.
+lacks_definition() {
+    case $1 in *.*.*) ;; *) return 1 ;; esac
+    found=$(K get customresourcedefinition "$1" --ignore-not-found -o name) && [ -z "$found" ]
+}
 for resource; do
-    objects=$(K get "$resource" --all-namespaces -o go-template="$identities") || exit
+    objects=$(K get "$resource" --all-namespaces -o go-template="$identities") || lacks_definition "$resource" || exit
     [ -n "$objects" ] || continue
     said=$(printf '%s\n' "$objects" | K patch -f - --type=merge -p '{}' 2>&1 >/dev/null) && continue
     code=$?

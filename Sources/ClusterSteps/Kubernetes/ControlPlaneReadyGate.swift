@@ -19,6 +19,8 @@ struct ControlPlaneReadyGate: Gate {
     private static let parts = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"]
 
     @Parameter("the version that all components must have") var version: KubernetesVersion?
+    @Parameter("true: the run may be there to repair a component, so one that does not work is only a remark")
+    var repairing = false
 
     func facts(in cluster: Cluster) -> [FactRequest] { KubernetesAPI.facts(in: cluster) }
 
@@ -102,6 +104,9 @@ struct ControlPlaneReadyGate: Gate {
             ManifestCopy.obstacle(states[master.name]?.copies, on: master.name, cluster.paths)
         }
         if problems.isEmpty { remarks += copies.map(\.text) } else { problems += copies }
+        if repairing, !problems.isEmpty, servers.values.contains(where: \.isReady) {
+            return .open(detail: "an API server serves", remarks: problems.map(\.text) + remarks)
+        }
         guard problems.isEmpty else {
             return .closed(
                 problems.refusal(),

@@ -109,7 +109,8 @@ package struct KeepalivedConfiguration: Codable, Sendable, Hashable {
             case "authentication":
                 instance.authType = child.value("auth_type")
                 // A fact has only the digest. Of a password, keepalived takes eight characters.
-                instance.authDigest = child.value("auth_digest") ?? child.value("auth_pass").map { String($0.prefix(8)) }
+                instance.authDigest =
+                    child.value("auth_digest") ?? child.value("auth_pass").map { String($0.prefix(8)) }
             case "unicast_peer": instance.unicastPeers += child.lines.compactMap(\.first)
             default: break
             }

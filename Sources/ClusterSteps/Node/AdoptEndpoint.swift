@@ -10,6 +10,9 @@ struct AdoptEndpoint: RepeatableStep {
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let host = try target.requiredHost
         let cluster = facts.cluster
+        if try await isLeftBehind(host, facts) {
+            return .change([PlannedChange("restart the kubelet with the VIP: it still uses the address of one master")])
+        }
         var masters: [Host] = []
         for master in target.present(cluster.hosts(in: .master))
         where try await !facts.traces(on: master.name).files.isEmpty { masters.append(master) }
@@ -32,12 +35,25 @@ struct AdoptEndpoint: RepeatableStep {
         }
         let first =
             host.has(.master)
-            ? "add \(vip) to the API server's certificate, kubeadm-config, cluster-info and kube-proxy; " : ""
+            ? "add \(vip) to the API server's certificate, kubeadm-config, cluster-info and kube-proxy, and restart kube-proxy; "
+            : ""
         return .change([
             PlannedChange(
                 "\(first)restart the kubelet with the VIP. Pods and the API keep running; but from the second master's join until the third's, the loss of either stops the API"
             )
         ])
+    }
+
+    /// Whether the cluster has moved to the VIP without this worker, which was down or left out.
+    private func isLeftBehind(_ host: Host, _ facts: any FactReader) async throws -> Bool {
+        let cluster = facts.cluster
+        guard !host.has(.master), let vip = cluster.vip, try await facts.isNode(host, creating: false) else {
+            return false
+        }
+        let known = BlockYAML(try await ConfigMapText.kubeadm(.chosen(facts)).read(facts))["controlPlaneEndpoint"]
+        guard known == vip.withPort(cluster.loadBalancerPort) else { return false }
+        let server = try await facts.read(KubeletServer(cluster.paths), on: host.name).hostOfURL
+        return cluster.hosts(in: .master).contains { $0.hasAddress(server) || $0.isCalled(server) }
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
@@ -51,11 +67,18 @@ struct AdoptEndpoint: RepeatableStep {
         for map in [.clusterInfo(api), ConfigMapText(api: api, map: "kube-proxy", key: "kubeconfig.conf")] {
             try await map.update(in: context) { $0.replacing(/server: \S+/, with: "server: https://\(endpoint)") }
         }
+        // It reads its kubeconfig only when it starts. A cluster may have none.
+        let restart = ["rollout", "restart", "daemonset", "--selector=k8s-app=kube-proxy"]
+        let proxies = try await api.kubectl(
+            ["-n", "kube-system", "get", "daemonset", "--selector=k8s-app=kube-proxy", "-o", "name"],
+            in: context
+        )
+        if !proxies.words.isEmpty { try await api.kubectl(["-n", "kube-system"] + restart, in: context) }
         try await ConfigMapText.kubeadm(api).update(in: context) { text in
             var configuration = BlockYAML(text)
             configuration.set("controlPlaneEndpoint", to: BlockYAML.quoted(endpoint))
             return configuration.text
         }
-        return StepNote("the API is at \(endpoint) now: update other kubeconfigs, and restart kube-proxy")
+        return StepNote("the API is at \(endpoint) now: update other kubeconfigs")
     }
 }

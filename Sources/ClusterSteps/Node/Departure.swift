@@ -15,7 +15,8 @@ struct Departure {
         guard host.has(.master), !endpoint.isEmpty else { return }
         // A load balancer on the same host stays, and so does a VIP's address.
         let cluster = facts.cluster
-        let isOfProxy = cluster.loadBalancerPort != cluster.apiPort && configured.hasSuffix(":\(cluster.loadBalancerPort)")
+        let isOfProxy =
+            cluster.loadBalancerPort != cluster.apiPort && configured.hasSuffix(":\(cluster.loadBalancerPort)")
         if host.has(.loadBalancer), isOfProxy { return }
         let lookup = EndpointAddress(command: RemoteCommand(Script.endpointAddress, [endpoint]))
         let addresses = try await IPAddress(endpoint) == nil ? facts.read(lookup, on: api.master.name) : [endpoint]

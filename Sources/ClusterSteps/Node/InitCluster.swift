@@ -65,13 +65,16 @@ struct InitCluster: RepeatableStep {
             )
         }
         let lines = try configuration(target, cgroupDriver: "(that of the runtime)").lines
-        return .change([
-            PlannedChange(
-                "create the cluster \(cluster.id) at \(version)",
-                diff: lines.map { "+ \($0)" },
-                commands: ["kubeadm init"]
-            )
-        ])
+        let patches = try await KubeadmPatches(for: target, facts)?.change
+        return .change(
+            (patches.map { [$0] } ?? []) + [
+                PlannedChange(
+                    "create the cluster \(cluster.id) at \(version)",
+                    diff: lines.map { "+ \($0)" },
+                    commands: ["kubeadm init"]
+                )
+            ]
+        )
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {

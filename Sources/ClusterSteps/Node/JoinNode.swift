@@ -33,7 +33,8 @@ struct JoinNode: RepeatableStep {
                 summary += ", in etcd as a learner first; \(margin)"
             }
         }
-        return .change([PlannedChange(summary, commands: ["kubeadm join"])])
+        let patches = try await KubeadmPatches(for: target, facts)?.change
+        return .change([patches, PlannedChange(summary, commands: ["kubeadm join"])].compactMap(\.self))
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {

@@ -38,7 +38,7 @@ struct KubeadmDocuments {
             \(apiVersion)
             kind: InitConfiguration
             \(localEndpoint)
-            \(registration)
+            \(([registration] + cluster.paths.patchesForKubeadm).joined(separator: "\n"))
             ---
             \(apiVersion)
             kind: ClusterConfiguration
@@ -61,7 +61,8 @@ struct KubeadmDocuments {
             apiVersion, "kind: JoinConfiguration", registration,
             "discovery: { file: { kubeConfigPath: \(Self.folder)/bootstrap.conf } }",
         ]
-            + (host.has(.master) ? ["controlPlane: { \(localEndpoint) }"] : [])).asText
+            + (host.has(.master) ? ["controlPlane: { \(localEndpoint) }"] : []) + cluster.paths.patchesForKubeadm)
+            .asText
     }
 }
 

@@ -27,7 +27,9 @@ struct ResetNode: RepeatableStep {
             )
         }
         try await facts.requireRuntimeClient(on: target.name)
-        let unit = try await hasMemberAsUnit(try target.requiredHost, unbound) ? "disable etcd.service (its certificates stay), " : ""
+        let unit =
+            try await hasMemberAsUnit(try target.requiredHost, unbound)
+            ? "disable etcd.service (its certificates stay), " : ""
         return .change([
             PlannedChange(
                 "\(unit)stop its containers, and delete its certificates, kubeconfigs and network setup; etcd's data is renamed, and local volumes stay"
@@ -43,7 +45,9 @@ struct ResetNode: RepeatableStep {
             guard installed.form == .unit else { return false }
             // It is listed while the plan is made.
             let member = try await Membership(of: host.name.text, facts).member
-            if let member, !installed.peerURL.split(separator: ",").contains(where: { member.peerURLs.contains(String($0)) }) {
+            if let member,
+                !installed.peerURL.split(separator: ",").contains(where: { member.peerURLs.contains(String($0)) })
+            {
                 throw OperatorMessage.refusal(
                     "its etcd.service, at \(installed.peerURL), is not the member \(member.name) of this cluster",
                     next: "put the member's manifest back, or: rollbook run etcd-member-remove --set host=\(host.name)"

@@ -17,6 +17,9 @@ extension StepContext {
         if !isOwn || traces.attempt != "\(attempt)" && !traces.isDone {
             try await claim("preparing")
             let files = try await prepare(isOwn && !traces.files.isEmpty)
+            if let patches = try await KubeadmPatches(for: target, freshFacts()), let source = patches.source {
+                try await copy([patches.folder], from: source)
+            }
             try await output(
                 of: RemoteCommand(Script.unpackFiles),
                 input: FileTexts.packed(

@@ -16,8 +16,10 @@ struct ApplySettings: RepeatableStep {
     )
     var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true) }
 
-    @Parameter("the file of settings on the controller") var file: String
+    @Parameter("the file of settings on the controller; empty for none") var file: String
     @Parameter("how long a component may take to serve, once the old one has stopped") var timeout = Duration.minutes(1)
+    @Parameter("flags of the API server whose values may be dropped, by the names that the refusal gives")
+    var acceptLoss: [String] = []
     /// Filled in when the plan is made.
     var settings: ControlPlaneSettings?
 
@@ -26,10 +28,8 @@ struct ApplySettings: RepeatableStep {
         at location: SourceLocation,
         _ views: StepServices
     ) throws -> [String: JSONValue] {
-        let path = try views.get((any RunbookFiles).self).path(
-            of: parameters["file"]?.stringValue ?? "",
-            namedIn: location
-        )
+        guard let name = parameters["file"]?.stringValue, !name.isEmpty else { return parameters }
+        let path = try views.get((any RunbookFiles).self).path(of: name, namedIn: location)
         let settings = try views.get((any SettingsFiles).self).settings(at: path)
         return parameters.merging(["settings": try JSONValue(encoding: settings)]) { $1 }
     }
@@ -58,6 +58,7 @@ struct ApplySettings: RepeatableStep {
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        guard settings != nil else { return .noop("there is no file of settings") }
         let paths = facts.cluster.paths
         let live = try await facts.read(files(paths), on: target.name)
         let wanted = try wanted(live, paths)
@@ -65,38 +66,107 @@ struct ApplySettings: RepeatableStep {
         if let obstacle = try await facts.read(ControlPlanePods(paths: paths), on: target.name).obstacle(in: paths) {
             return .blocked(obstacle)
         }
-        try await requireKeysKept(live, wanted, facts, on: target.name)
-        let restarted = parts.map(\.component).filter { wanted[$0.manifest(in: paths)] != nil }.map(\.program)
-        return .change(
-            FileTexts.changes(from: live, to: wanted) + [
-                PlannedChange("restart \(restarted.listed); roll back if that fails")
-            ]
-        )
+        try await requireHarmless(live, wanted, facts, on: target)
+        let restarted = parts.map(\.component).filter { wanted[$0.manifest(in: paths)] != nil }
+        if restarted.contains(.apiServer) || restarted.contains(.etcd) {
+            try await requireOthersServe(UnboundFacts(facts), besides: target)
+        }
+        var changes = Self.changes(from: live, to: wanted, in: paths)
+        changes.append(PlannedChange("restart \(restarted.map(\.program).listed); roll back if that fails"))
+        if restarted.contains(.controllerManager), !target.otherMasters.isEmpty {
+            changes.append(
+                PlannedChange(
+                    "unless a changed one leads by then: pause and restart the other kube-controller-managers, so that this one does"
+                )
+            )
+        }
+        return .change(changes)
     }
 
-    /// An API server without its keys may start all the same, and then cannot read Secrets.
-    private func requireKeysKept(
+    /// What a file held before is not shown: it may have been a credential.
+    private static func changes(
+        from live: [String: String],
+        to wanted: [String: String],
+        in paths: ClusterPaths
+    ) -> [PlannedChange] {
+        let manifests = ControlPlaneSettings.Component.allCases.map { $0.manifest(in: paths) }
+        return FileTexts.changes(from: live, to: wanted.filter { manifests.contains($0.key) })
+            + wanted.filter { !manifests.contains($0.key) && live[$0.key] != $0.value }.sorted(by: <).map {
+                path,
+                text in
+                let lines = LineDiff(nil, Array(text.utf8)).lines
+                return PlannedChange("\(live[path] == nil ? "create" : "replace") \(path)", diff: lines)
+            }
+    }
+
+    private func requireHarmless(
         _ live: [String: String],
         _ wanted: [String: String],
         _ facts: any FactReader,
-        on master: HostName
+        on target: StepTarget
     ) async throws {
-        guard let keys = try await EncryptionConfiguration.of(master, facts), keys.mayHoldKeys else { return }
-        func flag(in manifest: String?) -> [String] {
-            (manifest ?? "").lines.filter { $0.contains("--encryption-provider-config=") }
-        }
-        let replacesFile = wanted[keys.path] != nil
-        let changesFlag = wanted.contains { path, text in flag(in: text) != flag(in: live[path]) }
-        guard replacesFile || changesFlag else { return }
-        throw OperatorMessage.refusal(
-            "these settings would replace the keys in \(keys.path)",
-            next: "take that out of the file; rollbook run encryption-rotate changes keys"
+        let server = ControlPlaneSettings.Component.apiServer
+        let path = server.manifest(in: facts.cluster.paths)
+        let keys = try await EncryptionConfiguration.of(target.name, facts)
+        try SettingsHazards.requireKept(keys, replacing: wanted.keys)
+        guard let old = live[path], let new = wanted[path] else { return }
+        let hazards = SettingsHazards(
+            old: try ComponentSettings(manifest: old, program: server.program),
+            new: try ComponentSettings(manifest: new, program: server.program)
         )
+        try hazards.requireStillNamed(keys)
+        try hazards.requireTokensKept(unless: acceptLoss)
+        try hazards.requireProbesAnswered()
+    }
+
+    /// A master that does not serve may be repaired at any time, but one that serves is not restarted while another is down.
+    private func requireOthersServe(_ facts: any FactReader, besides target: StepTarget) async throws {
+        func look(at master: Host) async -> Look<APIServerReadiness.Value> {
+            await facts.look(at: APIServerReadiness(of: master, in: facts.cluster), on: master.name)
+        }
+        guard try await look(at: target.requiredHost).get().isReady else { return }
+        for other in target.otherMasters {
+            switch await look(at: other) {
+            case .seen(let server) where server.isReady: continue
+            case .seen:
+                throw OperatorMessage.refusal(
+                    "the API server of \(other.name) does not serve, so this one is not restarted",
+                    next: "repair \(other.name) first: run this with --without for the masters that serve"
+                )
+            case .couldNotLook(let why):
+                throw OperatorMessage.refusal(
+                    "whether \(other.name) serves is not known, so this one is not restarted: \(why.event)",
+                    next: "bring it back, or leave it out: --without \(other.name)"
+                )
+            }
+        }
+    }
+
+    /// Whether another master has the wanted controller manager, and leads with it now.
+    ///
+    /// That it has the files proves nothing: its own proof may have been cut off.
+    private func leadsElsewhere(_ context: StepContext) async throws -> Bool {
+        let paths = context.cluster.paths
+        let component = ControlPlaneSettings.Component.controllerManager
+        let api = KubernetesAPI(on: try context.target.requiredHost, in: context.cluster)
+        let question = ["-n", "kube-system", "get", "lease", component.program, "--ignore-not-found"]
+        let holder = try await api.kubectl(question + ["-o", "jsonpath={.spec.holderIdentity}"], in: context)
+        let name = String(holder.prefix { $0 != "_" })
+        guard let leader = context.target.otherMasters.first(where: { $0.isCalled(name) }) else { return false }
+        let facts = context.freshFacts()
+        let state = try await facts.read(ControlPlaneState(of: leader, in: context.cluster), on: leader.name)
+        // One that has crashed keeps the lease for a while, but its process is young.
+        guard state.ages[component.program] ?? 0 >= 30 else { return false }
+        return try wanted(try await facts.read(files(paths), on: leader.name), paths)[component.manifest(in: paths)]
+            == nil
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
         let live = try await context.facts.read(files(context.cluster.paths), on: context.target.name)
         try await context.changeControlPlane(wanted(live, context.cluster.paths), within: timeout)
-        return StepNote()
+        guard try await context.hasChanged(.controllerManager), try await !leadsElsewhere(context) else {
+            return StepNote()
+        }
+        return StepNote(try await context.proveControllerManager(within: timeout))
     }
 }

@@ -20,7 +20,8 @@ struct UpgradeKubeadm: Step {
 
     @Parameter("the version to upgrade to") var version: KubernetesVersion
     @Parameter("false: certificates stay as they are") var renewCertificates = true
-    @Parameter("folder with patches of manifests on every host, as kubeadm's --patches") var patches: String?
+    @Parameter("folder with patches of manifests on every host, in place of the inventory's paths.patches") var patches:
+        String?
     @Parameter("kubeadm's own checks that may fail") var ignorePreflightErrors: [String] = []
 
     struct Output: Codable, Sendable {
@@ -106,22 +107,22 @@ struct UpgradeKubeadm: Step {
                         ? "upgrade the control plane and the kubelet's configuration to \(version)"
                         : "write the kubelet's configuration of \(version)"),
                 diff: host.role == .master ? Self.diff(seen.state, to: version) : [],
-                commands: [(["kubeadm"] + command(on: host, isFirst: target.isFirst, version)).joined(separator: " ")]
+                commands: [(["kubeadm"] + command(on: host, target)).joined(separator: " ")]
             )
         )
         return .change(changes)
     }
 
     /// What is most likely run: whether the cluster's own record has the version is only known when its turn comes.
-    private func command(on host: Host, isFirst: Bool, _ version: KubernetesVersion) -> [String] {
-        (isFirst && host.role == .master ? ["upgrade", "apply", version.tag, "--yes"] : ["upgrade", "node"])
-            + flags(on: host)
+    private func command(on host: Host, _ target: StepTarget) -> [String] {
+        (target.isFirst && host.role == .master ? ["upgrade", "apply", version.tag, "--yes"] : ["upgrade", "node"])
+            + flags(on: host, target.cluster.paths)
     }
 
-    private func flags(on host: Host) -> [String] {
+    private func flags(on host: Host, _ paths: ClusterPaths) -> [String] {
         var flags: [String] = []
         if host.role == .master { flags.append("--certificate-renewal=\(renewCertificates)") }
-        if let patches, !patches.isEmpty { flags.append("--patches=\(patches)") }
+        if let patches = patches ?? paths.patches, !patches.isEmpty { flags.append("--patches=\(patches)") }
         let ignored = ignorePreflightErrors.filter { !$0.isEmpty }
         if !ignored.isEmpty { flags.append("--ignore-preflight-errors=\(ignored.joined(separator: ","))") }
         return flags
@@ -185,7 +186,7 @@ struct UpgradeKubeadm: Step {
                 cluster.paths.kubernetes, version.description, host.role == .master ? "master" : "worker",
                 Self.hasEtcd(context.target) ? cluster.paths.etcdData : "", servers.joined(separator: " "),
                 context.run.text,
-            ] + flags(on: host)
+            ] + flags(on: host, cluster.paths)
         )
     }
 

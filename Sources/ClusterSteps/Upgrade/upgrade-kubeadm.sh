@@ -89,12 +89,13 @@ if [ "$role" = master ] || command -v kubectl >/dev/null 2>&1; then
 fi
 case $role in
 master)
-    if [ "$known" = "v$version" ]; then set -- upgrade node "$@"; else set -- upgrade apply "v$version" --yes "$@"; fi ;;
+    # `apply` records the version before its last phases, which `node` does not have.
+    if [ "$known" = "v$version" ] && ! grep -qsxF "apply $version" "$begun"; then set -- upgrade node "$@"; else set -- upgrade apply "v$version" --yes "$@"; fi ;;
 worker)
     [ -z "$known" ] || [ "$known" = "v$version" ] || fail "the cluster is at $known by ConfigMap kubeadm-config; its masters come first"
     set -- upgrade node "$@" ;;
 esac
-printf '%s\n' "$version" | replace "$begun" || exit 1
+printf '%s\n' "$version" "$2 $version" | replace "$begun" || exit 1
 (umask 077; printf '%s kubeadm %s\n' "$(date -u +%FT%TZ)" "$*" >>"$log")
 [ ! -d "$ROLLBOOK_OPERATION" ] || ln -sfn -- "$log" "$ROLLBOOK_OPERATION/said"
 KUBECONFIG=$conf kubeadm "$@" >>"$log" 2>&1; code=$?

@@ -2,7 +2,7 @@ apiVersion: v1
 kind: Pod
 metadata:
   annotations:
-    kubeadm.kubernetes.io/kube-apiserver.advertise-address.endpoint: @ADDRESS@:6443
+    kubeadm.kubernetes.io/kube-apiserver.advertise-address.endpoint: 10.0.1.1:6443
   creationTimestamp: null
   labels:
     component: kube-apiserver
@@ -13,7 +13,7 @@ spec:
   containers:
   - command:
     - kube-apiserver
-    - --advertise-address=@ADDRESS@
+    - --advertise-address=10.0.1.1
     - --allow-privileged=true
     - --audit-log-maxage=30
     - --audit-log-maxbackup=3
@@ -51,7 +51,7 @@ spec:
     livenessProbe:
       failureThreshold: 8
       httpGet:
-        host: @ADDRESS@
+        host: 10.0.1.1
         path: /livez
         port: 6443
         scheme: HTTPS
@@ -62,7 +62,7 @@ spec:
     readinessProbe:
       failureThreshold: 3
       httpGet:
-        host: @ADDRESS@
+        host: 10.0.1.1
         path: /readyz
         port: 6443
         scheme: HTTPS
@@ -74,7 +74,7 @@ spec:
     startupProbe:
       failureThreshold: 24
       httpGet:
-        host: @ADDRESS@
+        host: 10.0.1.1
         path: /livez
         port: 6443
         scheme: HTTPS

@@ -1,0 +1,165 @@
+import ClusterModel
+import RunEngine
+
+/// Where what runs on some nodes differs from what kubeadm would write there.
+struct HandMadeSettings {
+    /// A setting that kubeadm would drop or replace.
+    struct Loss: Hashable, Sendable {
+        let setting: Setting
+        let replacement: Setting?
+
+        var text: String {
+            replacement.map { "\(setting.program) would get \($0.text) in place of \(setting.text)" }
+                ?? "\(setting.program) would lose \(setting.text)"
+        }
+    }
+
+    /// One node's files, as they are and as kubeadm would write them.
+    struct Comparison: Sendable {
+        let host: Host
+        let live: NodeSettings.Value
+        private(set) var losses: [Loss] = []
+        /// The flags, and keys of the kubelet, that kubeadm would add.
+        private(set) var gains: [Setting] = []
+
+        /// `kubelet` is the ConfigMap's configuration; nil to leave the kubelet out.
+        init(on host: Host, live: NodeSettings.Value, written: NodeSettings.Value, kubelet: ComponentSettings?) throws {
+            self.host = host
+            self.live = live
+            for component in ControlPlaneSettings.Component.allCases {
+                if let own = live[component] { try compare(component, own, with: written[component]) }
+            }
+            guard let own = live.kubelet, let kubelet else { return }
+            try compare(nil, own, with: written.kubelet)
+            // kubeadm spells some values in its own way, such as 5m0s for 5m, and leaves out a `false`.
+            let recorded = Set(Setting.all(of: nil, in: kubelet).values)
+            losses.removeAll { recorded.contains($0.setting) }
+            gains.removeAll { $0.component == nil && !recorded.contains($0) }
+        }
+
+        private mutating func compare(
+            _ component: ControlPlaneSettings.Component?,
+            _ live: ComponentSettings,
+            with written: ComponentSettings?
+        ) throws {
+            guard let written else {
+                throw OperatorMessage.refusal("kubeadm wrote nothing for \(component?.program ?? "the kubelet")")
+            }
+            let old = Setting.all(of: component, in: live)
+            let new = Setting.all(of: component, in: written)
+            for (name, setting) in old.sorted(by: { $0.key < $1.key }) where new[name]?.text != setting.text {
+                losses.append(Loss(setting: setting, replacement: new[name]))
+            }
+            for (name, setting) in new.sorted(by: { $0.key < $1.key }) where old[name] == nil {
+                if case .flag = setting.content {
+                    gains.append(setting)
+                } else if component == nil {
+                    gains.append(setting)
+                }
+            }
+        }
+    }
+
+    /// The ClusterConfiguration in kubeadm-config.
+    let configuration: String
+    private(set) var compared: [Comparison] = []
+    /// The nodes that could not be compared, and why.
+    private(set) var unchecked: [(host: HostName, reason: String)] = []
+
+    /// The files of all nodes that answered, also of those whose kubeadm did not.
+    private var seen: [(host: Host, live: NodeSettings.Value)] = []
+
+    /// So many nodes are asked at once.
+    private static let parallel = 50
+
+    init(on hosts: [Host], withKubelets: Bool, _ facts: any FactReader) async throws {
+        let api = try await KubernetesAPI.chosen(facts)
+        let configuration = try await ConfigMapText.kubeadm(api).read(facts)
+        guard !configuration.isEmpty else { throw OperatorMessage.refusal("there is no ConfigMap kubeadm-config") }
+        self.configuration = configuration
+        let kubelet =
+            withKubelets ? try await ConfigMapText(api: api, map: "kubelet-config", key: "kubelet").read(facts) : ""
+        let recorded = kubelet.isEmpty ? nil : try ComponentSettings(kubelet: kubelet)
+
+        @Sendable func compare(_ host: Host) async throws -> Comparison {
+            let live = try await facts.read(NodeSettings(facts.cluster.paths), on: host.name)
+            let outlook = KubeadmOutlook(
+                for: live,
+                on: host,
+                in: facts.cluster,
+                configuration: configuration,
+                kubelet: kubelet
+            )
+            return try Comparison(
+                on: host,
+                live: live,
+                written: try await facts.read(outlook, on: host.name),
+                kubelet: recorded
+            )
+        }
+        for start in stride(from: 0, to: hosts.count, by: Self.parallel) {
+            let batch = hosts.dropFirst(start).prefix(Self.parallel)
+            for (host, task) in batch.map({ host in (host, Task { try await compare(host) }) }) {
+                do { compared.append(try await task.value) } catch {
+                    let why = (error as? FactFailure)?.message ?? error as? OperatorMessage
+                    unchecked.append((host.name, why?.event ?? "\(error)"))
+                }
+                if case .seen(let live) = await facts.look(at: NodeSettings(facts.cluster.paths), on: host.name) {
+                    seen.append((host, live))
+                }
+            }
+        }
+    }
+
+    /// Every loss once, with the nodes that it is about.
+    var losses: [(loss: Loss, hosts: [HostName])] {
+        compared.flatMap(\.losses).uniqued.map { loss in
+            (loss, compared.filter { $0.losses.contains(loss) }.map(\.host.name))
+        }
+    }
+
+    /// All that kubeadm-config can keep.
+    var adoptions: [ControlPlaneSettings.Part] { losses.compactMap { adoption(of: $0.loss) } }
+
+    /// What it cannot keep, and the nodes that were not seen.
+    var remainder: [String] {
+        losses.filter { adoption(of: $0.loss) == nil }.map { loss, hosts in
+            "kubeadm-config cannot keep \(loss.setting.text) of \(loss.setting.program) on \(hosts.inBrief)"
+        } + unchecked.map { "\($0.host) was not compared: \($0.reason)" }
+    }
+
+    /// The settings that would keep this one from being lost; nil where kubeadm-config cannot do that.
+    func adoption(of loss: Loss) -> ControlPlaneSettings.Part? {
+        guard let component = loss.setting.component else { return nil }
+        // kubeadm-config has one value for all masters.
+        let masters = seen.filter { $0.live[component] != nil }
+        let values = masters.compactMap { $0.live[component] }.map {
+            Setting.all(of: component, in: $0)[loss.setting.name]
+        }
+        guard values.allSatisfy({ $0?.text == loss.setting.text }) else { return nil }
+        var part = ControlPlaneSettings.Part(component)
+        switch loss.setting.content {
+        case .flag(let name, let values):
+            let namesAMaster = masters.count == 1 && values.contains { $0.contains(masters[0].host.clusterAddress) }
+            guard !ControlPlaneSettings.flagsOfOneHost.contains(name), !namesAMaster else { return nil }
+            part.set(name, to: values)
+        case .volume(var volume):
+            guard component != .etcd else { return nil }
+            // Only under the same name does it replace one of kubeadm's own; two mounts at one path make the pod invalid.
+            if case .volume(let replaced) = loss.replacement?.content { volume.name = replaced.name }
+            part.volumes = [volume]
+        case .field:
+            return nil
+        }
+        // It may be there already, and be overruled by a patch or sorted by kubeadm.
+        guard let adopted = try? part.applied(toConfiguration: configuration), adopted != configuration else {
+            return nil
+        }
+        return part
+    }
+}
+
+extension [HostName] {
+    /// The first few names, and how many more there are.
+    var inBrief: String { prefix(3).map(\.text).listed + (count > 3 ? " and \(count - 3) more" : "") }
+}

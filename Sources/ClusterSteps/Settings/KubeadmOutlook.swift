@@ -1,0 +1,71 @@
+import ClusterModel
+import RunEngine
+
+/// The files that a node's own kubeadm would write now, from the cluster's ConfigMaps and the inventory's patches.
+///
+/// kubeadm is asked, because only it knows its defaults and how it applies patches.
+struct KubeadmOutlook: ChangingFact {
+    static let name = "kubeadm.would-write"
+
+    /// Stands for the folder of certificates where kubeadm must not look into the real one.
+    ///
+    /// Beside a ca.crt without its key it wants all files of the first master, which workers and joined masters lack.
+    private static let nowhere = "/run/rollbook-no-certificates"
+
+    let command: RemoteCommand
+    /// The real folder of certificates, if the control plane was written with `nowhere` because its CA is external.
+    var externalCA: String?
+
+    func parse(_ answer: ProbeBatch.Answer) throws -> NodeSettings.Value {
+        if answer.exitCode != 0, let reason = String(decoding: answer.errorOutput, as: UTF8.self).lines.last {
+            throw OperatorMessage.refusal(reason)
+        }
+        let texts = try FileTexts(command: command).parse(answer)
+        guard let externalCA else { return try NodeSettings.Value(texts) }
+        // With an external CA, kubeadm leaves these two flags empty.
+        let signing = /(--cluster-signing-(?:cert|key)-file=)\/run\/rollbook-no-certificates\S*/
+        return try NodeSettings.Value(
+            texts.mapValues { $0.replacing(signing) { $0.1 }.replacing(Self.nowhere, with: externalCA) }
+        )
+    }
+}
+
+extension KubeadmOutlook {
+    /// Asks for those files that the node has; `kubelet` is empty to leave its configuration out.
+    init(for live: NodeSettings.Value, on host: Host, in cluster: Cluster, configuration: String, kubelet: String) {
+        var own = BlockYAML(configuration)
+        // In an upgrade that was cut off, the ConfigMap is ahead of this master.
+        if let running = live[.apiServer].flatMap({ KubernetesVersion($0.imageTag) }) {
+            own.set("kubernetesVersion", to: running.tag)
+        }
+        let isExternal = live[.controllerManager]?.flags["cluster-signing-key-file"] == [""]
+        let certificates = own["certificatesDir"] ?? cluster.paths.pki
+        if isExternal { own.set("certificatesDir", to: Self.nowhere) }
+        let apiVersion = "apiVersion: \(own["apiVersion"] ?? "")"
+        let endpoint = live[.apiServer]?.endpoint ?? host.clusterAddress.withPort(cluster.apiPort)
+        let port = endpoint.split(separator: ":").last ?? ""
+        // Neither the node's name nor its socket is compared; without them kubeadm would look them up.
+        let node =
+            [
+                apiVersion, "kind: InitConfiguration",
+                "localAPIEndpoint: { advertiseAddress: \(BlockYAML.quoted(endpoint.hostOfURL)), bindPort: \(port) }",
+                "nodeRegistration: { name: node, criSocket: \"unix:///run/none.sock\" }",
+            ] + cluster.paths.patchesForKubeadm + ["---"]
+        let withoutCertificates = [
+            apiVersion, "kind: ClusterConfiguration", "kubernetesVersion: \(own["kubernetesVersion"] ?? "")",
+            "certificatesDir: \(Self.nowhere)", "---",
+        ]
+        let forPods = node.asText + own.text
+        let forKubelet = (node + withoutCertificates).asText + kubelet
+        self.init(
+            command: RemoteCommand(
+                Script.kubeadmWouldWrite,
+                [
+                    live.pods.isEmpty ? "" : forPods, live[.etcd] == nil ? "" : forPods,
+                    live.kubelet == nil || kubelet.isEmpty ? "" : forKubelet,
+                ]
+            ),
+            externalCA: isExternal ? certificates : nil
+        )
+    }
+}

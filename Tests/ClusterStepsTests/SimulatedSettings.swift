@@ -1,0 +1,43 @@
+import ClusterModel
+import RemoteShell
+
+@testable import ClusterSteps
+
+/// Nodes whose files are as kubeadm would write them.
+enum SimulatedSettings {
+    /// The files that kubeadm of a version wrote, under their paths on a master.
+    static func files(of version: String = "1.33.4") -> [String: String] {
+        Fixtures.names(in: "kubeadm/\(version)").reduce(into: [:]) { texts, name in
+            let folder = name == "config.yaml" ? "/var/lib/kubelet" : "/etc/kubernetes/manifests"
+            texts["\(folder)/\(name)"] = String(
+                decoding: Fixtures.bytes("kubeadm/\(version)/\(name)") ?? [],
+                as: UTF8.self
+            )
+        }
+    }
+
+    private static let usual = files()
+    private static let ofMaster = FileTexts.packed(usual)
+    private static let ofWorker = FileTexts.packed(usual.filter { $0.key.hasSuffix("config.yaml") })
+
+    static func answer(_ script: String, _ arguments: [String], isMaster: Bool) -> String? {
+        switch script {
+        case "\(Script.nodeSettings)", "\(Script.kubeadmWouldWrite)": isMaster ? ofMaster : ofWorker
+        case "\(Script.fileDigests)": "[digests]\n" + arguments.map { "1234567 \($0)" }.asText + "[end]\n"
+        case "\(Script.configMapText)" where arguments.contains("kubelet-config"):
+            (usual["/var/lib/kubelet/config.yaml"] ?? "") + "\nend\n"
+        case "\(Script.configMapText)": configuration + "\nend\n"
+        default: nil
+        }
+    }
+
+    static let configuration = """
+        apiServer: {}
+        apiVersion: kubeadm.k8s.io/v1beta4
+        controlPlaneEndpoint: api.example:6443
+        imageRepository: registry.k8s.io
+        kind: ClusterConfiguration
+        kubernetesVersion: v1.31.14
+
+        """
+}

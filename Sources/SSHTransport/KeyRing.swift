@@ -120,8 +120,10 @@ actor KeyRing {
             held.answer = .success(keys)
             return keys
         } catch {
-            held.answer = .failure(error)
-            throw error
+            var fault = error
+            fault.isOfAgent = true
+            held.answer = .failure(fault)
+            throw fault
         }
     }
 
@@ -170,7 +172,7 @@ extension LinkFault {
     /// Several problems as one: all are told, and the remedy is that of a key of one's own before the agent's.
     init?(joining problems: [LinkFault]) {
         guard let first = problems.first(where: { $0.kind == .localFile }) ?? problems.first else { return nil }
-        let remedies = problems.filter { !$0.event.contains("SSH agent") }.compactMap(\.next)
+        let remedies = problems.filter { !$0.isOfAgent }.compactMap(\.next)
         self.init(
             first.kind,
             problems.map(\.event).joined(separator: "; "),

@@ -9,6 +9,8 @@ struct LinkFault: Error, Sendable, Hashable {
     let next: String?
     /// The server and libssh2 had no algorithm in common; a scan for one kind of key takes that as "has none".
     let isLackOfCommonAlgorithm: Bool
+    /// The SSH agent gave no keys.
+    var isOfAgent = false
 
     init(
         _ kind: TransportError.Kind,

@@ -74,7 +74,7 @@ struct Login: Sendable {
         if !refused.isEmpty { parts.append("the server refused user \(endpoint.user) with \(refusedKeys)") }
         parts += unusable.map(\.event)
         if parts.isEmpty { parts = ["there is no key to log in with as \(endpoint.user)"] }
-        let remedy = LinkFault(joining: unusable.filter { !$0.event.contains("SSH agent") })?.next
+        let remedy = LinkFault(joining: unusable.filter { !$0.isOfAgent })?.next
         return LinkFault(
             .authenticationFailed,
             "\(parts.joined(separator: "; ")) (\(endpoint.text))",

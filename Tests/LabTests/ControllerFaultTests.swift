@@ -18,7 +18,7 @@ extension LabSuite {
 
         @Test("a disk that fills while the backup is staged: 12, nothing published, earlier sets untouched")
         func diskFull() async throws {
-            try await onSmallDisk("96m") { controller in
+            try await onSmallDisk("256m") { controller in
                 let earlier = try await controller.backup()
                 let ballast = controller.state + "/ballast"
                 let run = try await controller.rollbook("run", "nightly-backup", "--yes", "--format", "json") {

@@ -23,6 +23,7 @@ inputs:
 stages:
   # This is also the way back from a wrong setting, so what that has broken does not keep it from starting.
   - name: Ready
+    when: "${inputs.file}"
     on: controller
     require:
       - { uses: controlplane.ready, with: { repairing: true } }
@@ -30,12 +31,14 @@ stages:
       - etcd.healthy
 
   - name: Masters
+    when: "${inputs.file}"
     on: masters
     takeOut: [api, etcd]
     steps:
       - { uses: controlplane.settings, with: { file: "${inputs.file}", timeout: "${inputs.timeout}", acceptLoss: "${inputs.acceptLoss}" } }
 
-  # Last, so that no upgrade is given settings that were never seen to work.
+  # Last, so that no upgrade is given settings that were never seen to work. Adopting needs only this stage, and so works
+  # while a master is dead and waits for its replacement.
   - name: Keep them for upgrades
     on: controller
     steps:

@@ -1,6 +1,8 @@
 import ClusterModel
+import Manifests
 import RemoteShell
 import RunEngine
+import ShippedRunbooks
 import TestSupport
 import Testing
 
@@ -187,6 +189,17 @@ struct HandMadeSettingsTests {
                 && partly.contains("cannot keep --oidc-client-id=k8s of kube-apiserver on master1")
         )
         #expect(try await decision([:]).hasPrefix("noop"))
+    }
+
+    @Test("adopting takes no master out and asks no gate, so a dead master does not keep it from running")
+    func adoptedBesideDeadMaster() async throws {
+        let trial = EngineTrial(cluster, registry: .shipped)
+        PlanScene(runbook: "", cluster: cluster).set(trial)
+        trial.hosts["master3"].isUp = false
+        let text = try #require(ShippedRunbooks.all["control-plane-settings"])
+        let runbook = try RunbookLoader.load(text, path: "settings.yaml", catalogue: StepRegistry.shipped)
+        let plan = try await trial.plan(runbook, inputs: ["adopt": "true"])
+        #expect(plan.stages.count == 1 && plan.steps.map(\.kind) == [RecordSettings.kind])
     }
 
     @Test("masters that differ are named, and a file that a flag names has to exist")

@@ -42,7 +42,7 @@ extension LabSuite {
                 text(of: controller.inventory) + "paths: { patches: /srv/patches }\n",
                 to: "inventory.yaml"
             )
-            try await controller.run(["control-plane-settings", "adopt=true", "--without=master3"])
+            try await controller.run(["control-plane-settings", "adopt=true"])
             try await controller.run(replacement)
             try await expectKept()
 

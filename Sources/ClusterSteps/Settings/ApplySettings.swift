@@ -16,7 +16,7 @@ struct ApplySettings: RepeatableStep {
     )
     var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true) }
 
-    @Parameter("the file of settings on the controller; empty for none") var file: String
+    @Parameter("the file of settings on the controller") var file: String
     @Parameter("how long a component may take to serve, once the old one has stopped") var timeout = Duration.minutes(1)
     @Parameter("flags of the API server whose values may be dropped, by the names that the refusal gives")
     var acceptLoss: [String] = []
@@ -28,7 +28,7 @@ struct ApplySettings: RepeatableStep {
         at location: SourceLocation,
         _ views: StepServices
     ) throws -> [String: JSONValue] {
-        guard let name = parameters["file"]?.stringValue, !name.isEmpty else { return parameters }
+        let name = parameters["file"]?.stringValue ?? ""
         let path = try views.get((any RunbookFiles).self).path(of: name, namedIn: location)
         let settings = try views.get((any SettingsFiles).self).settings(at: path)
         return parameters.merging(["settings": try JSONValue(encoding: settings)]) { $1 }
@@ -58,7 +58,6 @@ struct ApplySettings: RepeatableStep {
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        guard settings != nil else { return .noop("there is no file of settings") }
         let paths = facts.cluster.paths
         let live = try await facts.read(files(paths), on: target.name)
         let wanted = try wanted(live, paths)
@@ -131,12 +130,12 @@ struct ApplySettings: RepeatableStep {
             case .seen:
                 throw OperatorMessage.refusal(
                     "the API server of \(other.name) does not serve, so this one is not restarted",
-                    next: "repair \(other.name) first: run this with --without for the masters that serve"
+                    next: "repair \(other.name) first, with a file that has only the values of the masters that serve"
                 )
             case .couldNotLook(let why):
                 throw OperatorMessage.refusal(
                     "whether \(other.name) serves is not known, so this one is not restarted: \(why.event)",
-                    next: "bring it back, or leave it out: --without \(other.name)"
+                    next: "bring \(other.name) back first"
                 )
             }
         }

@@ -28,26 +28,26 @@ struct SettingsKeptGate: Gate {
             return .open(detail: version == nil ? "no master joins" : "no node is left to upgrade", remarks: [])
         }
         let found = try await HandMadeSettings(on: hosts, withKubelets: version != nil, facts)
-        var refused: [(name: String, obstacle: Obstacle)] = []
+        var refused: [(name: String, place: String, text: String, next: String)] = []
         var remarks = self.remarks(on: found)
-        func judge(_ name: String, _ text: String, next: String) {
+        func judge(_ name: String, on place: String, _ text: String, next: String) {
             if acceptLoss.contains(name) {
-                remarks.append("accepted: \(text)")
+                remarks.append("accepted: \(place): \(text)")
             } else {
-                refused.append((name, Obstacle(text, next: next)))
+                refused.append((name, place, text, next))
             }
         }
         for (loss, hosts) in found.losses {
-            judge(loss.setting.name, "\(place(hosts)): \(loss.text)", next: Self.remedy(for: loss, in: found))
+            judge(loss.setting.name, on: place(hosts), loss.text, next: Self.remedy(for: loss, in: found))
         }
         for reason in found.unchecked.map(\.reason).uniqued {
             let hosts = found.unchecked.filter { $0.reason == reason }.map(\.host)
-            let text = "\(hosts.inBrief): the settings cannot be compared: \(reason)"
+            let text = "the settings cannot be compared: \(reason)"
             // One master is enough to show what a new one needs, and the one that it replaces may be dead.
             if version == nil, !found.compared.isEmpty {
-                remarks.append(text)
+                remarks.append("\(hosts.inBrief): \(text)")
             } else {
-                judge(Self.unchecked, text, next: "fix that, or compare these nodes by hand")
+                judge(Self.unchecked, on: hosts.inBrief, text, next: "fix that, or compare these nodes by hand")
             }
         }
         guard !refused.isEmpty else {
@@ -58,11 +58,14 @@ struct SettingsKeptGate: Gate {
             )
         }
         let names = (acceptLoss + refused.map(\.name)).filter { !$0.isEmpty }.uniqued.joined(separator: ",")
+        let findings = refused.map(\.place).uniqued.map { place in
+            "\(place): " + refused.filter { $0.place == place }.map(\.text).joined(separator: "; ")
+        }
         let message = OperatorMessage(
             .refused,
-            refused.map(\.obstacle.text).joined(separator: "; "),
+            findings.joined(separator: "; "),
             state: "Nothing was changed",
-            next: (refused.map(\.obstacle.next).uniqued + ["or go on without: --set acceptLoss=\(names)"]).joined(
+            next: (refused.map(\.next).uniqued + ["or go on without: --set acceptLoss=\(names)"]).joined(
                 separator: "; "
             )
         )

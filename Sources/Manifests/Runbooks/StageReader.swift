@@ -30,6 +30,7 @@ struct StageReader {
             log.error("'\(section.name("per"))' needs 'serial'", at: groupLabel.mark)
         }
         let isDeferred = section.boolean("deferred")?.value ?? false
+        let condition = section.string("when").flatMap(inputName)
         let onFailure = section.choice("onFailure", RunbookStage.FailurePolicy.self)?.value ?? .hold
         let maxFailures = readBudget(onFailure)
         let require = readCalls("require", .gate)
@@ -66,8 +67,18 @@ struct StageReader {
             location: log.source.location(section.mark)
         )
         stage.isDeferred = isDeferred
+        stage.conditions = condition.map { [$0] } ?? []
         stage.groupLabel = groupLabel?.value
         return (stage, takeOut)
+    }
+
+    private func inputName(of condition: Located<String>) -> String? {
+        guard let found = calls.references.find(in: condition.value, at: condition.mark) else { return nil }
+        guard calls.references.isWhole(condition.value), case .input(let input) = found.first else {
+            log.error("'\(section.name("when"))' is one ${inputs.…} alone", at: condition.mark)
+            return nil
+        }
+        return input.name
     }
 
     private func checkTakeOut(_ selector: Located<String>?, hasSteps: Bool) {

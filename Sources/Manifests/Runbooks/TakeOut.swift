@@ -44,33 +44,36 @@ struct TakeOut {
         let names = Set(written.map(\.stage.name))
         func unique(_ name: String) -> String { names.contains(name) ? "\(name) (takeOut)" : name }
 
+        // The added stages serve all that take hosts out, so they have the conditions that those share.
+        let all = written.filter { $0.takeOut != nil }.map(\.stage.conditions)
+        let shared = (all.first ?? []).filter { name in all.allSatisfy { $0.contains(name) } }
+
         var stages: [RunbookStage] = []
         var cleanedUp: Set<String> = []
         for (stage, takeOut) in written {
             for entry in takeOut?.entries ?? [] {
                 guard let leftovers = entry.duty.leftovers, cleanedUp.insert(entry.duty.name).inserted else { continue }
-                stages.append(
-                    RunbookStage(
-                        name: unique(leftovers.name),
-                        selector: entry.duty.hosts,
-                        pace: .serial([.count(1)]),
-                        steps: [entry.step(leftovers.call)],
-                        location: entry.location
-                    )
+                var cleanUp = RunbookStage(
+                    name: unique(leftovers.name),
+                    selector: entry.duty.hosts,
+                    pace: .serial([.count(1)]),
+                    steps: [entry.step(leftovers.call)],
+                    location: entry.location
                 )
+                cleanUp.conditions = shared
+                stages.append(cleanUp)
             }
             stages.append(stage)
         }
         guard let last = written.compactMap(\.takeOut).last else { return stages }
-        let report = last.rules.report
-        return stages + [
-            RunbookStage(
-                name: unique(report.name),
-                selector: HostName.controller.text,
-                steps: [StepCall(kind: report.call.kind, location: last.location)],
-                isPreparation: true,
-                location: last.location
-            )
-        ]
+        var report = RunbookStage(
+            name: unique(last.rules.report.name),
+            selector: HostName.controller.text,
+            steps: [StepCall(kind: last.rules.report.call.kind, location: last.location)],
+            isPreparation: true,
+            location: last.location
+        )
+        report.conditions = shared
+        return stages + [report]
     }
 }

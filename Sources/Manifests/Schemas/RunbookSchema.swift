@@ -51,6 +51,7 @@ enum RunbookSchema {
             SchemaField("on", .text, "A selector of hosts."),
             SchemaField("serial", .either([batch, .list(batch)]), "Takes the hosts in batches."),
             SchemaField("per", .text, "A label of hosts; serial also counts for each of its values."),
+            SchemaField("when", .text, "One ${inputs.…}; the stage is left out if that is empty or false."),
             SchemaField("deferred", .boolean, "Decides the stage at its turn, for what earlier stages create."),
             SchemaField(
                 "parallel",

@@ -80,6 +80,12 @@ struct InputValues: Sendable {
         return seen
     }
 
+    /// Whether these values ask for a stage.
+    func want(_ stage: RunbookStage) -> Bool {
+        let values = seen(by: stage).values
+        return stage.conditions.allSatisfy { !["", "false"].contains(values[$0] ?? "") }
+    }
+
     private static func givenName(of input: RunbookInput, in given: [String: String]) throws(OperatorMessage) -> String
     {
         guard let former = input.formerName, given[former] != nil else { return input.name }

@@ -35,7 +35,7 @@ package struct Planner: Sendable {
         let inputs = try InputValues(whole, given: request.inputs, in: cluster, files: request.files)
         let without = try request.without + hostsLeftOut(by: inputs)
         var drafts = try draft(
-            whole.stages,
+            whole.stages.filter(inputs.want),
             inputs: inputs,
             limit: request.limit,
             without: without,

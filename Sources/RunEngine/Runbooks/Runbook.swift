@@ -99,6 +99,8 @@ package struct RunbookStage: Sendable, Hashable {
     package private(set) var isPreparation: Bool
     /// Whether it is about something that earlier stages create, so that nothing of it is decided before its turn.
     package var isDeferred = false
+    /// Names of inputs; the stage is left out of a plan in which one of them is empty or false.
+    package var conditions: [String] = []
     /// A label of hosts: batches count for each of its values, as well as for the whole stage.
     package var groupLabel: String?
     /// In a stage of an included runbook: the former names of that runbook's inputs, by their present names.
@@ -143,6 +145,7 @@ extension RunbookStage {
         stage.name = "\(outer.name): \(name)"
         stage.isPreparation = isPreparation || outer.isPreparation
         stage.isDeferred = isDeferred || outer.isDeferred
+        stage.conditions += outer.conditions
         if outer.onFailure == .continue { (stage.onFailure, stage.maxFailures) = (.continue, nil) }
         return stage
     }

@@ -14,7 +14,7 @@ stages:
   - { name: Pace 2, on: all, serial: [], steps: [] }
   - { name: Pace 3, on: all, parallel: false, steps: [] }
   - { name: Failure, on: all, onFailure: retry, steps: [] }
-  - { name: Extra, on: all, steps: [], onFialure: hold, when: always }
+  - { name: Extra, on: all, steps: [], onFialure: hold, unless: always }
   - { name: Budget, on: all, maxFailures: 100%, steps: [] }
   - { name: Budget 2, on: all, maxFailures: 0, steps: [] }
   - { name: Budget 3, on: all, maxFailures: 10%, onFailure: continue, steps: [] }

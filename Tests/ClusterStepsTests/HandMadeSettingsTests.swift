@@ -150,8 +150,9 @@ struct HandMadeSettingsTests {
             refusal.contains("adopt=true") && refusal.contains("acceptLoss=apiServer.oidc-client-id,kubelet.maxPods")
         )
         #expect(try await gate(["kubelet.maxPods"]).closed != nil)
-        let accepted = try await gate(["kubelet.maxPods", "apiServer.oidc-client-id"])
-        #expect(accepted.closed == nil && accepted.remarks.count == 2)
+        #expect(try await gate(["kubelet.maxpods"]).closed?.description.contains("maxpods") == false)
+        let accepted = try await gate(["kubelet.maxPods", "apiServer.oidc-client-id", "typo"])
+        #expect(accepted.closed == nil && accepted.remarks.count == 3 && accepted.remarks[2].contains("typo"))
     }
 
     @Test("a node whose kubeadm does not answer proves nothing")

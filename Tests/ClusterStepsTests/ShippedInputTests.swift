@@ -109,7 +109,11 @@ struct ShippedInputTests {
         let free = try ShippedRunbooks.all.keys.flatMap { name in
             try Self.load(name).inputs.filter { [.string, .strings].contains($0.type) && $0.form == nil }.map(\.name)
         }
-        #expect(Set(free) == ["confirm", "folder", "ignorePreflightErrors", "names", "poweredOff", "skipPhases"])
+        #expect(
+            Set(free) == [
+                "acceptLoss", "confirm", "folder", "ignorePreflightErrors", "names", "poweredOff", "skipPhases",
+            ]
+        )
     }
 
     @Test("the choices are those that the steps know")

@@ -50,6 +50,8 @@ struct SettingsKeptGate: Gate {
                 judge(Self.unchecked, on: hosts.inBrief, text, next: "fix that, or compare these nodes by hand")
             }
         }
+        let known = found.losses.map(\.loss.setting.name) + [Self.unchecked]
+        remarks += acceptLoss.filter { !known.contains($0) }.map { "acceptLoss names \($0), which nothing would lose" }
         guard !refused.isEmpty else {
             let count = found.compared.count
             return .open(
@@ -57,7 +59,7 @@ struct SettingsKeptGate: Gate {
                 remarks: remarks
             )
         }
-        let names = (acceptLoss + refused.map(\.name)).filter { !$0.isEmpty }.uniqued.joined(separator: ",")
+        let names = (acceptLoss.filter(known.contains) + refused.map(\.name)).uniqued.joined(separator: ",")
         let findings = refused.map(\.place).uniqued.map { place in
             "\(place): " + refused.filter { $0.place == place }.map(\.text).joined(separator: "; ")
         }

@@ -46,7 +46,9 @@ extension LabSuite {
             try await controller.run(replacement)
             try await expectKept()
 
-            var process = controller.process(["run"] + upgrade.dropFirst() + ["--yes", "--without=worker1,worker2"])
+            var process = controller.process(
+                ["run"] + upgrade.dropFirst() + ["--yes", "--without=worker1", "--without=worker2"]
+            )
             process.deadline = .seconds(1800)
             let answer = try await process.run()
             #expect(answer.code == 0, "\(answer)")

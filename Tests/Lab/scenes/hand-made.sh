@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # On a master: OIDC flags and a mount are added to the API server's manifest, and a kubeadm patch gives the scheduler a limit.
 mkdir -p /etc/kubernetes/oidc /srv/patches
 echo 'spec: { containers: [{ name: kube-scheduler, resources: { limits: { memory: 1Gi } } }] }' >/srv/patches/kube-scheduler.yaml

@@ -151,7 +151,7 @@ extension LabSuite {
                     "\(health)"
                 )
                 try await controller.run(
-                    ["failover-drill", "faults=proxy,kubelet", "duration=5m"],
+                    ["failover-drill", "faults=proxy,kubelet", "duration=4m"],
                     code: 13,
                     saying: "FAIL (aborted) proxy"
                 )

@@ -13,7 +13,7 @@ STATE := $(CURDIR)/.rollbook
 # C sources keep their file names for assertions. These start at this folder, so that the program does not contain its path.
 PLACELESS := -Xcc -ffile-prefix-map=$(CURDIR)/= -Xcxx -ffile-prefix-map=$(CURDIR)/=
 
-.PHONY: help build release test test-long unit-test crash-test release-test ansible-test download-test lab-test kubernetes-test lint format demo \
+.PHONY: help build release test test-long unit-test crash-test kubeadm-test release-test ansible-test download-test lab-test kubernetes-test lint format demo \
 	deb deb-test editor-test bench endurance fuzz lab-up lab-down clean
 
 help:
@@ -26,7 +26,7 @@ help:
 	@echo "make bench      speed, compared with other tools (Benchmarks/README.md)"
 	@echo "make endurance  500 kills, 10,000 runs with faults, 100 silent connections (Docs/Reliability.md)"
 	@echo "make fuzz       every parser fuzzed, FUZZ_SECONDS=300 each (Fuzz/README.md)"
-	@echo "make lab-up, make lab-down, make unit-test, make crash-test, make release-test, make download-test, make lab-test, make ansible-test"
+	@echo "make lab-up, make lab-down, make unit-test, make crash-test, make kubeadm-test, make release-test, make download-test, make lab-test, make ansible-test"
 	@echo "make lint, make format, make clean"
 
 build:
@@ -68,10 +68,15 @@ CRASHES := CrashTests/|^RunEngineTests[.]RecoveryTests/|BalancerFilesTests/kille
 unit-test: build
 	@mkdir -p $(LOGS)
 	swift test --skip-build --filter '$(TIMED)' | tee $(LOGS)/unit-test.log
-	swift test --skip-build --skip LabTests --skip '$(TIMED)' --skip '$(CRASHES)' | tee -a $(LOGS)/unit-test.log
+	swift test --skip-build --skip LabTests --skip KubeadmIssuesTests --skip '$(TIMED)' --skip '$(CRASHES)' | tee -a $(LOGS)/unit-test.log
 
 crash-test: build
 	swift test --skip-build --filter '$(CRASHES)'
+
+# Certificates, issued by each kubeadm that the lab has; it needs no cluster.
+kubeadm-test: build
+	@.ci/install lab-packages
+	ROLLBOOK_KUBEADM=$$($(LAB) kubeadm) swift test --skip-build --filter KubeadmIssuesTests
 
 # What the releases stored and offered, with today's program.
 release-test: build
@@ -110,12 +115,12 @@ kubernetes-test: lab-test test-long
 test:
 	@.ci/install packages lab-packages
 	$(LAB) prepare & swift build --build-tests; built=$$?; wait $$! && exit $$built
-	@$(MAKE) --no-print-directory lint unit-test crash-test release-test download-test lab-test
+	@$(MAKE) --no-print-directory lint unit-test crash-test kubeadm-test release-test download-test lab-test
 
 # The numbers of Docs/Reliability.md: the tests that kill and disturb, many times as often.
 endurance: build
 	@.ci/install lab-packages
-	ROLLBOOK_CRASH_DEPTH2=400 ROLLBOOK_RANDOM_RUNS=4000 ROLLBOOK_SILENT_LINKS=100 ROLLBOOK_INTERLEAVINGS=200 ROLLBOOK_QUOTED=1000000 ROLLBOOK_CONFIGURATIONS=1000 ROLLBOOK_CANARIES=all swift test --skip-build --skip LabTests
+	ROLLBOOK_CRASH_DEPTH2=400 ROLLBOOK_RANDOM_RUNS=4000 ROLLBOOK_SILENT_LINKS=100 ROLLBOOK_INTERLEAVINGS=200 ROLLBOOK_QUOTED=1000000 ROLLBOOK_CONFIGURATIONS=1000 ROLLBOOK_CANARIES=all swift test --skip-build --skip LabTests --skip KubeadmIssuesTests
 	ROLLBOOK_KILLS=500 ROLLBOOK_CALLS=16 ROLLBOOK_ETCD_KILLS=30 $(SUITES) runs etcd-restore
 	$(SUITES) --target endurance
 

@@ -3,6 +3,11 @@
 format: 1
 runbook: ca-rotate
 summary: Bring in new certificate authorities beside the old ones; clients notice nothing.
+inputs:
+  force:
+    type: boolean
+    default: false
+    summary: "true: go on although nodes are not in the inventory; logs and exec will fail there"
 stages:
   - name: Ready
     on: controller
@@ -11,6 +16,7 @@ stages:
       - controlplane.ready
       - controlplane.alike
       - etcd.healthy
+      - { uses: ca.reaches-nodes, with: { force: "${inputs.force}" } }
 
   - name: Backup before any change
     purpose: preparation

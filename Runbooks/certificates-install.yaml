@@ -17,3 +17,10 @@ stages:
     takeOut: [api, etcd]
     steps:
       - { uses: certificates.install, with: { folder: "${inputs.folder}" } }
+
+  - name: Kubelets
+    on: masters:workers
+    serial: [1, 25%]
+    steps:
+      - { uses: kubelet.install-certificate, with: { folder: "${inputs.folder}" } }
+    gate: [node.ready]

@@ -11,6 +11,10 @@ inputs:
     type: file
     default: ""
     summary: the age identity file on the controller, for an encrypted backup
+  folder:
+    type: folder
+    default: ""
+    summary: for an external CA, the folder of certificates-request, with the signed certificates
 stages:
   # First, so that no certificate is issued by a wrong clock.
   - name: Clocks
@@ -33,14 +37,14 @@ stages:
   - name: Control plane
     on: masters
     steps:
-      - uses: kubelet.recover
-      - { uses: certificates.recover, with: { names: "${inputs.names}" } }
+      - { uses: kubelet.recover, with: { folder: "${inputs.folder}" } }
+      - { uses: certificates.recover, with: { names: "${inputs.names}", folder: "${inputs.folder}" } }
 
   - name: Workers
     on: workers
     onFailure: continue
     steps:
-      - uses: kubelet.recover
+      - { uses: kubelet.recover, with: { folder: "${inputs.folder}" } }
     gate: [node.ready]
 
   - name: Publish the authorities

@@ -1,7 +1,7 @@
-# For clusters with an external CA. Changes nothing on the masters; certificates-install takes the signed certificates.
+# For clusters with an external CA. Changes nothing on the nodes; certificates-install takes the signed certificates.
 format: 1
 runbook: certificates-request
-summary: Write signing requests for all certificates of the masters, for an external CA.
+summary: Write signing requests for all certificates of the masters and kubelets, for an external CA.
 inputs:
   folder:
     type: string
@@ -9,6 +9,6 @@ inputs:
     summary: where the requests go, on the controller
 stages:
   - name: Requests
-    on: masters
+    on: masters:workers
     steps:
       - { uses: certificates.request, with: { folder: "${inputs.folder}" } }

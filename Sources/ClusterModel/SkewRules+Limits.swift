@@ -17,9 +17,9 @@ extension SkewRules {
     package static let leastExternalEtcd = ProgramVersion(3, 5, 24)
     /// Source: kubernetes.io "Container runtimes": CRI v1, which a kubelet needs since 1.26, came with containerd 1.6.
     package static let leastContainerd = ProgramVersion(1, 6, 0)
-    /// kubeadm's `ContainerRuntimeVersion`: a warning from 1.35, an error from 1.37.
+    /// kubeadm's `ContainerRuntimeVersion`: a warning from 1.35, an error from 1.38 (kubernetes/kubernetes#139122).
     package static let nextContainerd = ProgramVersion(2, 0, 0)
     package static let firstWarningOfContainerd = 35
-    package static let firstRefusingContainerd = 37
+    package static let firstRefusingContainerd = 38
 
 }

@@ -35,6 +35,7 @@ package enum StepCatalogue {
         InitCluster.self,
         InstallBalancer.self,
         InstallCertificates.self,
+        InstallKubeletCertificate.self,
         JoinEtcd.self,
         JoinNode.self,
         JudgeDrills.self,
@@ -95,6 +96,7 @@ package enum StepCatalogue {
 
     static let gates: [any Gate.Type] = [
         AuthorityFollowedGate.self,
+        AuthorityReachGate.self,
         AuthoritySettledGate.self,
         ControlPlaneReadyGate.self,
         EtcdHealthyGate.self,
@@ -179,6 +181,7 @@ package enum StepCatalogue {
             InotifyLimits(),
             InstalledPackage("etcd"),
             InstalledVersions(paths),
+            IssuingMaster(paths),
             KernelModules(),
             KubeVIP(api: api),
             KubeadmOutlook(command: RemoteCommand(Script.kubeadmWouldWrite, ["", "", ""])),
@@ -206,6 +209,7 @@ package enum StepCatalogue {
             RuntimeClients(),
             ServiceState("kubelet"),
             SignedCertificates(command: paths.command(Script.signedCertificates)),
+            StaticPodReaders(paths),
             StaticPods(api),
             Stragglers(command: paths.command(Script.hostStragglers)),
             SwapState(),

@@ -53,6 +53,7 @@ struct HostTree {
                     ("PATH=/usr/local/sbin:", "PATH=\(root)/bin:"), (" /etc/", " \(root)/etc/"),
                     ("\"/etc/", "\"\(root)/etc/"),
                     (" /var/lib/kubelet", " \(root)/var/lib/kubelet"),
+                    ("_pem=/var/lib/kubelet", "_pem=\(root)/var/lib/kubelet"),
                     (" /usr/lib/systemd", " \(root)/usr/lib/systemd"),
                     ("/proc/", root + "/proc/"), ("|/etc/", "|\(root)/etc/"), ("|/var/", "|\(root)/var/"),
                     ("|/usr/", "|\(root)/usr/"),

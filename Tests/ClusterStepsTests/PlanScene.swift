@@ -83,7 +83,8 @@ struct PlanScene: Sendable {
             "[files]\n\(isBare(host) ? "" : "/etc/kubernetes/kubelet.conf\n")[claim]\n[end]\n"
         case "\(Script.runtimeClients)": "[clients]\nctr\n[end]\n"
         case "\(Script.pkiState)": certificates(of: host)
-        case "\(Script.signedCertificates)": "[new]\napiserver\n[end]\n"
+        case "\(Script.certificateIssuer)": issuer(host)
+        case "\(Script.signedCertificates)": "[new]\n\(arguments[2])\n[end]\n"
         case "\(Script.clusterStragglers)", "\(Script.hostStragglers)": "end\n"
         case "\(Script.localVolumes)": "end\n"
         case "\(Script.packFiles)": FileTexts.packed(Self.manifests(at: arguments))
@@ -102,6 +103,13 @@ struct PlanScene: Sendable {
         let vip = cluster.vip ?? ""
         return "[certificates]\n\(rows.asText)[intermediate]\n[node]\n\(host.name)\n[names]\n\(vip)\n"
             + "[endpoint]\n\(vip)\n[pending]\n[end]\n"
+    }
+
+    private func issuer(_ host: Host) -> String {
+        "[kubeadm]\nv1.31.14\n[node]\n\(host.name)\n[address]\n\(host.clusterAddress)\n[port]\n6443\n"
+            + "[endpoint]\napi.example:6443\n[services]\n10.96.0.0/12\n[domain]\ncluster.local\n[etcd]\n"
+            + "[authority]\nrsaEncryption 2048 1700000000 2015360300\n"
+            + "[leaf]\nrsaEncryption 2048 1700000000 1731536300\n[end]\n"
     }
 
     /// A HAProxy written by hand; a master that is to be replaced is listed at an address of its own.
@@ -138,7 +146,11 @@ struct PlanSceneFiles: RunbookFiles, SettingsFiles {
         if path.hasSuffix("/kube-flannel.yml") {
             return Array("apiVersion: apps/v1\nkind: DaemonSet\nimage: ghcr.io/flannel-io/flannel:v0.26.1\n".utf8)
         }
-        guard path.hasSuffix("/ca/apiserver.crt"), let signed = Fixtures.bytes("shell/etc/kubernetes/pki/ca.crt") else {
+        if path.hasPrefix("/srv/ops/unsigned/"), path.hasSuffix(".csr") { return [] }
+        let isSigned =
+            path.hasPrefix("/srv/ops/requests/")
+            && ["/ca/apiserver.crt", "/ca/kubelet.crt"].contains(where: path.hasSuffix)
+        guard isSigned, let signed = Fixtures.bytes("shell/etc/kubernetes/pki/ca.crt") else {
             throw OperatorMessage(.invalidInput, at: path, "there is no such file")
         }
         return signed

@@ -107,16 +107,4 @@ struct RecoverAuthorityShellTests {
         let text = try await shell(#"cat "$1/ca.crt""#)
         #expect(text.hasSuffix(other) && text.ranges(of: "BEGIN CERTIFICATE").count == 2)
     }
-
-    @Test("a leaf that only openssl accepts, as after the recovery of an earlier release, is found and issued again")
-    func encodedDifferently() async throws {
-        defer { tree.remove() }
-        try await shell(#"cd "$1" && openssl req -x509 -key ca.key -subj /CN=kubernetes -out ca.crt"#)
-        try await shell(#"cd "$1" && openssl verify -CAfile ca.crt apiserver.crt"#)
-        #expect(try await complaintOfGo().contains("unknown authority"))
-        #expect(try await state("apiserver").condition == .foreign)
-        try await run(paths.command(Script.recoverCertificates, ["run", "", "apiserver"]))
-        #expect(try await complaintOfGo() == "")
-        #expect(try await state("apiserver").condition == .sound)
-    }
 }

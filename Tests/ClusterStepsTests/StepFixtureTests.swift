@@ -56,6 +56,10 @@ struct StepFixtureTests {
             registry: .shipped
         )
         for (host, facts) in item.facts {
+            // No case has other static pods.
+            trial.hosts[host].answers[StaticPodReaders(sample.paths).command] = CommandResult(
+                text: FileTexts.packed([:])
+            )
             for (fact, name) in facts {
                 let paths = sample.paths
                 switch fact {

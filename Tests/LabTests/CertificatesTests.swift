@@ -67,12 +67,14 @@ extension LabSuite {
                 try await drill.writing(through: drill.members) {
                     var process = drill.controller.process(["run"] + Self.inputs + ["--yes"])
                     process.deadline = .seconds(1500)
-                    let answer = try await process.run()
-                    #expect(answer.code == 0, "\(answer)")
-                    #expect(
-                        answer.output.contains("certificates of 3 masters renewed, the first ends on "),
-                        "\(answer)"
-                    )
+                    try await Lab.here.withKubeconfigReader(on: "master1") {
+                        let answer = try await process.run()
+                        #expect(answer.code == 0, "\(answer)")
+                        #expect(
+                            answer.output.contains("certificates of 3 masters renewed, the first ends on "),
+                            "\(answer)"
+                        )
+                    }
                 }
             }
             let shown = try await drill.controller.rollbook("show")

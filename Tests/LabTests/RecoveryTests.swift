@@ -44,7 +44,7 @@ extension LabSuite {
         }
 
         @Test(
-            "an empty file, a wrong key, a lost authority and a missing name"
+            "empty files, a wrong key, a lost authority and a missing name"
         )
         func damaged() async throws {
             try await lab.heal()
@@ -56,13 +56,18 @@ extension LabSuite {
             try await controller.run(["certificates-recover"])
             try await lab.shell("master2", ": >/etc/kubernetes/pki/apiserver.crt")
             try await lab.shell("master3", "cd /etc/kubernetes/pki/etcd; cp server.key peer.key")
-            try await Controller().run(["certificates-recover", "names=new.example"])
+            try await lab.shell("master3", ": >/etc/kubernetes/scheduler.conf")
+            try await lab.shell("worker1", ": >/etc/kubernetes/kubelet.conf; systemctl restart kubelet")
+            try await lab.withKubeconfigReader(on: "master2") {
+                try await lab.shell("master2", ": >/etc/kubernetes/admin.conf")
+                try await Controller().run(["certificates-recover", "names=new.example"])
+            }
             try await lab.kubectl("--tls-server-name new.example get nodes")
             try await controller.expectIdle("certificates-recover", "names=new.example")
         }
 
         @Test(
-            "with an external CA, wrong certificates are refused, and right ones installed"
+            "with an external CA, wrong certificates are refused, and right ones installed, also after the old ones expired"
         )
         func external() async throws {
             try await lab.heal()
@@ -87,6 +92,18 @@ extension LabSuite {
             try await lab.shell("master3", "mv /root/ca.key /etc/kubernetes/pki/")
             try await Clients.undisturbed(by: "certificates-install") { try await controller.run(install) }
             try await controller.expectIdle("certificates-install", "folder=out", "--on=master3")
+            let signed = try await controller.bash("openssl x509 -noout -serial -in out/master3/ca/kubelet.crt").output
+            let used = "openssl x509 -noout -serial -in /var/lib/kubelet/pki/kubelet-client-current.pem"
+            #expect(signed.contains(try await lab.shell("master3", used)) && signed.hasPrefix("serial="))
+
+            try await lab.play("expire.sh", on: ["master3"], lab.shell("master3", "cat /etc/kubernetes/pki/ca.key"), "")
+            try await lab.play("external-authority.sh", on: ["master3"], "away")
+            try await controller.run(["certificates-recover"], code: 4, saying: "certificates-request")
+            try await controller.run(["certificates-request", "folder=out"])
+            try await sign("-copy_extensions copy")
+            try await controller.run(["certificates-recover", "folder=out"])
+            try await controller.expectIdle("certificates-recover")
+            try await lab.play("external-authority.sh", on: ["master3"], "back")
         }
 
         @Test(
@@ -97,7 +114,10 @@ extension LabSuite {
             let controller = try Controller()
             try await lab.apply("api-user.yaml")
             try await lab.shell("master1", "cp /etc/kubernetes/admin.conf /root/old.conf")
-            try await Clients.undisturbed(by: "ca-rotate") { try await controller.run(["ca-rotate"], kills: 10) }
+            let keys = try await privateKeys()
+            try await lab.withKubeconfigReader(on: "master2") {
+                try await Clients.undisturbed(by: "ca-rotate") { try await controller.run(["ca-rotate"], kills: 10) }
+            }
             try await lab.kubectl("--kubeconfig /root/old.conf get nodes")
             try await controller.backup()
             try await controller.run(["node-join"], code: 4, saying: "a CA rotation is under way")
@@ -110,8 +130,27 @@ extension LabSuite {
             await #expect(throws: (any Error).self) {
                 try await lab.kubectl("--kubeconfig /root/old.conf --insecure-skip-tls-verify get nodes")
             }
+            let kept = keys.intersection(try await privateKeys())
+            #expect(keys.count > 30 && kept.isEmpty, "\(kept) of \(keys.count)")
             try await lab.kubectl("-n demo delete deployment api-user")
             try await controller.expectIdle("certificates-recover")
+        }
+
+        /// Digests of all nodes' private keys, but for the one that signs tokens.
+        private func privateKeys() async throws -> Set<Substring> {
+            var found: Set<Substring> = []
+            for node in UpgradeDrill.nodes {
+                let digests = try await lab.shell(
+                    node,
+                    """
+                    cd /etc/kubernetes; find pki -name '*.key' ! -name sa.key -exec sha256sum {} +
+                    grep -h client-key-data *.conf | while read -r key; do echo "$key" | sha256sum; done
+                    openssl pkey </var/lib/kubelet/pki/kubelet-client-current.pem | sha256sum
+                    """
+                )
+                found.formUnion(digests.split(separator: "\n"))
+            }
+            return found
         }
 
         private func expectPodUndisturbed() async throws {

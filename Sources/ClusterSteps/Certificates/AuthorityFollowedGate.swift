@@ -24,11 +24,9 @@ struct AuthorityFollowedGate: Gate {
             return .refused(.refusal("no new authority is in use on \(late.listed)", next: "rollbook run ca-rotate"))
         }
         let api = try await KubernetesAPI.chosen(facts)
-        var behind = try await facts.read(ClusterNodes(api), on: api.master.name).nodes
-            .filter { node in
-                !nodes.contains { $0.isCalled(node.name) || node.addresses.contains(where: $0.hasAddress) }
-            }
-            .map { "node \($0.name) is not in the inventory" }
+        var behind = try await AuthorityReachGate.nodesOutsideInventory(facts).map {
+            "node \($0) is not in the inventory"
+        }
         behind += try await facts.read(
             Stragglers(command: api.listing(Script.clusterStragglers, with: [paths.pki])),
             on: api.master.name

@@ -57,6 +57,11 @@ extension CheckCertificates {
             if path != Self.rotated, rotates {
                 return "kubeadm init phase kubelet-finalize all (makes \(path) use \(Self.rotated))"
             }
+            // A master shows that its CA is external; then nothing in the cluster signs for kubelets.
+            let isMaster = value.certificates.contains { $0.path == "\(paths.pki)/apiserver.crt" }
+            if isMaster, !value.authorities.contains("ca") {
+                return "rollbook run certificates-request --set folder=requests"
+            }
             return isLate
                 ? Self.recover
                 : "systemctl restart kubelet, then journalctl -u kubelet (it should have renewed it automatically)"

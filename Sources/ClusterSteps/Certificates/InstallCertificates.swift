@@ -17,40 +17,37 @@ struct InstallCertificates: RepeatableStep {
         at location: SourceLocation,
         _ views: StepServices
     ) throws -> [String: JSONValue] {
-        try RequestCertificates.completed(parameters, at: location, views)
+        try SigningFolder.completed(parameters, at: location, views)
     }
 
-    /// Names and certificates, in turns; anything else in the files, such as a key, stays here.
-    private func signed(_ facts: any FactReader, for host: HostName) throws -> [String] {
-        let files = try facts.view((any RunbookFiles).self)
-        return try KubeadmCertificate.all(in: facts.cluster.paths).flatMap { leaf -> [String] in
-            let path = RequestCertificates.path(of: leaf, of: host, in: folder)
-            guard [".csr", ".crt"].contains(where: { (try? files.read(path + $0)) != nil }) else { return [] }
-            let text = String(decoding: try files.read(path + ".crt"), as: UTF8.self).lines.asText
-            let blocks = text.matches(of: /-----BEGIN CERTIFICATE-----[A-Za-z0-9+\/=\s]+-----END CERTIFICATE-----/)
-            return [leaf.name, blocks.map(\.output).joined(separator: "\n")]
+    /// A request without its certificate counts too, so that it is missed.
+    private func offered(_ facts: any FactReader, for host: HostName) throws -> [KubeadmCertificate] {
+        try KubeadmCertificate.all(in: facts.cluster.paths).filter { leaf in
+            try [".csr", ".crt"].contains { try SigningFolder(path: folder).has($0, of: leaf, on: host, facts) }
         }
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        let signed = try signed(facts, for: target.name)
-        guard !signed.isEmpty else {
+        let (signed, leaves) = (SigningFolder(path: folder), try offered(facts, for: target.name))
+        guard !leaves.isEmpty else {
+            if try signed.has(".crt", of: .kubelet(in: facts.cluster.paths), on: target.name, facts) {
+                return .noop("only its kubelet has a new certificate")
+            }
             throw OperatorMessage.refusal(
                 "there are no certificates below \(folder)/\(target.name)",
                 next: "rollbook run certificates-request --set folder=\(folder)"
             )
         }
-        let new = try await facts.read(
-            SignedCertificates(command: facts.cluster.paths.command(Script.signedCertificates, signed)),
-            on: target.name
-        )
+        let new = try await signed.new(of: leaves, on: target.name, facts)
         guard !new.isEmpty else { return .noop("they are installed already") }
-        return .change([PlannedChange("install \(new.listed), then restart the control plane, one component at a time")]
-        )
+        let install = PlannedChange("install \(new.listed), then restart the control plane, one component at a time")
+        return .change([install] + (try await StaticPodReaders.changes(on: target.name, facts)))
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
-        let arguments = [context.run.text] + (try signed(context.facts, for: context.target.name))
+        let (host, facts) = (context.target.name, context.facts)
+        let signed = try SigningFolder(path: folder).arguments(for: offered(facts, for: host), on: host, facts)
+        let arguments = [context.run.text] + signed
         try await context.guarded(
             context.cluster.paths.command(Script.installCertificates, arguments),
             deadline: .minutes(2)
@@ -59,12 +56,4 @@ struct InstallCertificates: RepeatableStep {
         try await context.guarded(RenewalScript.end(of: context.run.text), part: "end", deadline: .minutes(1))
         return StepNote("signed certificates installed")
     }
-}
-
-/// Those of the offered certificates that are not in use yet; reading it fails if one of them is wrong.
-struct SignedCertificates: ChangingFact {
-    static let name = "certificates.signed"
-    let command: RemoteCommand
-
-    func parse(_ answer: ProbeBatch.Answer) throws -> [String] { try SectionedOutput(succeeded: answer).lines("new") }
 }

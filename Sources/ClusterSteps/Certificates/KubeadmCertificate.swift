@@ -10,6 +10,11 @@ struct KubeadmCertificate: Hashable {
     let authority: String
     let path: String
 
+    /// The kubelet's client certificate, which it renews alone unless the CA is external.
+    static func kubelet(in paths: ClusterPaths) -> KubeadmCertificate {
+        KubeadmCertificate(name: "kubelet", authority: "ca", path: "\(paths.kubernetes)/kubelet.conf")
+    }
+
     static func all(in paths: ClusterPaths) -> [KubeadmCertificate] {
         let files = [
             ("apiserver", "ca", "apiserver"),

@@ -12,6 +12,12 @@ struct PKIState: ChangingFact {
     struct Certificate: Codable, Sendable, Hashable {
         enum Condition: String, Codable {
             case sound, unreadable, mismatched, foreign, distrusting
+            /// A kubeconfig that lacks a part, although its certificate and key are there.
+            case incomplete
+            /// The kubelet's, which was changed without the restart that must follow.
+            case unloaded
+            /// A kubeconfig with other entries or credentials than kubeadm gives it.
+            case handMade = "hand-made"
             /// An authority whose key is not on this host.
             case external
         }
@@ -24,15 +30,24 @@ struct PKIState: ChangingFact {
         let end: UTCMoment
         let path: String
 
-        var isDamaged: Bool { condition == .unreadable || condition == .mismatched }
+        var isDamaged: Bool { [.unreadable, .mismatched, .incomplete].contains(condition) }
+
+        /// Whether only another certificate helps.
+        func isUnusable(at now: UTCMoment) -> Bool {
+            guard condition != .handMade else { return false }
+            return [.unreadable, .mismatched, .foreign].contains(condition) || end <= now || start > now
+        }
 
         func problem(at now: UTCMoment) -> String? {
             switch condition {
+            case .handMade: nil
             case .unreadable: "\(name) cannot be read"
             case .mismatched: "\(name) does not fit its key"
             case _ where end <= now: "\(name) expired on \(end.date)"
             case _ where start > now: "\(name) is not valid before \(start.date)"
             case .foreign: "\(name) is not signed by \(authority)"
+            case .incomplete: "\(path) is incomplete"
+            case .unloaded: "the kubelet was not restarted"
             case .distrusting: "\(name) has another authority than ca.crt"
             case .sound, .external: nil
             }
@@ -43,27 +58,28 @@ struct PKIState: ChangingFact {
         let certificates: [Certificate]
         /// The CAs that another CA has signed.
         let intermediates: [String]
-        /// The name in the kubelet's certificate, or else the host name.
+        /// The name in the kubelet's certificate, or else the one that it is started with.
         let node: String
         /// The names and addresses in the API server's certificate.
         let names: [String]
         /// The name or address that admin.conf connects to.
         let endpoint: String
-        /// Components that an interrupted recovery has not restarted yet.
+        /// Components that an interrupted recovery has not restarted yet; `others` stands for all other static pods.
         let pending: [String]
 
         subscript(name: String) -> Certificate? { certificates.first { $0.name == name } }
         var authorities: [Certificate] { certificates.filter { $0.name == $0.authority } }
         var leaves: [Certificate] { certificates.filter { $0.name != $0.authority && $0.name != "kubelet" } }
 
-        /// Refuses where the key of one of these authorities is kept elsewhere.
-        func requireKeys(of names: [String]) throws {
-            guard let name = names.first(where: { self[$0]?.condition == .external }) else { return }
-            throw OperatorMessage.refusal(
-                "\(name).key is not on this master (external CA)",
-                next: "rollbook run certificates-request --set folder=requests"
-            )
+        /// Those of these names and addresses that the API server's certificate does not have.
+        func lacking(_ wanted: [String]) -> [String] {
+            Set(wanted).sorted().filter { name in
+                !name.isEmpty && !names.contains { $0.lowercased() == name.lowercased() || IPAddress.areSame($0, name) }
+            }
         }
+
+        /// Whether the key of this authority is kept elsewhere.
+        func isExternal(_ authority: String) -> Bool { self[authority]?.condition == .external }
     }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// `certificates.recover`: issues again those of a master's certificates that no client would accept; needs no API.
+/// `certificates.recover`: has kubeadm issue again those of a master's certificates that no client would accept; needs no API.
 ///
 /// Servers load a new certificate while they run. Only components that are down, or cut off by a certificate that they hold in memory, are
 /// restarted, so all masters can do this at once; etcd needs that to regain its quorum.
@@ -11,6 +11,10 @@ struct RecoverCertificates: RepeatableStep {
     static let stepClass = StepClass.guarded
 
     @Parameter("more names or addresses that the API server's certificate must have") var names: [String] = []
+    @Parameter("for an external CA: on the controller, with HOST/AUTHORITY/NAME.crt") var folder = ""
+
+    /// In the list of what is still to be restarted, this stands for the other static pods that mount a kubeconfig.
+    private static let otherPods = "others"
 
     static func completed(
         _ parameters: [String: JSONValue],
@@ -21,7 +25,7 @@ struct RecoverCertificates: RepeatableStep {
         where IPAddress(name) == nil && name.wholeMatch(of: /(\*\.)?[A-Za-z0-9.-]+/) == nil {
             throw OperatorMessage(.usage, at: "names", "'\(name)' is not a valid DNS name or address")
         }
-        return parameters
+        return try SigningFolder.completed(parameters, at: location, views)
     }
 
     func facts(on target: StepTarget) -> [FactRequest] { target.certificateFacts }
@@ -29,49 +33,71 @@ struct RecoverCertificates: RepeatableStep {
     /// Where clients connect by name, the certificate needs no VIP.
     private func missingNames(_ state: PKIState.Value, _ cluster: Cluster) -> [String] {
         let wanted = names + [state.endpoint, IPAddress(state.endpoint) == nil ? "" : cluster.vip ?? ""]
-        return Set(wanted).sorted().filter { name in
-            !name.isEmpty && !state.names.contains { $0 == name || IPAddress.areSame($0, name) }
-        }
+        return state.lacking(wanted)
+    }
+
+    /// Those that an external CA must have signed.
+    private func signed(_ repairs: LeafRepairs, _ paths: ClusterPaths) -> [KubeadmCertificate] {
+        KubeadmCertificate.all(in: paths).filter { leaf in repairs.external.contains { $0.name == leaf.name } }
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let state = try await facts.certificates(on: target.name)
         let now = try facts.now
-        let broken = state.leaves.filter { $0.problem(at: now) != nil }
         let missing = missingNames(state, facts.cluster)
-        try state.requireKeys(
-            of: broken.filter { $0.condition != .distrusting }.map(\.authority) + (missing.isEmpty ? [] : ["ca"])
-        )
         let findings =
-            (state.authorities + broken).compactMap { $0.problem(at: now) }
+            (state.authorities + state.leaves).compactMap { $0.problem(at: now) }
             + missing.map { "apiserver lacks the name \($0)" }
-            + Set(state.pending).sorted().map { "\($0) was not restarted" }
-        guard !findings.isEmpty else { return .noop("its \(state.leaves.count) certificates are valid") }
-        return .change([
-            PlannedChange(
-                "issue certificates for one year, and restart the components that cannot work",
-                diff: findings.map { "  \($0)" }
+            + Set(state.pending).sorted().map { "\($0 == Self.otherPods ? "a static pod" : $0) was not restarted" }
+        guard !findings.isEmpty else {
+            return .noop("its \(state.leaves.count { $0.condition != .handMade }) certificates are valid")
+        }
+        let repairs = LeafRepairs(state, missing: missing, at: now)
+        if let damaged = repairs.external.first(where: \.isDamaged) {
+            let event = "\(damaged.problem(at: now) ?? ""), and \(damaged.authority).key is not here (external CA)"
+            let next = "take it from a backup, or have a request of kubeadm certs generate-csr signed"
+            return .blockedUntil(kind: RestoreCertificates.kind, .refusal(event, next: next))
+        }
+        if state.isExternal("ca"), let name = missing.first {
+            throw OperatorMessage.refusal(
+                "apiserver lacks the name \(name), and ca.key is not on this master (external CA)",
+                next: "have apiserver.crt signed with that name, then: rollbook run certificates-install"
             )
-        ])
+        }
+        var actions: [String] = []
+        if !repairs.external.isEmpty {
+            let (folder, leaves) = (SigningFolder(path: folder), signed(repairs, facts.cluster.paths))
+            for leaf in leaves where try !folder.has(".crt", of: leaf, on: target.name, facts) {
+                throw folder.lacks(leaf, on: target.name)
+            }
+            actions.append("install \(try await folder.new(of: leaves, on: target.name, facts).listed)")
+        }
+        if repairs.issues {
+            actions.append(
+                "issue certificates with \(try await KubeadmIssuer(on: target.requiredHost, facts).terms.ofLeaves)"
+            )
+        }
+        actions.append("restart the components that cannot work")
+        return .change([PlannedChange(actions.joined(separator: "; "), diff: findings.map { "  \($0)" })])
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
-        let state = try await context.facts.certificates(on: context.target.name)
-        let missing = missingNames(state, context.cluster)
-        let broken = state.leaves.filter {
-            $0.problem(at: context.time.now) != nil || $0.name == "apiserver" && !missing.isEmpty
+        let (paths, host) = (context.cluster.paths, context.target.name)
+        let state = try await context.facts.certificates(on: host)
+        let repairs = LeafRepairs(state, missing: missingNames(state, context.cluster), at: context.time.now)
+        if !repairs.external.isEmpty {
+            let signed = try SigningFolder(path: folder).arguments(for: signed(repairs, paths), on: host, context.facts)
+            try await context.output(of: paths.command(Script.recoverSigned, [context.run.text] + signed))
         }
-        try await Self.reissue(broken.map(\.name), adding: missing, context)
-        try await context.guarded(context.cluster.paths.command(Script.restartPending), deadline: .minutes(5))
-        try await context.proveAPIServer(of: context.target.requiredHost, within: .minutes(5))
-        return StepNote("certificates of \(context.target.name) recovered")
-    }
-
-    /// Issues these certificates again; the API server's gets `names` besides its own.
-    static func reissue(_ leaves: [String], adding names: [String], _ context: StepContext) async throws {
-        let more = names.map { (IPAddress($0) == nil ? "DNS:" : "IP:") + $0 }.joined(separator: ",")
-        try await context.output(
-            of: context.cluster.paths.command(Script.recoverCertificates, [context.run.text, more] + leaves)
-        )
+        try await context.perform(repairs)
+        // Before the wait for the API: one of them may carry the VIP.
+        if try await context.freshFacts().certificates(on: host).pending.contains(Self.otherPods) {
+            for reader in try await context.facts.read(StaticPodReaders(paths), on: host) where reader.readsKubeconfig {
+                try await context.restart(reader, waiting: false)
+            }
+        }
+        try await context.guarded(paths.command(Script.restartPending), deadline: .minutes(5))
+        try await context.proveServedCertificate()
+        return StepNote("certificates of \(host) recovered")
     }
 }

@@ -1,61 +1,60 @@
 import ClusterModel
 import RunEngine
 
-/// `kubelet.recover`: gives a kubelet a new client certificate when it can no longer ask for one.
-///
-/// Source: kubernetes.io "Kubelet client certificate rotation fails".
+/// `kubelet.recover`: gives a kubelet a new client certificate when it can no longer ask for one, and repairs its kubeconfig.
 struct RecoverKubelet: RepeatableStep {
     static let kind = "kubelet.recover"
     static let summary = "Give a kubelet a new client certificate, without the API"
     static let stepClass = StepClass.idempotent
 
+    @Parameter("for an external CA: on the controller, with HOST/ca/kubelet.crt") var folder = ""
+
+    static func completed(
+        _ parameters: [String: JSONValue],
+        at location: SourceLocation,
+        _ views: StepServices
+    ) throws -> [String: JSONValue] {
+        try SigningFolder.completed(parameters, at: location, views)
+    }
+
     func facts(on target: StepTarget) -> [FactRequest] { target.certificateFacts }
+
+    private func credential(_ facts: any FactReader, on target: StepTarget) async throws -> KubeletCredential {
+        _ = try await KubeadmIssuer(on: target.signer, facts)
+        guard try await facts.certificates(on: target.signer.name).isExternal("ca") else { return .issued }
+        let state = try await facts.certificates(on: target.name)
+        let now = try facts.now
+        // No certificate can be judged by a ca.crt that is broken itself; it is replaced first.
+        guard state["ca"]?.problem(at: now) == nil, state["kubelet"]?.isUnusable(at: now) == true else {
+            return .unchanged
+        }
+        let (signed, leaf) = (SigningFolder(path: folder), KubeadmCertificate.kubelet(in: facts.cluster.paths))
+        guard try signed.has(".crt", of: leaf, on: target.name, facts) else {
+            throw signed.lacks(leaf, on: target.name)
+        }
+        _ = try await signed.new(of: [leaf], on: target.name, facts)
+        return .signed(signed)
+    }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let state = try await facts.certificates(on: target.name)
         let now = try facts.now
         guard let own = state["kubelet"] else { return .noop("it is not a node") }
         guard let problem = own.problem(at: now) ?? state["ca"]?.problem(at: now) else {
+            if own.condition == .handMade { return .noop("\(own.path) is not of kubeadm's kind, and is left alone") }
             return .noop("the kubelet's certificate is valid until \(own.end.date)")
         }
-        try await facts.certificates(on: target.signer.name).requireKeys(of: ["ca"])
-        return .change([
-            PlannedChange("\(problem): issue a certificate for the kubelet, and restart it; its pods keep running")
-        ])
+        let action =
+            switch try await credential(facts, on: target) {
+            case .unchanged: "write kubelet.conf and ca.crt for the kubelet"
+            case .issued: "issue a certificate for the kubelet"
+            case .signed: "install the signed certificate for the kubelet"
+            }
+        return .change([PlannedChange("\(problem): \(action) \(state.node), and restart it; its pods keep running")])
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
-        try await context.updateKubelet(issuing: true)
+        try await context.updateKubelet(with: credential(context.facts, on: context.target))
         return StepNote()
-    }
-}
-
-extension StepTarget {
-    /// The master whose authority this host follows.
-    var signer: Host {
-        get throws {
-            if let master = host?.has(.master) == true ? host : otherMasters.first { return master }
-            throw OperatorMessage.refusal("all masters were left out")
-        }
-    }
-}
-
-extension StepContext {
-    /// Makes the kubelet trust a master's ca.crt and restarts it; with `issuing` it also gets a certificate, whose key never leaves the node.
-    func updateKubelet(issuing: Bool) async throws {
-        let paths = cluster.paths
-        let signer = try target.signer
-        if signer.name != target.name { try await copy(["\(paths.pki)/ca.crt"], from: signer) }
-        var certificate: String?
-        if issuing {
-            let node = try await facts.certificates(on: target.name).node
-            let isAnother = cluster.hosts.contains { $0.name != target.name && $0.isCalled(node) }
-            guard isSafeName(node), !isAnother else {
-                throw OperatorMessage(.security, "its kubelet claims to be the node '\(node)'")
-            }
-            let request = try await output(of: paths.command(Script.kubeletRequest))
-            certificate = try await output(of: paths.command(Script.kubeletSign, [node]), on: signer, input: request)
-        }
-        try await output(of: paths.command(Script.kubeletInstall), input: certificate)
     }
 }

@@ -62,14 +62,17 @@ package struct RenewCertificates: Step {
         let pods = try await facts.read(ControlPlanePods(paths: paths), on: host.name)
         if let obstacle = pods.obstacle(in: paths) { return .blocked(obstacle) }
         let wanted = names
-        return .change([
-            PlannedChange(
-                "\(outlook.summary): renew \(wanted.isEmpty ? "all that kubeadm manages" : wanted.joined(separator: ", ")), "
-                    + "then restart etcd, API server, controller manager and scheduler, one by one",
-                diff: outlook.remarks.map { "  \($0)" },
-                commands: (wanted.isEmpty ? ["all"] : wanted).map { "kubeadm certs renew \($0)" }
-            )
-        ])
+        let readers = try await StaticPodReaders.changes(on: host.name, facts)
+        return .change(
+            [
+                PlannedChange(
+                    "\(outlook.summary): renew \(wanted.isEmpty ? "all that kubeadm manages" : wanted.joined(separator: ", ")), "
+                        + "then restart etcd, API server, controller manager and scheduler, one by one",
+                    diff: outlook.remarks.map { "  \($0)" },
+                    commands: (wanted.isEmpty ? ["all"] : wanted).map { "kubeadm certs renew \($0)" }
+                )
+            ] + readers
+        )
     }
 
     package func perform(_ context: StepContext) async throws -> Output {

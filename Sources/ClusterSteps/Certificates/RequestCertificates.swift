@@ -7,12 +7,12 @@ package protocol OperatorFiles: Sendable {
     func write(_ text: String, to path: String) throws
 }
 
-/// `certificates.request`: writes a signing request for each of a master's certificates, for an authority whose key is elsewhere.
+/// `certificates.request`: writes a signing request for each of a node's certificates, for an authority whose key is elsewhere.
 ///
-/// The requests are for the keys in use, so nothing waits on the master for the answer.
+/// The requests are for the keys in use, so nothing waits on the node for the answer.
 struct RequestCertificates: RepeatableStep {
     static let kind = "certificates.request"
-    static let summary = "Write signing requests for a master's certificates to the controller"
+    static let summary = "Write signing requests for a node's certificates to the controller"
     static let stepClass = StepClass.read
 
     @Parameter("on the controller; gets HOST/AUTHORITY/NAME.csr") var folder: String
@@ -22,35 +22,40 @@ struct RequestCertificates: RepeatableStep {
         at location: SourceLocation,
         _ views: StepServices
     ) throws -> [String: JSONValue] {
-        let path = try views.get((any RunbookFiles).self).path(
-            of: parameters["folder"]?.stringValue ?? "",
-            namedIn: location
-        )
-        return parameters.merging(["folder": .string(path)]) { $1 }
-    }
-
-    /// Without its extension; made of known names only, never of what a host says.
-    static func path(of leaf: KubeadmCertificate, of host: HostName, in folder: String) -> String {
-        "\(folder)/\(host)/\(leaf.authority.replacing("/", with: "-"))/\(leaf.name)"
+        try SigningFolder.completed(parameters, at: location, views)
     }
 
     func facts(on target: StepTarget) -> [FactRequest] { target.certificateFacts }
 
+    /// A request is made of the certificate and the key in use.
+    private func requested(_ state: PKIState.Value, _ paths: ClusterPaths) -> [KubeadmCertificate] {
+        (KubeadmCertificate.all(in: paths) + [.kubelet(in: paths)]).filter { leaf in
+            state[leaf.name].map { ![.unreadable, .mismatched, .handMade].contains($0.condition) } ?? false
+        }
+    }
+
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        let count = try await facts.certificates(on: target.name).leaves.count
-        return .change([PlannedChange("write \(count) signing requests below \(folder)/\(target.name)")])
+        let paths = facts.cluster.paths
+        if try !target.requiredHost.has(.master),
+            case .couldNotLook(let why) = await facts.look(at: PKIState(paths), on: target.name)
+        {
+            return .warning("its kubelet gets no request: \(why.event)", next: why.next)
+        }
+        let state = try await facts.certificates(on: target.name)
+        let names = requested(state, paths).map(\.name)
+        let left = state.certificates.filter { $0.name != $0.authority && !names.contains($0.name) }
+        let remarks = left.map { "\($0.path) gets no request: it is damaged, or not of kubeadm's kind" }
+        guard !names.isEmpty else { return remarks.first.map { .warning($0) } ?? .noop("it is not a node") }
+        let what = names.count == 1 ? "a signing request" : "\(names.count) signing requests"
+        return .change([PlannedChange("write \(what) below \(folder)/\(target.name)", diff: remarks.map { "  \($0)" })])
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
-        for leaf in KubeadmCertificate.all(in: context.cluster.paths) {
-            let request = try await context.output(
-                of: context.cluster.paths.command(Script.requestCertificate, [leaf.name])
-            )
-            guard !request.isEmpty else { continue }
-            try context.service((any OperatorFiles).self).write(
-                request,
-                to: Self.path(of: leaf, of: context.target.name, in: folder) + ".csr"
-            )
+        let (paths, host) = (context.cluster.paths, context.target.name)
+        for leaf in requested(try await context.facts.certificates(on: host), paths) {
+            let request = try await context.output(of: paths.command(Script.requestCertificate, [leaf.name]))
+            let file = SigningFolder(path: folder).file(of: leaf, on: host) + ".csr"
+            try context.service((any OperatorFiles).self).write(request, to: file)
         }
         return StepNote(
             "put each signed NAME.crt beside its NAME.csr, then: rollbook run certificates-install --set folder=\(folder)"

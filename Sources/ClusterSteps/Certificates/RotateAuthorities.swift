@@ -21,23 +21,38 @@ struct RotateAuthorities: RepeatableStep, ConsequentialStep {
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let done = try await facts.read(RotationState(facts.cluster.paths), on: target.name)
         guard done.map({ $0 < phase }) ?? (phase <= .issue) else { return .noop("it is past this phase") }
-        if phase == .create {
-            let state = try await facts.certificates(on: target.name)
-            try state.requireKeys(of: state.authorities.map(\.name))
+        let host = try target.requiredHost
+        var action = ""
+        var remarks: [String] = []
+        switch phase {
+        case .create:
+            let state = try await facts.certificates(on: host.name)
+            let outlook = RotationOutlook(state: state, issuer: try await issuer(on: host, facts), now: try facts.now)
+            if let obstacle = outlook.obstacle { return .blocked(obstacle) }
+            (action, remarks) = (outlook.summary, outlook.remarks)
+        case .accept: action = "trust the new authorities beside the old ones"
+        case .issue where host.has(.master):
+            let terms = try await issuer(on: host, facts).terms
+            action = "use new \(terms.ofLeaves); the API server's certificate still comes from the old authority"
+        case .issue: action = "use a new key, with a certificate of the new authority"
+        case .serve:
+            action = "serve a certificate of the new authority: clients that know only the old one FAIL from here on"
+        case .drop: action = "stop trusting the old authorities"
+        case .clear: action = "delete what is left of the rotation, including old keys"
         }
-        let restarts =
-            (try target.requiredHost.has(.master) ? components : []) + (components.isEmpty ? [] : ["kubelet"])
-        let action =
-            switch phase {
-            case .create: "store new authorities, valid for ten years; nothing uses them yet"
-            case .accept: "trust the new authorities beside the old ones"
-            case .issue: "use certificates of the new authorities; API servers keep serving their old ones"
-            case .serve:
-                "serve a certificate of the new authority: clients that know only the old one FAIL from here on"
-            case .drop: "stop trusting the old authorities"
-            case .clear: "delete what is left of the rotation, including old keys"
-            }
-        return .change([PlannedChange(action + (restarts.isEmpty ? "" : "; restart \(restarts.listed)"))])
+        guard !components.isEmpty else { return .change([PlannedChange(action, diff: remarks.map { "  \($0)" })]) }
+        guard host.has(.master) else { return .change([PlannedChange("\(action); restart kubelet")]) }
+        let readers = try await StaticPodReaders.changes(on: host.name, facts)
+        return .change([PlannedChange("\(action); restart \((components + ["kubelet"]).listed)")] + readers)
+    }
+
+    /// `serve` goes by the certificate that `issue` has made, and so needs no API.
+    private func issuer(on master: Host, _ facts: any FactReader) async throws -> KubeadmIssuer {
+        var issuer = try await KubeadmIssuer(on: master, facts)
+        guard phase == .create || phase == .issue else { return issuer }
+        let api = try await KubernetesAPI.chosen(facts, avoiding: master.name, orItself: true)
+        try issuer.follow(await ConfigMapText.kubeadm(api).read(facts))
+        return issuer
     }
 
     /// Those that must restart: etcd loads new certificates while it runs, but not new authorities.
@@ -55,12 +70,15 @@ struct RotateAuthorities: RepeatableStep, ConsequentialStep {
         let paths = context.cluster.paths
         if try context.target.requiredHost.has(.master) {
             try await prepare(context)
-            try await context.guarded(paths.command(Script.rotateAuthorities, [phase.rawValue]), deadline: .minutes(3))
+            let configuration = try await issuer(on: context.target.requiredHost, context.facts).configuration()
+            let change = paths.command(Script.rotateAuthorities, [configuration, phase.rawValue])
+            try await context.guarded(change, deadline: .minutes(3))
+            if phase == .serve { try await context.proveServedCertificate() }
             try await context.restart(components)
         }
         if !components.isEmpty {
             try await require(phase, of: context.target.signer, context)
-            try await context.updateKubelet(issuing: phase == .issue)
+            try await context.updateKubelet(with: phase == .issue ? .issued : .unchanged)
         }
         try await context.guarded(
             RemoteCommand(Script.rotationNote, [paths.pki, phase.rawValue]),

@@ -3,6 +3,8 @@ import RunEngine
 
 extension StepContext {
     /// Restarts static pods of the step's master one by one, each when the one before works.
+    ///
+    /// The other static pods that mount their files follow.
     func restart(_ components: [String], state: String? = nil) async throws {
         for component in components {
             progress("restarts \(component)")
@@ -12,5 +14,6 @@ extension StepContext {
             if component == "etcd" { _ = try await StartEtcd.waitForLeader(self) }
             if component == "kube-apiserver" { try await proveAPIServer(of: target.requiredHost, within: .minutes(5)) }
         }
+        if !components.isEmpty { try await restartReaders() }
     }
 }

@@ -1,16 +1,17 @@
-# What kubeadm's leaf certificates on a master are. Source: kubernetes.io "PKI certificates and requirements".
+# Where the leaf certificates of a node are. Source: kubernetes.io "PKI certificates and requirements".
 #
-# Each function takes the name that kubeadm has for a leaf. None changes anything.
+# Each function takes the name that kubeadm has for a leaf, or `kubelet`. None changes anything.
 # shellcheck disable=SC2034 # sets variables for the scripts that include it
 . Certificates/x509.sh
+. Certificates/kubeconfig.sh
 . Kubernetes/manifest-flags.sh
 leaves='apiserver apiserver-kubelet-client apiserver-etcd-client front-proxy-client
     etcd-server etcd-peer etcd-healthcheck-client
     admin.conf super-admin.conf controller-manager.conf scheduler.conf'
-node=$(uname -n | tr '[:upper:]' '[:lower:]')
 
 leaf_file() {
     case $1 in
+    kubelet) echo "$kubernetes/kubelet.conf" ;;
     *.conf) echo "$kubernetes/$1" ;;
     etcd-*) echo "$pki/etcd/${1#etcd-}.crt" ;;
     *) echo "$pki/$1.crt" ;;
@@ -31,63 +32,45 @@ leaf_usage() {
     *) echo clientAuth ;;
     esac
 }
-# Whether this master has the leaf's authority. A kubeconfig that is not there was removed on purpose.
+# Whether this node has the leaf's authority. A kubeconfig that is not there was removed on purpose.
 is_used() {
     case " $authorities " in *" $(leaf_authority "$1") "*) ;; *) return 1 ;; esac
-    case $1 in *.conf) [ -e "$kubernetes/$1" ] ;; esac
+    case $1 in *.conf | kubelet) [ -e "$(leaf_file "$1")" ] ;; esac
+}
+# FIELD: what kubelet.conf embeds, or the file that it names. If it has lost both, the file that the kubelet rotates.
+kubelet_credential() {
+    embedded "$kubernetes/kubelet.conf" "$1" | grep . && return 0
+    named=$(field_of "$kubernetes/kubelet.conf" "$1")
+    cat "${named:-$kubelet_pem}" 2>/dev/null
 }
 leaf_certificate() {
     case $1 in
+    kubelet) kubelet_credential client-certificate | blocks_of CERTIFICATE ;;
     *.conf) embedded "$(leaf_file "$1")" client-certificate ;;
     *) cat "$(leaf_file "$1")" 2>/dev/null ;;
     esac
 }
 leaf_key() {
     case $1 in
+    kubelet) kubelet_credential client-key | blocks_of 'PRIVATE KEY' ;;
     *.conf) embedded "$(leaf_file "$1")" client-key ;;
     *) cat "$(leaf_key_file "$1")" 2>/dev/null ;;
     esac
 }
 
-kubeadm_subject() {
-    case $1 in
-    apiserver | apiserver-etcd-client | etcd-healthcheck-client) echo "/CN=kube-$1" ;;
-    apiserver-kubelet-client) echo "/O=system:masters/CN=kube-$1" ;;
-    front-proxy-client) echo "/CN=$1" ;;
-    etcd-server | etcd-peer) echo "/CN=$node" ;;
-    admin.conf) echo /O=kubeadm:cluster-admins/CN=kubernetes-admin ;;
-    super-admin.conf) echo /O=system:masters/CN=kubernetes-super-admin ;;
-    *) echo "/CN=system:kube-${1%.conf}" ;;
-    esac
+# The name in the kubelet's certificate; without one, the name that the kubelet is started with.
+node_name() {
+    subject_of "$(leaf_certificate kubelet)" | sed -n 's/.*CN=system:node:\([^/]*\).*/\1/p' | grep . && return 0
+    # In the order of the kubelet's command line, where the last one counts.
+    overridden=$(
+        grep -hs '^[^#]*--hostname-override' /var/lib/kubelet/kubeadm-flags.env /etc/default/kubelet /etc/sysconfig/kubelet |
+            sed -n "s/.*--hostname-override[= ][\"']*\([^ \"']*\).*/\1/p" | tail -n 1
+    )
+    printf '%s\n' "${overridden:-$(uname -n)}" | tr '[:upper:]' '[:lower:]'
 }
-# The subject that it has, or kubeadm's if it cannot be read.
-leaf_subject() { subject_of "$(leaf_certificate "$1")" | grep . || kubeadm_subject "$1"; }
-
-# The Service `kubernetes` has the first address of the first range.
-api_service_address() (
-    ranges=$(api_server_flag service-cluster-ip-range)
-    network=${ranges%%/*}
-    case $network in
-    *::) echo "${network}1" ;;
-    *:*) printf '%s:%x\n' "${network%:*}" $((0x${network##*:} + 1)) ;;
-    *.*) echo "${network%.*}.$((${network##*.} + 1))" ;;
-    esac
-)
-kubeadm_names() {
-    echo "DNS:$node"
-    api_server_flag advertise-address | sed 's/^/IP:/'
-    if [ "$1" = apiserver ]; then
-        printf 'DNS:kubernetes%s\n' '' .default .default.svc .default.svc.cluster.local
-        api_service_address | sed 's/^/IP:/'
-    else
-        printf '%s\n' DNS:localhost IP:127.0.0.1 IP:::1
-    fi
-}
-# NAME [MORE]: a server's names with commas: those that it has, or kubeadm's if it cannot be read. The API's get MORE.
-leaf_names() {
-    [ "$(leaf_usage "$1")" != clientAuth ] || return 0
-    {
-        names_of "$(leaf_certificate "$1")" | grep . || kubeadm_names "$1"
-        [ "$1" != apiserver ] || printf '%s\n' "${2-}" | tr , '\n'
-    } | grep . | sort -u | paste -sd, -
+# ADDRESS:PORT of the cluster's API, as a master's administrators reach it.
+api_endpoint() {
+    for kubeconfig in admin.conf super-admin.conf; do
+        field_of "$kubernetes/$kubeconfig" server | sed -n 's#^https://\([^/]*\).*#\1#p' | grep . && return 0
+    done
 }

@@ -8,7 +8,9 @@ trusts_authority() {
 # NAME FILE AUTHORITY CERTIFICATE KEY
 row() {
     times=$(validity_of "$4")
-    if [ -z "$times" ]; then
+    if [ "${2##*.}" = conf ] && is_hand_made "$2"; then
+        state=hand-made
+    elif [ -z "$times" ]; then
         state=unreadable
     elif [ "$1" = "$3" ] && [ ! -e "$pki/$1.key" ]; then
         state=external
@@ -16,8 +18,12 @@ row() {
         state=mismatched
     elif [ "$1" != "$3" ] && ! verify "$4" "$pki/$3.crt" -no_check_time >/dev/null; then
         state=foreign
+    elif [ "${2##*.}" = conf ] && ! is_complete "$2"; then
+        state=incomplete
     elif [ "${2##*.}" = conf ] && ! trusts_authority "$2"; then
         state=distrusting
+    elif [ "$1" = kubelet ] && [ -e "$kubelet_outdated" ]; then
+        state=unloaded
     else
         state=sound
     fi
@@ -28,19 +34,12 @@ echo '[certificates]'
 for name in $authorities; do
     row "$name" "$pki/$name.crt" "$name" "$(cat "$pki/$name.crt")" "$(cat "$pki/$name.key")"
 done 2>/dev/null
-# A worker has only the cluster's authority, and no leaves.
-[ "$authorities" = ca ] || for name in $leaves; do
+# A worker has only the cluster's authority, and its kubelet.
+[ "$authorities" != ca ] || leaves=
+for name in $leaves kubelet; do
     is_used "$name" || continue
     row "$name" "$(leaf_file "$name")" "$(leaf_authority "$name")" "$(leaf_certificate "$name")" "$(leaf_key "$name")"
 done
-kubeconfig=$kubernetes/kubelet.conf
-certificate=$(embedded "$kubeconfig" client-certificate)
-key=$(embedded "$kubeconfig" client-key)
-if [ -z "$certificate" ]; then
-    certificate=$(cat "$kubelet_pem" 2>/dev/null)
-    key=$certificate
-fi
-[ ! -e "$kubeconfig" ] || row kubelet "$kubeconfig" ca "$certificate" "$key"
 
 echo '[intermediate]'
 for name in $authorities; do
@@ -48,12 +47,11 @@ for name in $authorities; do
     [ "$(x509 "$first" -noout -issuer_hash)" = "$(x509 "$first" -noout -subject_hash)" ] || echo "$name"
 done
 echo '[node]'
-subject_of "$certificate" | sed -n 's/.*CN=system:node:\([^/]*\).*/\1/p'
-echo "$node"
+node_name
 echo '[names]'
 names_of "$(leaf_certificate apiserver)" | cut -d: -f2-
 echo '[endpoint]'
-sed -n 's#^ *server: *https://##p' "$kubernetes/admin.conf" 2>/dev/null | sed 's/:[0-9]*$//' | tr -d '[]'
+api_endpoint | sed 's/:[0-9]*$//' | tr -d '[]'
 echo '[pending]'
 cat /var/lib/rollbook-host/certificates/restart 2>/dev/null
 echo '[end]'

@@ -1,19 +1,14 @@
-# $1 run, $2 more names for the API server, then the certificates to issue again.
-. Certificates/leaf-writing.sh
+# $1 run, $2 kubeadm's configuration, then leaves, each followed by its `LeafRepairs.Way`.
+. Certificates/leaves.sh
 . Certificates/renewal-folder.sh
-more_names=$1
-shift
+. Certificates/kubeadm-issuing.sh
 save_certificates
-embed_authority
-for name; do
-    # These are read only at the start. All others are loaded while the component runs.
-    case $name in
-    apiserver-etcd-client) restart_later kube-apiserver ;;
-    controller-manager.conf | scheduler.conf) restart_later "kube-${name%.conf}" ;;
+while [ $# -gt 0 ]; do
+    restart_readers_later "$1"
+    case $2 in
+    renew) renew_leaf "$1" ;;
+    create) create_leaf "$1" ;;
     esac
-    if is_used "$name" && [ -e "$pki/$(leaf_authority "$name").key" ]; then
-        reissue "$name" "$more_names"
-    fi
+    shift 2
 done
-grep -qsx kube-apiserver "$own/restart" && exit 0
-within 75 is_served || fail 'the API server does not load its new certificate'
+embed_authority

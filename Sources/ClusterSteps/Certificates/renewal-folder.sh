@@ -27,3 +27,11 @@ save_certificates() {
 }
 note_unfinished() { echo "$run" | replace "$own/unfinished" || exit 1; }
 restart_later() { printf '%s\n' "$@" >>"$own/restart" && sync "$own/restart" "$own" || exit 1; }
+# LEAF: these are read only at the start. All others are loaded while the component runs.
+restart_readers_later() {
+    case $1 in
+    apiserver-etcd-client) restart_later kube-apiserver ;;
+    controller-manager.conf | scheduler.conf) restart_later "kube-${1%.conf}" ;;
+    esac
+    case $1 in *.conf) restart_later others ;; esac
+}

@@ -1,8 +1,9 @@
-# Read-only: prints a request for the certificate $1, or nothing if this master does not use it.
+# Read-only: prints a request for the certificate $1, with the key, subject and names that it has.
+#
+# `kubeadm certs generate-csr` would make new keys, which had to wait on the host for the answer.
 . Certificates/leaves.sh
-is_used "$1" || exit 0
-key=$(leaf_key "$1")
-public_key "$key" >/dev/null || fail "the key of $(leaf_file "$1") cannot be read"
-names=$(leaf_names "$1")
-request "$key" "$(leaf_subject "$1")" keyUsage=critical,digitalSignature,keyEncipherment \
-    "extendedKeyUsage=$(leaf_usage "$1")" ${names:+"subjectAltName=$names"}
+certificate=$(leaf_certificate "$1")
+names=$(names_of "$certificate" | grep . | paste -sd, -)
+leaf_key "$1" | openssl req -new -key /dev/stdin -subj "$(subject_of "$certificate")" \
+    -addext keyUsage=critical,digitalSignature,keyEncipherment -addext "extendedKeyUsage=$(leaf_usage "$1")" \
+    ${names:+-addext "subjectAltName=$names"}

@@ -1,7 +1,8 @@
-# Changes a master's files for the phase $1 of a CA rotation. Each phase can be repeated from wherever it was cut off.
+# Changes a master's files for a phase of a CA rotation. $1 kubeadm's configuration, $2 the phase.
 #
-# The first certificate of a bundle is always the one that fits the key beside it.
-. Certificates/leaf-writing.sh
+# Each phase can be repeated from wherever it was cut off. The first certificate of a bundle is always the one that fits
+# the key beside it.
+. Certificates/kubeadm-issuing.sh
 . Kubernetes/manifest-editing.sh
 old=$rotation/old
 new=$rotation/new
@@ -14,9 +15,20 @@ keep_old() {
 # AUTHORITY: unless it came from the master before this one.
 make_new() {
     [ ! -e "$new/$1.crt" ] || return 0
-    subject=/CN=kubernetes-$(echo "$1" | tr / -)-$(date -u +%Y%m%d%H%M)
-    new_key | replace "$new/$1.key" || exit 1
-    sign_authority "$new/$1.key" "$subject" | replace "$new/$1.crt" || exit 1
+    name=$(echo "$1" | tr / -)
+    clear_apart
+    kubeadm_apart "$configuration" init phase certs "$name" >/dev/null
+    replace "$new/$1.key" <"$apart/pki/$1.key" || exit 1
+    renamed "$apart/pki/$1" "kubernetes-$name-$(date -u +%Y%m%d%H%M)" | replace "$new/$1.crt" || exit 1
+}
+# PAIR NAME: prints that authority under another name. kubeadm always takes the same one, and of two with one name, clients
+# that use OpenSSL try only the first, unless they have key identifiers. Those that are ten years old have none.
+renamed() {
+    days=$(validity_of "$(cat "$1.crt")" | awk '{ print int(($2 - $1 - 300 + 86399) / 86400) }')
+    printf '%s\n' '[req]' distinguished_name=name x509_extensions=authority '[name]' '[authority]' \
+        basicConstraints=critical,CA:TRUE subjectKeyIdentifier=hash \
+        keyUsage=critical,digitalSignature,keyEncipherment,keyCertSign >"$apart/openssl.cnf"
+    openssl req -config "$apart/openssl.cnf" -new -x509 -key "$1.key" -subj "/CN=$2" -days "$days"
 }
 # AUTHORITY FILE…: from now on the master trusts these certificates, and no others.
 trust() {
@@ -57,15 +69,14 @@ issue)
     done
     embed_authority
     sign_with_first_of_bundle
-    # The API server keeps the certificate that it serves: its clients may know only the old authority.
+    # The old authority signs the API server's once more, so that it lasts until the rotation is finished.
     for name in $leaves; do
-        if [ "$name" != apiserver ] && is_used "$name"; then reissue "$name"; fi
+        if is_used "$name"; then renew_leaf "$name"; fi
     done
     date -u +%FT%TZ | replace "$rotation/published"
     ;;
 serve)
-    if is_used apiserver; then reissue apiserver; fi
-    within 90 is_served || fail 'the API server does not load its new certificate'
+    renew_leaf apiserver "$pki"
     ;;
 drop)
     for authority in $authorities; do trust "$authority" "$new/$authority.crt"; done

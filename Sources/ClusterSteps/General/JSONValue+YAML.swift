@@ -3,8 +3,6 @@ import RunEngine
 import YAMLParser
 
 extension JSONValue {
-    private static let depthLimit = 64
-
     /// The first document of a file of Kubernetes, in whatever style; every scalar but `null` is a text.
     init(yaml text: String) throws(OperatorMessage) {
         var events: [YAMLEvent] = []
@@ -20,33 +18,74 @@ extension JSONValue {
         } catch {
             throw .refusal("line \(error.mark.line) is not valid YAML: \(error.message)")
         }
-        var rest = events[...]
-        self = try Self.next(in: &rest, depth: 0) ?? .null
-    }
-
-    /// The value that begins with the first event; nil at the end of a list or a mapping.
-    private static func next(in events: inout ArraySlice<YAMLEvent>, depth: Int) throws(OperatorMessage) -> JSONValue? {
-        guard depth < depthLimit else { throw .refusal("it is nested deeper than \(depthLimit) levels") }
-        switch events.popFirst() {
-        case .scalar(let text, let style, _, _):
-            return style == .plain && ["", "~", "null"].contains(text) ? JSONValue.null : .string(text)
-        case .sequenceStart:
-            var items: [JSONValue] = []
-            while let item = try next(in: &events, depth: depth + 1) { items.append(item) }
-            return .array(items)
-        case .mappingStart:
-            var entries: [String: JSONValue] = [:]
-            while let key = try next(in: &events, depth: depth + 1) {
-                entries[key.stringValue ?? ""] = try next(in: &events, depth: depth + 1)
-            }
-            return .object(entries)
-        case .alias(let name):
-            throw .refusal("it has the YAML alias *\(name)", next: "write the value out")
-        case .collectionEnd, .documentStart, .documentEnd, nil:
-            return nil
-        }
+        var reader = YAMLTreeReader(events: events[...])
+        self = try reader.next(depth: 0) ?? .null
     }
 
     /// The value below a path of keys.
     func value(at path: String...) -> JSONValue? { path.reduce(self) { $0?.objectValue?[$1] } }
+}
+
+/// Makes values of events, with aliases and merge keys written out as Kubernetes does.
+private struct YAMLTreeReader {
+    private static let depthLimit = 64
+    /// Aliases of aliases can stand for billions of values.
+    private static let sizeLimit = 1_000_000
+
+    private var events: ArraySlice<YAMLEvent>
+    private var anchors: [String: (value: JSONValue, size: Int, height: Int)] = [:]
+    private var size = 0
+    /// The deepest level that the node being read has reached.
+    private var deepest = 0
+
+    init(events: ArraySlice<YAMLEvent>) { self.events = events }
+
+    /// The value that begins with the next event; nil at the end of a list or a mapping.
+    mutating func next(depth: Int) throws(OperatorMessage) -> JSONValue? {
+        let (sizeBefore, deepestBefore) = (size, deepest)
+        deepest = depth
+        defer { deepest = max(deepest, deepestBefore) }
+        try grow(by: 1, to: depth)
+        let value: JSONValue
+        let anchor: String?
+        switch events.popFirst() {
+        case .scalar(let text, let style, let properties, _):
+            value = style == .plain && ["", "~", "null"].contains(text) ? .null : .string(text)
+            anchor = properties.anchor
+        case .sequenceStart(let properties):
+            var items: [JSONValue] = []
+            while let item = try next(depth: depth + 1) { items.append(item) }
+            (value, anchor) = (.array(items), properties.anchor)
+        case .mappingStart(let properties):
+            (value, anchor) = (.object(try entries(depth: depth + 1)), properties.anchor)
+        case .alias(let name):
+            guard let named = anchors[name] else { throw .refusal("the YAML alias *\(name) has no anchor before it") }
+            try grow(by: named.size, to: depth + named.height)
+            return named.value
+        case .collectionEnd, .documentStart, .documentEnd, nil:
+            return nil
+        }
+        if let anchor { anchors[anchor] = (value, size - sizeBefore, deepest - depth) }
+        return value
+    }
+
+    private mutating func entries(depth: Int) throws(OperatorMessage) -> [String: JSONValue] {
+        var entries: [String: JSONValue] = [:]
+        while let key = try next(depth: depth) {
+            let value = try next(depth: depth) ?? .null
+            guard key == .string("<<") else {
+                entries[key.stringValue ?? ""] = value
+                continue
+            }
+            for merged in value.arrayValue ?? [value] { entries.merge(merged.objectValue ?? [:]) { own, _ in own } }
+        }
+        return entries
+    }
+
+    private mutating func grow(by count: Int, to depth: Int) throws(OperatorMessage) {
+        size += count
+        deepest = max(deepest, depth)
+        guard depth < Self.depthLimit else { throw .refusal("it is nested deeper than \(Self.depthLimit) levels") }
+        guard size < Self.sizeLimit else { throw .refusal("it stands for more than \(Self.sizeLimit) values") }
+    }
 }

@@ -21,14 +21,17 @@ relabel() {
 }
 set_flags() {
     edited=$(FLAGS=$(shift; printf '%s\n' "$@") awk '
-        function name_of(flag) { sub(/^["\047]/, "", flag); sub(/=.*/, "", flag); return flag }
+        function name_of(flag) { sub(/^["\047]/, "", flag); sub(/[= "\047\r].*/, "", flag); return flag }
         BEGIN {
             count = split(ENVIRON["FLAGS"], flags, "\n")
             for (i = 1; i <= count; i++) is_given[name_of(flags[i])] = 1
         }
-        !match($0, /^ *- +/) { print; next }
+        !match($0, /^ *- +/) { lacks_value = 0; print; next }
         { dash = substr($0, 1, RLENGTH); name = name_of(substr($0, RLENGTH + 1)) }
+        lacks_value && name !~ /^-/ { lacks_value = 0; next }
+        { lacks_value = 0 }
         !(name in is_given) { print; next }
+        { lacks_value = $0 !~ /=/ }
         name == name_of(flags[1]) && !are_set {
             for (i = 1; i <= count; i++) print dash flags[i]
             are_set = 1

@@ -60,7 +60,18 @@ struct AdoptEndpoint: RepeatableStep {
         let host = try context.target.requiredHost
         let vip = context.cluster.vip ?? ""
         let endpoint = vip.withPort(context.cluster.loadBalancerPort)
-        if host.has(.master) { try await RecoverCertificates.reissue(["apiserver"], adding: [vip], context) }
+        if host.has(.master) {
+            let state = try await context.facts.certificates(on: host.name)
+            let repairs = LeafRepairs(state, missing: state.lacking([vip]), at: context.time.now)
+            guard repairs.external.isEmpty else {
+                throw OperatorMessage.refusal(
+                    "ca.key is not on this master (external CA), so \(vip) cannot be added to apiserver.crt",
+                    next: "have it signed with that address, then: rollbook run certificates-install"
+                )
+            }
+            try await context.perform(repairs)
+            try await context.proveServedCertificate()
+        }
         try await context.output(of: context.cluster.paths.command(Script.adoptEndpoint, [endpoint]))
         guard host.has(.master) else { return StepNote() }
         let api = KubernetesAPI(on: host, in: context.cluster)

@@ -82,14 +82,18 @@ struct JoinNode: RepeatableStep {
         guard let version = known["kubernetesVersion"].flatMap({ KubernetesVersion($0) }) else {
             throw OperatorMessage.refusal("kubeadm-config has no version")
         }
-        let server =
+        var issuer = try await KubeadmIssuer(on: api.master, context.facts)
+        issuer.endpoint =
             known["controlPlaneEndpoint"].map { $0.contains(":") ? $0 : $0.withPort(context.cluster.apiPort) }
             ?? api.master.clusterAddress.withPort(context.cluster.apiPort)
         return [
             "config.yaml": KubeadmDocuments(host: host, cluster: context.cluster, version: version).join,
-            "bootstrap.conf": try await context.output(
-                of: paths.command(Script.joinCredentials, [host.name.text, server]),
-                on: api.master
+            // The rights of a bootstrap token, without one that stays in the cluster.
+            "bootstrap.conf": try await issuer.kubeconfig(
+                user: String("system:bootstrap:\(host.name)".prefix(64)),
+                group: "system:bootstrappers:kubeadm:default-node-token",
+                hours: 1,
+                context
             ),
         ]
     }

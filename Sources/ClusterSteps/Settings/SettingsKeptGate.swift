@@ -85,9 +85,11 @@ struct SettingsKeptGate: Gate {
         let masters = hosts.filter { $0.has(.master) }
         var present: [Host] = []
         for master in masters where nodes.node(of: master) != nil {
+            switch await facts.look(at: NodeTraces(facts.cluster.paths), on: master.name) {
             // One that was reinstalled still has its Node.
-            let isBare = (try? await facts.traces(on: master.name))?.files.isEmpty == true
-            if !isBare { present.append(master) }
+            case .seen(let traces) where traces.files.isEmpty: continue
+            case .seen, .couldNotLook: present.append(master)
+            }
         }
         return present == masters ? [] : present
     }

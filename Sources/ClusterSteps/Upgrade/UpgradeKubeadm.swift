@@ -110,6 +110,9 @@ struct UpgradeKubeadm: Step {
                 commands: [(["kubeadm"] + command(on: host, target)).joined(separator: " ")]
             )
         )
+        if host.role == .master, renewCertificates {
+            changes += try await StaticPodReaders.changes(on: host.name, facts)
+        }
         return .change(changes)
     }
 
@@ -163,6 +166,7 @@ struct UpgradeKubeadm: Step {
             let said = KubeadmOutput.failure(in: outcome.errorText)
             throw OperatorMessage(.stepFailed, said, state: "What it printed is in \(log) on \(host.name)")
         }
+        if host.role == .master, renewCertificates { try await context.restartReaders() }
         let command = outcome.text.split(separator: "\n").last { $0.hasPrefix("command ") }
         return Output(
             previous: before["kubeadm"]?.description ?? "",

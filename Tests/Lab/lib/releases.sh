@@ -83,3 +83,13 @@ finish_download() { # TARGET: it appears whole or not at all
     rm -rf "$1"
     mv -T "$LAB_DOWNLOAD" "$1"
 }
+
+# For tests that need a real kubeadm, and no cluster.
+command_kubeadm() {
+    if [[ ! -d $LAB_STATE && $LAB_KUBERNETES == "$LAB_RELEASES" ]]; then
+        take_lock
+        ensure_releases >&2
+    fi
+    expect_releases "$LAB_KUBERNETES"
+    used_versions "$LAB_KUBERNETES" | while read -r version; do printf '%s\n' "$LAB_KUBERNETES/v$version"; done | paste -sd: -
+}

@@ -1,0 +1,43 @@
+import ClusterModel
+import RunEngine
+
+/// `kubelet.install-certificate`: gives a kubelet the client certificate that an external authority has signed.
+///
+/// With an external CA, kubeadm turns the controller manager's signing off, so kubelets cannot renew their own.
+struct InstallKubeletCertificate: RepeatableStep {
+    static let kind = "kubelet.install-certificate"
+    static let summary = "Check and install a kubelet's externally signed certificate"
+    static let stepClass = StepClass.idempotent
+
+    @Parameter("on the controller, with HOST/ca/kubelet.crt") var folder: String
+
+    static func completed(
+        _ parameters: [String: JSONValue],
+        at location: SourceLocation,
+        _ views: StepServices
+    ) throws -> [String: JSONValue] {
+        try SigningFolder.completed(parameters, at: location, views)
+    }
+
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        let (signed, leaf) = (SigningFolder(path: folder), KubeadmCertificate.kubelet(in: facts.cluster.paths))
+        guard try signed.has(".crt", of: leaf, on: target.name, facts) else {
+            guard try signed.has(".csr", of: leaf, on: target.name, facts) else {
+                return .noop("there is no request for its kubelet")
+            }
+            return .warning(
+                "its kubelet's request is not signed: without a signer in the cluster, its certificate will expire",
+                next: "put kubelet.crt beside \(signed.file(of: leaf, on: target.name)).csr"
+            )
+        }
+        guard try await !signed.new(of: [leaf], on: target.name, facts).isEmpty else {
+            return .noop("it is installed already")
+        }
+        return .change([PlannedChange("install the kubelet's certificate, and restart it; its pods keep running")])
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote {
+        try await context.updateKubelet(with: .signed(SigningFolder(path: folder)))
+        return StepNote()
+    }
+}

@@ -1,0 +1,75 @@
+import ClusterModel
+import RunEngine
+
+/// The kubeadm of a master, as the one that issues certificates: it knows subjects and usages of its version.
+///
+/// It is given a configuration of its own, because left alone it asks the API, and takes its defaults if that is down.
+struct KubeadmIssuer {
+    let master: Host
+    let found: IssuingMaster.Value
+    private let version: KubernetesVersion
+    private let cluster: Cluster
+    /// Those of the certificates in use, until `follow` is called.
+    private(set) var terms: CertificateTerms
+    /// `ADDRESS:PORT` for new kubeconfigs.
+    var endpoint: String
+
+    init(on master: Host, _ facts: any FactReader) async throws {
+        try self.init(
+            on: master,
+            in: facts.cluster,
+            await facts.read(IssuingMaster(facts.cluster.paths), on: master.name)
+        )
+    }
+
+    init(on master: Host, in cluster: Cluster, _ found: IssuingMaster.Value) throws {
+        guard let version = found.kubeadm else {
+            throw OperatorMessage.refusal(
+                "\(master.name) has no kubeadm to issue certificates with",
+                next: "install the package kubeadm of the cluster's version there"
+            )
+        }
+        self.master = master
+        self.found = found
+        self.version = version
+        self.cluster = cluster
+        terms = CertificateTerms(authority: found.authority, leaf: found.leaf).possible(for: version)
+        let byInventory =
+            cluster.vip?.withPort(cluster.loadBalancerPort) ?? master.clusterAddress.withPort(cluster.apiPort)
+        endpoint = found.endpoint.isEmpty ? byInventory : found.endpoint
+    }
+
+    /// Takes the terms of the cluster's ClusterConfiguration.
+    mutating func follow(_ configuration: String) throws {
+        guard !configuration.isEmpty else { return }
+        terms = try CertificateTerms(configuration: BlockYAML(configuration)).possible(for: version)
+    }
+
+    /// For `kubeadm-apart.sh`; with `apiNames`, it can also make an API server's certificate from nothing.
+    func configuration(apiNames: [String]? = nil) -> String {
+        func list(_ names: [String]) -> String { "[\(names.map { BlockYAML.quoted($0.lowercased()) }.uniqued.listed)]" }
+        let apiVersion = KubeadmDocuments.apiVersion(for: version)
+        let address = BlockYAML.quoted(IPAddress(found.address) == nil ? master.clusterAddress : found.address)
+        var lines = [
+            apiVersion, "kind: InitConfiguration",
+            "localAPIEndpoint: { advertiseAddress: \(address), bindPort: \(Int(found.port) ?? cluster.apiPort) }",
+            // Without a socket, kubeadm would look for a container runtime.
+            "nodeRegistration: { name: \(BlockYAML.quoted(found.node)), criSocket: \"unix:///run/none.sock\" }",
+            "---", apiVersion, "kind: ClusterConfiguration", "kubernetesVersion: \(version.tag)",
+            "controlPlaneEndpoint: \(BlockYAML.quoted(endpoint.lowercased()))",
+            "etcd: { local: { serverCertSANs: \(list(found.etcd)), peerCertSANs: \(list(found.etcd)) } }",
+        ]
+        if let apiNames {
+            lines.append("apiServer: { certSANs: \(list(apiNames)) }")
+            let (services, domain) = (BlockYAML.quoted(found.services), BlockYAML.quoted(found.domain))
+            lines.append("networking: { serviceSubnet: \(services), dnsDomain: \(domain) }")
+        }
+        return (lines + terms.lines(for: version)).joined(separator: "\n")
+    }
+
+    /// A new kubeconfig; it passes through the controller's memory only.
+    func kubeconfig(user: String, group: String, hours: Int? = nil, _ context: StepContext) async throws -> String {
+        let arguments = [configuration(), user, group, "\(hours ?? terms.leafHours)h"]
+        return try await context.output(of: cluster.paths.command(Script.issueKubeconfig, arguments), on: master)
+    }
+}

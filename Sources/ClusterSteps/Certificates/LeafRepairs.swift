@@ -1,0 +1,60 @@
+import ClusterModel
+import RunEngine
+
+/// What each of a master's leaves needs in order to work again: a pure function of what the host showed.
+struct LeafRepairs {
+    /// As `recover-certificates.sh` takes them.
+    enum Way: String {
+        /// kubeadm issues it with the subject and names that it has.
+        case renew
+        /// kubeadm issues it with its own subject and names.
+        case create
+        /// A kubeconfig that only needs today's ca.crt.
+        case trust
+    }
+
+    /// What the master can do alone.
+    private(set) var own: [(name: String, way: Way)] = []
+    /// What only an external CA can sign.
+    private(set) var external: [PKIState.Certificate] = []
+    /// The names of the API server's certificate, if it is made from nothing.
+    private(set) var apiNames: [String]?
+
+    var issues: Bool { own.contains { $0.way != .trust } }
+
+    /// The API server's certificate also gets the names in `missing`.
+    init(_ state: PKIState.Value, missing: [String], at now: UTCMoment) {
+        for leaf in state.leaves {
+            let lacksNames = leaf.name == "apiserver" && !missing.isEmpty
+            guard leaf.isUnusable(at: now) || leaf.isDamaged || lacksNames else {
+                if leaf.condition == .distrusting { own.append((leaf.name, .trust)) }
+                continue
+            }
+            if state.isExternal(leaf.authority) {
+                external.append(leaf)
+            } else if leaf.condition == .unreadable || lacksNames {
+                own.append((leaf.name, .create))
+                if leaf.name == "apiserver" { apiNames = state.names + missing }
+            } else {
+                own.append((leaf.name, .renew))
+            }
+        }
+    }
+}
+
+extension StepContext {
+    /// Does what the step's master can do alone; its old files are kept as in a renewal.
+    func perform(_ repairs: LeafRepairs) async throws {
+        let issuer = repairs.issues ? try await KubeadmIssuer(on: target.requiredHost, facts) : nil
+        let configuration = issuer?.configuration(apiNames: repairs.apiNames) ?? ""
+        let arguments = [run.text, configuration] + repairs.own.flatMap { [$0.name, $0.way.rawValue] }
+        try await output(of: cluster.paths.command(Script.recoverCertificates, arguments))
+    }
+
+    /// Waits until the master's API server serves the certificate in its file, and a client in Go accepts it.
+    func proveServedCertificate() async throws {
+        try await proveAPIServer(of: target.requiredHost, within: .minutes(5))
+        try await output(of: cluster.paths.command(Script.servesCertificate))
+        try await proveAPIServer(of: target.requiredHost, within: .minutes(1))
+    }
+}

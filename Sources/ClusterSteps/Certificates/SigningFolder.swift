@@ -1,0 +1,74 @@
+import ClusterModel
+import RunEngine
+
+/// The folder on the controller where requests to an external CA and its answers are: `HOST/AUTHORITY/NAME.csr` and `.crt`.
+struct SigningFolder {
+    /// Empty where none was given.
+    let path: String
+
+    /// A step's parameters, with `folder` as a whole path.
+    static func completed(
+        _ parameters: [String: JSONValue],
+        at location: SourceLocation,
+        _ views: StepServices
+    ) throws -> [String: JSONValue] {
+        guard let folder = parameters["folder"]?.stringValue, !folder.isEmpty else { return parameters }
+        let path = try views.get((any RunbookFiles).self).path(of: folder, namedIn: location)
+        return parameters.merging(["folder": .string(path)]) { $1 }
+    }
+
+    /// Without its extension; made of known names only, never of what a host says.
+    func file(of leaf: KubeadmCertificate, on host: HostName) -> String {
+        "\(path)/\(host)/\(leaf.authority.replacing("/", with: "-"))/\(leaf.name)"
+    }
+
+    func has(_ ending: String, of leaf: KubeadmCertificate, on host: HostName, _ facts: any FactReader) throws -> Bool {
+        let files = try facts.view((any RunbookFiles).self)
+        return !path.isEmpty && (try? files.read(file(of: leaf, on: host) + ending)) != nil
+    }
+
+    /// The certificates in a leaf's file; anything else in it, such as a key, stays here.
+    func certificate(of leaf: KubeadmCertificate, on host: HostName, _ facts: any FactReader) throws -> String {
+        let bytes = try facts.view((any RunbookFiles).self).read(file(of: leaf, on: host) + ".crt")
+        let text = String(decoding: bytes, as: UTF8.self).lines.asText
+        let blocks = text.matches(of: /-----BEGIN CERTIFICATE-----[A-Za-z0-9+\/=\s]+-----END CERTIFICATE-----/)
+        return blocks.map(\.output).joined(separator: "\n")
+    }
+
+    /// Names and certificates in turns, as scripts take them.
+    func arguments(for leaves: [KubeadmCertificate], on host: HostName, _ facts: any FactReader) throws -> [String] {
+        try leaves.flatMap { [$0.name, try certificate(of: $0, on: host, facts)] }
+    }
+
+    /// Has the host check these certificates, and names those that are not in use yet.
+    func new(of leaves: [KubeadmCertificate], on host: HostName, _ facts: any FactReader) async throws -> [String] {
+        let command = facts.cluster.paths.command(
+            Script.signedCertificates,
+            try arguments(for: leaves, on: host, facts)
+        )
+        return try await facts.read(SignedCertificates(command: command), on: host)
+    }
+
+    /// The refusal of a recovery that needs a certificate which is not here.
+    func lacks(_ leaf: KubeadmCertificate, on host: HostName) -> OperatorMessage {
+        let external = "\(leaf.authority).key is not on the master (external CA)"
+        guard path.isEmpty else {
+            return .refusal(
+                "\(external), and there is no \(file(of: leaf, on: host)).crt",
+                next: "have its request signed; rollbook run certificates-request --set folder=\(path) writes it"
+            )
+        }
+        return .refusal(
+            external,
+            next: "rollbook run certificates-request --set folder=requests, then this again with --set folder=requests"
+        )
+    }
+}
+
+/// Those of the offered certificates that are not in use yet; reading it fails if one of them is wrong.
+struct SignedCertificates: ChangingFact {
+    static let name = "certificates.signed"
+    let command: RemoteCommand
+
+    func parse(_ answer: ProbeBatch.Answer) throws -> [String] { try SectionedOutput(succeeded: answer).lines("new") }
+}

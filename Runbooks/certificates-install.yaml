@@ -16,10 +16,12 @@ stages:
     on: masters
     takeOut: [api, etcd]
     steps:
+      # First, because a kubelet that has just started calls its pods not Ready for a while.
+      - { uses: kubelet.install-certificate, with: { folder: "${inputs.folder}" } }
       - { uses: certificates.install, with: { folder: "${inputs.folder}" } }
 
-  - name: Kubelets
-    on: masters:workers
+  - name: Kubelets of workers
+    on: workers
     serial: [1, 25%]
     steps:
       - { uses: kubelet.install-certificate, with: { folder: "${inputs.folder}" } }

@@ -41,6 +41,8 @@ final class SimulatedUpgrade: Sendable {
         case Self.packages: return CommandResult(text: packages(of: host))
         case Self.repository: return CommandResult(text: repository(of: host))
         case state: return CommandResult(text: kubeadmState(of: host))
+        case "\(Script.nodeSettings)":
+            return SimulatedSettings.answer(script, arguments, isMaster: true).map { CommandResult(text: $0) }
         case Self.configure:
             host.values["minor"] = arguments[1]
             return CommandResult(text: "")

@@ -37,6 +37,23 @@ struct ResetNodeShellTests {
         #expect(again.exitCode == 0 && files.fileExists(atPath: host.root + "/data/member/snap/db"))
     }
 
+    @Test("the operator's files beside kubeadm's stay, and are no trace of a cluster")
+    func othersFiles() async throws {
+        let host = try HostTree(try #require(HostName("master3")))
+        defer { host.remove() }
+        let others = ["cloud.conf", "manifests/kube-apiserver-proxy.yaml", "pki/oidc-ca.crt"]
+        let own = ["kubelet.conf", "admin.conf", "manifests/kube-scheduler.yaml", "pki/ca.crt", "pki/etcd/peer.key"]
+        for name in others + own { try host.write("/kubernetes/\(name)", "text") }
+        for program in ["systemctl", "ctr", "crictl", "containerd", "findmnt"] { try host.program(program, "exit 0") }
+        let kubelet = try await host.run(RemoteCommand("readlink -m /var/lib/kubelet")).text
+        try #require(kubelet.contains("/rollbook-host-"), "the script would empty this machine's own folder")
+        let places = ["/kubernetes/pki", "/kubernetes", "/data"].map { host.root + $0 }
+        #expect(try await host.run(RemoteCommand(Script.resetNode, places + ["RUN", "attempt"])).exitCode == 0)
+        let left = try FileManager.default.subpathsOfDirectory(atPath: host.root + "/kubernetes")
+        #expect(Set(left) == Set(others + ["manifests", "pki"]))
+        #expect(try await !host.run(RemoteCommand(Script.nodeTraces, places)).text.contains("/kubernetes/"))
+    }
+
     @Test("a host with a member of an external etcd is refused")
     func external() throws {
         let name = try #require(HostName("worker1"))

@@ -189,8 +189,11 @@ struct UpgradeKubeadmShellTests {
         #expect(failed?.text.contains("MiB have to be free, there are 0") == true)
         #expect(host.text("/state/kubeadm-calls") == "")
         try host.tree.write("/state/free", "99999999")
+        let kept = (1...3).map { "kubeadm-backup-manifests-mine-\($0)" }
+        for name in kept { try host.tree.write("/etc/kubernetes/tmp/\(name)/notes", "an operator's") }
         try await host.do(host.upgrade("1.32.13"))
         #expect(host.names("/etc/kubernetes/tmp").filter { $0.hasPrefix("kubeadm-backup-etcd-") }.count == 2)
+        #expect(Set(host.names("/etc/kubernetes/tmp")).isSuperset(of: kept))
     }
 
     @Test("a kubeadm that somebody else runs is waited for")

@@ -18,6 +18,8 @@ package struct RetainBackups: Step {
         package let kept: Int
         /// Why no good backup was even to be removed; a run without a new one makes no room.
         package let withheld: String?
+        /// Bad and quarantined sets that were removed for their age; nil for none.
+        package var removedSetAside: [String]?
     }
 
     package func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
@@ -36,7 +38,8 @@ package struct RetainBackups: Step {
         let policy = context.target.cluster.backup
         let published = try context.outputs(of: PublishBackup.self).first?.output
         _ = try workspace.store.emptyTrash()
-        _ = try workspace.store.cleanSetAside(now: context.time.now)
+        let aged = try workspace.store.cleanSetAside(now: context.time.now).map(\.text)
+        let setAside = aged.isEmpty ? nil : aged
         let decision = try workspace.store.planRetention(
             policy: policy.retention,
             interval: policy.interval,
@@ -45,7 +48,12 @@ package struct RetainBackups: Step {
             inUse: try context.service((any BackupOutlook).self).inUse()
         )
         guard let published else {
-            return Output(removed: [], kept: decision.keep.count, withheld: "this run made no new backup")
+            return Output(
+                removed: [],
+                kept: decision.keep.count,
+                withheld: "this run made no new backup",
+                removedSetAside: setAside
+            )
         }
         let removed = try workspace.store.apply(decision)
         let isGood = published.result.kind == .complete
@@ -53,7 +61,8 @@ package struct RetainBackups: Step {
         return Output(
             removed: removed.map(\.id.text),
             kept: decision.keep.count,
-            withheld: isGood ? nil : "this run made no new good backup"
+            withheld: isGood ? nil : "this run made no new good backup",
+            removedSetAside: setAside
         )
     }
 

@@ -33,7 +33,7 @@ if [ "$need" != no ]; then
     apt-get.install) apt-get -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confold -o APT::Install-Recommends=0 \
         -y -q --no-remove --allow-downgrades install "$item" ;;
     apt-get.remove)
-        others=$(LC_ALL=C apt-get -s remove "$name" | sed -n 's/^Remv \([^ ]*\).*/\1/p' | grep -vxF -- "$name")
+        others=$(LC_ALL=C apt-get -s remove "$name" | sed -En 's/^(Remv|Purg) ([^ ]*).*/\2/p' | grep -vxF -- "$name")
         [ -z "$others" ] || fail "$(echo $others) would be removed with $name"
         apt-get -o DPkg::Lock::Timeout=300 -y -q remove "$item" ;;
     dnf.install) dnf -y install "$item" ;;

@@ -7,5 +7,6 @@ while read -r mode content path; do
     # What is staged already may be in use: a resumed step sends its files again.
     [ ! -e "$staged/new$path" ] || continue
     if [ -s "$path" ]; then replace "$staged/old$path" <"$path" || exit 1; fi
+    if [ -e "$path" ] && [ ! -s "$path" ]; then echo empty | replace "$staged/empty$path" || exit 1; fi
     printf %s "$content" | base64 -d | replace "$staged/new$path" "$mode" || exit 1
 done

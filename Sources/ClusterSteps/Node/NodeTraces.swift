@@ -17,6 +17,11 @@ struct NodeTraces: ChangingFact {
         /// Whether that run's kubeadm has succeeded.
         let isDone: Bool
 
+        /// The folder of k3s, RKE2, k0s or MicroK8s.
+        var otherDistribution: String? {
+            files.first { file in ["/k3s", "/rke2", "/k0s", "/microk8s"].contains(where: file.hasSuffix) }
+        }
+
         /// Refuses a host with traces that `own` did not make.
         func requireBare(besides own: RunID? = nil) throws {
             guard !files.isEmpty, run != own?.text else { return }

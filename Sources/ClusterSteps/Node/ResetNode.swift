@@ -12,20 +12,10 @@ struct ResetNode: RepeatableStep {
     var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true) }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        guard try await !facts.traces(on: target.name).files.isEmpty else {
-            return .noop("it has nothing of a cluster")
-        }
-        let authority = CertificateAuthority(pki: facts.cluster.paths.pki)
+        let traces = try await facts.traces(on: target.name)
+        guard !traces.files.isEmpty else { return .noop("it has nothing of a cluster") }
         let unbound = UnboundFacts(facts)
-        let ours = try await unbound.read(authority, on: KubernetesAPI.chosen(facts, avoiding: target.name).master.name)
-        if let own = try await unbound.read(authority, on: target.name).fingerprint, own != ours.fingerprint,
-            ours.retired?.contains(own) != true
-        {
-            throw OperatorMessage.refusal(
-                "it belongs to another cluster: its CA differs",
-                next: "check its address in the inventory"
-            )
-        }
+        try await requireOurs(target.name, traces, unbound)
         try await facts.requireRuntimeClient(on: target.name)
         let unit =
             try await hasMemberAsUnit(try target.requiredHost, unbound)
@@ -35,6 +25,26 @@ struct ResetNode: RepeatableStep {
                 "\(unit)stop its containers, and delete its certificates, kubeconfigs and network setup; etcd's data is renamed, and local volumes stay"
             )
         ])
+    }
+
+    /// Only its CA proves that a node is this cluster's; a host without one must not be able to work as a node at all.
+    private func requireOurs(_ host: HostName, _ traces: NodeTraces.Value, _ facts: any FactReader) async throws {
+        let check = "check its address in the inventory"
+        let authority = CertificateAuthority(pki: facts.cluster.paths.pki)
+        guard let own = try await facts.read(authority, on: host).fingerprint else {
+            if let folder = traces.otherDistribution {
+                throw OperatorMessage.refusal("it has \(folder), which is not kubeadm's", next: check)
+            }
+            guard let file = traces.files.first(where: { $0.hasSuffix("/kubelet.conf") }) else { return }
+            throw OperatorMessage.refusal(
+                "it has \(file), but no readable \(facts.cluster.paths.pki)/ca.crt to show whose node it is",
+                next: "\(check); if that is right, install openssl there, or copy ca.crt from a master"
+            )
+        }
+        let ours = try await facts.read(authority, on: KubernetesAPI.chosen(facts, avoiding: host).master.name)
+        guard own == ours.fingerprint || ours.retired?.contains(own) == true else {
+            throw OperatorMessage.refusal("it belongs to another cluster: its CA differs", next: check)
+        }
     }
 
     /// Whether the member that has left is a systemd unit; refuses a host with a member that is not known to have left.

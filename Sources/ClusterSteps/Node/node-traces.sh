@@ -1,7 +1,11 @@
 # Read-only: the fact `node.traces`, parsed by NodeTraces; $3 is etcd's data.
+. Node/node-files.sh
 echo '[files]'
-for file in "$2"/*.conf "$2"/manifests/kube-[acs]*.yaml "$2/manifests/etcd.yaml" "$1/ca.crt" "$1/ca.key" "$3/member" \
-    /var/lib/kubelet/config.yaml /var/lib/rancher/k3s /var/lib/rancher/rke2 /var/lib/k0s /var/snap/microk8s; do
+{
+    node_files "$2"
+    printf '%s\n' "$1/ca.crt" "$1/ca.key" "$3/member" /var/lib/kubelet/config.yaml \
+        /var/lib/rancher/k3s /var/lib/rancher/rke2 /var/lib/k0s /var/snap/microk8s
+} | while IFS= read -r file; do
     [ ! -e "$file" ] || echo "$file"
 done
 echo '[claim]'

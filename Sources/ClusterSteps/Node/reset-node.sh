@@ -4,6 +4,7 @@
 # to keep the network and this run's claim for another try. $6 is `unit` where its etcd member is etcd.service.
 . General/shell-basics.sh
 . Etcd/etcd-data-folder.sh
+. Node/node-files.sh
 . Node/runtime-client.sh
 kubelet=$(readlink -m /var/lib/kubelet)
 
@@ -24,21 +25,41 @@ move_etcd_data() {
     find "$1/" -mindepth 1 -maxdepth 1 ! -name lost+found -exec mv -t "$2" {} + || exit 1
     echo "etcd's data is in $2"
 }
-# PKI: a folder that it or its etcd links to, as with Kubespray, may hold other things too. So only what kubeadm names goes there.
-delete_linked_certificates() {
+# PKI: the folder may hold other things too, such as the CA of an identity provider. So only what kubeadm names goes.
+delete_certificates() {
     rm -rf --one-file-system -- "${1:?}/rotation" || exit 1
-    rm -f -- "$1"/ca.crt "$1"/ca.key "$1"/sa.key "$1"/sa.pub "$1"/retired/*.pem || exit 1
+    rm -f -- "$1"/sa.key "$1"/sa.pub "$1"/retired/*.pem || exit 1
     for name in apiserver apiserver-kubelet-client apiserver-etcd-client front-proxy-ca front-proxy-client \
-        etcd/ca etcd/server etcd/peer etcd/healthcheck-client; do
+        etcd/ca etcd/server etcd/peer etcd/healthcheck-client ca; do
         rm -f -- "$1/$name.crt" "$1/$name.key" || exit 1
     done
+    for folder in "$1/etcd" "$1/retired" "$1"; do [ -L "$1" ] || rmdir -- "$folder" 2>/dev/null || :; done
 }
-# PKI KUBERNETES: other files in the folder of kubernetes are the operator's.
+# PKI KUBERNETES: ca.crt goes last, because it shows another attempt whose node this is.
 delete_files() {
     if cmp -s "$2/admin.conf" /root/.kube/config; then rm /root/.kube/config; fi
-    delete_linked_certificates "$1"
-    rm -rf --one-file-system -- "${kubelet:?}"/* "${1:?}" "${2:?}"/*.conf \
-        "$2"/manifests/kube-[acs]*.yaml "$2/manifests/etcd.yaml" || exit 1
+    node_files "$2" | while IFS= read -r file; do rm -f -- "$file" || exit 1; done || exit 1
+    rm -rf --one-file-system -- "${kubelet:?}"/* || exit 1
+    delete_certificates "$1"
+}
+# nerdctl and Podman keep their networks beside those of Kubernetes, and share the leases and the chains `CNI-`.
+delete_cni_files() {
+    chains='KUBE-|CNI-|FLANNEL-|CILIUM_|cali[-:]'
+    is_shared=no
+    for entry in /etc/cni/net.d/*; do
+        if { echo "${entry##*/}" && grep -rhs '' "$entry"; } | grep -Eq 'nerdctl|podman'; then
+            is_shared=yes
+        else
+            rm -rf --one-file-system -- "$entry"
+        fi
+    done
+    rm -rf --one-file-system /run/flannel
+    if [ "$is_shared" = yes ]; then
+        chains='KUBE-|FLANNEL-|CILIUM_|cali[-:]'
+        echo 'the networks of nerdctl or Podman stay, and so does /var/lib/cni'
+    else
+        rm -rf --one-file-system /var/lib/cni
+    fi
 }
 # Most of these links and tables do not exist on a given host, so no failure counts.
 delete_network() {
@@ -48,7 +69,7 @@ delete_network() {
     for family in ip ip6; do
         nft delete table "$family" kube-proxy
         rules=$("${family}tables-save") || continue
-        printf '%s\n' "$rules" | grep -vE 'KUBE-|CNI-|FLANNEL-|CILIUM_|cali[-:]' | "${family}tables-restore"
+        printf '%s\n' "$rules" | grep -vE "$chains" | "${family}tables-restore"
     done
     return 0
 } >/dev/null 2>&1
@@ -66,6 +87,6 @@ if [ "$is_unit" = yes ] || [ -e "$2/manifests/etcd.yaml" ]; then
 fi
 delete_files "$1" "$2"
 [ "$5" = all ] || exit 0
-rm -rf --one-file-system /etc/cni/net.d/* /var/lib/cni /run/flannel
+delete_cni_files
 rm -rf --one-file-system /var/lib/rollbook-host/node-claim /var/lib/rollbook-host/certificates
 delete_network

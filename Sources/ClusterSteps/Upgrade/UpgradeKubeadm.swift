@@ -31,6 +31,8 @@ struct UpgradeKubeadm: Step {
         let command: String
         /// Where the host keeps what kubeadm printed.
         let log: String
+        /// The older copies that kubeadm had left, and that were removed.
+        var removed: [String]?
     }
 
     func facts(on target: StepTarget) -> [FactRequest] {
@@ -167,11 +169,13 @@ struct UpgradeKubeadm: Step {
             throw OperatorMessage(.stepFailed, said, state: "What it printed is in \(log) on \(host.name)")
         }
         if host.role == .master, renewCertificates { try await context.restartReaders() }
+        let removed = outcome.text.lines.compactMap { $0.wholeMatch(of: /removed (.+)/).map { String($0.1) } }
         let command = outcome.text.split(separator: "\n").last { $0.hasPrefix("command ") }
         return Output(
             previous: before["kubeadm"]?.description ?? "",
             command: command.map { String($0.dropFirst("command ".count)) } ?? "",
-            log: log
+            log: log,
+            removed: removed.isEmpty ? nil : removed
         )
     }
 

@@ -13,3 +13,8 @@ upgrading() {
     done
     return 1
 }
+# PREFIX: prints all but the newest two of the folders that are named by it and a time or a number. Others are the operator's.
+older_copies() {
+    find "$tmp/" -mindepth 1 -maxdepth 1 -type d -name "$1*" -printf '%T@ %f\n' 2>/dev/null | grep -E " $1[0-9-]+\$" |
+        sort -rn | tail -n +3 | while read -r _ name; do echo "$tmp/$name"; done
+}

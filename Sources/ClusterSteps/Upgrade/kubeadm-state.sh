@@ -21,6 +21,6 @@ echo '[process]'; upgrading
 d=$tmp; [ -d "$d" ] || d=$kubernetes
 echo '[free]'; echo "$(($(stat -f -c '%a * %S' "$d" 2>/dev/null || echo 0)))"
 echo '[etcd]'; [ ! -d "$2" ] || timeout 3 du -sk "$2" 2>/dev/null | cut -f1
-echo '[spare]'; ls -1dt "$tmp"/kubeadm-backup-etcd-* 2>/dev/null | tail -n +3 | tr '\n' '\0' |
+echo '[spare]'; older_copies kubeadm-backup-etcd- | tr '\n' '\0' |
     timeout 3 xargs -0 -r du -sk 2>/dev/null | awk '{ n += $1 } END { print n + 0 }'
 echo '[end]'

@@ -74,7 +74,7 @@ if [ "$role" = master ] && [ -n "$again" ]; then
         [ "$good" -ge 2 ] || sleep 5
     done
 fi
-keep_newest() { ls -1dt "$tmp/$1"* 2>/dev/null | tail -n +3 | while IFS= read -r d; do rm -rf -- "$d"; done; }
+keep_newest() { older_copies "$1" | while IFS= read -r d; do rm -rf -- "$d" && echo "removed $d"; done; }
 free() { df -Pk "$kubernetes" | awk 'NR == 2 { print $4 }'; }
 if [ "$role" = master ]; then
     size=; [ -z "$data" ] || size=$(du -sk "$data" 2>/dev/null | cut -f1); need=$((1048576 + 2 * ${size:-0}))

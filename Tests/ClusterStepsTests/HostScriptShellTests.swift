@@ -33,13 +33,13 @@ struct HostScriptShellTests {
     @Test(
         "a signed certificate is checked against key, subject, names, usage and authority",
         arguments: [
-            ("other /CN=api DNS:a serverAuth ca", "does not fit the key"),
+            ("own /CN=api DNS:a serverAuth ca", nil), ("other /CN=api DNS:a serverAuth ca", "does not fit the key"),
             ("own /CN=x DNS:a serverAuth ca", "has the subject"),
             ("own /CN=api DNS:b serverAuth ca", "lacks the name DNS:a"),
             ("own /CN=api DNS:a clientAuth ca", "purpose"), ("own /CN=api DNS:a serverAuth other", "issuer"),
-        ]
+        ] as [(String, String?)]
     )
-    func signed(offer: String, problem: String) async throws {
+    func signed(offer: String, problem: String?) async throws {
         let trial = try ShellTrial()
         defer { trial.remove() }
         let make: StaticString = """
@@ -53,8 +53,11 @@ struct HostScriptShellTests {
             RemoteCommand(Script.signedCertificates, [trial.root, trial.root, "apiserver", certificate]),
             trial
         )
-        // One that is right is also shown to kubeadm, and so is tried in KubeadmIssuesTests.
-        #expect(!result.succeeded && result.errorOutput.text.contains(problem), "\(result.errorOutput.text)")
+        #expect(
+            result.succeeded == (problem == nil)
+                && (result.errorOutput.text + result.output.text).contains(problem ?? "apiserver"),
+            "\(result.errorOutput.text)"
+        )
     }
 
     @Test("kube-vip's lease is the one that its manifest names", arguments: [true, false])

@@ -40,7 +40,11 @@ struct InstallCertificates: RepeatableStep {
         }
         let new = try await signed.new(of: leaves, on: target.name, facts)
         guard !new.isEmpty else { return .noop("they are installed already") }
-        let install = PlannedChange("install \(new.listed), then restart the control plane, one component at a time")
+        let hasKubeadm = try await facts.read(IssuingMaster(facts.cluster.paths), on: target.name).kubeadm != nil
+        let install = PlannedChange(
+            "install \(new.listed), then restart the control plane, one component at a time",
+            diff: hasKubeadm ? [] : ["  only openssl has checked them: there is no kubeadm on this master"]
+        )
         return .change([install] + (try await StaticPodReaders.changes(on: target.name, facts)))
     }
 

@@ -15,7 +15,8 @@ check_purpose() {
 # NAME CERTIFICATE: Go, and so all of Kubernetes, accepts less than openssl: no SHA-1, for example. kubeadm is written in
 # it, and checks an apiserver.crt that it finds against the first authority of ca.crt, if there is a ca.key.
 check_with_go() {
-    version=$(kubeadm version -o short) || fail "kubeadm is needed to check $1.crt"
+    command -v kubeadm >/dev/null || return 0 # the plan says so
+    version=$(kubeadm version -o short) || fail "kubeadm cannot be run to check $1.crt"
     case $version in v1.2?.* | v1.30.*) format=v1beta3 ;; *) format=v1beta4 ;; esac
     configuration=$(printf '%s\n' "apiVersion: kubeadm.k8s.io/$format" 'kind: InitConfiguration' \
         'localAPIEndpoint: { advertiseAddress: 192.0.2.1 }' 'nodeRegistration: { name: node, criSocket: "unix:///run/none.sock" }' \

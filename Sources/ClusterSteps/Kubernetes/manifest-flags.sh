@@ -6,12 +6,17 @@
 #   api_server_etcd                prints the API server's etcd servers, each with a comma behind it
 # shellcheck disable=SC2154 # the including script sets `kubernetes`
 manifest_flags() {
-    # A value may also be the next item of the list.
-    sed -n -E "/^ *#/d; /^ *- +/!s/.*/-/; s/^ *- +//; s/[[:space:]]+#.*//; s/[[:space:]]+\$//; s/[\"']//g; p" "$1" 2>/dev/null | awk '
-        name != "" && !/^-/ { print name "=" $0 }
-        { name = "" }
-        /^--[a-z0-9-]+=/ { print }
-        /^--[a-z0-9-]+$/ { name = $0 }'
+    # A value may also be the next item of the list, so the item before is kept in the hold space.
+    sed -n -E "
+        /^ *#/d
+        /^ *- +/!s/.*/-/
+        s/^ *- +//
+        s/[[:space:]]+#.*//
+        s/[[:space:]]+\$//
+        s/[\"']//g
+        /^--[a-z0-9-]+=/p
+        /^-/!{ H; x; s/^(--[a-z0-9-]+)\n/\1=/p; x; }
+        h" "$1" 2>/dev/null
 }
 manifest_flag() { manifest_flags "$1" | sed -n "s/^--$2=//p" | tail -n 1; }
 api_server_flag() { manifest_flag "$kubernetes/manifests/kube-apiserver.yaml" "$1"; }

@@ -72,7 +72,7 @@ struct KubeadmTree {
     }
 
     private func makeCertificates(services: String) async throws {
-        let apiVersion = KubeadmDocuments.apiVersion(for: version)
+        let apiVersion = version.kubeadmFormat
         try tree.write(
             "/init.yaml",
             """

@@ -48,7 +48,7 @@ struct KubeadmIssuer {
     /// For `kubeadm-apart.sh`; with `apiNames`, it can also make an API server's certificate from nothing.
     func configuration(apiNames: [String]? = nil) -> String {
         func list(_ names: [String]) -> String { "[\(names.map { BlockYAML.quoted($0.lowercased()) }.uniqued.listed)]" }
-        let apiVersion = KubeadmDocuments.apiVersion(for: version)
+        let apiVersion = version.kubeadmFormat
         let address = BlockYAML.quoted(IPAddress(found.address) == nil ? master.clusterAddress : found.address)
         var lines = [
             apiVersion, "kind: InitConfiguration",

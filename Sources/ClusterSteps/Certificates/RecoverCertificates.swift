@@ -13,6 +13,8 @@ struct RecoverCertificates: RepeatableStep {
     @Parameter("more names or addresses that the API server's certificate must have") var names: [String] = []
     @Parameter("for an external CA: on the controller, with HOST/AUTHORITY/NAME.crt") var folder = ""
 
+    /// The step that takes damaged files from a backup before this one.
+    static let restoringKind = "certificates.restore"
     /// In the list of what is still to be restarted, this stands for the other static pods that mount a kubeconfig.
     private static let otherPods = "others"
 
@@ -56,7 +58,7 @@ struct RecoverCertificates: RepeatableStep {
         if let damaged = repairs.external.first(where: \.isDamaged) {
             let event = "\(damaged.problem(at: now) ?? ""), and \(damaged.authority).key is not here (external CA)"
             let next = "take it from a backup, or have a request of kubeadm certs generate-csr signed"
-            return .blockedUntil(kind: RestoreCertificates.kind, .refusal(event, next: next))
+            return .blockedUntil(kind: Self.restoringKind, .refusal(event, next: next))
         }
         if state.isExternal("ca"), let name = missing.first {
             throw OperatorMessage.refusal(

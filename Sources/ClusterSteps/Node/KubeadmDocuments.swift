@@ -10,11 +10,7 @@ struct KubeadmDocuments {
     let cluster: Cluster
     let version: KubernetesVersion
 
-    static func apiVersion(for version: KubernetesVersion) -> String {
-        "apiVersion: kubeadm.k8s.io/\(version.minor >= 31 ? "v1beta4" : "v1beta3")"
-    }
-
-    private var apiVersion: String { Self.apiVersion(for: version) }
+    private var apiVersion: String { version.kubeadmFormat }
     private var localEndpoint: String {
         "localAPIEndpoint: { advertiseAddress: \"\(host.clusterAddress)\", bindPort: \(cluster.apiPort) }"
     }

@@ -48,7 +48,7 @@ struct KubeadmImages {
     /// A ClusterConfiguration with nothing else, for `kubeadm config images list`.
     var configuration: String {
         """
-        \(KubeadmDocuments.apiVersion(for: version))
+        \(version.kubeadmFormat)
         kind: ClusterConfiguration
         kubernetesVersion: \(version.tag)
         imageRepository: \(BlockYAML.quoted(registry))

@@ -6,7 +6,7 @@ import BackupStore
 ///
 /// They may have expired, but they have the names that a new one needs; and a lost authority is nowhere else.
 struct RestoreCertificates: RepeatableStep {
-    static let kind = "certificates.restore"
+    static let kind = RecoverCertificates.restoringKind
     static let summary = "Take damaged certificates and their keys from the newest good backup"
     static let stepClass = StepClass.idempotent
     var subjects: [StepSubject] { [.thing("damaged certificates")] }

@@ -57,14 +57,9 @@ package struct ClusterHealth: Sendable {
         backup: BackupAge?,
         silences: Silences
     ) async -> ClusterHealth {
-        // This one mostly waits between two looks, so it does not stand in line with the others.
-        async let lately: Void = cache.prefetch(
-            named.etcdHosts.map { FactRequest(EtcdActivity(named.paths), on: $0.name) }
-        )
-        await cache.prefetch(HostObservation.facts(in: named) + KubernetesObservation.facts(in: named))
+        await HealthQuestions.readAhead(named, cache)
         let cluster = await named.placingEtcd(by: cache)
         await cache.prefetch(HostObservation.facts(in: cluster))
-        await lately
         let below = await read(cache.reader(of: cluster))
         let above = await KubernetesObservation(
             of: below.observations.filter { $0.failure == nil }.map(\.host),

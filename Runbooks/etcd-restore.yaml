@@ -8,7 +8,7 @@ inputs:
   backup:
     type: backupId
     required: true
-    summary: the id of the backup, from rollbook backups list
+    summary: the id of the backup, from rollbook backups list; or latest, for the newest good one
   confirm:
     type: string
     default: "no"

@@ -56,7 +56,8 @@ struct PlainText {
         return try await decompress(file.compression, from: between, to: target)
     }
 
-    private func decrypt(
+    /// Returns what is wrong with the file, or nil.
+    func decrypt(
         _ file: StoredFile,
         from source: FileDescriptor,
         to target: FileDescriptor
@@ -82,13 +83,21 @@ struct PlainText {
         to target: FileDescriptor
     ) async throws(BackupError) -> String? {
         guard let compression else { return nil }
-        guard let program = tools.find(compression.rawValue) else {
-            let name = compression.rawValue
-            throw .toolMissing("the program \(name) is not installed", next: "apt-get install \(name)")
-        }
-        let child = ChildProcess(program: program, arguments: ["-d", "-c"], deadline: deadline)
+        let child = ChildProcess(
+            program: try program(undoing: compression),
+            arguments: ["-d", "-c"],
+            deadline: deadline
+        )
         let result = try await child.run(from: source, to: target, time: time)
         return result.exitCode == 0 ? nil : "does not decompress: \(result.complaint)"
+    }
+
+    func program(undoing compression: FileCompression) throws(BackupError) -> String {
+        let name = compression.rawValue
+        guard let program = tools.find(name) else {
+            throw .toolMissing("the program \(name) is not installed", next: "apt-get install \(name)")
+        }
+        return program
     }
 }
 

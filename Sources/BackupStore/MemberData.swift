@@ -77,18 +77,6 @@ extension BackupStore {
     /// backwards. Source: Kubernetes "Operating etcd clusters", etcd "Disaster recovery" (`--bump-revision`).
     package static let revisionBump: Int64 = 1_000_000_000
 
-    /// Refuses, before anything is done, when the data of so many members would not fit here at the same time.
-    ///
-    /// For each there is the snapshot itself where the set has it in another form, a database with its log (64 MiB), and both packed.
-    package func requireSpace(toRestore id: BackupID, members: Int) throws(BackupError) {
-        let manifest = try SetReader(try published(id), id: id, cluster: cluster).manifest().0
-        guard let file = manifest.bestSnapshot?.file else { throw .notFound("a snapshot in \(id)") }
-        let copies: Int64 = file.stored == file.plain ? 2 : 3
-        let needed = Int64(members) * (copies * file.plain.bytes + 128 << 20)
-        let free = try folder.freeBytes()
-        guard free >= needed else { throw .noSpace(path: folder.path, needed: needed, free: free) }
-    }
-
     /// Makes a member's data directory from the newest snapshot of a published set, with etcd's own tool on this machine.
     ///
     /// Here and not on the host: there is then one tool, of the server's minor version and proved on this very snapshot by
@@ -106,13 +94,7 @@ extension BackupStore {
             let scratch = staged.directory
             let content = ContentVerification(set: directory, scratch: scratch, request: request)
             let snapshot = try await content.plainPath(of: best.file)
-            let tools = try await EtcdTools.find(
-                request.tools,
-                version: manifest.etcd.version,
-                storageVersion: best.facts.storageVersion,
-                time: request.time
-            )
-            try tools.requireMinor(of: manifest.etcd.version)
+            let tools = try await EtcdTools.restoring(manifest, in: request.tools, time: request.time)
             let folder = try scratch.makeSubdirectory("restore", exclusive: true)
             try await run(
                 tools.restorer,
@@ -168,6 +150,18 @@ extension BackupStore {
 }
 
 extension EtcdTools {
+    /// Those that can make the members' data from a set.
+    static func restoring(
+        _ manifest: Manifest,
+        in tools: ToolPath,
+        time: any TimeSource
+    ) async throws(BackupError) -> EtcdTools {
+        let storageVersion = manifest.bestSnapshot?.facts.storageVersion
+        let found = try await find(tools, version: manifest.etcd.version, storageVersion: storageVersion, time: time)
+        try found.requireMinor(of: manifest.etcd.version)
+        return found
+    }
+
     /// Whether a restore can begin at later revisions; since 3.4.27 and 3.5.10 (etcd 16028).
     var bumpsRevisions: Bool {
         switch (version.major, version.minor) {

@@ -124,23 +124,21 @@ extension BackupStore {
             throw error
         }
     }
+}
 
+extension Manifest {
     /// Refuses a set of another cluster than the one it is to be used for (fault K06).
     ///
     /// Cluster id, CA fingerprint and the UID of `kube-system` are compared as far as both sides know them.
-    package func requireIdentity(
-        _ manifest: Manifest,
-        target: ClusterID,
-        _ identity: ClusterIdentity
-    ) throws(BackupError) {
+    package func requireIdentity(of target: ClusterID, _ wanted: ClusterIdentity) throws(BackupError) {
         func refuse(_ why: String) -> BackupError {
-            .wrongCluster(backup: manifest.id.text, of: manifest.cluster.text, target: target.text, why: why)
+            .wrongCluster(backup: id.text, of: cluster.text, target: target.text, why: why)
         }
-        guard manifest.cluster == target else { throw refuse("by its cluster id") }
-        if let theirs = manifest.identity.caFingerprint, let ours = identity.caFingerprint, theirs != ours {
+        guard cluster == target else { throw refuse("by its cluster id") }
+        if let theirs = identity.caFingerprint, let ours = wanted.caFingerprint, theirs != ours {
             throw refuse("its CA has SHA-256 \(theirs.prefix(16))…, the target's \(ours.prefix(16))…")
         }
-        if let theirs = manifest.identity.kubeSystemUID, let ours = identity.kubeSystemUID, theirs != ours {
+        if let theirs = identity.kubeSystemUID, let ours = wanted.kubeSystemUID, theirs != ours {
             throw refuse("its kube-system has UID \(theirs), the target's \(ours)")
         }
     }

@@ -166,9 +166,9 @@ struct VerificationTests {
         let manifest = try await ClusterSupply.publish(id, in: store).manifest
         let stage = try #require(ClusterID("stage"))
         let ours = manifest.identity
-        try store.requireIdentity(manifest, target: Sandbox.cluster, ours)
-        try store.requireIdentity(manifest, target: Sandbox.cluster, ClusterIdentity())
-        let byID = #expect(throws: BackupError.self) { try store.requireIdentity(manifest, target: stage, ours) }
+        try manifest.requireIdentity(of: Sandbox.cluster, ours)
+        try manifest.requireIdentity(of: Sandbox.cluster, ClusterIdentity())
+        let byID = #expect(throws: BackupError.self) { try manifest.requireIdentity(of: stage, ours) }
         #expect(
             byID?.message.description.contains("this backup is of cluster prod (by its cluster id); target is stage")
                 == true
@@ -178,9 +178,9 @@ struct VerificationTests {
             caFingerprint: String(repeating: "cd", count: 32),
             kubeSystemUID: ours.kubeSystemUID
         )
-        #expect(throws: BackupError.self) { try store.requireIdentity(manifest, target: Sandbox.cluster, otherCA) }
+        #expect(throws: BackupError.self) { try manifest.requireIdentity(of: Sandbox.cluster, otherCA) }
         let otherUID = ClusterIdentity(caFingerprint: ours.caFingerprint, kubeSystemUID: "1")
-        #expect(throws: BackupError.self) { try store.requireIdentity(manifest, target: Sandbox.cluster, otherUID) }
+        #expect(throws: BackupError.self) { try manifest.requireIdentity(of: Sandbox.cluster, otherUID) }
     }
 
     @Test("a set copied into another cluster's folder, or renamed, is not listed (K06)")

@@ -9,7 +9,7 @@ import TestSupport
 struct CannedRestore: RestoreOutlook {
     enum Special: String {
         case nothing = ""
-        case missing, otherCluster, encrypted, noSnapshot, degraded, older, huge
+        case missing, otherCluster, encrypted, noSnapshot, degraded, older, huge, otherCA, noRoom
     }
 
     static let id = "20261120T021500Z-9f3a12c4"
@@ -26,6 +26,10 @@ struct CannedRestore: RestoreOutlook {
     func newestGood() throws -> Manifest? { try backup(Self.id).manifest }
 
     func age(of moment: UTCMoment) -> Duration { .seconds(7 * 3600) }
+
+    func requireRestorable(_ id: BackupID, members: Int, identity: String?) throws {
+        guard special != .noRoom else { throw OperatorMessage(.storage, "no room for \(members) members") }
+    }
 
     func backup(_ id: String) throws -> (manifest: Manifest, level: Int) {
         guard special != .missing, id == Self.id, let known = BackupID(id), let run = RunID(id),
@@ -71,7 +75,8 @@ struct CannedRestore: RestoreOutlook {
             ),
             snapshots: special == .noSnapshot
                 ? [] : [StoredSnapshot(host: host, member: "244fae6a94d3b9a0", file: file, facts: facts)],
-            verification: VerificationMark(level: 2, at: started)
+            verification: VerificationMark(level: 2, at: started),
+            identity: ClusterIdentity(caFingerprint: special == .otherCA ? String(repeating: "c4", count: 32) : nil)
         )
         return (manifest, 2)
     }
@@ -87,15 +92,6 @@ struct CannedHistory: DatabaseHistory {
 /// A backup that restores, without etcd's tools: what hosts get of it they are told by `SimulatedEtcd`.
 struct CannedRestoreSource: RestoreSource {
     let cluster: ClusterID
-    var hasRoom = true
-
-    func manifest(of id: BackupID, ca: String?) throws -> Manifest {
-        try CannedRestore(of: cluster).backup(id.text).manifest
-    }
-
-    func requireSpace(toRestore id: BackupID, members: Int) throws {
-        guard hasRoom else { throw OperatorMessage(.storage, "no room for \(members) members") }
-    }
 
     func prove(_ id: BackupID, identity: String?, _ time: any TimeSource) async throws -> VerificationReport {
         VerificationReport(id: id, reached: 3, findings: [], notes: [], restore: nil)

@@ -28,16 +28,29 @@ struct RestoreRunbookCrashTests {
         #expect(lines.filter { $0.hasPrefix("incident") } == [])
     }
 
-    @Test("a controller without room for the members' data stops nothing")
+    @Test("a controller that has lost its room for the members' data since the plan stops nothing")
     func noRoom() async throws {
         let cluster = ShippedWorld.cluster(masters: 3)
         let world = try Self.runbook.world(cluster, on: try await Self.runbook.lastNight(cluster))
         defer { world.close() }
         let (plan, before) = (try await Self.runbook.plan(in: world), try world.endState())
         var services = try world.services()
-        services.add(CannedRestoreSource(cluster: cluster.id, hasRoom: false) as any RestoreSource)
+        services.add(try CannedRestore(of: cluster.id, "noRoom") as any RestoreOutlook)
         let ending = try await world.trial.execute(plan, on: try world.trial.foldJournal(for: plan), services: services)
         #expect(ending.problems.map(\.event) == ["no room for 3 members"])
+        #expect(try world.endState() == before)
+    }
+
+    @Test("a backup with another CA is refused by the run too, whatever its plan has seen")
+    func otherAuthority() async throws {
+        let cluster = ShippedWorld.cluster(masters: 3)
+        let world = try Self.runbook.world(cluster, on: try await Self.runbook.lastNight(cluster))
+        defer { world.close() }
+        let (plan, before) = (try await Self.runbook.plan(in: world), try world.endState())
+        var services = try world.services()
+        services.add(try CannedRestore(of: cluster.id, "otherCA") as any RestoreOutlook)
+        let ending = try await world.trial.execute(plan, on: try world.trial.foldJournal(for: plan), services: services)
+        #expect(ending.problems.map(\.code) == [.integrity] && "\(ending.problems)".contains("its CA has"))
         #expect(try world.endState() == before)
     }
 
@@ -75,9 +88,9 @@ struct RestoreRunbookCrashTests {
             let journal = try world.trial.foldJournal(for: plan)
             return try await world.trial.execute(plan, on: journal, services: try world.services())
         }
-        let unsaid = try await run(try await Self.runbook.plan(in: world, without: ["master3"]))
+        let unsaid = try await Self.runbook.plan(in: world, without: ["master3"]).obstacles
         let next = "--set confirm=sample --set poweredOff=master3"
-        #expect(unsaid.exitCode == .refused && "\(unsaid.problems)".contains(next), "\(unsaid.problems)")
+        #expect(unsaid.map(\.code) == [.refused] && "\(unsaid)".contains(next), "\(unsaid)")
 
         let off = ["poweredOff": "master3"]
         let plan = try await Self.runbook.plan(in: world, without: ["master3"], with: off)

@@ -342,6 +342,14 @@ extension LabSuite {
             let garbage = try await drill.process("etcd-restore", "backup=yesterday", "confirm=lab").run()
             #expect(garbage.errors.contains("is not a valid backup id"), "\(garbage)")
 
+            // The plan pins `latest`, and knows beforehand that Debian's etcd 3.4 cannot do it.
+            var plan = drill.controller.process(["plan", "etcd-restore", "--set", "backup=latest"])
+            let pinned = try await plan.run()
+            #expect(pinned.code == 0 && pinned.output.contains("restore backup \(backup)"), "\(pinned)")
+            plan.environment["PATH"] = "/usr/bin:/bin"
+            let bare = try await plan.run()
+            #expect(bare.code == 4 && (bare.output + bare.errors).contains("install the etcd 3."), "\(bare)")
+
             // A snapshot of which a byte was turned is found before anything is stopped.
             let file = "\(drill.controller.sets)/\(backup)/etcd/master1.db.gz"
             var bytes = try Data(contentsOf: URL(filePath: file))

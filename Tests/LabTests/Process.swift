@@ -31,7 +31,7 @@ struct TooLate: Error, CustomStringConvertible {
 struct Process: Sendable {
     let program: String
     let arguments: [String]
-    let environment: [String: String]
+    var environment: [String: String]
     var directory: String?
     var deadline: Duration = .seconds(300)
 

@@ -35,11 +35,11 @@ struct CertificateAuthority: Fact {
     func bound(_ value: Value) throws -> JSONValue? { value.fingerprint.map { .string($0) } }
 }
 
-extension StepContext {
+extension FactReader {
     /// The cluster's CA, from the first master that has one.
-    func authority() async -> CertificateAuthority.Value? {
+    func authority(for target: StepTarget) async -> CertificateAuthority.Value? {
         for host in target.present(cluster.hosts(in: .master)) {
-            let look = await facts.look(at: CertificateAuthority(pki: cluster.paths.pki), on: host.name)
+            let look = await look(at: CertificateAuthority(pki: cluster.paths.pki), on: host.name)
             if case .seen(let found) = look, found.fingerprint != nil { return found }
         }
         return nil

@@ -55,7 +55,7 @@ struct OpenBackup: Step {
             etcd: health.recorded,
             degradations: health.degradations.map(\.description),
             unhealthy: health.degradations.compactMap(\.unhealthyHost?.text),
-            identity: ClusterIdentity(caFingerprint: await context.authority()?.fingerprint),
+            identity: ClusterIdentity(caFingerprint: await context.facts.authority(for: context.target)?.fingerprint),
             certificates: await firstExpiry(context, without: health.degradations.compactMap(\.unhealthyHost))
         )
     }

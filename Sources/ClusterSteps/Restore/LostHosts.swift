@@ -71,8 +71,8 @@ struct LostHosts {
         Set((text ?? "").split { $0 == "," || $0 == " " }.map(String.init))
     }
 
-    /// - Throws: `OperatorMessage` when nobody said that they are off, or when one of them answers.
-    func requirePoweredOff(said: String?, restoring backup: String, _ context: StepContext) async throws {
+    /// Refuses unless the operator has said of exactly these hosts that they are off.
+    func requireNamed(in said: String?, restoring backup: String) throws(OperatorMessage) {
         let said = Self.names(in: said)
         if let name = said.subtracting(hosts.map(\.name.text)).min() {
             throw OperatorMessage(
@@ -92,6 +92,10 @@ struct LostHosts {
                 next: "switch it off, then: \(command(backup))"
             )
         }
+    }
+
+    /// Refuses when one of them answers a host that is left.
+    func requirePoweredOff(_ context: StepContext) async throws {
         let cluster = context.target.cluster
         let survivors = context.target.present(Self.serving(cluster))
         for host in hosts {

@@ -4,8 +4,8 @@ import RunEngine
 
 /// `restore.open`: proves, before anything is stopped, that a backup can be restored and is this cluster's own.
 ///
-/// Level 3 again, now: the snapshot is restored on the controller into a scratch etcd, with the tools that the restore itself
-/// will use. Identity is compared by cluster id, CA and the UID of kube-system, as far as both sides are known.
+/// The plan has all that can be known without writing: cluster id and CA, the files, the key, programs and space. The run adds
+/// level 3: the snapshot is restored on the controller into a scratch etcd, with the tools that the restore itself will use.
 struct OpenRestore: Step {
     static let kind = "restore.open"
     static let summary = "Prove that a backup can be restored and belongs to this cluster"
@@ -65,6 +65,13 @@ struct OpenRestore: Step {
         }
         let lost = LostHosts(target)
         if let problem = await lost.unreachable(facts, restoring: backup) { return .blocked(problem) }
+        do {
+            try await requireFit(manifest, facts, outlook, target)
+        } catch let error as BackupError {
+            return .blocked(error.message)
+        } catch let message as OperatorMessage {
+            return .blocked(message)
+        }
         let health = await EtcdHealth.read(facts, except: target.without, isReliedOn: false)
         var lines = [
             "  taken \(manifest.started), \(outlook.age(of: manifest.started).brief) ago; verified to level \(level)",
@@ -114,6 +121,23 @@ struct OpenRestore: Step {
         ])
     }
 
+    /// The run asks this again: its plan may be old, or be that of a release which did not ask.
+    private func requireFit(
+        _ manifest: Manifest,
+        _ facts: any FactReader,
+        _ outlook: any RestoreOutlook,
+        _ target: StepTarget
+    ) async throws {
+        try LostHosts(target).requireNamed(in: poweredOff, restoring: backup)
+        let authority = await facts.authority(for: target)
+        // A CA that a rotation has replaced is still this cluster's.
+        let retired = authority?.retired?.first { $0 == manifest.identity.caFingerprint }
+        let own = ClusterIdentity(caFingerprint: retired ?? authority?.fingerprint)
+        try manifest.requireIdentity(of: facts.cluster.id, own)
+        let members = target.present(facts.cluster.etcdHosts).count
+        try await outlook.requireRestorable(manifest.id, members: members, identity: key)
+    }
+
     func perform(_ context: StepContext) async throws -> Output {
         let cluster = context.target.cluster
         let lost = LostHosts(context.target)
@@ -125,18 +149,13 @@ struct OpenRestore: Step {
                 next: lost.command(backup)
             )
         }
-        try await lost.requirePoweredOff(said: poweredOff, restoring: backup, context)
+        let outlook = try context.service((any RestoreOutlook).self)
+        let manifest = try outlook.backup(backup).manifest
+        try await requireFit(manifest, context.facts, outlook, context.target)
+        try await lost.requirePoweredOff(context)
         let source = try context.service((any RestoreSource).self)
-        let id = try BackupID.input(backup)
-        let authority = await context.authority()
-        let own = try source.manifest(of: id, ca: nil).identity.caFingerprint
-        let manifest = try source.manifest(
-            of: id,
-            ca: authority?.retired?.first { $0 == own } ?? authority?.fingerprint
-        )
-        try source.requireSpace(toRestore: id, members: context.target.present(cluster.etcdHosts).count)
         context.progress("restoring in a scratch etcd")
-        let report = try await source.prove(id, identity: key, context.time)
+        let report = try await source.prove(manifest.id, identity: key, context.time)
         if let error = report.error { throw error.message }
         guard report.reached == 3, let best = manifest.bestSnapshot else {
             throw OperatorMessage(

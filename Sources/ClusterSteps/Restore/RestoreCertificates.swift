@@ -37,7 +37,8 @@ struct RestoreCertificates: RepeatableStep {
         guard let backup = try context.service((any RestoreOutlook).self).newestGood() else { return StepNote() }
         let source = try context.service((any RestoreSource).self)
         // A backup from before a CA rotation would bring the old authority back.
-        guard (try? source.manifest(of: backup.id, ca: await context.authority()?.fingerprint)) != nil else {
+        let own = ClusterIdentity(caFingerprint: await context.facts.authority(for: context.target)?.fingerprint)
+        guard (try? backup.requireIdentity(of: context.cluster.id, own)) != nil else {
             return StepNote("backup \(backup.id) has another CA, and was not used")
         }
         let paths = damaged(try await context.facts.certificates(on: context.target.name))

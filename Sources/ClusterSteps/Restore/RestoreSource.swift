@@ -10,14 +10,12 @@ package protocol RestoreOutlook: Sendable {
     func newestGood() throws -> Manifest?
     /// The age of something that began then.
     func age(of moment: UTCMoment) -> Duration
+    /// Refuses when this machine cannot make the data of so many members: files, key, programs, space.
+    func requireRestorable(_ id: BackupID, members: Int, identity: String?) async throws
 }
 
 /// What a restore does with a backup on the controller.
 package protocol RestoreSource: Sendable {
-    /// The manifest of a set that is of this cluster, as far as both sides are known; `ca` is the CA's fingerprint.
-    func manifest(of id: BackupID, ca: String?) throws -> Manifest
-    /// Refuses when the data of so many members does not fit on this machine.
-    func requireSpace(toRestore id: BackupID, members: Int) throws
     /// Restores the set in a scratch etcd: level 3.
     func prove(_ id: BackupID, identity: String?, _ time: any TimeSource) async throws -> VerificationReport
     /// The texts of those of a host's files that the set has, by their absolute paths.
@@ -55,16 +53,6 @@ package struct RestoreWorkspace: RestoreSource {
         self.tools = tools
         self.checker = checker
         self.newID = newID
-    }
-
-    package func manifest(of id: BackupID, ca: String?) throws -> Manifest {
-        let manifest = try store.manifest(of: id).manifest
-        try store.requireIdentity(manifest, target: store.cluster, ClusterIdentity(caFingerprint: ca))
-        return manifest
-    }
-
-    package func requireSpace(toRestore id: BackupID, members: Int) throws {
-        try store.requireSpace(toRestore: id, members: members)
     }
 
     package func prove(

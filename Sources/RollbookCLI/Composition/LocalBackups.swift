@@ -62,24 +62,6 @@ struct LocalBackups: BackupOutlook {
     }
 }
 
-extension LocalBackups: RestoreOutlook {
-    func backup(_ id: String) throws -> (manifest: Manifest, level: Int) {
-        guard let known = BackupID(id) else {
-            throw OperatorMessage(.usage, "'\(id)' is not a valid backup id", next: "rollbook backups list")
-        }
-        guard let store = try existing() else {
-            throw OperatorMessage(.usage, at: location, "there are no backups of this cluster here")
-        }
-        return (try store.manifest(of: known).manifest, try store.summary(of: known).level)
-    }
-
-    func newestGood() throws -> Manifest? {
-        try existing()?.catalogue().newestGood.map { try backup($0.id.text).manifest }
-    }
-
-    func age(of moment: UTCMoment) -> Duration { .seconds(max(0, time.now.seconds - moment.seconds)) }
-}
-
 /// The kept backups, read once, as what they say of the databases' growth.
 struct KeptDatabases: DatabaseHistory {
     private let sets: [BackupSummary]

@@ -8,12 +8,16 @@ import SystemPackage
 
 /// What a run's steps may use of the controller, and who is told of it.
 extension RunSession {
+    var localBackups: LocalBackups {
+        LocalBackups(state: state.path.string, cluster: context.cluster, time: surroundings.time)
+    }
+
     /// Read-only views for planning.
     func views(inputs: [String: String] = [:]) throws -> StepServices {
         var views = StepServices()
-        let local = LocalBackups(state: state.path.string, cluster: context.cluster, time: surroundings.time)
+        let local = localBackups
         views.add(local as any BackupOutlook)
-        views.add(local as any RestoreOutlook)
+        views.add(LocalRestores(backups: local, tools: surroundings.etcdTools) as any RestoreOutlook)
         if let kept = KeptDatabases(local) { views.add(kept as any DatabaseHistory) }
         views.add(RunbookFolder(surroundings: surroundings, given: Set(inputs.values)) as any RunbookFiles)
         views.add(surroundings.time as any TimeSource)
@@ -64,10 +68,7 @@ extension RunSession {
             user: surroundings.user,
             time: surroundings.time,
             report: report,
-            backups: {
-                [local = LocalBackups(state: state.path.string, cluster: context.cluster, time: surroundings.time)] in
-                try? local.existing()?.catalogue()
-            },
+            backups: { [localBackups] in try? localBackups.existing()?.catalogue() },
             disconnect: { [context] in await context.connections.close() },
             reminderFile: state.path.appending("\(context.cluster.id).reminder").string
         )

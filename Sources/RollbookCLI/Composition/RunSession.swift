@@ -85,7 +85,8 @@ struct RunSession: Sendable {
             limit: selector,
             without: try scope.left(of: context.cluster),
             skipped: skipped,
-            files: RunbookFolder(surroundings: surroundings)
+            files: RunbookFolder(surroundings: surroundings),
+            newestBackup: { [localBackups] in try localBackups.existing()?.catalogue().newestGood?.id.text }
         )
         func made(of cluster: Cluster) async throws -> Plan {
             let planner = Planner(cluster: cluster, registry: registry, facts: facts, views: views, includes: find)

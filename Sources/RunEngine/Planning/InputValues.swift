@@ -71,6 +71,28 @@ struct InputValues: Sendable {
         throw OperatorMessage(.usage, at: place, problem, state: "Nothing was contacted")
     }
 
+    /// Puts an id in the place of `latest`, so that a backup taken later cannot change what a plan does.
+    mutating func pinLatestBackup(of runbook: WholeRunbook, to newestBackup: () throws -> String?) throws {
+        var pinned: String?
+        for input in runbook.inputs + runbook.includedInputs where input.form == .backupId {
+            for name in [input.name, input.formerName].compactMap(\.self) {
+                guard [values[name], asGiven[name]].contains(InputForm.latestBackup) else { continue }
+                guard let newest = try pinned ?? newestBackup() else {
+                    throw OperatorMessage(
+                        .refused,
+                        at: "\(name)=latest",
+                        "this controller has no backup of the cluster that is complete and verified",
+                        state: "Nothing was contacted",
+                        next: "rollbook backups list, and name one by its id; or get a copy with rollbook backups fetch"
+                    )
+                }
+                pinned = newest
+                if values[name] != nil { values[name] = newest }
+                if asGiven[name] != nil { asGiven[name] = newest }
+            }
+        }
+    }
+
     /// The values as an included stage sees them.
     ///
     /// The former name wins: a runbook that was written against it may use the present name for something else.

@@ -16,6 +16,8 @@ extension Planner {
         package let skipped: Set<String>
         /// Where the files are that inputs name; nil leaves them to the steps that read them.
         package let files: (any InputFiles)?
+        /// Finds the id of the newest good backup; nil where there is none.
+        package let newestBackup: @Sendable () throws -> String?
 
         package init(
             runbook: Runbook,
@@ -26,8 +28,10 @@ extension Planner {
             limit: HostSelector? = nil,
             without: [HostName] = [],
             skipped: Set<String> = [],
-            files: (any InputFiles)? = nil
+            files: (any InputFiles)? = nil,
+            newestBackup: @escaping @Sendable () throws -> String? = { nil }
         ) {
+            self.newestBackup = newestBackup
             self.skipped = skipped
             self.without = without
             self.limit = limit

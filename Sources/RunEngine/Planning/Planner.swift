@@ -32,7 +32,8 @@ package struct Planner: Sendable {
     ///   what hosts say or fail to say never throws but becomes part of the plan.
     package func plan(_ request: Request) async throws -> Plan {
         let whole = try WholeRunbook(request.runbook, including: includes)
-        let inputs = try InputValues(whole, given: request.inputs, in: cluster, files: request.files)
+        var inputs = try InputValues(whole, given: request.inputs, in: cluster, files: request.files)
+        try inputs.pinLatestBackup(of: whole, to: request.newestBackup)
         let without = try request.without + hostsLeftOut(by: inputs)
         var drafts = try draft(
             whole.stages.filter(inputs.want),

@@ -32,6 +32,9 @@ package enum InputForm: Sendable, Hashable {
         .backupId, .window, .url, .dnsName, .registry, .imageTag, .file, .folder, .percentage,
     ]
 
+    /// Stands for the newest good backup, until a plan puts its id there.
+    static let latestBackup = "latest"
+
     /// What `type` says in a runbook.
     package var word: String {
         switch self {
@@ -67,7 +70,9 @@ package enum InputForm: Sendable, Hashable {
         }
         switch self {
         case .host, .hosts, .file, .folder: return unless(!text.isEmpty, "a valid \(word)")
-        case .backupId: return unless(isTimestampedID(text), "a valid backup id; rollbook backups list shows them")
+        case .backupId:
+            let isBackup = isTimestampedID(text) || text == Self.latestBackup
+            return unless(isBackup, "a valid backup id, or latest; rollbook backups list shows them")
         case .window: return unless(DailyWindow(text) != nil, "a valid window, such as 22:00-05:00")
         case .url:
             let isURL = text.wholeMatch(of: /[a-z][a-z0-9+.-]*:\/[!-~]+/) != nil

@@ -1,0 +1,55 @@
+package import ClusterModel
+import SystemPackage
+
+/// What a restore needs of the controller, as far as it can be known without writing anything.
+extension BackupStore {
+    /// Refuses a set whose files are damaged, that the key does not open, or for which programs or space are missing.
+    package func requireRestorable(
+        _ id: BackupID,
+        members: Int,
+        identity: String?,
+        tools: ToolPath,
+        time: any TimeSource
+    ) async throws(BackupError) {
+        let directory = try published(id)
+        let reader = SetReader(directory, id: id, cluster: cluster)
+        let (manifest, digest) = try reader.manifest()
+        let findings = try reader.findings(manifest, digest, level: 1)
+        guard findings.isEmpty else { throw .integrity(id.text, findings) }
+        let text = PlainText(tools: tools, identity: identity, deadline: .seconds(600), time: time)
+        try await requireKey(for: manifest, in: directory, text)
+        for compression in Set(manifest.files.compactMap(\.compression)) { _ = try text.program(undoing: compression) }
+        _ = try await EtcdTools.restoring(manifest, in: tools, time: time)
+        try requireSpace(toRestore: id, members: members)
+    }
+
+    /// Refuses, before anything is done, when the data of so many members would not fit here at the same time.
+    ///
+    /// For each there is the snapshot itself where the set has it in another form, a database with its log (64 MiB), and both packed.
+    func requireSpace(toRestore id: BackupID, members: Int) throws(BackupError) {
+        let manifest = try SetReader(try published(id), id: id, cluster: cluster).manifest().0
+        guard let file = manifest.bestSnapshot?.file else { throw .notFound("a snapshot in \(id)") }
+        let copies: Int64 = file.stored == file.plain ? 2 : 3
+        let needed = Int64(members) * (copies * file.plain.bytes + 128 << 20)
+        let free = try folder.freeBytes()
+        guard free >= needed else { throw .noSpace(path: folder.path, needed: needed, free: free) }
+    }
+
+    /// All files of a set have the same recipients, so the smallest one speaks for them.
+    private func requireKey(for manifest: Manifest, in set: Directory, _ text: PlainText) async throws(BackupError) {
+        let encrypted = manifest.files.filter { $0.encryption == .age }
+        guard let file = encrypted.min(by: { $0.stored.bytes < $1.stored.bytes }), let name = file.name else { return }
+        guard text.identity != nil else { throw .identityNeeded(manifest.id.text) }
+        let source = try set.subdirectory(name.folder.rawValue).openFile(name.storedLeaf(file.compression, .age))
+        defer { try? source.close() }
+        let nowhere: FileDescriptor
+        do { nowhere = try FileDescriptor.open(FilePath("/dev/null"), .writeOnly, options: .closeOnExec) } catch {
+            throw .storage(path: "/dev/null", doing: "open", errno: (error as? Errno)?.rawValue ?? 0)
+        }
+        defer { try? nowhere.close() }
+        if let problem = try await text.decrypt(file, from: source, to: nowhere) {
+            // The stored bytes have just been compared, so the key is at fault, and the set must not be called damaged.
+            throw .toolFailed("age", why: "with this key, \(file.path) \(problem)")
+        }
+    }
+}

@@ -1,0 +1,34 @@
+import BackupStore
+import ClusterModel
+import ClusterSteps
+
+/// The controller's backups and etcd's programs, as the plan of a restore may see them: nothing here changes anything.
+struct LocalRestores: RestoreOutlook {
+    let backups: LocalBackups
+    let tools: ToolPath
+
+    func backup(_ id: String) throws -> (manifest: Manifest, level: Int) {
+        guard let known = BackupID(id) else {
+            throw OperatorMessage(.usage, "'\(id)' is not a valid backup id", next: "rollbook backups list")
+        }
+        let store = try store()
+        return (try store.manifest(of: known).manifest, try store.summary(of: known).level)
+    }
+
+    func newestGood() throws -> Manifest? {
+        try backups.existing()?.catalogue().newestGood.map { try backup($0.id.text).manifest }
+    }
+
+    func age(of moment: UTCMoment) -> Duration { .seconds(max(0, backups.time.now.seconds - moment.seconds)) }
+
+    func requireRestorable(_ id: BackupID, members: Int, identity: String?) async throws {
+        try await store().requireRestorable(id, members: members, identity: identity, tools: tools, time: backups.time)
+    }
+
+    private func store() throws -> BackupStore {
+        guard let store = try backups.existing() else {
+            throw OperatorMessage(.usage, at: backups.location, "there are no backups of this cluster here")
+        }
+        return store
+    }
+}

@@ -3,9 +3,7 @@ import RunEngine
 
 /// How the hosts are asked for all of health that needs no API.
 enum HealthQuestions {
-    /// Asks each host in three lines at once.
-    ///
-    /// In one line, the deadlines for a hanging API server, its certificate and the VIP would add up. etcd's activity mostly waits too.
+    /// etcd's activity mostly waits between two looks, so it is asked in a line of its own, beside all the rest.
     static func readAhead(_ cluster: Cluster, _ cache: FactCache) async {
         let activity = cluster.etcdHosts.map { FactRequest(EtcdActivity(cluster.paths), on: $0.name) }
         let wanted = HostObservation.facts(in: cluster) + KubernetesObservation.facts(in: cluster) + activity
@@ -21,15 +19,9 @@ enum HealthQuestions {
         for host in cluster.hosts {
             if case .sudoWithPassword = host.ssh.become { withPassword.insert(host.name) }
         }
-        var (main, certificates, waiting): ([FactRequest], [FactRequest], [FactRequest]) = ([], [], [])
-        for request in wanted {
-            switch request.name {
-            case _ where withPassword.contains(request.host): main.append(request)
-            case HostCertificates.name: certificates.append(request)
-            case VIPReadiness.name, EtcdActivity.name: waiting.append(request)
-            default: main.append(request)
-            }
+        func isAside(_ request: FactRequest) -> Bool {
+            request.name == EtcdActivity.name && !withPassword.contains(request.host)
         }
-        return [main, certificates, waiting]
+        return [wanted.filter { !isAside($0) }, wanted.filter(isAside)]
     }
 }

@@ -51,10 +51,24 @@ stages:
       - uses: files.collect
         with: { set: load-balancer }
 
+  # With them, restores and their tests need no etcd on the controller, and no host.
+  - name: The cluster's own programs
+    on: controller
+    onFailure: continue
+    steps:
+      - uses: programs.keep
+
   - name: Publish
     on: controller
     steps:
       - uses: backup.publish
+
+  # Nothing to do unless the inventory has `backup.verify`. If this fails, no older backup is removed, here or elsewhere.
+  - name: Restore test
+    on: controller
+    onFailure: continue
+    steps:
+      - uses: backup.verify
 
   # Comes before retention, so that a place that was down for some nights still gets the backups it missed.
   - name: Copies elsewhere

@@ -48,6 +48,8 @@ package enum BackupError: Error, Sendable, Hashable {
     /// A set that must not be published as it is; a fault in whoever composed it.
     case unpublishable(String, why: String)
     case cancelled(String)
+    /// What a caller's work in a workroom has thrown.
+    case told(OperatorMessage)
     /// A checkpoint hook stopped the work there.
     case stopped(Checkpoint)
 
@@ -64,6 +66,7 @@ package enum BackupError: Error, Sendable, Hashable {
         case .deadline: .deadline
         case .unpublishable, .stopped: .fault
         case .cancelled: .terminated
+        case .told(let message): message.code
         }
     }
 
@@ -152,6 +155,7 @@ package enum BackupError: Error, Sendable, Hashable {
             OperatorMessage(code, at: name, why, state: "This set was not published")
         case .cancelled(let what):
             OperatorMessage(code, "\(what) was stopped")
+        case .told(let message): message
         case .stopped(let checkpoint):
             OperatorMessage(code, "stopped at checkpoint \(checkpoint.rawValue)")
         }

@@ -21,6 +21,8 @@ package struct BackupSummary: Sendable, Hashable {
     package let etcdCluster: String
     /// Of each member whose snapshot the set has.
     package let databases: [DatabaseSize]
+    /// Why Kubernetes could not read it at level 4; nil unless that was tried and failed.
+    package var unreadable: String?
 
     package init(
         id: BackupID,
@@ -74,8 +76,8 @@ package struct BackupSummary: Sendable, Hashable {
         )
     }
 
-    /// Verified to level 2 or more, and complete: what counts for retention and `backups status`.
-    package var isGood: Bool { level >= 2 && result == .complete }
+    /// Verified to level 2 or more, complete, and not known to be unreadable: what counts for retention and `backups status`.
+    package var isGood: Bool { level >= 2 && result == .complete && unreadable == nil }
 
     /// Time since the backup began; negative when the clock went back.
     package func age(at now: UTCMoment) -> Duration { .milliseconds(now.milliseconds - id.moment.milliseconds) }

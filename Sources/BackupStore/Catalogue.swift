@@ -27,7 +27,7 @@ extension BackupStore {
     /// Unsafe modes or owners of a set become problems of it; those of the store itself are thrown.
     package func catalogue() throws(BackupError) -> Catalogue {
         var catalogue = Catalogue(sets: [], problems: [], bad: [], quarantined: [], staging: [], trash: [])
-        let sides = Set(Side.allCases.map(\.rawValue) + [CopyNote.folder])
+        let sides = Set(Side.allCases.map(\.rawValue) + [CopyNote.folder, ProgramShelf.folder])
         for name in try folder.names() where !sides.contains(name) {
             guard let id = BackupID(name) else {
                 catalogue.problems.append(.init(name: name, what: "is not the name of a backup", isSet: false))
@@ -58,7 +58,9 @@ extension BackupStore {
         let log = try VerificationLog.read(directory)
         let level = log.checks.reduce(manifest.verification.level) { max($0, $1.level) }
         let pinned = try directory.attributes(of: Pin.fileName) != nil
-        return BackupSummary(manifest, digest, level: min(level, 3), pinned: pinned)
+        var summary = BackupSummary(manifest, digest, level: min(level, 4), pinned: pinned)
+        summary.unreadable = log.unreadable?.why
+        return summary
     }
 
     /// The manifest of one published set and the SHA-256 of its bytes.

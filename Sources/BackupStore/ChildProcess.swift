@@ -109,6 +109,8 @@ func withDeadline<Value: Sendable>(
         }
     } catch let error as BackupError {
         throw error
+    } catch let message as OperatorMessage {
+        throw .told(message)
     } catch is CancellationError {
         throw .cancelled(what)
     } catch {

@@ -124,9 +124,9 @@ package final class Directory: Sendable {
         }
     }
 
-    /// Renames a file within this directory, replacing what has the new name.
-    func replaceFile(_ name: String, from temporary: String) throws(BackupError) {
-        guard unsafe renameat(descriptor.rawValue, temporary, descriptor.rawValue, name) == 0 else {
+    /// Renames a file of this directory, or of `source`, replacing what has the new name here.
+    func replaceFile(_ name: String, from temporary: String, in source: Directory? = nil) throws(BackupError) {
+        guard unsafe renameat((source ?? self).descriptor.rawValue, temporary, descriptor.rawValue, name) == 0 else {
             throw failure(errno, "rename", temporary)
         }
     }

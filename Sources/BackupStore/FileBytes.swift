@@ -1,6 +1,7 @@
 import LocalFiles
 import Cryptography
 import Glibc
+import Subprocess
 import SystemPackage
 
 /// Reading and writing whole buffers on descriptors.
@@ -59,6 +60,15 @@ extension FileDescriptor {
         }
     }
 
+    func duplicateClosedOnExec() throws(Errno) -> FileDescriptor {
+        let number = fcntl(rawValue, F_DUPFD_CLOEXEC, 0)
+        guard number >= 0 else { throw Errno(rawValue: errno) }
+        return FileDescriptor(rawValue: number)
+    }
+}
+
+extension [UInt8] {
+    init(_ buffer: SubprocessOutputSequence.Buffer) { self = unsafe buffer.withUnsafeBytes { unsafe Array($0) } }
 }
 
 extension SHA256 {

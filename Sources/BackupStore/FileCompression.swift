@@ -47,7 +47,7 @@ struct PlainText {
             return try await decompress(file.compression, from: source, to: target)
         }
         guard file.compression != nil else { return try await decrypt(file, from: source, to: target) }
-        let between = try scratch.namelessFile("compressed")
+        let between = try scratch.namelessFile()
         defer { try? between.close() }
         if let problem = try await decrypt(file, from: source, to: between) { return problem }
         do { try between.seek(offset: 0, from: .start) } catch {
@@ -103,7 +103,8 @@ struct PlainText {
 
 extension Directory {
     /// A new file whose name is already gone: no crash and no signal leaves anything of it behind.
-    func namelessFile(_ name: String) throws(BackupError) -> FileDescriptor {
+    func namelessFile() throws(BackupError) -> FileDescriptor {
+        let name = "\(UInt64.random(in: .min ... .max)).part"
         let file = try createFile(name)
         do throws(BackupError) { try removeFile(name) } catch {
             try? file.close()

@@ -25,6 +25,8 @@ package struct Manifest: Sendable, Hashable, Codable {
     package var recipients: [String]
     package var verification: VerificationMark
     package var identity: ClusterIdentity
+    /// The names of the cluster's own programs that were kept for it; nil for none.
+    package var programs: [String]?
 
     package init(
         id: BackupID,

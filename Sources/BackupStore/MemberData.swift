@@ -80,49 +80,27 @@ extension BackupStore {
     /// Makes a member's data directory from the newest snapshot of a published set, with etcd's own tool on this machine.
     ///
     /// Here and not on the host: there is then one tool, of the server's minor version and proved on this very snapshot by
-    /// the restore test, and no host needs any (a kubeadm host often has none). `version` is that of the server.
+    /// the restore test, and no host needs any (a kubeadm host often has none).
     package func restoredData(
         of id: BackupID,
         as member: RestoredMember,
         _ request: VerificationRequest
     ) async throws(BackupError) -> PackedMember {
-        let directory = try published(id)
-        let manifest = try SetReader(directory, id: id, cluster: cluster).manifest().0
+        let manifest = try manifest(of: id).manifest
         guard let best = manifest.bestSnapshot else { throw .notFound("a snapshot in \(id)") }
         let staged = try beginStaging(request.scratch)
         do throws(BackupError) {
             let scratch = staged.directory
-            let content = ContentVerification(set: directory, scratch: scratch, request: request)
-            let snapshot = try await content.plainPath(of: best.file)
-            let tools = try await EtcdTools.restoring(manifest, in: request.tools, time: request.time)
-            let folder = try scratch.makeSubdirectory("restore", exclusive: true)
-            try await run(
-                tools.restorer,
-                in: folder,
-                request,
-                [
-                    "snapshot", "restore", snapshot, "--data-dir=data", "--name=\(member.name)",
-                    "--initial-cluster=\(member.initialCluster)", "--initial-advertise-peer-urls=\(member.peerURL)",
-                    "--initial-cluster-token=\(member.token)",
-                ] + (tools.bumpsRevisions ? ["--bump-revision=\(Self.revisionBump)", "--mark-compacted"] : [])
-            )
-            guard let tar = request.tools.find("tar") ?? ToolPath.standard.find("tar") else {
-                throw .toolMissing("the program tar is not installed", next: "apt-get install tar gzip")
-            }
-            try await run(
-                tar,
-                in: folder,
-                request,
-                [
-                    "--create", "--file=member.tar.gz", "--use-compress-program=gzip -1", "--sparse", "--owner=0",
-                    "--group=0",
-                    "--directory=data", "member",
-                ]
-            )
-            let database = try folder.subdirectory("data").subdirectory("member").subdirectory("snap").digest(of: "db")
+            let snapshot = try await plainText(of: best.file, in: id, SnapshotAccess(request))
+            let leaf = "member.tar.gz"
+            let archive = CopiedFile(try scratch.createFile(leaf), path: scratch.path(of: leaf))
+            let database = try await etcd(for: manifest, .makingData, request)
+                .inRoom(under: scratch, deadline: request.deadline) {
+                    try await $0.pack(member, from: snapshot, into: archive)
+                }
             return PackedMember(
-                archive: folder.path(of: "member.tar.gz"),
-                packed: try folder.digest(of: "member.tar.gz"),
+                archive: archive.path,
+                packed: try scratch.digest(of: leaf),
                 database: database,
                 removal: { () throws(BackupError) in try staged.discard() }
             )
@@ -131,54 +109,33 @@ extension BackupStore {
             throw error
         }
     }
-
-    private func run(
-        _ program: String,
-        in folder: Directory,
-        _ request: VerificationRequest,
-        _ arguments: [String]
-    ) async throws(BackupError) {
-        let child = ChildProcess(
-            program: program,
-            arguments: arguments,
-            directory: folder.path,
-            deadline: request.deadline
-        )
-        let result = try await child.run(time: request.time)
-        guard result.exitCode == 0 else { throw .toolFailed(child.name, why: result.complaint) }
-    }
 }
 
-extension EtcdTools {
-    /// Those that can make the members' data from a set.
-    static func restoring(
-        _ manifest: Manifest,
-        in tools: ToolPath,
-        time: any TimeSource
-    ) async throws(BackupError) -> EtcdTools {
-        let storageVersion = manifest.bestSnapshot?.facts.storageVersion
-        let found = try await find(tools, version: manifest.etcd.version, storageVersion: storageVersion, time: time)
-        try found.requireMinor(of: manifest.etcd.version)
-        return found
-    }
-
-    /// Whether a restore can begin at later revisions; since 3.4.27 and 3.5.10 (etcd 16028).
-    var bumpsRevisions: Bool {
-        switch (version.major, version.minor) {
-        case (3, 4): version.patch >= 27
-        case (3, 5): version.patch >= 10
-        default: (version.major, version.minor) > (3, 5)
+extension ScratchEtcd {
+    /// Returns the digest of the database in the archive.
+    fileprivate func pack(
+        _ member: RestoredMember,
+        from snapshot: CopiedFile,
+        into archive: CopiedFile
+    ) async throws -> FileDigest {
+        let bump = ["--bump-revision=\(BackupStore.revisionBump)", "--mark-compacted"]
+        if let complaint = try await restore(
+            snapshot.descriptor,
+            as: member,
+            with: tools.version.bumpsRevisions ? bump : []
+        ) {
+            throw BackupError.toolFailed(restorerName, why: complaint)
         }
-    }
+        let measured = try await room.require("wc -c <data/member/snap/db && sha256sum <data/member/snap/db")
+        let words = measured.split(whereSeparator: \.isWhitespace)
+        guard words.count > 1, let bytes = Int64(words[0]),
+            let digest = FileDigest(bytes: bytes, sha256: String(words[1]))
+        else { throw BackupError.toolFailed("sha256sum", why: "its answer is not understood") }
 
-    /// A data directory must be made by the minor version that will read it.
-    func requireMinor(of server: String) throws(BackupError) {
-        guard let wanted = EtcdVersion(server), (wanted.major, wanted.minor) != (version.major, version.minor) else {
-            return
-        }
-        throw .toolMissing(
-            "the servers are etcd \(wanted.major).\(wanted.minor), and only tools of \(version) are here",
-            next: "install etcd, etcdctl and etcdutl \(wanted.major).\(wanted.minor) in one folder of PATH"
-        )
+        let packing =
+            "tar --create --use-compress-program='gzip -1' --sparse --owner=0 --group=0 --directory=data member && rm -r data"
+        let answer = try await room.run(["sh", "-c", packing]) { try archive.descriptor.writeCompletely(Array($0)) }
+        guard answer.exitCode == 0 else { throw BackupError.toolFailed("tar", why: answer.complaint) }
+        return digest
     }
 }

@@ -1,5 +1,5 @@
 package import ClusterModel
-package import class EtcdSnapshot.SnapshotFile
+package import EtcdSnapshot
 import SystemPackage
 
 /// A snapshot of a published set, open as plain text for reading.
@@ -10,15 +10,13 @@ package struct OpenSnapshot: Sendable {
     package let file: SnapshotFile
 }
 
-/// How a snapshot of a set is to be opened.
+/// How the files of a set are to be opened.
 package struct SnapshotAccess: Sendable {
     /// The host whose snapshot is wanted; nil for the one that a restore would choose.
     package var host: HostName?
     /// Path of an age identity (private key) file, for encrypted sets.
     package var identity: String?
     package var tools: ToolPath
-    /// A new id: names the scratch folder under `.staging`, which goes when the snapshot is open.
-    package var scratch: BackupID
     /// Limit for decryption and decompression, each.
     package var deadline: Duration
     package var time: any TimeSource
@@ -27,14 +25,12 @@ package struct SnapshotAccess: Sendable {
         host: HostName? = nil,
         identity: String? = nil,
         tools: ToolPath = .standard,
-        scratch: BackupID,
         deadline: Duration = .seconds(3600),
         time: any TimeSource
     ) {
         self.host = host
         self.identity = identity
         self.tools = tools
-        self.scratch = scratch
         self.deadline = deadline
         self.time = time
     }
@@ -49,58 +45,73 @@ extension BackupStore {
         let directory = try published(id)
         let (manifest, _) = try SetReader(directory, id: id, cluster: cluster).manifest()
         let chosen = access.host.map { host in manifest.snapshots.first { $0.host == host } } ?? manifest.bestSnapshot
-        guard let chosen, let name = chosen.file.name else {
+        guard let chosen else {
             let hosts = manifest.snapshots.map(\.host.text).joined(separator: ", ")
             throw .noSuchSnapshot(id.text, of: access.host?.text, hosts: hosts)
         }
-        let folder = try directory.subdirectory(name.folder.rawValue)
-        let stored = try folder.openFile(name.storedLeaf(chosen.file.compression, chosen.file.encryption))
-        if chosen.file.isPlainText {
-            return OpenSnapshot(manifest: manifest, snapshot: chosen, file: try adopt(stored, name))
+        let plain = try await plainText(of: chosen.file, in: id, access)
+        do {
+            let file = try SnapshotFile(adopting: try plain.descriptor.duplicateClosedOnExec().rawValue)
+            return OpenSnapshot(manifest: manifest, snapshot: chosen, file: file)
+        } catch {
+            throw .toolFailed(chosen.file.path, why: (error as? SnapshotReadFailure)?.reason ?? "\(error)")
         }
-        defer { try? stored.close() }
-        if chosen.file.encryption == .age {
+    }
+
+    /// A file of a set, open for reading. If it is compressed or encrypted, that is a plain copy without a name.
+    func plainText(
+        of file: StoredFile,
+        in id: BackupID,
+        _ access: SnapshotAccess
+    ) async throws(BackupError) -> CopiedFile {
+        guard let name = file.name else { throw .invalidName(file.path, expected: "file of a backup") }
+        let source = try published(id).subdirectory(name.folder.rawValue)
+        let leaf = name.storedLeaf(file.compression, file.encryption)
+        let stored = CopiedFile(try source.openFile(leaf), path: source.path(of: leaf))
+        if file.isPlainText { return stored }
+        if file.encryption == .age {
             guard let identity = access.identity else { throw .identityNeeded(id.text) }
             try Directory.requirePrivateKey(at: identity)
         }
-        let plain = try await plainText(of: chosen.file, stored, of: id, access)
-        return OpenSnapshot(manifest: manifest, snapshot: chosen, file: try adopt(plain, name))
-    }
-
-    /// The file's plain text in our folder, without a name.
-    private func plainText(
-        of file: StoredFile,
-        _ stored: FileDescriptor,
-        of id: BackupID,
-        _ access: SnapshotAccess
-    ) async throws(BackupError) -> FileDescriptor {
         let needed = file.plain.bytes + (64 << 20)
         let free = try folder.freeBytes()
         guard free >= needed else { throw .noSpace(path: folder.path, needed: needed, free: free) }
-        let staged = try beginStaging(access.scratch)
-        defer { try? staged.discard() }
-        let plain = try staged.directory.namelessFile("snapshot")
+        let scratch = try side(.staging)
+        let plain = CopiedFile(try scratch.namelessFile(), path: stored.path)
         let text = PlainText(
             tools: access.tools,
             identity: access.identity,
             deadline: access.deadline,
             time: access.time
         )
-        do throws(BackupError) {
-            let problem = try await text.write(file, from: stored, to: plain, scratch: staged.directory)
-            if let problem { throw .integrity(id.text, [Finding(level: 2, path: file.path, what: problem)]) }
-            return plain
-        } catch {
-            try? plain.close()
-            throw error
-        }
+        let problem = try await text.write(file, from: stored.descriptor, to: plain.descriptor, scratch: scratch)
+        if let problem { throw .integrity(id.text, [Finding(level: 2, path: file.path, what: problem)]) }
+        return plain
     }
 
-    private func adopt(_ file: FileDescriptor, _ name: BackupFileName) throws(BackupError) -> SnapshotFile {
-        do {
-            return try SnapshotFile(adopting: file.rawValue)
-        } catch {
-            throw .toolFailed(name.description, why: error.reason)
+    /// The small files of one of a set's archives whose paths are wanted; none if the set has no such archive.
+    package func files(
+        in name: BackupFileName?,
+        of id: BackupID,
+        _ access: SnapshotAccess,
+        where isWanted: @escaping (String) -> Bool
+    ) async throws(BackupError) -> [String: [UInt8]] {
+        guard let archive = try manifest(of: id).manifest.archives.first(where: { $0.file.name == name }) else {
+            return [:]
         }
+        let plain = try await plainText(of: archive.file, in: id, access)
+        guard (try? plain.descriptor.digest()) == archive.file.plain else {
+            throw .integrity(
+                id.text,
+                [Finding(level: 2, path: archive.file.path, what: "its plain content is not what was stored")]
+            )
+        }
+        return try TarListing.read(plain.descriptor, at: plain.path, where: isWanted).contents
+    }
+}
+
+extension SnapshotAccess {
+    package init(_ request: VerificationRequest) {
+        self.init(identity: request.identity, tools: request.tools, deadline: request.deadline, time: request.time)
     }
 }

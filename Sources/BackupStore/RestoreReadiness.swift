@@ -3,7 +3,7 @@ import SystemPackage
 
 /// What a restore needs of the controller, as far as it can be known without writing anything.
 extension BackupStore {
-    /// Refuses a set whose files are damaged, that the key does not open, or for which programs or space are missing.
+    /// Refuses a set whose files are damaged, that the key does not open, or for which space is missing.
     package func requireRestorable(
         _ id: BackupID,
         members: Int,
@@ -19,13 +19,19 @@ extension BackupStore {
         let text = PlainText(tools: tools, identity: identity, deadline: .seconds(600), time: time)
         try await requireKey(for: manifest, in: directory, text)
         for compression in Set(manifest.files.compactMap(\.compression)) { _ = try text.program(undoing: compression) }
-        _ = try await EtcdTools.restoring(manifest, in: tools, time: time)
         try requireSpace(toRestore: id, members: members)
+    }
+
+    /// Refuses unless an etcd that can make the members' data of this set runs here.
+    package func requireEtcd(for manifest: Manifest, tools: ToolPath, time: any TimeSource) async throws(BackupError) {
+        try await EtcdChoice(shelf: programs, manifest: manifest, purpose: .makingData, tools: tools, time: time)
+            .requireOne()
     }
 
     /// Refuses, before anything is done, when the data of so many members would not fit here at the same time.
     ///
-    /// For each there is the snapshot itself where the set has it in another form, a database with its log (64 MiB), and both packed.
+    /// For each there is the snapshot itself where the set has it in another form, and two of: its copy in the workroom, a database
+    /// with its log (64 MiB), and both packed.
     func requireSpace(toRestore id: BackupID, members: Int) throws(BackupError) {
         let manifest = try SetReader(try published(id), id: id, cluster: cluster).manifest().0
         guard let file = manifest.bestSnapshot?.file else { throw .notFound("a snapshot in \(id)") }

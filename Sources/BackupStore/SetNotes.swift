@@ -10,8 +10,15 @@ struct VerificationLog: Sendable, Hashable, Codable {
         var run: RunID?
     }
 
+    struct Failure: Sendable, Hashable, Codable {
+        var at: UTCMoment
+        var why: String
+    }
+
     var format = 1
     var checks: [Check] = []
+    /// The latest verification at level 4, if it failed.
+    var unreadable: Failure?
 
     /// The log of a set; an absent, damaged or later one counts as empty.
     static func read(_ directory: Directory) throws(BackupError) -> VerificationLog {
@@ -29,6 +36,7 @@ struct VerificationLog: Sendable, Hashable, Codable {
     mutating func note(_ check: Check) {
         checks.removeAll { $0.level == check.level }
         checks.append(check)
+        if check.level == 4 { unreadable = nil }
         checks.sort { $0.level < $1.level }
     }
 }
@@ -66,6 +74,15 @@ extension BackupStore {
         let directory = try published(id)
         var log = try VerificationLog.read(directory)
         log.note(VerificationLog.Check(level: level, at: at, run: run))
+        try directory.writeNote(VerificationLog.fileName, log)
+    }
+
+    /// Notes that a published set failed level 4.
+    package func noteUnreadable(_ id: BackupID, why: String, at: UTCMoment) throws(BackupError) {
+        let directory = try published(id)
+        var log = try VerificationLog.read(directory)
+        log.checks.removeAll { $0.level == 4 }
+        log.unreadable = VerificationLog.Failure(at: at, why: why)
         try directory.writeNote(VerificationLog.fileName, log)
     }
 

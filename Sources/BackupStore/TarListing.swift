@@ -28,15 +28,23 @@ enum TarListing {
     ) throws(BackupError) -> (entries: [ArchiveEntry], contents: [String: [UInt8]]) {
         let file = try folder.openFile(leaf)
         defer { try? file.close() }
+        return try read(file, at: folder.path(of: leaf), where: isWanted)
+    }
+
+    static func read(
+        _ file: FileDescriptor,
+        at path: String,
+        where isWanted: @escaping (String) -> Bool
+    ) throws(BackupError) -> (entries: [ArchiveEntry], contents: [String: [UInt8]]) {
         var reader = TarReader(file: file)
         reader.isWanted = isWanted
         do {
             return (try reader.entries(), reader.contents)
         } catch let error as Errno {
-            throw folder.failure(error.rawValue, "read", leaf)
+            throw .storage(path: path, doing: "read", errno: error.rawValue)
         } catch {
             let what = (error as? TarReader.Fault)?.description ?? "is not a tar archive"
-            throw .integrity(folder.path(of: leaf), [Finding(level: 2, path: leaf, what: what)])
+            throw .integrity(path, [Finding(level: 2, path: FilePath(path).lastComponent?.string ?? "", what: what)])
         }
     }
 }

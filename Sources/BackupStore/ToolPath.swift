@@ -14,6 +14,13 @@ package struct ToolPath: Sendable, Hashable {
         directories.lazy.compactMap { Self.executable(name, in: $0) }.first
     }
 
+    /// Refuses unless a program is installed whose Debian package has its name.
+    package func require(_ name: String) throws(BackupError) {
+        if find(name) == nil {
+            throw .toolMissing("the program \(name) is not installed", next: "apt-get install \(name)")
+        }
+    }
+
     static func executable(_ name: String, in directory: String) -> String? {
         let path = directory + "/" + name
         return Directory.isExecutableFile(path) ? path : nil

@@ -8,6 +8,8 @@ package struct VerificationRequest: Sendable {
     package var identity: String?
     package var checker: any SnapshotChecking
     package var tools: ToolPath
+    /// An etcd of `tools` comes before the cluster's own.
+    package var prefersInstalledEtcd = false
     /// A new id: names the scratch folder under `.staging`, which is removed afterwards.
     package var scratch: BackupID
     /// Limit for each program that is run, and for the start of etcd.
@@ -98,20 +100,17 @@ extension BackupStore {
                 try scratch.discard()
                 return report(2, [], request.level >= 3 ? ["the set has no snapshot: there is nothing to restore"] : [])
             }
-            let path = try await content.plainPath(of: best.file)
             var facts = best.facts
             if facts.leasedKeys == nil {
+                let path = try await content.plainPath(of: best.file)
                 do throws(SnapshotFault) { facts.leasedKeys = try request.checker.check(path: path).leasedKeys } catch {
                     throw .integrity(id.text, [Finding(level: 2, path: best.file.path, what: error.description)])
                 }
             }
-            let test = RestoreTest(tools: request.tools, deadline: request.deadline, time: request.time)
-            let outcome = try await test.run(
-                snapshot: path,
-                expecting: facts,
-                version: manifest.etcd.version,
-                in: scratch.directory
-            )
+            try requireSpace(toTest: best.file)
+            let snapshot = try await plainText(of: best.file, in: id, SnapshotAccess(request))
+            let test = RestoreTest(etcd: etcd(for: manifest, .reading, request), deadline: request.deadline)
+            let outcome = try await test.run(snapshot: snapshot.descriptor, expecting: facts, in: scratch.directory)
             let recovery = try await content.recovery(
                 manifest,
                 hasConfiguration: outcome.facts?.hasKubeadmConfig == true
@@ -123,6 +122,24 @@ extension BackupStore {
             try? scratch.discard()
             throw error
         }
+    }
+
+    func etcd(for manifest: Manifest, _ purpose: EtcdChoice.Purpose, _ request: VerificationRequest) -> EtcdChoice {
+        EtcdChoice(
+            shelf: programs,
+            manifest: manifest,
+            purpose: purpose,
+            tools: request.tools,
+            prefersInstalled: request.prefersInstalledEtcd,
+            time: request.time
+        )
+    }
+
+    /// etcd reports a full disk like a snapshot that it cannot restore, which would set a good backup aside.
+    private func requireSpace(toTest snapshot: StoredFile) throws(BackupError) {
+        let needed = (snapshot.isPlainText ? 2 : 3) * snapshot.plain.bytes + 192 << 20
+        let free = try folder.freeBytes()
+        guard free >= needed else { throw .noSpace(path: folder.path, needed: needed, free: free) }
     }
 }
 

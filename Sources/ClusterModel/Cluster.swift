@@ -22,6 +22,19 @@ package struct BackupPolicy: Sendable, Hashable {
     /// What to do with a cluster that works but is not whole (a member down, a host unreachable).
     package enum WhenDegraded: String, Sendable, Hashable, Codable, CaseIterable { case store, refuse }
 
+    /// How each new backup is tested after its publication.
+    package struct Verification: Sendable, Hashable, Codable {
+        /// 3 or 4.
+        package var level: Int
+        /// Path of the age identity file on the controller, for encrypted backups.
+        package var identity: String?
+
+        package init(level: Int, identity: String?) {
+            self.level = level
+            self.identity = identity
+        }
+    }
+
     package var snapshotFrom: SnapshotSource = .all
     package var encryption: Encryption = .none
     /// age recipients (`age1…` or an SSH public key); public, so they may stand in the inventory.
@@ -32,6 +45,8 @@ package struct BackupPolicy: Sendable, Hashable {
     package var retention = RetentionPolicy()
     /// Further places that keep copies, in the order of the inventory.
     package var copies: [BackupCopy] = []
+    /// Nil for level 2, which every backup gets.
+    package var verification: Verification?
     /// Without effect: older plans have these two, and a plan is written again exactly as it was read.
     var metricsFile: String?
     var pingURL: String?

@@ -130,7 +130,7 @@ extension Host: Codable {
 extension BackupPolicy: Codable {
     private enum Field: String, CodingKey {
         case snapshotFrom, encryption, recipients, recipientsFile, whenDegraded, retention, metricsFile
-        case pingURL, intervalMs, copies
+        case pingURL, intervalMs, copies, verification
     }
 
     package init(from decoder: any Decoder) throws {
@@ -146,6 +146,7 @@ extension BackupPolicy: Codable {
         pingURL = try fields.decodeIfPresent(String.self, forKey: .pingURL)
         interval = .milliseconds(try fields.decode(Int64.self, forKey: .intervalMs))
         copies = try fields.decodeIfPresent([BackupCopy].self, forKey: .copies) ?? []
+        verification = try fields.decodeIfPresent(Verification.self, forKey: .verification)
     }
 
     package func encode(to encoder: any Encoder) throws {
@@ -160,5 +161,6 @@ extension BackupPolicy: Codable {
         try fields.encodeIfPresent(pingURL, forKey: .pingURL)
         try fields.encode(interval.milliseconds, forKey: .intervalMs)
         if !copies.isEmpty { try fields.encode(copies, forKey: .copies) }
+        try fields.encodeIfPresent(verification, forKey: .verification)
     }
 }

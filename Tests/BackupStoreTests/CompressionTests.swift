@@ -74,7 +74,7 @@ struct CompressionTests {
         )
         let report = try await store.verify(id, request)
         #expect(report.reached == 2 && report.findings.isEmpty, "\(report)")
-        let access = SnapshotAccess(identity: path, scratch: ClusterSupply.id(77), time: TestTime())
+        let access = SnapshotAccess(identity: path, time: TestTime())
         let opened = try await store.openSnapshot(of: id, access)
         var buffer = [UInt8](repeating: 0, count: Int(opened.file.size))
         try opened.file.read(buffer.count, at: 0, into: &buffer)

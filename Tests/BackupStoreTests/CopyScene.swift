@@ -182,7 +182,10 @@ struct LocalPlace: CopyPlace {
         }
     }
 
-    func receive(_ path: String, into file: CopiedFile) throws(BackupError) { throw .notFound(path) }
+    func receive(_ path: String, into file: CopiedFile) throws(BackupError) {
+        let content = try bytes(path)
+        do { try file.descriptor.writeCompletely(content) } catch { throw .toolFailed("the place", why: "\(error)") }
+    }
 
     func remove(_ paths: [String], in folder: String) throws(BackupError) {
         for path in paths {

@@ -66,7 +66,7 @@ struct CopyTests {
             time: TestTime()
         )
         #expect(try await other.verify(newest, request).reached == 2)
-        let own = try await other.controllerFiles(of: newest, request)
+        let own = try await other.controllerFiles(of: newest, SnapshotAccess(request))
         #expect(own == ["inventory.yaml": Array("format: 1\n".utf8), "keys/1-a": []])
         _ = first
     }

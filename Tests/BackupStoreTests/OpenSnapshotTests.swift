@@ -20,7 +20,6 @@ struct OpenSnapshotTests {
         return SnapshotAccess(
             host: host.map { ClusterSupply.known(HostName($0)) },
             identity: path,
-            scratch: ClusterSupply.id(77),
             time: TestTime()
         )
     }

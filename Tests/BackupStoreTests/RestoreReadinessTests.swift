@@ -48,6 +48,11 @@ struct RestoreReadinessTests {
                 tools: ToolPath([sandbox.path + "/bin", "/usr/bin"]),
                 time: TestTime()
             )
+            try await store.requireEtcd(
+                for: manifest,
+                tools: ToolPath([sandbox.path + "/bin", "/usr/bin"]),
+                time: TestTime()
+            )
             return nil
         } catch {
             return error.message

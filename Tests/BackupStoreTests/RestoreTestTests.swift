@@ -181,9 +181,9 @@ struct RestoreTestTests {
 
     @Test("versions are read and compared by their minor")
     func versions() throws {
-        let old = try #require(EtcdVersion("3.4.23"))
-        let new = try #require(EtcdVersion("3.5.0-rc.1"))
+        let old = try #require(ProgramVersion("3.4.23"))
+        let new = try #require(ProgramVersion("3.5.0-rc.1"))
         #expect(new.description == "3.5.0" && old < new && new.isAtLeastMinor(of: old) && !old.isAtLeastMinor(of: new))
-        #expect(EtcdVersion("") == nil && EtcdVersion("x.y") == nil)
+        #expect(ProgramVersion("") == nil && ProgramVersion("x.y") == nil)
     }
 }

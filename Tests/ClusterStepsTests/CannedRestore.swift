@@ -9,7 +9,8 @@ import TestSupport
 struct CannedRestore: RestoreOutlook {
     enum Special: String {
         case nothing = ""
-        case missing, otherCluster, encrypted, noSnapshot, degraded, older, huge, otherCA, noRoom
+        case missing, otherCluster, encrypted, noSnapshot, degraded, older, huge, otherCA, noRoom, noEtcd, noIsolation,
+            unreadable
     }
 
     static let id = "20261120T021500Z-9f3a12c4"
@@ -23,12 +24,26 @@ struct CannedRestore: RestoreOutlook {
         self.special = special
     }
 
+    func unreadable(_ id: BackupID) -> String? { special == .unreadable ? "secrets cannot be read" : nil }
+
     func newestGood() throws -> Manifest? { try backup(Self.id).manifest }
 
     func age(of moment: UTCMoment) -> Duration { .seconds(7 * 3600) }
 
     func requireRestorable(_ id: BackupID, members: Int, identity: String?) throws {
         guard special != .noRoom else { throw OperatorMessage(.storage, "no room for \(members) members") }
+    }
+
+    func requireEtcd(for manifest: Manifest) throws {
+        if [.noEtcd, .noIsolation].contains(special) {
+            throw BackupError.toolMissing("no etcd is here", next: "install it")
+        }
+    }
+
+    func requireRunnable(architecture: String) throws {
+        if special == .noIsolation {
+            throw BackupError.toolMissing("nothing for \(architecture) runs here", next: "allow it")
+        }
     }
 
     func backup(_ id: String) throws -> (manifest: Manifest, level: Int) {

@@ -154,7 +154,7 @@ struct SettingsEditTests {
         #expect(throws: OperatorMessage.self) {
             try ProveEncryption.objects(of: ["secrets"], below: "/other", in: path, without: "new")
         }
-        #expect(ProveEncryption.folders(of: "deployments.example.com") == ["example.com/deployments"])
+        #expect(RegistryLayout.folders(of: "deployments.example.com") == ["example.com/deployments"])
     }
 
     @Test("repeated flags, comments and values that end in a colon stay beside a change")

@@ -61,7 +61,7 @@ extension LabSuite {
         private static func restoreByHand(_ controller: Controller, _ entry: BackupEntry) async throws {
             let answer = try await controller.bash(
                 """
-                set -euo pipefail
+                set -euo pipefail; PATH=\(Lab.here.tools):$PATH
                 set=$SETS/\(entry.id); (cd "$set" && sha256sum --quiet -c SHA256SUMS)
                 gzip -dc "$set/etcd/master2.db.gz" >master2.db
                 etcdutl snapshot restore master2.db --data-dir data 2>restore.log

@@ -28,10 +28,10 @@ final class Controller: Sendable {
         try Data(text.utf8).write(to: URL(filePath: inventory))
     }
 
-    /// Nothing of the tests' own surroundings but where etcd's programs are.
+    /// Nothing of the tests' own surroundings; its only etcd is Debian's, which is too old for the lab's backups.
     var environment: [String: String] {
         [
-            "PATH": "\(lab.tools):/usr/bin:/bin", "HOME": folder.path, "LC_ALL": "C.UTF-8",
+            "PATH": "/usr/bin:/bin", "HOME": folder.path, "LC_ALL": "C.UTF-8",
             "ROLLBOOK_INVENTORY": inventory, "ROLLBOOK_STATE_DIR": state,
         ]
     }

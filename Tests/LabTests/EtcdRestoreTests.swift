@@ -174,7 +174,7 @@ extension LabSuite {
                 try await destroy(drill)
                 func rollbook(_ arguments: [String]) -> Process {
                     let environment = [
-                        "PATH": "\(Lab.here.tools):/usr/bin:/bin", "HOME": empty.path,
+                        "PATH": "/usr/bin:/bin", "HOME": empty.path,
                         "ROLLBOOK_STATE_DIR": empty.path + "/state",
                     ]
                     return Process(
@@ -199,16 +199,22 @@ extension LabSuite {
         @Test(
             "with all data directories destroyed, everything of the backup is back, and nothing of later"
         )
-        func restored() async throws { try await destroyAndRestore("all data destroyed") {} }
+        func restored() async throws { try await destroyAndRestore("all data destroyed") { _ in } }
 
-        @Test("so it is when the kubelet holds etcd back for minutes by then")
+        @Test(
+            "so it is when the kubelet holds etcd back for minutes by then, and the only etcd is in the masters' image"
+        )
         func afterBackOff() async throws {
-            try await destroyAndRestore("all data destroyed, minutes ago") { try await waitForLongBackOff() }
+            try await destroyAndRestore("all data destroyed, minutes ago") { controller in
+                try FileManager.default.removeItem(atPath: controller.sets + "/.programs")
+                try await waitForLongBackOff()
+            }
+            #expect(try await Lab.here.shell("master1", "ls /run | grep rollbook-image || :").isEmpty)
         }
 
         @Test("so it is when the masters were rebooted since, and no kubelet has reached an API server")
         func afterReboot() async throws {
-            try await destroyAndRestore("all data destroyed, then rebooted") {
+            try await destroyAndRestore("all data destroyed, then rebooted") { _ in
                 for master in UpgradeDrill.masters {
                     try await Lab.here.run("fault", "power", "off", master)
                     try await Lab.here.run("fault", "power", "on", master)
@@ -222,7 +228,7 @@ extension LabSuite {
             }
         }
 
-        private func destroyAndRestore(_ title: String, meanwhile: () async throws -> Void) async throws {
+        private func destroyAndRestore(_ title: String, meanwhile: (Controller) async throws -> Void) async throws {
             let drill = try await EtcdDrill()
             let entry = try await drill.controller.backup()
             let backup = entry.id
@@ -230,7 +236,7 @@ extension LabSuite {
             _ = try await drill.etcdctl("put", "/lab/later", "lost")
             let revision = try await drill.revision
             try await destroy(drill)
-            try await meanwhile()
+            try await meanwhile(drill.controller)
 
             let plan = try await drill.controller.rollbook("plan", "etcd-restore", "--set", "backup=\(backup)")
             #expect(plan.code == 0, "\(plan)")
@@ -254,6 +260,8 @@ extension LabSuite {
         func releasedRunbook() async throws {
             let drill = try await EtcdDrill()
             let backup = try await drill.controller.backup().id
+            // That release kept no programs; this run takes them from a running etcd.
+            try FileManager.default.removeItem(atPath: drill.controller.sets + "/.programs")
             let before = try await keys(drill)
             _ = try await drill.etcdctl("put", "/lab/later", "lost")
             let runbook = URL(filePath: Lab.here.tool).appending(
@@ -342,13 +350,24 @@ extension LabSuite {
             let garbage = try await drill.process("etcd-restore", "backup=yesterday", "confirm=lab").run()
             #expect(garbage.errors.contains("is not a valid backup id"), "\(garbage)")
 
-            // The plan pins `latest`, and knows beforehand that Debian's etcd 3.4 cannot do it.
-            var plan = drill.controller.process(["plan", "etcd-restore", "--set", "backup=latest"])
+            // The plan pins `latest`, and knows beforehand whether an etcd is at hand, can be had from a host, or neither.
+            let plan = drill.controller.process(["plan", "etcd-restore", "--set", "backup=latest"])
             let pinned = try await plan.run()
             #expect(pinned.code == 0 && pinned.output.contains("restore backup \(backup)"), "\(pinned)")
-            plan.environment["PATH"] = "/usr/bin:/bin"
+            #expect(!pinned.output.contains("take etcd"), "\(pinned)")
+            try FileManager.default.removeItem(atPath: drill.controller.sets + "/.programs")
             let bare = try await plan.run()
-            #expect(bare.code == 4 && (bare.output + bare.errors).contains("install the etcd 3."), "\(bare)")
+            #expect(bare.code == 0 && bare.output.contains(/take etcd 3\.[0-9.]+ from master1/), "\(bare)")
+            let withoutIsolation = try await drill.controller.bash(
+                """
+                exec unshare --mount sh -c 'mount --bind /dev/null /usr/bin/bwrap && exec "$ROLLBOOK" plan etcd-restore --set backup=latest'
+                """
+            )
+            #expect(withoutIsolation.code == 4, "\(withoutIsolation)")
+            #expect(
+                (withoutIsolation.output + withoutIsolation.errors).contains("install bubblewrap"),
+                "\(withoutIsolation)"
+            )
 
             // A snapshot of which a byte was turned is found before anything is stopped.
             let file = "\(drill.controller.sets)/\(backup)/etcd/master1.db.gz"

@@ -13,6 +13,8 @@ struct Lab: Sendable {
     static let topology = EtcdDrill.Topology(rawValue: setting("ROLLBOOK_LAB_TOPOLOGY")) ?? .stacked
     /// The versions that upgrades go through, one after another, from the installed one on.
     static let versions = setting("ROLLBOOK_LAB_VERSIONS").split(separator: " ").map(String.init)
+    /// The folder with Kubernetes' programs, by version.
+    static let releases = setting("ROLLBOOK_LAB_KUBERNETES")
     /// The tag of etcd's image, as `3.5.30-0`.
     static let etcdTag = setting("ROLLBOOK_LAB_ETCD_TAG")
 

@@ -48,7 +48,7 @@ extension LabSuite {
                 try await Process(
                     program: Lab.here.program,
                     arguments: arguments,
-                    environment: ["PATH": "\(Lab.here.tools):/usr/bin:/bin", "HOME": bare.path, "LC_ALL": "C.UTF-8"]
+                    environment: ["PATH": "/usr/bin:/bin", "HOME": bare.path, "LC_ALL": "C.UTF-8"]
                         .merging(["ROLLBOOK_STATE_DIR": bare.path + "/state"]) { $1 },
                     directory: bare.path
                 ).run()
@@ -58,7 +58,7 @@ extension LabSuite {
             #expect(fetched.code == 0, "\(fetched)")
             let inventory = bare.path + "/lab-controller/inventory.yaml"
             let verified = try await rollbook(
-                ["backups", "verify", "--level", "3", "--identity", key.file, "-i", inventory]
+                ["backups", "verify", "--level", "4", "--identity", key.file, "-i", inventory]
             )
             #expect(verified.code == 0 && verified.output.contains("kubeadm-config"), "\(verified)")
             let values = ["backup=\(backup)", "confirm=lab", "identity=\(key.file)"].flatMap { ["--set", $0] }

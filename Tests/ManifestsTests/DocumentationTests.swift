@@ -77,6 +77,7 @@ struct DocumentationTests {
             ("notify: { webhooks: [{ zzzzzzzzz: 1 }] }", InventorySchema.webhook),
             ("notify: { commands: [{ zzzzzzzzz: 1 }] }", InventorySchema.command),
             ("notify: { pings: [{ zzzzzzzzz: 1 }] }", InventorySchema.ping),
+            ("backup: { verify: { zzzzzzzzz: 1 } }", InventorySchema.verification),
             ("backup: { copies: [{ zzzzzzzzz: 1 }] }", InventorySchema.copy),
             ("masters: [{ zzzzzzzzz: 1 }]", InventorySchema.host),
             ("masters: [{ ssh: { zzzzzzzzz: 1 } }]", InventorySchema.ssh + [InventorySchema.hostKeyAlias]),

@@ -48,10 +48,12 @@ package struct Copier: Sendable {
     /// Sends what the place's policy wants and it does not have, each set verified there, then removes what it need not keep.
     ///
     /// What an earlier failure kept from being sent is sent now. Nothing is removed before everything is sent, so nothing was
-    /// removed when this throws for another reason than being cancelled. Without a policy nothing is ever removed.
+    /// removed when this throws for another reason than being cancelled. Without a policy nothing is ever removed,
+    /// nor this time if the caller gives a `reason`.
     package func update(
         policy: RetentionPolicy?,
         interval: Duration,
+        withholding reason: String? = nil,
         progress: (String) -> Void
     ) async throws(BackupError) -> Outcome {
         let folders = try await CopyFolder.all(of: store.cluster, at: place)
@@ -72,11 +74,12 @@ package struct Copier: Sendable {
             }
         }
         try note(copies)
+        try await ProgramCopies(store: store, place: place).send(scratch: transfer.newID) { progress("\(name): \($0)") }
         let others = folders.filter { !plan.send.contains($0.id) }
         outcome.leftAlone = others.compactMap { folder in
             folder.reasonToLeaveAlone.map { .init(id: folder.id, why: $0) }
         }
-        outcome.withheld = outcome.notSent.isEmpty ? plan.withheld : "not all backups could be sent"
+        outcome.withheld = outcome.notSent.isEmpty ? reason ?? plan.withheld : "not all backups could be sent"
         if policy != nil, outcome.withheld == nil {
             let victims = others.filter { plan.remove.contains($0.id) || isStaleRemains($0) }
             try await remove(victims.reversed(), &outcome, progress)

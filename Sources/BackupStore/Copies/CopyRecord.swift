@@ -22,11 +22,13 @@ package struct CopyRecord: Sendable, Hashable, Codable {
     package var level: Int
     /// All files but this one, as they lie in the copy.
     package var files: [File]
+    /// True if the set had failed level 4 by then, else nil. The reason stays on the controller: it names objects.
+    var unreadable: Bool?
 
     package var summary: BackupSummary { summary(isPinned: false) }
 
     func summary(isPinned: Bool) -> BackupSummary {
-        BackupSummary(
+        var summary = BackupSummary(
             id: id,
             result: result,
             level: level,
@@ -35,6 +37,8 @@ package struct CopyRecord: Sendable, Hashable, Codable {
             bytes: files.reduce(0) { $0 + $1.stored.bytes },
             files: files.count
         )
+        summary.unreadable = unreadable == true ? "it had failed level 4 when it was copied" : nil
+        return summary
     }
 
     /// Whether sending this copy makes a file of that path, for good or while it is under way.

@@ -84,12 +84,14 @@ struct CopyTransfer: Sendable {
         var files = manifest.files.map { CopyRecord.File(path: $0.path, stored: $0.stored) }
         files.append(.init(path: Checksums.fileName, stored: try set.digest(of: Checksums.fileName)))
         files.append(.init(path: Self.sealedManifest, stored: try scratch.digest(of: Self.sealedManifest)))
+        let summary = try store.summary(of: id)
         return CopyRecord(
             id: manifest.id,
             cluster: manifest.cluster,
             result: manifest.result.kind,
-            level: try store.summary(of: id).level,
-            files: files
+            level: summary.level,
+            files: files,
+            unreadable: summary.unreadable == nil ? nil : true
         )
     }
 

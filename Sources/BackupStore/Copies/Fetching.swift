@@ -97,23 +97,8 @@ extension BackupStore {
     /// The controller's own files that a set holds, by their names: its inventory, host keys and login keys.
     package func controllerFiles(
         of id: BackupID,
-        _ request: VerificationRequest
+        _ access: SnapshotAccess
     ) async throws(BackupError) -> [String: [UInt8]] {
-        try await files(in: ControllerFiles.name, of: id, request) { _ in true }
-    }
-
-    /// The small files of one of a set's archives whose paths are wanted; none if the set has no such archive.
-    package func files(
-        in name: BackupFileName?,
-        of id: BackupID,
-        _ request: VerificationRequest,
-        where isWanted: @escaping (String) -> Bool
-    ) async throws(BackupError) -> [String: [UInt8]] {
-        let manifest = try manifest(of: id).manifest
-        guard let archive = manifest.archives.first(where: { $0.file.name == name }) else { return [:] }
-        let scratch = try beginStaging(request.scratch)
-        defer { try? scratch.discard() }
-        let content = ContentVerification(set: try published(id), scratch: scratch.directory, request: request)
-        return try await content.contents(of: archive, where: isWanted)
+        try await files(in: ControllerFiles.name, of: id, access) { _ in true }
     }
 }

@@ -94,6 +94,9 @@ extension StepContext {
         return try await workspace.backup(of: run, sealed: try sealedFiles())
     }
 
+    /// The new set was to be verified beyond level 2, and was not: an older one may be the last that can be read.
+    var isNewBackupInDoubt: Bool { get throws { try results(of: VerifyBackup.kind).contains { !$0.succeeded } } }
+
     /// Of the whole run: a stage that is resumed must not take the files of a later one for leftovers.
     private func sealedFiles() throws -> [StoredFile] {
         let snapshots = try resultsOfAllStages(of: SaveEtcdSnapshot.kind).outputs(of: SaveEtcdSnapshot.self)

@@ -62,6 +62,7 @@ struct CopyBackup: Step {
                 let outcome = try await copier.update(
                     policy: copy.retention,
                     interval: policy.interval,
+                    withholding: try context.isNewBackupInDoubt ? "the new backup did not pass its restore test" : nil,
                     progress: context.progress
                 )
                 report.add(outcome, at: copy.name)

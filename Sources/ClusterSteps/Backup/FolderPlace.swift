@@ -90,7 +90,7 @@ private struct CopySource: ByteSource {
 }
 
 /// A local file that takes a command's output.
-private struct CopySink: ByteSink {
+struct CopySink: ByteSink {
     let file: CopiedFile
 
     var mayBlock: Bool { true }

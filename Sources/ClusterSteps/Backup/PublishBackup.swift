@@ -39,7 +39,16 @@ package struct PublishBackup: Step {
             )
         }
         if let own = try await controllerArchive(in: staged, context) { manifest.archives.append(own) }
+        let programs = try programs(for: manifest, context)
+        manifest.programs = programs.isEmpty ? nil : programs
         return Output(try staged.publish(manifest))
+    }
+
+    /// Those that this run saw on the hosts; without them, an etcd that an earlier backup kept and that can restore this one.
+    private func programs(for manifest: Manifest, _ context: StepContext) throws -> [String] {
+        let seen = try context.outputs(of: KeepPrograms.self).flatMap(\.output.programs)
+        guard seen.isEmpty, let version = ProgramVersion(manifest.etcd.version) else { return seen }
+        return try context.service(BackupWorkspace.self).store.programs.matching(.etcd, version).prefix(1).map(\.name)
     }
 
     /// The controller may be what is lost: with its inventory and host keys a bare one can restore.

@@ -55,6 +55,14 @@ package struct RetainBackups: Step {
                 removedSetAside: setAside
             )
         }
+        guard try !context.isNewBackupInDoubt else {
+            return Output(
+                removed: [],
+                kept: decision.keep.count + decision.delete.count,
+                withheld: "the new backup did not pass its restore test",
+                removedSetAside: setAside
+            )
+        }
         let removed = try workspace.store.apply(decision)
         let isGood = published.result.kind == .complete
         if !isGood { try tell(published.result, context) }

@@ -38,22 +38,6 @@ struct ProveEncryption: RepeatableStep {
         return StepNote("in a snapshot, all \(all) \(resources.listed) use the key \(key)")
     }
 
-    /// Where the API server stores a resource such as `secrets`, `deployments.apps` or `widgets.example.com`.
-    ///
-    /// Built-in resources lie under their name alone, custom ones under their group. `k8s.io` has both.
-    /// Source: `SpecialDefaultResourcePrefixes` in Kubernetes' pkg/kubeapiserver.
-    static func folders(of resource: String) -> [String] {
-        let special = [
-            "replicationcontrollers": "controllers", "endpoints": "services/endpoints", "nodes": "minions",
-            "services": "services/specs", "ingresses": "ingress",
-        ]
-        let name = String(resource.prefix { $0 != "." })
-        let group = resource.dropFirst(name.count + 1)
-        let builtIn = special[name] ?? name
-        guard group.contains(".") else { return [builtIn] }
-        return ["\(group)/\(name)"] + (group.hasSuffix(".k8s.io") ? [builtIn] : [])
-    }
-
     /// Counts whatever is encrypted or should be; a value starts with `k8s:enc:PROVIDER:v1:KEY:`.
     static func objects(
         of resources: [String],
@@ -65,7 +49,7 @@ struct ProveEncryption: RepeatableStep {
         let contents = try SnapshotContents(of: file, verifiedAs: SnapshotVerifier().verify(file))
         var live: [StoredRevision] = []
         try contents.forEachLiveKey { live.append($0) }
-        let root = "/" + root.split(separator: "/").map { $0 + "/" }.joined()
+        let root = RegistryLayout.root(prefix: root)
         guard live.contains(where: { $0.key.starts(with: "\(root)namespaces/".utf8) }) else {
             throw OperatorMessage(
                 .stepFailed,
@@ -73,7 +57,7 @@ struct ProveEncryption: RepeatableStep {
                 state: "The old keys stay"
             )
         }
-        let prefixes = resources.flatMap(folders).map { "\(root)\($0)/" }
+        let prefixes = resources.flatMap(RegistryLayout.folders).map { "\(root)\($0)/" }
         var all = 0
         var stale: [String] = []
         for revision in live {

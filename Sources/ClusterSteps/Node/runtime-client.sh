@@ -1,7 +1,7 @@
 # How a node's container runtime is asked: with crictl where there is one, else with containerd's own ctr.
 #
 # kubeadm's packages no longer bring crictl. CRI-O and cri-dockerd have no other client, so plans refuse them without it.
-# Defines `runtime_answers`, `list_images`, `pull_image IMAGE` and `stop_pods`.
+# Defines `runtime_answers`, `list_images`, `pull_image IMAGE`, `mount_image IMAGE FOLDER`, `unmount_image FOLDER` and `stop_pods`.
 has_crictl() { command -v crictl >/dev/null 2>&1; }
 pods_ctr() { ctr --namespace k8s.io "$@"; }
 
@@ -43,6 +43,15 @@ full_image_name() (
     printf '%s\n' "$name"
 )
 
+containerd_setting() { sed -n "s/^ *$1 = [\"']\([^\"':]\{1,\}\).*/\1/p" | head -n 1; }
+
+# Read-only, and with containerd alone: CRI has no call for it.
+mount_image() {
+    snapshotter=$(containerd config dump 2>/dev/null | containerd_setting snapshotter)
+    pods_ctr images mount ${snapshotter:+"--snapshotter=$snapshotter"} "$(full_image_name "$1")" "$2" >/dev/null
+}
+unmount_image() { pods_ctr images unmount --rm ${snapshotter:+"--snapshotter=$snapshotter"} "$1" >/dev/null; }
+
 # ctr does not read what is configured for CRI, so it is given the same snapshotter and the same folder of registries.
 pull_with_ctr() (
     image=$1
@@ -50,9 +59,8 @@ pull_with_ctr() (
     configured=$(containerd config dump 2>/dev/null) || { echo 'containerd does not show its configuration' >&2; exit 1; }
     # Mirrors and credentials in that file itself cannot be passed on; the kubelet will pull through them.
     ! printf '%s\n' "$configured" | grep -Eq 'registry\.(mirrors|configs)\.' || exit 0
-    setting() { sed -n "s/^ *$1 = [\"']\([^\"':]\{1,\}\).*/\1/p" | head -n 1; }
-    snapshotter=$(printf '%s\n' "$configured" | setting snapshotter)
-    folder=$(printf '%s\n' "$configured" | sed -n '/cri.*\.registry\]/,/config_path/p' | setting config_path)
+    snapshotter=$(printf '%s\n' "$configured" | containerd_setting snapshotter)
+    folder=$(printf '%s\n' "$configured" | sed -n '/cri.*\.registry\]/,/config_path/p' | containerd_setting config_path)
     set -- ${snapshotter:+"--snapshotter=$snapshotter"} ${folder:+"--hosts-dir=$folder"}
     # ctr downloads in its own process, so it needs the proxy that the daemon was given.
     daemon=$(systemctl show --property=MainPID --value containerd 2>/dev/null)

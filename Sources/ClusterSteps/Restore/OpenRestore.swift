@@ -65,8 +65,10 @@ struct OpenRestore: Step {
         }
         let lost = LostHosts(target)
         if let problem = await lost.unreachable(facts, restoring: backup) { return .blocked(problem) }
+        let missingEtcd: ProgramOffer?
         do {
             try await requireFit(manifest, facts, outlook, target)
+            missingEtcd = try await etcdToTake(for: manifest, facts, outlook, target)
         } catch let error as BackupError {
             return .blocked(error.message)
         } catch let message as OperatorMessage {
@@ -111,14 +113,22 @@ struct OpenRestore: Step {
                 "- the backup is \(manifest.result.kind.rawValue): \(manifest.result.reasons.joined(separator: "; "))"
             )
         }
+        if let why = try outlook.unreadable(manifest.id) {
+            lines.append("- the backup failed level 4, with its own keys: \(why)")
+        }
         lines += lost.outlook
-        return .change([
-            PlannedChange(
-                "restore backup \(backup) in a scratch etcd first, and compare whose it is",
-                diff: lines,
-                commands: ["rollbook backups verify \(backup) --level 3"]
-            )
-        ])
+        let taking = missingEtcd.map {
+            [PlannedChange("take \($0.name) from \($0.host.name), and keep it beside the backups")]
+        }
+        return .change(
+            (taking ?? []) + [
+                PlannedChange(
+                    "restore backup \(backup) in a scratch etcd first, and compare whose it is",
+                    diff: lines,
+                    commands: ["rollbook backups verify \(backup) --level 3"]
+                )
+            ]
+        )
     }
 
     /// The run asks this again: its plan may be old, or be that of a release which did not ask.
@@ -138,6 +148,26 @@ struct OpenRestore: Step {
         try await outlook.requireRestorable(manifest.id, members: members, identity: key)
     }
 
+    /// Nil if a fitting etcd is at hand; else a host's, which the run takes. Throws if there is neither.
+    private func etcdToTake(
+        for manifest: Manifest,
+        _ facts: any FactReader,
+        _ outlook: any RestoreOutlook,
+        _ target: StepTarget
+    ) async throws -> ProgramOffer? {
+        do {
+            try await outlook.requireEtcd(for: manifest)
+            return nil
+        } catch let lack as BackupError {
+            let offers = await ProgramOffer.all(of: target.present(facts.cluster.etcdHosts), facts)
+            guard let wanted = ProgramVersion(manifest.etcd.version),
+                let offer = offers.first(where: { $0.kit == .etcd && $0.version.hasMinor(of: wanted) })
+            else { throw lack }
+            try await outlook.requireRunnable(architecture: offer.architecture)
+            return offer
+        }
+    }
+
     func perform(_ context: StepContext) async throws -> Output {
         let cluster = context.target.cluster
         let lost = LostHosts(context.target)
@@ -153,6 +183,7 @@ struct OpenRestore: Step {
         let manifest = try outlook.backup(backup).manifest
         try await requireFit(manifest, context.facts, outlook, context.target)
         try await lost.requirePoweredOff(context)
+        _ = try await etcdToTake(for: manifest, context.facts, outlook, context.target)?.keep(context)
         let source = try context.service((any RestoreSource).self)
         context.progress("restoring in a scratch etcd")
         let report = try await source.prove(manifest.id, identity: key, context.time)

@@ -7,11 +7,17 @@ package protocol RestoreOutlook: Sendable {
     ///
     /// - Throws: when there is no such set, or it cannot be relied on.
     func backup(_ id: String) throws -> (manifest: Manifest, level: Int)
+    /// Why Kubernetes could not read the set at level 4; nil unless that was tried and failed.
+    func unreadable(_ id: BackupID) throws -> String?
     func newestGood() throws -> Manifest?
     /// The age of something that began then.
     func age(of moment: UTCMoment) -> Duration
-    /// Refuses when this machine cannot make the data of so many members: files, key, programs, space.
+    /// Refuses when this machine cannot make the data of so many members: files, key, space.
     func requireRestorable(_ id: BackupID, members: Int, identity: String?) async throws
+    /// Refuses unless an etcd for this set is at hand, and runs on this machine.
+    func requireEtcd(for manifest: Manifest) async throws
+    /// Refuses unless this machine can run programs that come from a host of that architecture.
+    func requireRunnable(architecture: String) async throws
 }
 
 /// What a restore does with a backup on the controller.
@@ -80,7 +86,8 @@ package struct RestoreWorkspace: RestoreSource {
         _ time: any TimeSource
     ) async throws -> [String: String] {
         let absolute: @Sendable (String) -> String = { "/" + $0.trimmingPrefix("./") }
-        let found = try await store.files(in: .archive(of: host), of: id, request(level: 2, identity: identity, time)) {
+        let access = SnapshotAccess(identity: identity, tools: tools, time: time)
+        let found = try await store.files(in: .archive(of: host), of: id, access) {
             paths.contains(absolute($0))
         }
         return found.reduce(into: [:]) { $0[absolute($1.key)] = String(decoding: $1.value, as: UTF8.self) }

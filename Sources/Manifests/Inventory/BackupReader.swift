@@ -23,6 +23,7 @@ struct BackupReader {
         policy.interval =
             section.duration("interval", in: .seconds(300)...(.seconds(366 * 86400)))?.value ?? policy.interval
         policy.retention = section.section("retention").map { RetentionPolicy($0) } ?? policy.retention
+        policy.verification = section.section("verify").flatMap { verification($0, policy) }
         let copies = CopyReader(log: log, paths: paths).read(section)
         notify.backupMetricsFile = metricsFile(section)
         notify.backupPing = section.section("ping").flatMap(ping)
@@ -30,6 +31,22 @@ struct BackupReader {
         checkEncryption(section, encryption, isForSomebody: !recipients.isEmpty, hasRecipientsFile: hasRecipientsFile)
         section.finish()
         return (policy, copies)
+    }
+
+    private func verification(_ section: Section, _ policy: BackupPolicy) -> BackupPolicy.Verification? {
+        let level = section.integer("level", in: 2...4)
+        let identity = section.string("identity")
+        section.finish()
+        guard let level, level.value > 2 else { return nil }
+        if policy.encryption != .none, !policy.recipients.isEmpty, identity == nil {
+            log.error(
+                "'\(section.name("level"))' is \(level.value), and encrypted backups cannot be restored without a key",
+                at: level.mark,
+                suggestion: "write 'identity: /etc/rollbook/backup-key.txt', the age key of one of the recipients"
+            )
+        }
+        let path = identity.flatMap { paths.resolve($0, section.name("identity"), log: log) }
+        return BackupPolicy.Verification(level: level.value, identity: path)
     }
 
     private func metricsFile(_ section: Section) -> String? {

@@ -118,6 +118,7 @@ enum InventorySchema {
         SchemaField("whenDegraded", words(BackupPolicy.WhenDegraded.self), "What to do if a member is down."),
         SchemaField("interval", .duration, "How often backups are expected, by default 24h."),
         SchemaField("retention", retention, "How long backups are kept."),
+        SchemaField("verify", .mapping(verification), "How each new backup is tested."),
         SchemaField("copies", .list(.mapping(copy)), "Other places that keep encrypted copies."),
         SchemaField("metricsFile", .text, "Takes the metrics of backups in place of notify.metricsFile."),
         SchemaField(
@@ -126,6 +127,15 @@ enum InventorySchema {
             "A dead-man switch for backups."
         ),
         SchemaField("recipientsFile", .text, "Never read: put the keys under recipients."),
+    ]
+
+    static let verification = [
+        SchemaField(
+            "level",
+            .number(2...4),
+            "3 restores it in a temporary etcd, 4 lets its API server read it; by default 2."
+        ),
+        SchemaField("identity", .text, "The age key on the controller, for encrypted backups."),
     ]
 
     static let retention = SchemaShape.mapping([

@@ -14,7 +14,7 @@ struct BackupsCommand: AsyncParsableCommand {
         subcommands: [
             BackupsListCommand.self, BackupsShowCommand.self, BackupsVerifyCommand.self, BackupsPruneCommand.self,
             BackupsStatusCommand.self, BackupsInspectCommand.self, BackupsDiffCommand.self, BackupsExtractCommand.self,
-            BackupsFetchCommand.self,
+            BackupsKubectlCommand.self, BackupsServeCommand.self, BackupsExportCommand.self, BackupsFetchCommand.self,
         ],
         defaultSubcommand: BackupsListCommand.self
     )
@@ -138,8 +138,11 @@ struct BackupRow {
     var keys: String { summary.liveKeys.map(String.init) ?? "-" }
     var marks: String {
         let places = copies.isEmpty ? nil : "also in \(copies.joined(separator: ", "))"
-        return [summary.encrypted ? "encrypted" : nil, summary.pinned ? "pinned" : nil, places].compactMap { $0 }
-            .joined(separator: ", ")
+        let unreadable = summary.unreadable == nil ? nil : "FAILED level 4"
+        return [unreadable, summary.encrypted ? "encrypted" : nil, summary.pinned ? "pinned" : nil, places].compactMap {
+            $0
+        }
+        .joined(separator: ", ")
     }
 
     var json: JSONValue {

@@ -14,8 +14,8 @@ struct BackupsExtractCommand: AsyncParsableCommand {
         discussion: """
             Without --out, the value goes to standard output as it is stored. kube-apiserver stores built-in kinds as protobuf, \
             and custom resources as JSON, which --decode makes readable. --format json describes the value (kind, encoding, \
-            length, revision) without containing it. Secrets are refused (exit code 4), even into a file: to get one back, \
-            restore the backup into a temporary etcd.
+            length, revision) without containing it. Secrets are refused (exit code 4), even into a file: to see one, \
+            use backups kubectl --secrets.
             """
     )
 

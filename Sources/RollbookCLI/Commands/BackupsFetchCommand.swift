@@ -123,15 +123,13 @@ struct BackupsFetchCommand: AsyncParsableCommand {
             tools: .standard,
             time: surroundings.time
         ) { path, bytes in if !state.quiet { Terminal.error("fetching \(path), \(byteCount(bytes))") } }
+        let lacking = await store.fetchPrograms(of: published.manifest, from: source) {
+            if !state.quiet { Terminal.error("fetching \($0)") }
+        }
+        for problem in lacking { Terminal.error("rollbook: \(problem)") }
         let files = try await store.controllerFiles(
             of: published.id,
-            VerificationRequest(
-                level: 2,
-                identity: key,
-                checker: SnapshotChecker(),
-                scratch: BackupID(moment: surroundings.time.now, random: .random(in: .min ... .max)),
-                time: surroundings.time
-            )
+            SnapshotAccess(identity: key, time: surroundings.time)
         )
         try write(files, to: folder)
         try tell(published, files.isEmpty ? nil : folder, files.keys.sorted(), key)

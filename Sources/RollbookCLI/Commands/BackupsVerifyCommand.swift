@@ -5,23 +5,24 @@ import ClusterSteps
 import Journal
 import RunEngine
 
-/// `backups verify [ID] --level 0-3`: reads a backup again; level 3 restores it into a scratch etcd on loopback.
+/// `backups verify [ID] --level 0-4`: reads a backup again; level 3 restores it into a scratch etcd, level 4 starts Kubernetes on that.
 struct BackupsVerifyCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "verify",
         abstract:
-            "Verify a backup: 0 manifest, 1 stored hashes, 2 snapshot structure, 3 a real restore into a temporary etcd."
+            "Verify a backup: 0 manifest, 1 stored hashes, 2 snapshot structure, 3 a real restore into a temporary etcd, "
+            + "4 its own API server reads every object."
     )
 
     @Argument(help: "Backup id (else the newest).") var id: String?
     @OptionGroup var cluster: ClusterOptions
-    @Option(help: "Level to reach, 0 to 3.") var level: Int = 2
-    @Option(help: "age identity file, for encrypted backups at levels 2 and 3.") var identity: String?
-    @Option(help: "Folder with etcd, etcdctl and etcdutl, searched first.") var tools: String?
+    @Option(help: "Level to reach, 0 to 4.") var level: Int = 2
+    @Option(help: "age identity file, for encrypted backups from level 2 on.") var identity: String?
+    @Option(help: "Folder with etcd, etcdctl and etcdutl, used in place of the cluster's own.") var tools: String?
     @Flag(help: "Verify all published backups.") var all = false
 
     func validate() throws {
-        guard (0...3).contains(level) else { throw ValidationError("--level takes 0, 1, 2 or 3") }
+        guard (0...4).contains(level) else { throw ValidationError("--level takes 0, 1, 2, 3 or 4") }
         guard !all || id == nil else { throw ValidationError("--all goes without a backup id") }
     }
 
@@ -32,12 +33,19 @@ struct BackupsVerifyCommand: AsyncParsableCommand {
         var codes: [ExitCode] = []
         var entries: [JSONValue] = []
         for id in ids {
-            let report = try await store.verify(id, request(backups))
-            entries.append(json(of: report))
-            if cluster.state.format == .text { show(report) }
+            let request = request(backups)
+            let report = try await store.verify(id, request)
+            var outcome = Outcome(report: report)
+            if level == 4, report.findings.isEmpty { await outcome.read(from: store, request) }
+            entries.append(json(of: outcome))
+            if cluster.state.format == .text { show(outcome) }
             guard let error = report.error else {
-                if let reached = report.reached {
-                    try store.noteVerified(id, level: reached, at: backups.surroundings.time.now)
+                let now = backups.surroundings.time.now
+                if let reached = report.reached { try store.noteVerified(id, level: reached, at: now) }
+                try outcome.tests.record(for: id, in: store, at: now)
+                if let failure = outcome.obstacle ?? outcome.tests.failure(of: id) {
+                    codes.append(failure.code)
+                    Terminal.error(failure.description)
                 }
                 continue
             }
@@ -67,23 +75,48 @@ struct BackupsVerifyCommand: AsyncParsableCommand {
         if !codes.isEmpty { throw CommandEnding(code: ExitCode.mostSevere(codes)) }
     }
 
+    /// Levels 0 to 3, and level 4 if it was tried.
+    private struct Outcome {
+        let report: VerificationReport
+        private(set) var tests: [ReadTest] = []
+        /// Why level 4 could not be tried; with `--all`, the other backups still are.
+        private(set) var obstacle: OperatorMessage?
+
+        var findings: [Finding] { report.findings + tests.findings }
+        var reached: Int? { tests.hasPassed ? 4 : report.reached }
+
+        init(report: VerificationReport) { self.report = report }
+
+        mutating func read(from store: BackupStore, _ request: VerificationRequest) async {
+            do { tests = try await ReadTest.all(of: report.id, in: store, SnapshotAccess(request)) } catch {
+                obstacle =
+                    (error as? any OperatorMessageConvertible)?.operatorMessage
+                    ?? OperatorMessage(.stepFailed, "\(error)")
+            }
+        }
+    }
+
     private func request(_ backups: Backups) -> VerificationRequest {
         let named = tools.map { ToolPath([backups.surroundings.absolute($0)] + ToolPath.standard.directories) }
-        return VerificationRequest(
-            level: level,
+        var request = VerificationRequest(
+            level: min(level, 3),
             identity: identity.map { backups.surroundings.absolute($0) },
             checker: SnapshotChecker(),
             tools: named ?? backups.surroundings.etcdTools,
-            scratch: BackupID(moment: backups.surroundings.time.now, random: .random(in: .min ... .max)),
+            scratch: backups.surroundings.time.newBackupID(),
             time: backups.surroundings.time
         )
+        request.prefersInstalledEtcd = named != nil
+        return request
     }
 
-    private func show(_ report: VerificationReport) {
-        let reached = report.reached.map { "level \($0) reached" } ?? "no level reached"
-        Terminal.answer("\(report.id): \(report.findings.isEmpty ? "ok" : "BAD"), \(reached)")
-        for finding in report.findings {
-            Terminal.answer("  level \(finding.level): \(finding.path) \(finding.what)".escapedOnOneLine)
+    private func show(_ outcome: Outcome) {
+        let report = outcome.report
+        let reached = outcome.reached.map { "level \($0) reached" } ?? "no level reached"
+        Terminal.answer("\(report.id): \(outcome.findings.isEmpty ? "ok" : "BAD"), \(reached)")
+        for finding in outcome.findings {
+            let place = finding.path.isEmpty ? "" : finding.path + " "
+            Terminal.answer("  level \(finding.level): \(place)\(finding.what)".escapedOnOneLine)
         }
         for note in report.notes { Terminal.answer("  note: \(note)".escapedOnOneLine) }
         if let restore = report.restore {
@@ -92,17 +125,28 @@ struct BackupsVerifyCommand: AsyncParsableCommand {
                     + "\(restore.revision), \(restore.keys) keys, as the manifest says"
             )
         }
+        if let test = outcome.tests.first, test.resources > 0 { Terminal.answer("  \(test.summary)") }
+        for part in outcome.tests.unchecked { Terminal.answer("  not checked: \(part)".escapedOnOneLine) }
         for (state, words) in [(RecoveryPart.State.present, "has"), (.missing, "LACKS"), (.notUsed, "not used")] {
             let parts = report.recovery.filter { $0.state == state }.map(\.name)
             if !parts.isEmpty { Terminal.answer("  \(words): \(parts.joined(separator: ", "))") }
         }
     }
 
-    private func json(of report: VerificationReport) -> JSONValue {
-        .object([
-            "id": .string(report.id.text), "ok": .bool(report.findings.isEmpty),
-            "reached": report.reached.map { .integer(Int64($0)) } ?? .null,
-            "findings": .array(report.findings.map { .string("\($0.path): \($0.what)") }),
+    private func json(of outcome: Outcome) -> JSONValue {
+        let report = outcome.report
+        let listed: JSONValue? = outcome.tests.first.map { test in
+            .object([
+                "apiServer": .string(test.version), "resources": .integer(Int64(test.resources)),
+                "objects": .integer(Int64(test.objects)), "secrets": .integer(Int64(test.secrets)),
+                "notChecked": .array(outcome.tests.unchecked.map(JSONValue.string)),
+            ])
+        }
+        let findings = report.findings.map { "\($0.path): \($0.what)" } + outcome.tests.findings.map(\.what)
+        return .object([
+            "id": .string(report.id.text), "ok": .bool(findings.isEmpty),
+            "reached": outcome.reached.map { .integer(Int64($0)) } ?? .null,
+            "findings": .array(findings.map(JSONValue.string)), "listed": listed ?? .null,
             "restoredRevision": report.restore.map { .integer($0.revision) } ?? .null,
             "restoredKeys": report.restore.map { .integer($0.keys) } ?? .null,
             "recovery": .object(
@@ -112,7 +156,7 @@ struct BackupsVerifyCommand: AsyncParsableCommand {
     }
 
     private func noteRestoreTest(_ backups: Backups, failed: Bool) throws {
-        guard level == 3, !failed else { return }
+        guard level >= 3, !failed else { return }
         let now = backups.surroundings.time.now.seconds
         let failures = Metrics.update(backups.notify, of: backups.cluster.id) { $0[.restoreTest] = now }
         if let failure = failures.first { throw failure }

@@ -80,6 +80,11 @@ struct KeptDatabases: DatabaseHistory {
     func trend(of host: HostName) -> DatabaseTrend? { DatabaseTrend(of: host, in: sets, now: now) }
 }
 
+extension TimeSource {
+    /// Gives a new id each time, for scratch folders.
+    var newBackupID: @Sendable () -> BackupID { { BackupID(moment: now, random: .random(in: .min ... .max)) } }
+}
+
 extension Surroundings {
     /// Where etcd's tools are looked for: a controller may keep them in a folder of its own and name it in PATH.
     var etcdTools: ToolPath {

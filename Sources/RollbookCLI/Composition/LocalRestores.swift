@@ -15,6 +15,8 @@ struct LocalRestores: RestoreOutlook {
         return (try store.manifest(of: known).manifest, try store.summary(of: known).level)
     }
 
+    func unreadable(_ id: BackupID) throws -> String? { try store().summary(of: id).unreadable }
+
     func newestGood() throws -> Manifest? {
         try backups.existing()?.catalogue().newestGood.map { try backup($0.id.text).manifest }
     }
@@ -23,6 +25,14 @@ struct LocalRestores: RestoreOutlook {
 
     func requireRestorable(_ id: BackupID, members: Int, identity: String?) async throws {
         try await store().requireRestorable(id, members: members, identity: identity, tools: tools, time: backups.time)
+    }
+
+    func requireEtcd(for manifest: Manifest) async throws {
+        try await store().requireEtcd(for: manifest, tools: tools, time: backups.time)
+    }
+
+    func requireRunnable(architecture: String) async throws {
+        try await UnpackedPrograms.requireRunnable(architecture: architecture, tools: tools, time: backups.time)
     }
 
     private func store() throws -> BackupStore {

@@ -32,8 +32,7 @@ extension RunSession {
         services.add(RunOutputs(folder: folder) as any FetchedFiles)
         services.add(RunbookFolder(surroundings: surroundings) as any OperatorFiles)
         services.add(RunFinder(state) as any EarlierOutputs)
-        let time = surroundings.time
-        let newID: @Sendable () -> BackupID = { BackupID(moment: time.now, random: .random(in: .min ... .max)) }
+        let newID = surroundings.time.newBackupID
         services.add(BackupPlaces(connections: context.connections, surroundings: surroundings) as any CopyPlaces)
         services.add(
             RestoreWorkspace(

@@ -55,7 +55,6 @@ struct VerifiedSnapshot {
             SnapshotAccess(
                 host: try options.member.map { try host($0) },
                 identity: options.identity.map { surroundings.absolute($0) },
-                scratch: BackupID(moment: surroundings.time.now, random: .random(in: .min ... .max)),
                 time: surroundings.time
             )
         )

@@ -1,0 +1,191 @@
+package import BackupStore
+package import ClusterModel
+
+/// Level 4: the backup's own API server lists every object, with the backup's own keys.
+package struct ReadTest: Sendable, Hashable {
+    /// Whose flags and keys were used.
+    package let master: HostName
+    package let version: String
+    package var resources = 0
+    package var objects = 0
+    package var secrets = 0
+    /// What the restored cluster could not read.
+    package var findings: [String] = []
+    /// What cannot be checked in isolation, each with its reason.
+    package var unchecked: [String] = []
+
+    /// One test for each set of encryption keys that the masters had: as a rule, one.
+    package static func all(of id: BackupID, in store: BackupStore, _ access: SnapshotAccess) async throws -> [ReadTest]
+    {
+        try access.tools.require("curl")
+        var tests: [ReadTest] = []
+        for settings in try await ArchivedAPIServer.all(in: id, of: store, access) {
+            tests.append(try await LiveBackup.open(id, in: store, access) { try await run(on: $0, settings) })
+        }
+        return tests
+    }
+
+    private static func run(on backup: LiveBackup, _ settings: ArchivedAPIServer) async throws -> ReadTest {
+        var test = ReadTest(master: settings.master, version: settings.version.description)
+        if case .lost(let path) = settings.keys {
+            test.findings.append("the backup lacks \(path), which has the encryption keys")
+        }
+        let server: OfflineAPIServer
+        let served: ServedResources
+        do {
+            server = try await OfflineAPIServer(on: backup, settings, withSecrets: true)
+            served = try await ServedResources(of: server)
+        } catch let failure as OperatorMessage {
+            // It can start without Secrets, but not without everything else.
+            let needed = (settings.encryption?.resourcesOfKMS ?? []).filter { $0 != "secrets" }
+            if needed.isEmpty {
+                test.findings.append(failure.event)
+            } else {
+                test.unchecked.append(
+                    "level 4: the API server does not start without the KMS that encrypts \(needed.listed)"
+                )
+            }
+            return test
+        }
+        var listings: [ServedResource: Listing] = [:]
+        for resource in served.resources { listings[resource] = try await listing(of: resource, by: server) }
+        test.judge(listings)
+        // After the lists, so that what the server itself changed meanwhile has a later revision.
+        let keys = try await backup.etcd.keys(in: settings.root).filter { $0.revision <= backup.revision }
+        test.compare(listings, with: keys, below: settings.root)
+        if !served.aggregated.isEmpty { test.unchecked.append("\(served.aggregated.listed): served by other servers") }
+        return test
+    }
+
+    /// A list fails at its first unreadable object. Where a KMS explains that, the other keys are still tried, on one object each.
+    private static func listing(of resource: ServedResource, by server: OfflineAPIServer) async throws -> Listing {
+        let why: String
+        do { return .listed(try await server.revisions(of: resource)) } catch let problem as OperatorMessage {
+            why = problem.event
+        }
+        guard let encryption = server.settings.encryption, !encryption.resourcesOfKMS.isEmpty else {
+            return .failed(why)
+        }
+        var sealed = 0
+        for folder in RegistryLayout.folders(of: resource.fullName).map({ server.settings.root + $0 + "/" }) {
+            let (ofKMS, examples) = encryption.divide(try await server.backup.etcd.keys(in: folder, withValues: true))
+            sealed += ofKMS
+            for key in examples {
+                let names = key.dropFirst(folder.count).split(separator: "/").map(String.init)
+                let response = try await server.get(
+                    resource.path(in: names.dropLast().first) + "/" + (names.last ?? "")
+                )
+                guard response.status == 200 else { return .failed("\(key): \(response.complaint)") }
+            }
+        }
+        return sealed > 0 ? .needsKMS(objects: sealed) : .failed(why)
+    }
+
+    package var summary: String {
+        "kube-apiserver \(version) listed \(objects) objects of \(resources) resources, \(secrets) Secrets among them"
+    }
+}
+
+/// What asking for all objects of a resource gave.
+enum Listing: Sendable, Hashable {
+    /// The revision of each object, which belongs to exactly one key of etcd.
+    case listed([Int64])
+    case needsKMS(objects: Int)
+    case failed(String)
+
+    var revisions: [Int64]? {
+        guard case .listed(let revisions) = self else { return nil }
+        return revisions
+    }
+}
+
+extension ReadTest {
+    /// The API server's own records, which no API lists.
+    private static let internalFolders = ["ranges", "masterleases", "peerserverleases", "health"]
+
+    mutating func judge(_ listings: [ServedResource: Listing]) {
+        // Events are listed by two groups.
+        objects = Set(listings.values.flatMap { $0.revisions ?? [] }).count
+        for (resource, listing) in listings.sorted(by: { $0.key.fullName < $1.key.fullName }) {
+            switch listing {
+            case .listed(let revisions):
+                resources += 1
+                if resource.fullName == "secrets" { secrets = revisions.count }
+            case .needsKMS(let objects):
+                unchecked.append("\(resource.fullName): \(objects) encrypted by a KMS")
+            case .failed(let why) where resource.hasConversionWebhook && why.contains("conversion webhook"):
+                unchecked.append("\(resource.fullName): some need their conversion webhook")
+            case .failed(let why):
+                findings.append("\(resource.fullName) cannot be read: \(why)")
+            }
+        }
+    }
+
+    /// Every key must be the key of a listed object. One with a lease, such as an event, may be on its way out.
+    mutating func compare(_ listings: [ServedResource: Listing], with keys: [ScratchEtcd.Key], below root: String) {
+        guard keys.contains(where: { $0.name.hasPrefix(root + "namespaces/") }) else {
+            findings.append("etcd has no objects of Kubernetes below \(root)")
+            return
+        }
+        let listed = Set(listings.values.flatMap { $0.revisions ?? [] })
+        var owners: [String: Listing] = [:]
+        for (resource, listing) in listings {
+            for folder in RegistryLayout.folders(of: resource.fullName) {
+                if let other = owners[folder], other.revisions == nil { continue }
+                owners[folder] = listing
+            }
+        }
+        let unlisted = keys.filter { !$0.hasLease && !listed.contains($0.revision) }
+        let byFolder = Dictionary(grouping: unlisted.map(\.name)) { Self.folder(of: $0.dropFirst(root.count)) }
+        for (folder, names) in byFolder.sorted(by: { $0.key < $1.key }) where !Self.internalFolders.contains(folder) {
+            let count = names.count == 1 ? "1 key" : "\(names.count) keys"
+            switch owners[folder] {
+            case .listed: findings.append("\(count) in \(root)\(folder) not listed, such as \(names[0])")
+            case .needsKMS, .failed: break
+            case nil: unchecked.append("\(count) in \(root)\(folder): no API of this cluster serves them")
+            }
+        }
+    }
+
+    /// `pods` of `pods/shop/web`; two names for groups, and for `services/specs` and `services/endpoints`.
+    private static func folder(of key: Substring) -> String {
+        let names = key.split(separator: "/")
+        let hasTwo = names.first.map { $0.contains(".") || $0 == "services" } ?? false
+        return names.prefix(hasTwo ? 2 : 1).joined(separator: "/")
+    }
+}
+
+extension [ReadTest] {
+    /// All findings; with the master's name where the masters had different keys.
+    package var findings: [Finding] {
+        flatMap { test in
+            test.findings.map {
+                Finding(level: 4, path: "", what: count > 1 ? "with the keys of \(test.master): \($0)" : $0)
+            }
+        }
+    }
+
+    /// Whether level 4 was reached; where no API server could start without its KMS, it was neither reached nor failed.
+    package var hasPassed: Bool { !isEmpty && findings.isEmpty && allSatisfy { $0.resources > 0 } }
+
+    package var unchecked: [String] { Set(flatMap(\.unchecked)).sorted() }
+
+    /// Notes the result beside the set. One that Kubernetes cannot read is no good backup until it passes.
+    package func record(for id: BackupID, in store: BackupStore, at moment: UTCMoment, run: RunID? = nil) throws {
+        if hasPassed { try store.noteVerified(id, level: 4, at: moment, run: run) }
+        if !findings.isEmpty { try store.noteUnreadable(id, why: findings.summary, at: moment) }
+    }
+
+    /// The message for exit code 9; nil when there are no findings.
+    package func failure(of id: BackupID) -> OperatorMessage? {
+        guard !findings.isEmpty else { return nil }
+        return OperatorMessage(
+            .integrity,
+            at: id.text,
+            "Kubernetes cannot read all of it: \(findings.summary)",
+            state: "etcd restores it, so it stays, but it no longer counts as a good backup",
+            next:
+                "put the masters' encryption configuration right while their API servers still have the keys, then rollbook run nightly-backup"
+        )
+    }
+}

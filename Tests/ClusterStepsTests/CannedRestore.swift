@@ -112,6 +112,8 @@ struct CannedRestoreSource: RestoreSource {
         VerificationReport(id: id, reached: 3, findings: [], notes: [], restore: nil)
     }
 
+    func read(_ id: BackupID, identity: String?, _ time: any TimeSource) -> [ReadTest] { [] }
+
     func files(
         _ paths: [String],
         of host: HostName,

@@ -9,6 +9,8 @@ package struct ReadTest: Sendable, Hashable {
     package var resources = 0
     package var objects = 0
     package var secrets = 0
+    /// How long the API server took to start.
+    var start = Duration.zero
     /// What the restored cluster could not read.
     package var findings: [String] = []
     /// What cannot be checked in isolation, each with its reason.
@@ -33,7 +35,9 @@ package struct ReadTest: Sendable, Hashable {
         let server: OfflineAPIServer
         let served: ServedResources
         do {
+            let begun = backup.room.time.uptime
             server = try await OfflineAPIServer(on: backup, settings, withSecrets: true)
+            test.start = backup.room.time.uptime - begun
             served = try await ServedResources(of: server)
         } catch let failure as OperatorMessage {
             // It can start without Secrets, but not without everything else.

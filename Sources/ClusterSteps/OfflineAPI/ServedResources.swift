@@ -7,6 +7,12 @@ package struct ServedResource: Sendable, Hashable {
     let version: String
     package let name: String
     package var isNamespaced = true
+    var kind = ""
+    /// Its singular and short names.
+    var aliases: [String] = []
+    var isCustom = false
+    /// False for what an API server only reports.
+    var canBeCreated = true
     /// Objects that are stored in another version need a webhook to be read.
     var hasConversionWebhook = false
 
@@ -14,6 +20,14 @@ package struct ServedResource: Sendable, Hashable {
     package var fullName: String { group.isEmpty ? name : "\(name).\(group)" }
     /// What leaves kubectl no choice of version or group.
     package var kubectlName: String { "\(name).\(version).\(group)" }
+
+    var apiVersion: String { group.isEmpty ? version : "\(group)/\(version)" }
+
+    /// Whether kubectl would take a word such as `deploy`, `Deployment` or `deployments.apps` for it.
+    func isCalled(_ word: String) -> Bool {
+        let names = ([name, kind] + aliases).map { $0.lowercased() }
+        return (names + names.map { "\($0).\(group)" }).contains(word.lowercased())
+    }
 
     func path(in namespace: String? = nil) -> String {
         (group.isEmpty ? "/api/\(version)" : "/apis/\(group)/\(version)")
@@ -55,7 +69,10 @@ package struct ServedResources: Sendable {
                     group: group,
                     version: version,
                     name: offered.name,
-                    isNamespaced: offered.namespaced
+                    isNamespaced: offered.namespaced,
+                    kind: offered.kind,
+                    aliases: offered.shortNames ?? [],
+                    canBeCreated: offered.verbs?.contains("create") == true
                 )
                 if !offered.name.contains("/"), known.insert(resource.fullName).inserted { resources.append(resource) }
             }
@@ -90,7 +107,7 @@ extension OfflineAPIServer {
         return try response.decoded(as: Page<Versioned>.self).items?.isEmpty == false
     }
 
-    fileprivate func all<Item: Decodable>(
+    func all<Item: Decodable>(
         _ path: String,
         as type: Item.Type,
         accepting format: String = "application/json"
@@ -131,13 +148,20 @@ private struct ResourceList: Decodable {
         let name: String
         let namespaced: Bool
         let verbs: [String]?
+        let kind: String
+        let shortNames: [String]?
     }
     let resources: [Offered]
 }
 
 /// A CustomResourceDefinition.
 private struct Definition: Decodable {
-    struct Names: Decodable { let plural: String }
+    struct Names: Decodable {
+        let plural: String
+        let kind: String
+        let singular: String?
+        let shortNames: [String]?
+    }
     struct Conversion: Decodable { let strategy: String }
     struct Version: Decodable {
         let name: String
@@ -170,6 +194,9 @@ private struct Definition: Decodable {
             version: version.name,
             name: spec.names.plural,
             isNamespaced: spec.scope == "Namespaced",
+            kind: spec.names.kind,
+            aliases: (spec.names.shortNames ?? []) + [spec.names.singular].compactMap(\.self),
+            isCustom: true,
             hasConversionWebhook: spec.conversion?.strategy == "Webhook"
         )
     }

@@ -15,6 +15,7 @@ struct OpenRestore: Step {
     @Parameter("the cluster's id, to confirm the restore") var confirm: String?
     @Parameter("age identity file on the controller, for an encrypted backup") var identity: String?
     @Parameter("hosts left out that are known to be off, separated by commas") var poweredOff: String?
+    @Parameter("true: no restore follows, so nothing has to be confirmed") var rehearsal = false
 
     /// An input that was not given is an empty text.
     private var key: String? { identity.flatMap { $0.isEmpty ? nil : $0 } }
@@ -27,6 +28,8 @@ struct OpenRestore: Step {
         let leastKeys: Int64?
         /// Version of the servers when the backup was taken.
         let etcd: String
+        /// How long the restore in a scratch etcd took; nil in runs of earlier releases.
+        var milliseconds: Int64?
     }
 
     func facts(on target: StepTarget) -> [FactRequest] {
@@ -171,7 +174,7 @@ struct OpenRestore: Step {
     func perform(_ context: StepContext) async throws -> Output {
         let cluster = context.target.cluster
         let lost = LostHosts(context.target)
-        guard confirm == cluster.id.text else {
+        guard rehearsal || confirm == cluster.id.text else {
             throw OperatorMessage(
                 .refused,
                 "a restore replaces all that etcd holds, and its cluster's name was not typed",
@@ -201,7 +204,8 @@ struct OpenRestore: Step {
             revision: best.facts.revision,
             keys: best.facts.liveKeys,
             leastKeys: (report.restore?.snapshot ?? best.facts).restoredKeys.lowerBound,
-            etcd: manifest.etcd.version
+            etcd: manifest.etcd.version,
+            milliseconds: report.restore?.took.milliseconds
         )
     }
 

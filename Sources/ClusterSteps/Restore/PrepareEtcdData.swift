@@ -15,9 +15,18 @@ struct PrepareEtcdData: Step {
 
     @Parameter("the backup's id") var backup: String
     @Parameter("age identity file on the controller, for an encrypted backup") var identity: String?
+    @Parameter("true: send it gently, check it, and remove it again") var rehearsal = false
+
+    /// A rehearsal leaves nothing, and must not keep a real restore from owning the hosts.
+    var traits: StepTraits {
+        rehearsal ? StepTraits(Self.stepClass, changesHost: false) : StepTraits(Self.stepClass, Self.reversal)
+    }
 
     /// An input that was not given is an empty text.
     private var key: String? { identity.flatMap { $0.isEmpty ? nil : $0 } }
+
+    /// In place of the run's id, so that each rehearsal removes what a killed one left.
+    private static let rehearsalName = "rehearsal"
 
     struct Output: Codable, Sendable {
         /// Of `member/snap/db`.
@@ -47,11 +56,13 @@ struct PrepareEtcdData: Step {
             )
         }
         let all = try await Self.initialCluster(facts, target)
-        let place = found.isMountPoint ? "\(found.dataDirectory)/.restore-RUN" : "\(found.dataDirectory).restore-RUN"
-        let log = found.walDirectory.isEmpty ? "" : ", its log in \(found.walDirectory).restore-RUN"
+        let leaf = ".restore-" + (rehearsal ? Self.rehearsalName : "RUN")
+        let place = found.dataDirectory + (found.isMountPoint ? "/" : "") + leaf
+        let log = found.walDirectory.isEmpty ? "" : ", its log in \(found.walDirectory)\(leaf)"
+        let end = rehearsal ? ", and remove it again" : ""
         return .change([
             PlannedChange(
-                "make the data of \(found.name) from revision \(best.facts.revision), in \(place)\(log); etcd keeps running",
+                "make the data of \(found.name) from revision \(best.facts.revision), in \(place)\(log)\(end); etcd keeps running",
                 commands: [
                     "etcdutl snapshot restore (on the controller) --name \(found.name) --initial-cluster \(all) "
                         + "--initial-cluster-token RUN --bump-revision \(BackupStore.revisionBump) --mark-compacted",
@@ -109,9 +120,16 @@ struct PrepareEtcdData: Step {
         do {
             context.progress("sending \(byteCount(packed.packed.bytes))")
             let archive = CommandInput.stream(PackedSource(reader: try packed.reader()))
-            try await run(Script.prepareEtcdDataReceive, input: archive, limits: .transfer, context)
+            try await run(
+                Script.prepareEtcdDataReceive,
+                with: [rehearsal ? "gently" : "fast"],
+                input: archive,
+                limits: .transfer,
+                context
+            )
             context.progress("checking")
             try await run(Script.prepareEtcdDataCheck, with: [packed.database.sha256], context)
+            if rehearsal { try await run(Script.prepareEtcdDataUndo, context) }
         } catch {
             if (try? await run(Script.prepareEtcdDataUndo, context)) == nil {
                 await context.reconnect()
@@ -134,7 +152,10 @@ struct PrepareEtcdData: Step {
         let result = try await context.connection.run(
             RemoteCommand(
                 script,
-                [context.target.cluster.paths.kubernetes, context.run.text, String(context.attempt)] + arguments
+                [
+                    context.target.cluster.paths.kubernetes, rehearsal ? Self.rehearsalName : context.run.text,
+                    String(context.attempt),
+                ] + arguments
             ),
             input: input,
             limits: limits
@@ -155,6 +176,7 @@ struct PrepareEtcdData: Step {
     }
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
+        guard !rehearsal else { return .notDone(detail: "a rehearsal is simply repeated") }
         let said = try await run(Script.prepareEtcdDataProbe, context)
         let words = said.split(whereSeparator: \.isWhitespace)
         guard words.count == 2, let bytes = Int64(words[0]),

@@ -24,6 +24,8 @@ package protocol RestoreOutlook: Sendable {
 package protocol RestoreSource: Sendable {
     /// Restores the set in a scratch etcd: level 3.
     func prove(_ id: BackupID, identity: String?, _ time: any TimeSource) async throws -> VerificationReport
+    /// Lets the set's own API server read it: level 4. The result is noted beside the set.
+    func read(_ id: BackupID, identity: String?, _ time: any TimeSource) async throws -> [ReadTest]
     /// The texts of those of a host's files that the set has, by their absolute paths.
     func files(
         _ paths: [String],
@@ -67,6 +69,16 @@ package struct RestoreWorkspace: RestoreSource {
         _ time: any TimeSource
     ) async throws -> VerificationReport {
         try await store.verify(id, request(level: 3, identity: identity, time))
+    }
+
+    package func read(_ id: BackupID, identity: String?, _ time: any TimeSource) async throws -> [ReadTest] {
+        let tests = try await ReadTest.all(
+            of: id,
+            in: store,
+            SnapshotAccess(request(level: 3, identity: identity, time))
+        )
+        try tests.record(for: id, in: store, at: time.now)
+        return tests
     }
 
     package func memberData(

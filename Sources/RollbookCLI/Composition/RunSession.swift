@@ -17,6 +17,7 @@ struct RunSession: Sendable {
     let view: RunView
     /// Who can be asked.
     let person: PersonAtTerminal
+    let objects: LocalObjects
 
     init(_ context: ClusterContext, stateOption: String?, view: RunView, person: PersonAtTerminal? = nil) throws {
         self.context = context
@@ -25,6 +26,8 @@ struct RunSession: Sendable {
         registry = .shipped
         source = RunbookSource(context.surroundings, registry: registry)
         self.view = view
+        let backups = LocalBackups(state: state.path.string, cluster: context.cluster, time: context.surroundings.time)
+        objects = LocalObjects(backups: backups, tools: context.surroundings.etcdTools)
     }
 
     var surroundings: Surroundings { context.surroundings }

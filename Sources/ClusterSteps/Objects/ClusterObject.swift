@@ -1,0 +1,42 @@
+/// One object of Kubernetes, of a backup or of the live cluster.
+package struct ClusterObject: Sendable, Hashable {
+    let resource: ServedResource
+    var value: ObjectValue
+    /// The operator named it, and not only its namespace.
+    var isNamed = false
+    /// It is only there because others need it: a namespace, a CRD or a volume. Such a one is never overwritten.
+    var isNeededOnly = false
+
+    /// Items of a list have no type of their own.
+    init(_ value: ObjectValue, of resource: ServedResource) {
+        self.resource = resource
+        self.value = value
+        self.value["apiVersion"] = .text(resource.apiVersion)
+        self.value["kind"] = .text(resource.kind)
+    }
+
+    var name: String { value["metadata", "name"]?.text ?? "" }
+    var namespace: String? { resource.isNamespaced ? value["metadata", "namespace"]?.text : nil }
+    var owners: [ObjectValue] { value["metadata", "ownerReferences"]?.items ?? [] }
+    var controller: ObjectValue? { owners.first { $0["controller"] == .bool(true) } }
+
+    /// As in `deployments.apps/web`.
+    var label: String { "\(resource.fullName)/\(name)" }
+    var collection: String { resource.path(in: namespace) }
+    var path: String { collection + "/" + Self.escaped(name) }
+
+    func isOf(_ fullName: String) -> Bool { resource.fullName == fullName }
+
+    /// The names of roles, for one, may hold anything but `/` and `%`.
+    static func escaped(_ name: String) -> String {
+        name.utf8.map { byte in
+            let character = Character(Unicode.Scalar(byte))
+            let isPlain = character.isASCII && (character.isLetter || character.isNumber || "-._:".contains(character))
+            return isPlain ? String(character) : (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
+        }.joined()
+    }
+}
+
+extension ObjectValue {
+    var isBeingDeleted: Bool { self["metadata", "deletionTimestamp"]?.text != nil }
+}

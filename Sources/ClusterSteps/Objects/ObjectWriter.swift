@@ -1,0 +1,147 @@
+import ClusterModel
+import RunEngine
+
+/// Writes single objects to the live cluster, through kubectl on a master.
+struct ObjectWriter {
+    let api: KubernetesAPI
+    let context: StepContext
+    /// The value of `ClusterObject.mark` for this run.
+    let mark: String
+
+    enum Outcome {
+        case done(remark: String?)
+        /// A webhook, a CRD or a ServiceAccount that was just restored may not work yet.
+        case notYet(String)
+        case refused(String)
+    }
+
+    /// The reasons of the API's answers that are told apart.
+    private enum Reason: String {
+        case alreadyExists = "AlreadyExists", conflict = "Conflict", invalid = "Invalid", badRequest = "BadRequest",
+            other
+
+        init(of complaint: String) {
+            let named = complaint.firstMatch(of: /Error from server \(([A-Za-z]+)\)/).flatMap {
+                Self(rawValue: String($0.1))
+            }
+            self = named ?? (complaint.contains(" is invalid") ? .invalid : .other)
+        }
+    }
+
+    func apply(_ entry: ObjectPlan.Entry) async throws -> Outcome {
+        let object = entry.object
+        switch entry.action {
+        case .create(let value):
+            guard let (reason, why) = try await write("create", marked(value), to: object.collection, object) else {
+                return .done(remark: nil)
+            }
+            if reason == .alreadyExists { return try await adopt(object) }
+            guard reason == .invalid, object.isOf("services"), why.contains(/allocat|not in the valid range/) else {
+                return outcome(reason, why)
+            }
+            let again = try await write("create", marked(value.withoutAllocations), to: object.collection, object)
+            return again.map(outcome) ?? .done(remark: "its address or node port was taken, so it has NEW ones")
+        case .overwrite(let value, _):
+            return try await write("replace", marked(value), to: object.path, object).map(outcome) ?? .done(remark: nil)
+        case .reserve(let value):
+            return try await write("replace", value, to: object.path, object).map(outcome) ?? .done(remark: nil)
+        case .same, .differs, .leaveOut:
+            return .done(remark: nil)
+        }
+    }
+
+    /// Kubernetes makes the account `default` in every new namespace, without the pull secrets that the backup's may have.
+    private func adopt(_ object: ClusterObject) async throws -> Outcome {
+        guard object.isOf("serviceaccounts"), object.name == "default" else {
+            return .done(remark: "something else has just made it, so the backup's was not used")
+        }
+        let wanted = marked(object.overwriting(try await read(object)))
+        return try await write("replace", wanted, to: object.path, object).map { .notYet($1) } ?? .done(remark: nil)
+    }
+
+    /// Gives an object that this run wrote its owners back, by their present UIDs. An owner that does not exist is left away.
+    func repairOwners(of object: ClusterObject) async throws -> Outcome {
+        var live = try await read(object)
+        guard live["metadata", "annotations", ClusterObject.mark]?.text == mark,
+            live["metadata", "ownerReferences"] == nil
+        else {
+            return .done(remark: nil)
+        }
+        var owners: [ObjectValue] = []
+        var gone: [String] = []
+        for var owner in object.owners {
+            let (kind, name) = (owner["kind"]?.text ?? "", owner["name"]?.text ?? "")
+            let group = (owner["apiVersion"]?.text ?? "").split(separator: "/").dropLast().joined()
+            owner["uid"] = try await uid(of: group.isEmpty ? kind : "\(kind).\(group)", name, in: object.namespace).map(
+                ObjectValue.text
+            )
+            if owner["uid"] == nil { gone.append("\(kind) \(name)") } else { owners.append(owner) }
+        }
+        let remark = gone.isEmpty ? nil : "its owner \(gone.listed) does not exist, and no longer owns it"
+        guard !owners.isEmpty else { return .done(remark: remark) }
+        live["metadata", "ownerReferences"] = .list(owners)
+        return try await write("replace", live, to: object.path, object).map { .notYet($1) } ?? .done(remark: remark)
+    }
+
+    /// Nil for one that is gone or going: the garbage collector would take along what names it.
+    private func uid(of type: String, _ name: String, in namespace: String?) async throws -> String? {
+        let question = [
+            "get", type, "--ignore-not-found", "--output=jsonpath={.metadata.uid} {.metadata.deletionTimestamp}",
+        ]
+        let command = api.command(
+            Script.runKubectl,
+            with: question + (namespace.map { ["--namespace=\($0)"] } ?? []) + ["--", name]
+        )
+        let result = try await api.run(command, in: context)
+        if result.errorOutput.text.contains("doesn't have a resource type") { return nil }
+        guard result.succeeded else { throw OperatorMessage(.stepFailed, result.errorOutput.lastLine) }
+        let words = result.output.text.words
+        return words.count == 1 ? words[0] : nil
+    }
+
+    private func read(_ object: ClusterObject) async throws -> ObjectValue {
+        let fact = LiveObjects(api: api, paths: [object.path], wanted: [object.path])
+        guard
+            let live = try await UnboundFacts(context.freshFacts()).read(fact, on: api.master.name).objects[object.path]
+        else {
+            throw OperatorMessage(.stepFailed, "it is gone again")
+        }
+        return live
+    }
+
+    private func marked(_ value: ObjectValue) -> ObjectValue {
+        var marked = value
+        marked["metadata", "annotations", ClusterObject.mark] = .text(mark)
+        return marked
+    }
+
+    private func outcome(_ reason: Reason, _ why: String) -> Outcome {
+        switch reason {
+        case .conflict: .refused("it was changed meanwhile")
+        case .invalid, .badRequest, .alreadyExists: .refused(why)
+        case .other: .notYet(why)
+        }
+    }
+
+    /// Returns why the API server refused, or nil.
+    private func write(
+        _ verb: String,
+        _ value: ObjectValue,
+        to path: String,
+        _ object: ClusterObject
+    ) async throws -> (Reason, String)? {
+        let result = try await context.connection(to: api.master).run(
+            api.command(Script.writeObject, with: [verb, path], limit: .seconds(60)),
+            input: .secret(Secret(value.json.utf8)),
+            limits: CommandLimits(deadline: .seconds(90))
+        )
+        guard !result.succeeded else { return nil }
+        let said = result.errorOutput.text.lines.filter { !$0.hasPrefix("Warning: ") }.joined(separator: " ")
+        let reason = Reason(of: said)
+        // A webhook may quote what it refuses.
+        let why =
+            object.isOf("secrets")
+            ? "the API server refused it (\(reason.rawValue)); its words may hold the values, and are not kept" : said
+        return (reason, String(why.prefix(400)))
+    }
+}

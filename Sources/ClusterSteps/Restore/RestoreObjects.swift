@@ -1,0 +1,163 @@
+import BackupStore
+import ClusterModel
+import RunEngine
+
+/// `objects.restore`: brings a namespace, or named objects, back from a backup while the cluster runs.
+///
+/// It deletes nothing. The plan relies on which of the objects exist, and in which versions; it never holds their content.
+struct RestoreObjects: RepeatableStep {
+    static let kind = "objects.restore"
+    static let summary = "Create a namespace's objects, or named ones, as a backup has them"
+    static let stepClass = StepClass.idempotent
+    static let reversal = Reversal.irreversible(reason: "deleting the objects again could delete their volumes")
+
+    @Parameter("the backup's id") var backup: String
+    @Parameter("the namespace; without objects, all of it") var namespace = ""
+    @Parameter("single objects, as TYPE/NAME") var objects: [String] = []
+    @Parameter("true: replace objects that exist and differ") var overwrite = false
+    @Parameter("the age identity file on the controller, for an encrypted backup") var identity = ""
+    @Parameter("how long objects are tried again that wait for a webhook or a CRD") var timeout = Duration.minutes(3)
+
+    static func completed(
+        _ parameters: [String: JSONValue],
+        at location: SourceLocation,
+        _ views: StepServices
+    ) throws -> [String: JSONValue] {
+        let names = (parameters["objects"]?.arrayValue ?? []).compactMap(\.stringValue)
+        _ = try ObjectSelection(namespace: parameters["namespace"]?.stringValue ?? "", objects: names)
+        return parameters
+    }
+
+    func facts(on target: StepTarget) -> [FactRequest] { KubernetesAPI.facts(in: target.cluster) }
+
+    private func plan(_ facts: any FactReader) async throws -> (plan: ObjectPlan, api: KubernetesAPI) {
+        let manifest = try facts.view((any RestoreOutlook).self).backup(backup).manifest
+        if identity.isEmpty, manifest.files.contains(where: { $0.encryption == .age }) {
+            throw OperatorMessage(
+                .refused,
+                at: backup,
+                "it is encrypted",
+                next: "--set identity=/path/of/the/age/identity"
+            )
+        }
+        let api = try await KubernetesAPI.chosen(UnboundFacts(facts))
+        let selection = try ObjectSelection(namespace: namespace, objects: objects)
+        let all: [ClusterObject]
+        do {
+            all = try await facts.view((any BackupObjects).self).objects(
+                selection,
+                in: manifest.id,
+                identity: identity.isEmpty ? nil : identity
+            )
+        } catch let error as BackupError {
+            throw error.message
+        }
+        let live = try await facts.read(
+            LiveObjects(of: ObjectPlan.candidates(among: all), through: api),
+            on: api.master.name
+        )
+        return (try ObjectPlan(all, live: live, overwrites: overwrite), api)
+    }
+
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        let entries = try await plan(facts).plan.entries
+        let differing = entries.filter { if case .differs = $0.action { true } else { false } }
+        guard entries.contains(where: \.isChange) else {
+            if differing.isEmpty { return .noop("the cluster has all of it, as the backup does") }
+            return .warning("nothing is missing; " + differing.map(\.line).joined(separator: "; "))
+        }
+        let lines = entries.flatMap { entry -> [String] in
+            switch entry.action {
+            case .create, .reserve: ["+ \(entry.line)"]
+            case .overwrite(_, let diff): ["  \(entry.line)"] + diff.map { $0.prefix(1) + "   " + $0.dropFirst() }
+            case .differs, .leaveOut: ["  \(entry.line)"]
+            case .same: []
+            }
+        }
+        let hasClaims = entries.contains { $0.object.isOf("persistentvolumeclaims") }
+        let outlook = try facts.view((any RestoreOutlook).self)
+        let age = outlook.age(of: try outlook.backup(backup).manifest.started)
+        return .change([
+            PlannedChange(
+                "restore \(entries.count(where: \.isChange)) objects\(namespace.isEmpty ? "" : " for the namespace \(namespace)") "
+                    + "from backup \(backup), taken \(age.brief) ago"
+                    + (hasClaims ? "; the data in volumes is not in the backup" : ""),
+                diff: lines
+            )
+        ])
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote {
+        let (plan, api) = try await plan(context.facts)
+        let writer = ObjectWriter(api: api, context: context, mark: "from \(backup) by \(context.run)")
+        var remarks: [String: [String]] = [:]
+        let changes = plan.entries.filter(\.isChange)
+        var failures = try await inRounds(changes, &remarks, context) { try await writer.apply($0) }
+        // Also those that an earlier attempt of this run has created.
+        let owned = plan.entries.filter { entry in
+            if case .leaveOut = entry.action { return false }
+            return !entry.object.owners.isEmpty && failures[entry.object.label] == nil
+        }
+        failures.merge(try await inRounds(owned, &remarks, context) { try await writer.repairOwners(of: $0.object) }) {
+            $1
+        }
+
+        guard failures.isEmpty else {
+            throw OperatorMessage(
+                .partial,
+                "not restored: " + failures.sorted { $0.key < $1.key }.map { "\($0): \($1)" }.joined(separator: "; "),
+                state: "The other objects of the plan are restored",
+                next: "remove the cause, then run objects-restore again: it does only what is left"
+            )
+        }
+        let notable = plan.entries.filter { remarks[$0.object.label] != nil }.map {
+            "\($0.object.label): \(remarks[$0.object.label]?.listed ?? "")"
+        }
+        var note = StepNote((["\(changes.count) objects restored from \(backup)"] + notable).joined(separator: "; "))
+        note.details = plan.entries.map {
+            ([$0.line + ($0.isChange ? "; done" : "")] + (remarks[$0.object.label] ?? [])).joined(separator: "; ")
+        }
+        return note
+    }
+
+    /// Tries all entries in their order, and again those that may only be early. Returns why some failed, by their labels.
+    private func inRounds(
+        _ entries: [ObjectPlan.Entry],
+        _ remarks: inout [String: [String]],
+        _ context: StepContext,
+        _ attempt: (ObjectPlan.Entry) async throws -> ObjectWriter.Outcome
+    ) async throws -> [String: String] {
+        var failures: [String: String] = [:]
+        var waiting = entries
+        var end: Duration?
+        while !waiting.isEmpty {
+            var early: [ObjectPlan.Entry] = []
+            // A controller would make an empty claim of its own while the restored one is missing.
+            var missingClaim: String?
+            for entry in waiting {
+                let label = entry.object.label
+                context.progress(label)
+                let isHeld = missingClaim != nil && !entry.object.isOf("persistentvolumeclaims")
+                let outcome = isHeld ? .notYet("it waits for \(missingClaim ?? "")") : try await attempt(entry)
+                switch outcome {
+                case .done(let remark):
+                    failures[label] = nil
+                    if let remark { remarks[label, default: []].append(remark) }
+                    continue
+                case .notYet(let why):
+                    failures[label] = why
+                    early.append(entry)
+                case .refused(let why):
+                    failures[label] = why
+                    if entry.object.isOf("persistentvolumeclaims") { early.append(entry) }
+                }
+                if entry.object.isOf("persistentvolumeclaims") { missingClaim = label }
+            }
+            end = end ?? context.time.uptime + timeout
+            guard !early.isEmpty, let end, context.time.uptime < end else { break }
+            waiting = early
+            try await context.time.sleep(for: .seconds(2))
+        }
+        return failures
+    }
+}

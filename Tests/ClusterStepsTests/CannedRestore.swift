@@ -17,6 +17,7 @@ struct CannedRestore: RestoreOutlook {
 
     let cluster: ClusterID
     let special: Special
+    var archives: [StoredArchive] = []
 
     init(of cluster: ClusterID, _ special: String = "") throws {
         guard let special = Special(rawValue: special) else { throw OperatorMessage(.usage, "\(special) is no case") }
@@ -90,6 +91,7 @@ struct CannedRestore: RestoreOutlook {
             ),
             snapshots: special == .noSnapshot
                 ? [] : [StoredSnapshot(host: host, member: "244fae6a94d3b9a0", file: file, facts: facts)],
+            archives: archives,
             verification: VerificationMark(level: 2, at: started),
             identity: ClusterIdentity(caFingerprint: special == .otherCA ? String(repeating: "c4", count: 32) : nil)
         )

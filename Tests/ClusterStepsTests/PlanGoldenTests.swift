@@ -38,7 +38,10 @@ struct PlanGoldenTests {
             let runbook = try RunbookLoader.load(text, path: "\(name).yaml", catalogue: StepRegistry.shipped)
             var views = StepServices()
             views.add(CannedOutlook() as any BackupOutlook)
-            views.add(try CannedRestore(of: cluster.id) as any RestoreOutlook)
+            var backup = try CannedRestore(of: cluster.id)
+            backup.archives = CannedContents(cluster: cluster).archives
+            views.add(backup as any RestoreOutlook)
+            views.add(CannedContents(cluster: cluster) as any BackupContents)
             views.add(CannedHistory() as any DatabaseHistory)
             views.add(PlanSceneFiles() as any RunbookFiles)
             views.add(PlanSceneFiles() as any SettingsFiles)

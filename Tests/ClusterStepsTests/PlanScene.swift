@@ -18,6 +18,8 @@ struct PlanScene: Sendable {
         switch runbook {
         case "certificates-install", "certificates-request": ["folder": "requests"]
         case "cluster-create": ["version": "1.31.14"]
+        case "control-plane-rebuild": ["backup": CannedRestore.id]
+        case "objects-restore": ["namespace": "shop"]
         case "control-plane-settings": ["file": "settings.yaml"]
         case "master-replace": ["host": lastMaster]
         case "node-remove": ["host": lastMaster]
@@ -28,6 +30,7 @@ struct PlanScene: Sendable {
     private func isBare(_ host: Host) -> Bool {
         switch runbook {
         case "cluster-create": true
+        case "control-plane-rebuild": host.has(.master)
         case "master-replace": host.name.text == lastMaster
         case "node-join": host.name.text == lastWorker
         default: false
@@ -84,6 +87,9 @@ struct PlanScene: Sendable {
         switch script {
         case "\(Script.nodeTraces)":
             "[files]\n\(isBare(host) ? "" : "/etc/kubernetes/kubelet.conf\n")[claim]\n[end]\n"
+        case "\(Script.endpointAnswers)", "\(Script.lostHosts)": ""
+        case "\(Script.liveObjects)":
+            arguments.dropFirst(4).map { $0.hasSuffix("/shop") ? "absent" : #"found {"items":[]}"# }.asText + "end\n"
         case "\(Script.runtimeClients)": "[clients]\nctr\n[end]\n"
         case "\(Script.pkiState)": certificates(of: host)
         case "\(Script.certificateIssuer)": issuer(host)

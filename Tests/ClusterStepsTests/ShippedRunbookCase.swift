@@ -15,13 +15,13 @@ struct ShippedRunbookCase: Hashable, CustomTestStringConvertible {
 
     var testDescription: String { "\(runbook), \(masters) masters" }
 
-    /// These do their work with openssl, kubeadm and systemd, which simulated hosts lack.
+    /// These do their work with openssl, kubeadm, systemd and a real API server, which simulated hosts lack.
     ///
     /// So they have a recorded plan, but no
     /// crash matrix; LabTests runs them on real hosts.
     static let unsimulated: Set = [
         "ca-rotate", "ca-rotate-finish", "certificates-install", "certificates-recover", "certificates-request",
-        "cluster-create",
+        "cluster-create", "control-plane-rebuild", "objects-restore",
         "control-plane-settings", "encryption-rotate", "failover-drill", "host-maintenance", "master-replace",
         "node-join", "node-remove",
     ]

@@ -79,6 +79,31 @@ extension Lab {
         try await run(["kubectl"] + line.split(separator: " ").map(String.init))
     }
 
+    /// Runs `body` beside an S3 server on the loopback; it gets the place for copies, and the path of rclone's configuration.
+    func withS3(_ body: @Sendable @escaping (String, String) async throws -> Void) async throws {
+        let storage = try TemporaryFolder()
+        let server = Process(
+            program: "/bin/sh",
+            arguments: [
+                "-ec",
+                """
+                umask 077; mkdir -p data/bucket
+                printf '%s\\n' '[s3]' type=s3 provider=Other access_key_id=rollbook secret_access_key=not-a-secret endpoint=http://127.0.0.1:8088 >rclone.conf
+                exec "$0" serve s3 data --auth-key rollbook,not-a-secret --addr 127.0.0.1:8088
+                """,
+                try await run("rclone").trimmingCharacters(in: .newlines),
+            ],
+            environment: ProcessInfo.processInfo.environment,
+            directory: storage.path,
+            deadline: .seconds(1500)
+        )
+        _ = try await server.run { running in
+            try await running.line(with: "Starting s3 server")
+            try await body("rclone:s3:bucket/rollbook", storage.path + "/rclone.conf")
+            try running.kill()
+        }
+    }
+
     /// Runs `body` while the cluster has an aggregated API.
     func withAggregatedAPI(_ body: @Sendable @escaping () async throws -> Void) async throws {
         _ = try await helper("aggregated-api", []).run { running in

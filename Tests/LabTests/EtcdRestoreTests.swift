@@ -145,27 +145,8 @@ extension LabSuite {
             "an empty controller restores from S3 with nothing but the age key"
         )
         func fromS3() async throws {
-            let (drill, key, storage, empty) = (
-                try await EtcdDrill(), try await AgeKey(), try TemporaryFolder(), try TemporaryFolder()
-            )
-            let (configuration, place) = (storage.path + "/rclone.conf", "rclone:s3:bucket/rollbook")
-            let server = Process(
-                program: "/bin/sh",
-                arguments: [
-                    "-ec",
-                    """
-                    umask 077; mkdir -p data/bucket
-                    printf '%s\\n' '[s3]' type=s3 provider=Other access_key_id=rollbook secret_access_key=not-a-secret endpoint=http://127.0.0.1:8088 >rclone.conf
-                    exec "$0" serve s3 data --auth-key rollbook,not-a-secret --addr 127.0.0.1:8088
-                    """,
-                    try await Lab.here.run("rclone").trimmingCharacters(in: .newlines),
-                ],
-                environment: ProcessInfo.processInfo.environment,
-                directory: storage.path,
-                deadline: .seconds(900)
-            )
-            _ = try await server.run { running in
-                try await running.line(with: "Starting s3 server")
+            let (drill, key, empty) = (try await EtcdDrill(), try await AgeKey(), try TemporaryFolder())
+            try await Lab.here.withS3 { place, configuration in
                 try await Controller(backup: [
                     "encryption: required", "recipients: [\(key.recipient)]",
                     "copies: [{ name: offsite, to: \"\(place)\", rcloneConfig: \(configuration) }]",
@@ -192,7 +173,6 @@ extension LabSuite {
                 try await restore("from S3", rollbook(next.1.split(separator: " ").map(String.init) + ["--yes"]))
                 try await expectRestored(drill, to: before)
                 try await drill.tidy()
-                try running.kill()
             }
         }
 

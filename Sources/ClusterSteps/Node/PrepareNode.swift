@@ -17,6 +17,8 @@ struct PrepareNode: RepeatableStep {
     @Parameter("a manifest on the controller whose images the host must be able to pull") var network = ""
     /// Filled in when the plan is made.
     var images: [String]?
+    /// Set by `rebuild.prepare`: `images` has those of the control plane, and an empty endpoint is an address.
+    var isRebuild: Bool?
 
     private static let checks: [any PreflightCheck.Type] = [
         CheckSudo.self, CheckOS.self, CheckHardware.self, CheckIdentity.self, CheckTime.self, CheckDisk.self,
@@ -51,7 +53,7 @@ struct PrepareNode: RepeatableStep {
                 etcdTag: etcdImageTag,
                 dnsTag: corednsImageTag
             )
-            return (images, try facts.cluster.endpoint(endpoint))
+            return (images, isRebuild == true ? endpoint : try facts.cluster.endpoint(endpoint))
         }
         let known = BlockYAML(try await ConfigMapText.kubeadm(.chosen(facts)).read(facts))
         let endpoint = (known["controlPlaneEndpoint"] ?? "").hostOfURL
@@ -110,7 +112,7 @@ struct PrepareNode: RepeatableStep {
         context.progress("sets up the runtime, and pulls images")
         let address = cluster.vip ?? (cluster.hosts(in: .loadBalancer) + cluster.hosts(in: .master))[0].clusterAddress
         let arguments = [
-            wanted.images.configuration, host.role.rawValue,
+            wanted.images.configuration, isRebuild == true ? "rebuilt" : host.role.rawValue,
             IPAddress(wanted.endpoint) == nil ? wanted.endpoint : "", address,
         ]
         try await context.guarded(RemoteCommand(Script.prepareNode, arguments + (images ?? [])), deadline: .minutes(30))

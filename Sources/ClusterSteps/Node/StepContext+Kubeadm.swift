@@ -40,7 +40,8 @@ extension StepContext {
         )
     }
 
-    private func claim(_ attempt: String) async throws {
+    /// Notes on the host that this run found it bare.
+    func claim(_ attempt: String) async throws {
         try await output(
             of: RemoteCommand(Script.unpackFiles),
             input: FileTexts.packed(["/var/lib/rollbook-host/node-claim": "\(run) \(attempt)\n"])

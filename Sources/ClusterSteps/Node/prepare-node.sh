@@ -1,6 +1,6 @@
 # Sets up a new node's container runtime, and pulls its images. Source: kubernetes.io "Container runtimes".
 #
-# $1 a ClusterConfiguration, $2 role, $3 the API's name, $4 its address, then more images.
+# $1 a ClusterConfiguration, $2 role or `rebuilt`, $3 the API's name, $4 its address, then more images.
 . General/file-writing.sh
 . Packages/package-manager.sh
 . Node/runtime-client.sh
@@ -33,7 +33,11 @@ set_up_containerd() {
 }
 
 images=$(printf '%s\n' "$1" | kubeadm config images list --config /dev/stdin) || exit 1
-[ "$2" = master ] || images=$(printf '%s\n' "$images" | grep -E '/(pause|kube-proxy|coredns):')
+case $2 in
+master) ;;
+rebuilt) images=$(printf '%s\n' "$images" | grep /pause:) ;;
+*) images=$(printf '%s\n' "$images" | grep -E '/(pause|kube-proxy|coredns):') ;;
+esac
 [ -z "$3" ] || getent hosts "$3" >/dev/null || printf '\n%s %s\n' "$4" "$3" >>/etc/hosts
 shift 4
 # dnf's repository file excludes them instead.

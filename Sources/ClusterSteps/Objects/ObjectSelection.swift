@@ -152,8 +152,3 @@ package struct ObjectSelection: Sendable, Hashable {
         }
     }
 }
-
-/// The objects of the controller's backups, as plans and runs may see them.
-package protocol BackupObjects: Sendable {
-    func objects(_ selection: ObjectSelection, in id: BackupID, identity: String?) async throws -> [ClusterObject]
-}

@@ -94,27 +94,20 @@ struct LostHosts {
         }
     }
 
-    /// Refuses when one of them answers a host that is left.
-    func requirePoweredOff(_ context: StepContext) async throws {
-        let cluster = context.target.cluster
-        let survivors = context.target.present(Self.serving(cluster))
+    /// Refuses when one of them answers a host that is left, or when none of those can ask.
+    func requirePoweredOff(_ facts: any FactReader) async throws {
+        let survivors = target.present(Self.serving(target.cluster))
         for host in hosts {
-            for survivor in survivors {
-                let answer = try await context.connection(to: survivor).run(
-                    RemoteCommand(Script.lostHosts, [host.clusterAddress, String(cluster.apiPort), "2379", "2380"])
-                )
-                if answer.succeeded, !answer.output.text.contains("answers") { continue }
-                throw OperatorMessage(
-                    .refused,
-                    at: host.name.text,
-                    answer.succeeded
-                        ? "it is not powered off: \(survivor.name) gets an answer from \(host.clusterAddress)"
-                        : "\(survivor.name) cannot tell whether it is powered off: \(answer.errorOutput.lastLine)",
-                    state: "Nothing was changed",
-                    next: "switch it off, or restore with it: do not leave \(host.name) out"
-                )
-            }
+            let found = await RemoteAnswer(from: host.clusterAddress, in: target.cluster).asked(by: survivors, facts)
+            if found.wasAsked, found.hearing == nil { continue }
+            throw OperatorMessage(
+                .refused,
+                at: host.name.text,
+                found.hearing.map { "it is not powered off: \($0.name) gets an answer from \(host.clusterAddress)" }
+                    ?? "no other host can tell whether it is powered off: that takes curl",
+                state: "Nothing was changed",
+                next: "switch it off, or restore with it: do not leave \(host.name) out"
+            )
         }
     }
-
 }

@@ -142,6 +142,7 @@ struct OpenRestore: Step {
         _ target: StepTarget
     ) async throws {
         try LostHosts(target).requireNamed(in: poweredOff, restoring: backup)
+        try await LostHosts(target).requirePoweredOff(facts)
         let authority = await facts.authority(for: target)
         // A CA that a rotation has replaced is still this cluster's.
         let retired = authority?.retired?.first { $0 == manifest.identity.caFingerprint }
@@ -184,23 +185,30 @@ struct OpenRestore: Step {
         }
         let outlook = try context.service((any RestoreOutlook).self)
         let manifest = try outlook.backup(backup).manifest
-        try await requireFit(manifest, context.facts, outlook, context.target)
-        try await lost.requirePoweredOff(context)
+        try await requireFit(manifest, context.freshFacts(), outlook, context.target)
         _ = try await etcdToTake(for: manifest, context.facts, outlook, context.target)?.keep(context)
-        let source = try context.service((any RestoreSource).self)
+        return try await Self.prove(manifest, identity: key, context)
+    }
+
+    /// Restores the backup in a scratch etcd.
+    static func prove(_ manifest: Manifest, identity: String?, _ context: StepContext) async throws -> Output {
         context.progress("restoring in a scratch etcd")
-        let report = try await source.prove(manifest.id, identity: key, context.time)
+        let report = try await context.service((any RestoreSource).self).prove(
+            manifest.id,
+            identity: identity,
+            context.time
+        )
         if let error = report.error { throw error.message }
         guard report.reached == 3, let best = manifest.bestSnapshot else {
             throw OperatorMessage(
                 .integrity,
-                at: backup,
+                at: manifest.id.text,
                 report.notes.first ?? "it could not be restored",
                 state: "Nothing was changed"
             )
         }
         return Output(
-            backup: backup,
+            backup: manifest.id.text,
             revision: best.facts.revision,
             keys: best.facts.liveKeys,
             leastKeys: (report.restore?.snapshot ?? best.facts).restoredKeys.lowerBound,

@@ -13,7 +13,7 @@ struct ReportRehearsal: RepeatableStep {
     /// What an outage takes whatever the size of the data: stopping and starting static pods, and the checks between.
     ///
     /// Measured on the practice cluster (Docs/Recovery.md).
-    private static let fixedOutage = Duration.seconds(28)
+    private static let fixedOutage = Duration.seconds(18)
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         .change([

@@ -44,7 +44,7 @@ struct RestoreObjects: RepeatableStep {
         let selection = try ObjectSelection(namespace: namespace, objects: objects)
         let all: [ClusterObject]
         do {
-            all = try await facts.view((any BackupObjects).self).objects(
+            all = try await facts.view((any BackupContents).self).objects(
                 selection,
                 in: manifest.id,
                 identity: identity.isEmpty ? nil : identity

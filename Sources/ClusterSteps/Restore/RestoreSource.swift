@@ -125,3 +125,10 @@ extension BackupID {
         throw OperatorMessage(.usage, "'\(text)' is not a valid backup id", next: "rollbook backups list")
     }
 }
+
+/// What is inside the controller's backups, as plans and runs may see it.
+package protocol BackupContents: Sendable {
+    func objects(_ selection: ObjectSelection, in id: BackupID, identity: String?) async throws -> [ClusterObject]
+    /// The small files of an archive, by their paths in it.
+    func files(of archive: StoredArchive, in id: BackupID, identity: String?) async throws -> [String: [UInt8]]
+}

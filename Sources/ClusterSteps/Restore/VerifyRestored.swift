@@ -25,7 +25,7 @@ struct VerifyRestored: Step {
 
     func perform(_ context: StepContext) async throws -> Output {
         guard
-            let opened = try context.resultsOfAllStages(of: OpenRestore.kind).first?.output
+            let opened = try context.resultsOfAllStages(of: OpenRestore.kind, OpenRebuild.kind).first?.output
                 .decode(OpenRestore.Output.self)
         else { throw OperatorMessage(.stepFailed, "no step of this run says what the backup holds") }
         let cluster = context.target.cluster

@@ -18,7 +18,7 @@ extension RunSession {
         let local = localBackups
         views.add(local as any BackupOutlook)
         views.add(LocalRestores(backups: local, tools: surroundings.etcdTools) as any RestoreOutlook)
-        views.add(objects as any BackupObjects)
+        views.add(contents as any BackupContents)
         if let kept = KeptDatabases(local) { views.add(kept as any DatabaseHistory) }
         views.add(RunbookFolder(surroundings: surroundings, given: Set(inputs.values)) as any RunbookFiles)
         views.add(surroundings.time as any TimeSource)

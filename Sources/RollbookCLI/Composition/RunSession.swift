@@ -17,7 +17,7 @@ struct RunSession: Sendable {
     let view: RunView
     /// Who can be asked.
     let person: PersonAtTerminal
-    let objects: LocalObjects
+    let contents: LocalContents
 
     init(_ context: ClusterContext, stateOption: String?, view: RunView, person: PersonAtTerminal? = nil) throws {
         self.context = context
@@ -27,7 +27,7 @@ struct RunSession: Sendable {
         source = RunbookSource(context.surroundings, registry: registry)
         self.view = view
         let backups = LocalBackups(state: state.path.string, cluster: context.cluster, time: context.surroundings.time)
-        objects = LocalObjects(backups: backups, tools: context.surroundings.etcdTools)
+        contents = LocalContents(backups: backups, tools: context.surroundings.etcdTools)
     }
 
     var surroundings: Surroundings { context.surroundings }

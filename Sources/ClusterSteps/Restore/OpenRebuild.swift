@@ -1,0 +1,160 @@
+import BackupStore
+import ClusterModel
+import RunEngine
+
+/// `rebuild.open`: proves that a backup has all that a control plane is made of, and that none of the old one is left.
+///
+/// Two control planes with one CA behind one endpoint would both be believed by the workers.
+struct OpenRebuild: ConsequentialStep {
+    static let kind = "rebuild.open"
+    static let summary = "Prove that a backup can rebuild the control plane, and that no old master serves"
+    static let stepClass = StepClass.read
+    var losses: [String] { ["everything that was written to etcd after the backup"] }
+
+    @Parameter("the backup's id") var backup: String
+    @Parameter("the cluster's id, to confirm the rebuild") var confirm = ""
+    @Parameter("the age identity file on the controller, for an encrypted backup") var identity = ""
+    @Parameter("old masters at other addresses that are known to be off") var poweredOff: [String] = []
+
+    func facts(on target: StepTarget) -> [FactRequest] {
+        target.present(target.cluster.hosts(in: .master)).map {
+            FactRequest(NodeTraces(target.cluster.paths), on: $0.name)
+        }
+    }
+
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        let plane = try await requireFit(facts, target)
+        let outlook = try facts.view((any RestoreOutlook).self)
+        let manifest = plane.manifest
+        var lines = [
+            "- taken \(manifest.started), \(outlook.age(of: manifest.started).brief) ago: all that was written since is lost"
+        ]
+        if let why = try outlook.unreadable(manifest.id) {
+            lines.append("- the backup failed level 4, with its own keys: \(why)")
+        }
+        lines += plane.successions.map {
+            "  \($0.node) (\($0.host.clusterAddress)) \($0.takesItsPlace ? "takes the place" : "gets the settings") of \($0.old.node) (\($0.old.address))"
+        }
+        lines.append("  the workers stay with \(plane.endpoint)")
+        return .change([PlannedChange("restore backup \(backup) in a scratch etcd first", diff: lines)])
+    }
+
+    private func requireFit(_ facts: any FactReader, _ target: StepTarget) async throws -> LostControlPlane {
+        let plane = try await LostControlPlane(backup: backup, identity: identity, facts, target)
+        if let left = facts.cluster.hosts(in: .master).first(where: { target.without.contains($0.name) }) {
+            throw OperatorMessage.refusal(
+                "\(left.name) is left out, and may still serve",
+                next: "take it out of the inventory, and name it in poweredOff"
+            )
+        }
+        try await requireBareMasters(plane, facts)
+        try await requireSilence(plane, facts, target)
+        for succession in plane.successions { try requireKeys(of: succession.old, facts.cluster.paths) }
+        let address = plane.endpoint.hostOfURL
+        if plane.elsewhere.contains(where: { $0.address == address }) {
+            throw OperatorMessage.refusal(
+                "the workers look for the API at \(address), which was a lost master's own address",
+                next: "give one of the new masters that address"
+            )
+        }
+        let outlook = try facts.view((any RestoreOutlook).self)
+        do {
+            try await outlook.requireRestorable(
+                plane.manifest.id,
+                members: plane.successions.count,
+                identity: identity.isEmpty ? nil : identity
+            )
+            try await outlook.requireEtcd(for: plane.manifest)
+        } catch let error as BackupError {
+            throw error.message
+        }
+        return plane
+    }
+
+    private func requireBareMasters(_ plane: LostControlPlane, _ facts: any FactReader) async throws {
+        for host in plane.successions.map(\.host) {
+            let files = try await facts.traces(on: host.name).files
+            guard !files.isEmpty else { continue }
+            throw OperatorMessage.refusal(
+                "\(host.name) is not bare: it has \(files.prefix(3).listed)",
+                next:
+                    "while a master is left, use etcd-restore and master-replace (Docs/Recovery.md); else install it again"
+            )
+        }
+    }
+
+    private func requireSilence(_ plane: LostControlPlane, _ facts: any FactReader, _ target: StepTarget) async throws {
+        let cluster = facts.cluster
+        if let unknown = poweredOff.first(where: { name in !plane.elsewhere.contains { $0.node == name } }) {
+            throw OperatorMessage(
+                .usage,
+                at: "poweredOff=\(unknown)",
+                "the backup has no such master at an address that the inventory lacks",
+                state: "Nothing was changed"
+            )
+        }
+        // The masters may have nothing to ask with yet.
+        let witnesses = target.present(
+            cluster.hosts(in: .loadBalancer) + cluster.hosts(in: .master) + cluster.hosts(in: .worker).prefix(2)
+        )
+        for old in plane.elsewhere {
+            guard poweredOff.contains(old.node) else {
+                throw OperatorMessage.refusal(
+                    "the old master \(old.node) (\(old.address)) may still be running, and serve the workers",
+                    next:
+                        "switch it off for good, then add --set poweredOff=\(plane.elsewhere.map(\.node).joined(separator: ","))"
+                )
+            }
+            let found = await RemoteAnswer(from: old.address, in: cluster).asked(by: witnesses, facts)
+            if let hearing = found.hearing {
+                throw OperatorMessage.refusal(
+                    "\(old.node) is not powered off: \(hearing.name) gets an answer from \(old.address)"
+                )
+            }
+            guard found.wasAsked else {
+                throw OperatorMessage.refusal(
+                    "no host can tell whether \(old.node) is powered off",
+                    next: "install curl on a master"
+                )
+            }
+        }
+        if let hearing = await RemoteAnswer(behind: plane.endpoint).asked(by: witnesses, facts).hearing {
+            throw OperatorMessage.refusal(
+                "an API server answers \(hearing.name) at \(plane.endpoint)",
+                next: "find that master, and put it into the inventory: rollbook health"
+            )
+        }
+    }
+
+    private func requireKeys(of old: LostControlPlane.Master, _ paths: ClusterPaths) throws {
+        var needed = ["ca.key", "front-proxy-ca.key", "etcd/ca.key", "sa.key"].map { "\(paths.pki)/\($0)" }
+        needed += ["kubelet.conf", "manifests/kube-controller-manager.yaml", "manifests/kube-scheduler.yaml"].map {
+            "\(paths.kubernetes)/\($0)"
+        }
+        needed += ["/var/lib/kubelet/config.yaml", "/var/lib/kubelet/kubeadm-flags.env"]
+        needed += (old.apiServer.flags["encryption-provider-config"] ?? []).map { old.apiServer.hostPath(of: $0) ?? $0 }
+        guard let lacking = needed.first(where: { old.files.text(of: $0) == nil }) else { return }
+        throw OperatorMessage(
+            .refused,
+            at: backup,
+            "it lacks \(lacking) of \(old.host)",
+            state: "Nothing was changed",
+            next: "choose another: rollbook backups list"
+        )
+    }
+
+    func perform(_ context: StepContext) async throws -> OpenRestore.Output {
+        guard confirm == context.cluster.id.text else {
+            throw OperatorMessage.refusal(
+                "a rebuild loses all that was written since the backup, and the cluster's name was not typed",
+                next: "add --set confirm=\(context.cluster.id)"
+            )
+        }
+        let plane = try await requireFit(context.freshFacts(), context.target)
+        return try await OpenRestore.prove(plane.manifest, identity: identity.isEmpty ? nil : identity, context)
+    }
+
+    func probe(_ context: StepContext) async throws -> Probe<OpenRestore.Output> {
+        .notDone(detail: "a backup is simply verified again")
+    }
+}

@@ -1,0 +1,61 @@
+import BackupStore
+import ClusterModel
+import RunEngine
+
+/// `rebuild.prepare`: `node.prepare` with the versions and the registry that a lost master had, and its runtime's files.
+struct PrepareRebuild: RepeatableStep {
+    static let kind = "rebuild.prepare"
+    static let summary = "Install the packages and images of a backup's version on a bare master"
+    static let stepClass = StepClass.guarded
+
+    @Parameter("the backup's id") var backup: String
+    @Parameter("the age identity file on the controller, for an encrypted backup") var identity = ""
+    @Parameter("address of the package repository (default: the host's, or the official one)") var repository = ""
+
+    func facts(on target: StepTarget) -> [FactRequest] { (try? PrepareNode(parameters: [:]))?.facts(on: target) ?? [] }
+
+    /// It pulls the images that the manifests name, and not kubeadm's defaults, which a registry need not have.
+    private func preparation(_ plane: LostControlPlane, _ target: StepTarget) throws -> PrepareNode {
+        let old = try plane.succession(of: target.name).old
+        guard let version = KubernetesVersion(old.apiServer.imageTag) else {
+            throw OperatorMessage.refusal(
+                "the tag of \(old.host)'s API server, '\(old.apiServer.imageTag)', is not a version"
+            )
+        }
+        let image = old.apiServer.fields["image"] ?? ""
+        var step = try PrepareNode(parameters: [
+            "version": .string(version.description), "repository": .string(repository),
+            "registry": .string(image.split(separator: "/").dropLast().joined(separator: "/")),
+            "endpoint": .string(IPAddress(plane.endpoint.hostOfURL) == nil ? plane.endpoint.hostOfURL : ""),
+        ])
+        step.isRebuild = true
+        step.images = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"].compactMap { pod in
+            let manifest = old.files.text(of: "\(target.cluster.paths.kubernetes)/manifests/\(pod).yaml") ?? ""
+            return (try? JSONValue(yaml: manifest))?.value(at: "spec", "containers")?.arrayValue?.first?["image"]?
+                .stringValue
+        }
+        return step
+    }
+
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        try await preparation(LostControlPlane(backup: backup, identity: identity, facts, target), target).decide(
+            facts,
+            on: target
+        )
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote {
+        let plane = try await LostControlPlane(backup: backup, identity: identity, context.facts, context.target)
+        try await context.facts.traces(on: context.target.name).requireBare()
+        let files = RebuiltFiles(
+            for: try plane.succession(of: context.target.name),
+            in: plane,
+            paths: context.cluster.paths
+        )
+        try await context.output(
+            of: RemoteCommand(Script.rebuildFiles, ["keep"]),
+            input: RebuiltFiles.packed(files.ofRuntime)
+        )
+        return try await preparation(plane, context.target).perform(context)
+    }
+}

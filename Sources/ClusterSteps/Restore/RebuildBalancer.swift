@@ -1,0 +1,87 @@
+import BackupStore
+import ClusterModel
+import RunEngine
+
+/// `rebuild.balancer`: points a load balancer at the new masters. One that was lost too first gets its files from the backup.
+struct RebuildBalancer: RepeatableStep {
+    static let kind = "rebuild.balancer"
+    static let summary = "Give a load balancer the new masters' addresses, or all its files from a backup"
+    static let stepClass = StepClass.idempotent
+
+    @Parameter("the backup's id") var backup: String
+    @Parameter("the age identity file on the controller, for an encrypted backup") var identity = ""
+
+    private struct Work {
+        let present: [String: String]
+        let files: [RebuiltFiles.File]
+        let isLost: Bool
+    }
+
+    /// Nil if the backup has no files of this load balancer.
+    private func work(_ facts: any FactReader, _ target: StepTarget) async throws -> Work? {
+        let plane = try await LostControlPlane(backup: backup, identity: identity, facts, target)
+        let name = plane.successions.first { $0.host.name == target.name }?.old.host ?? target.name
+        guard let archive = plane.manifest.archives.first(where: { $0.kind == .loadBalancer && $0.host == name }) else {
+            return nil
+        }
+        let saved = try await facts.files(of: archive, in: plane.manifest.id, identity: identity)
+        let entries = archive.entries.filter { entry in
+            entry.type != .directory && !["/usr/lib/", "/lib/"].contains(where: entry.absolutePath.hasPrefix)
+                && saved.text(of: entry.absolutePath) != nil
+        }
+        var question = FileTexts(entries.map(\.absolutePath), isReliedOn: false)
+        question.takesAnyBytes = true
+        let present = try await facts.read(question, on: target.name)
+
+        // One that names a master has outlived them, and may have been changed since the backup.
+        let marks = Set(plane.members.flatMap { [$0.node, $0.address] } + plane.successions.map(\.host.clusterAddress))
+        let isLost = !present.values.contains { text in
+            text.matches(of: /[A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\]/).contains {
+                marks.contains($0.0.filter { $0 != "[" && $0 != "]" })
+            }
+        }
+        let files = entries.compactMap { entry -> RebuiltFiles.File? in
+            let path = entry.absolutePath
+            guard let text = (isLost ? saved.text(of: path) : present[path])?.replacing(addresses: plane.addresses),
+                text != present[path]
+            else { return nil }
+            return RebuiltFiles.File(
+                path: path,
+                text: text,
+                mode: String(archive.file(at: path)?.mode ?? 0o600, radix: 8)
+            )
+        }
+        return Work(present: present, files: files, isLost: isLost)
+    }
+
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        guard let work = try await work(facts, target) else {
+            return .warning(
+                "the backup has no files of this load balancer",
+                next: "rollbook run load-balancers-configure, before the rebuild"
+            )
+        }
+        guard !work.files.isEmpty else { return .noop("it has the masters' addresses") }
+        let texts = Dictionary(work.files.map { ($0.path, $0.text) }) { $1 }
+        let writing =
+            work.isLost
+            ? [PlannedChange("write its files from the backup", diff: texts.keys.sorted().map { "+ \($0)" })]
+            : FileTexts.changes(from: work.present, to: texts)
+        return .change(writing + [PlannedChange("reload the proxy and keepalived")])
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote {
+        guard let work = try await work(context.freshFacts(), context.target) else { return StepNote() }
+        try await context.output(
+            of: RemoteCommand(Script.rebuildFiles, ["save"]),
+            input: RebuiltFiles.packed(work.files)
+        )
+        // Whatever was written now: an earlier attempt may have been cut off before its reload.
+        let state = try await context.freshFacts().balancer(on: context.target.name)
+        let installed = ([state.proxy] + (context.cluster.vip == nil ? [] : [.keepalived])).filter {
+            state[$0]?.isInstalled == true
+        }
+        try await context.output(of: RemoteCommand(Script.rebuildBalancer, installed.map(\.rawValue)))
+        return StepNote()
+    }
+}

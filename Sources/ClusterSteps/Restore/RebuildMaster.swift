@@ -1,0 +1,94 @@
+import BackupStore
+import ClusterModel
+import RunEngine
+
+/// `rebuild.master`: gives a prepared host the files of a lost master, and certificates of its own under the old CAs.
+///
+/// The files and not kubeadm's configuration: only they have what was set by hand. etcd and the control plane stay parked, so
+/// that the steps of `etcd-restore` can do the rest.
+struct RebuildMaster: RepeatableStep {
+    static let kind = "rebuild.master"
+    static let summary = "Give a bare master the files of a lost one, and new certificates"
+    static let stepClass = StepClass.idempotent
+    static let reversal = Reversal.irreversible(reason: "the host is no longer bare; etcd-restore can finish it")
+
+    @Parameter("the backup's id") var backup: String
+    @Parameter("the age identity file on the controller, for an encrypted backup") var identity = ""
+
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        let plane = try await LostControlPlane(backup: backup, identity: identity, facts, target)
+        let succession = try plane.succession(of: target.name)
+        let files = RebuiltFiles(for: succession, in: plane, paths: facts.cluster.paths)
+        let moved = succession.isUnchanged ? "" : ", as \(succession.node) at \(succession.host.clusterAddress)"
+        return .change([
+            PlannedChange(
+                "write \(files.own.count) files of \(succession.old.host)\(moved): CAs and keys, kubeconfigs, manifests, the kubelet's settings",
+                diff: (files.ofRuntime + files.others).map { "  and if the host has none: \($0.path)" }
+                    + files.leftOut.map { "- too large, so not written: \($0)" }
+            ),
+            PlannedChange(
+                "issue its certificates again, and start its kubelet",
+                commands: ["kubeadm certs renew", "systemctl restart kubelet"]
+            ),
+        ])
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote {
+        let paths = context.cluster.paths
+        let plane = try await LostControlPlane(backup: backup, identity: identity, context.facts, context.target)
+        let succession = try plane.succession(of: context.target.name)
+        let files = RebuiltFiles(for: succession, in: plane, paths: paths)
+        try await context.freshFacts().traces(on: context.target.name).requireBare(besides: context.run)
+
+        try await context.claim("\(context.attempt)")
+        try await context.output(
+            of: RemoteCommand(Script.rebuildFiles, ["keep"]),
+            input: RebuiltFiles.packed(files.others)
+        )
+        try await context.output(
+            of: RemoteCommand(Script.rebuildFiles, ["replace"]),
+            input: RebuiltFiles.packed(files.own)
+        )
+        context.progress("issues certificates")
+        let values = [
+            try await configuration(for: succession, in: plane, context), succession.isUnchanged ? "same" : "moved",
+        ]
+        try await context.output(of: paths.command(Script.rebuildCertificates, values), deadline: .minutes(10))
+        let inner = succession.old.etcd.flags["data-dir"]?.last ?? paths.etcdData
+        try await context.output(
+            of: RemoteCommand(
+                Script.rebuildKubelet,
+                [paths.kubernetes, succession.old.etcd.hostPath(of: inner) ?? inner]
+            )
+        )
+        try await context.claim("\(context.attempt) done")
+        return StepNote()
+    }
+
+    /// The API server's certificate keeps all names of the old one but those of lost masters.
+    private func configuration(
+        for succession: LostControlPlane.Succession,
+        in plane: LostControlPlane,
+        _ context: StepContext
+    ) async throws -> String {
+        let (host, facts) = (succession.host, context.freshFacts())
+        let found = try await facts.read(IssuingMaster(context.cluster.paths), on: host.name)
+        let flags = succession.old.apiServer.flags
+        // What the fact reads from manifests, it does not find while those are parked.
+        let known = IssuingMaster.Value(
+            kubeadm: found.kubeadm,
+            node: succession.node,
+            address: host.clusterAddress,
+            port: flags["secure-port"]?.last ?? "",
+            endpoint: plane.endpoint,
+            services: flags["service-cluster-ip-range"]?.last ?? "10.96.0.0/12",
+            domain: found.domain.isEmpty ? "cluster.local" : found.domain,
+            etcd: [],
+            authority: found.authority,
+            leaf: found.leaf
+        )
+        let gone = plane.members.flatMap { [$0.node, $0.address] }
+        let names = try await facts.certificates(on: host.name).names.filter { !gone.contains($0) }
+        return try KubeadmIssuer(on: host, in: context.cluster, known).configuration(apiNames: names)
+    }
+}

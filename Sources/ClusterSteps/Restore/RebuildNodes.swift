@@ -1,0 +1,90 @@
+import BackupStore
+import ClusterModel
+import RunEngine
+
+/// `rebuild.nodes`: gives the Node of each master with a new name what its predecessor had, and deletes those of lost masters.
+struct RebuildNodes: RepeatableStep {
+    static let kind = "rebuild.nodes"
+    static let summary = "Move labels and taints to the Nodes of renamed masters, and delete the old Nodes"
+    static let stepClass = StepClass.idempotent
+    static let reversal = Reversal.irreversible(reason: "a deleted Node is gone")
+
+    @Parameter("the backup's id") var backup: String
+    @Parameter("the age identity file on the controller, for an encrypted backup") var identity = ""
+
+    /// What says something about the machine, which its kubelet knows better.
+    private static let ownLabels = [
+        "kubernetes.io/hostname", "kubernetes.io/arch", "kubernetes.io/os", "beta.kubernetes.io/arch",
+        "beta.kubernetes.io/os",
+    ]
+
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        let plane = try await LostControlPlane(backup: backup, identity: identity, facts, target)
+        let changes =
+            plane.successions.filter { $0.node != $0.old.node }.map {
+                PlannedChange("give the Node \($0.node) the labels and taints of \($0.old.node)")
+            }
+            + plane.staleNodes.map { PlannedChange("delete the Node \($0)", commands: ["kubectl delete node \($0)"]) }
+        return changes.isEmpty ? .noop("all masters keep their names") : .change(changes)
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote {
+        let plane = try await LostControlPlane(backup: backup, identity: identity, context.facts, context.target)
+        let api = try await KubernetesAPI.chosen(context.freshFacts())
+        func node(_ name: String) async throws -> ObjectValue? {
+            let path = "/api/v1/nodes/\(name)"
+            return try await context.freshFacts().read(
+                LiveObjects(api: api, paths: [path], wanted: [path]),
+                on: api.master.name
+            ).objects[path]
+        }
+        for succession in plane.successions where succession.node != succession.old.node {
+            // The old Nodes go only when all new ones are done, so an earlier attempt has got that far.
+            guard let old = try await node(succession.old.node) else { continue }
+            let host = succession.host.name
+            try await context.wait(
+                within: .minutes(3),
+                failure: "its Node is not set up",
+                next: "ssh \(host) sudo journalctl -u kubelet -n 50"
+            ) {
+                guard let new = try await node(succession.node) else {
+                    return "the kubelet of \(host) has not registered"
+                }
+                let patch = Self.patch(of: new, toSucceed: old).json
+                do {
+                    try await api.kubectl(
+                        ["patch", "node", succession.node, "--type=merge", "--patch", patch],
+                        in: context
+                    )
+                } catch let failure as OperatorMessage {
+                    return failure.event
+                }
+                return nil
+            }
+        }
+        // A name that a worker has now is not the lost master's any more.
+        for name in plane.staleNodes
+        where !context.cluster.hosts.contains(where: { $0.isCalled(name) && !$0.has(.master) }) {
+            try await api.kubectl(["delete", "node", name, "--ignore-not-found", "--wait=false"], in: context)
+        }
+        return StepNote()
+    }
+
+    /// Taints below `node.kubernetes.io` tell a Node's condition, so each Node keeps its own.
+    static func patch(of new: ObjectValue, toSucceed old: ObjectValue) -> ObjectValue {
+        func taints(_ node: ObjectValue, ofCondition: Bool) -> [ObjectValue] {
+            (node["spec", "taints"]?.items ?? []).filter {
+                ($0["key"]?.text ?? "").hasPrefix("node.kubernetes.io/") == ofCondition
+            }
+        }
+        var patch = ObjectValue.fields([:])
+        patch["metadata", "resourceVersion"] = new["metadata", "resourceVersion"]
+        patch["metadata", "labels"] = .fields(
+            (old["metadata", "labels"]?.entries ?? [:]).filter { !ownLabels.contains($0.key) }
+        )
+        let socket = "kubeadm.alpha.kubernetes.io/cri-socket"
+        patch["metadata", "annotations", socket] = old["metadata", "annotations", socket]
+        patch["spec", "taints"] = .list(taints(old, ofCondition: false) + taints(new, ofCondition: true))
+        return patch
+    }
+}

@@ -1,0 +1,100 @@
+import BackupStore
+import ClusterModel
+import FoundationEssentials
+
+/// The files that a new master gets of a lost one, with its own name and address in them.
+struct RebuiltFiles {
+    struct File: Hashable {
+        let path: String
+        /// For a link, where it leads.
+        var text: String
+        /// Octal; nil for a link.
+        let mode: String?
+    }
+
+    /// kubeadm's and the kubelet's: they take the place of what a package has brought.
+    private(set) var own: [File] = []
+    /// The container runtime's, which say where images come from. Like `others`, they are written only where the host has none.
+    private(set) var ofRuntime: [File] = []
+    private(set) var others: [File] = []
+    /// Paths of files that are too large to be brought back.
+    private(set) var leftOut: [String] = []
+
+    /// Where etcd's and the control plane's manifests wait until the data is in place.
+    private static let parked = "/var/lib/rollbook-host/parked"
+    private static let pods = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"]
+    private static let kubeletFlags = "/var/lib/kubelet/kubeadm-flags.env"
+    private static let ofKubelet = [
+        "/var/lib/kubelet/config.yaml", "/var/lib/kubelet/instance-config.yaml", kubeletFlags, "/etc/default/kubelet",
+        "/etc/sysconfig/kubelet",
+    ]
+
+    init(for succession: LostControlPlane.Succession, in plane: LostControlPlane, paths: ClusterPaths) {
+        let old = succession.old
+        let addresses = plane.addresses.merging([old.address: succession.host.clusterAddress]) { $1 }
+        let members = plane.successions.map {
+            "\($0.node)=https://\($0.host.clusterAddress.withPort(Self.peerPort(of: $0.old)))"
+        }
+        for entry in old.files.archive.entries where entry.type != .directory && entry.type != .other {
+            let path = entry.absolutePath
+            // Packages bring their own units, and the kubelet gets new certificates.
+            guard !["/usr/lib/", "/lib/", "/var/lib/kubelet/pki/"].contains(where: path.hasPrefix) else { continue }
+            let pod = Self.pods.first { path == "\(paths.kubernetes)/manifests/\($0).yaml" }
+            var file: File
+            if entry.type == .symlink, pod == nil {
+                file = File(path: path, text: entry.target ?? "", mode: nil)
+            } else if let text = old.files.text(of: path), let real = old.files.archive.file(at: path) {
+                let place = pod.map { "\(Self.parked)/\($0).yaml" } ?? path
+                file = File(
+                    path: place,
+                    text: succession.isUnchanged && plane.elsewhere.isEmpty
+                        ? text : text.replacing(addresses: addresses),
+                    mode: String(real.mode, radix: 8)
+                )
+            } else {
+                leftOut.append(path)
+                continue
+            }
+            if pod == "etcd" {
+                file.text = Self.setting("name", to: succession.node, in: file.text)
+                file.text = Self.setting("initial-cluster", to: members.joined(separator: ","), in: file.text)
+            }
+            if Self.ofKubelet.contains(path), file.mode != nil {
+                file.text = Self.naming(succession.node, in: file.text, isKubeadms: path == Self.kubeletFlags)
+            }
+
+            if Self.ofKubelet.contains(path)
+                || [paths.kubernetes, paths.pki].contains(where: { path.hasPrefix($0 + "/") })
+            {
+                own.append(file)
+            } else if ["/etc/containerd/", "/etc/crio/", "/etc/crictl.yaml"].contains(where: path.hasPrefix) {
+                ofRuntime.append(file)
+            } else {
+                others.append(file)
+            }
+        }
+    }
+
+    private static func peerPort(of master: LostControlPlane.Master) -> Int {
+        master.etcd.flags["initial-advertise-peer-urls"]?.last?.firstMatch(of: /:([0-9]+)(?:,|$)/).flatMap { Int($0.1) }
+            ?? 2380
+    }
+
+    private static func setting(_ flag: String, to value: String, in manifest: String) -> String {
+        manifest.replacing(/--([a-z-]+)=[^\s"']*/) { $0.1 == flag ? "--\(flag)=\(value)" : String($0.0) }
+    }
+
+    /// The kubelet is always told its name: a host that was installed again may call itself otherwise.
+    private static func naming(_ node: String, in flags: String, isKubeadms: Bool) -> String {
+        let named = flags.replacing(/--hostname-override[= ][^\s"']+/, with: "--hostname-override=\(node)")
+        guard isKubeadms, !named.contains("--hostname-override") else { return named }
+        return named.replacing(/KUBELET_KUBEADM_ARGS="?/) { "\($0.0)--hostname-override=\(node) " }
+    }
+
+    /// The form that `rebuild-files.sh` reads.
+    static func packed(_ files: [File]) -> String {
+        files.map {
+            "\($0.mode ?? "link") \($0.text.isEmpty ? "-" : Data($0.text.anyBytes).base64EncodedString()) \($0.path)"
+        }.asText
+    }
+}

@@ -1,0 +1,41 @@
+import BackupStore
+import ClusterModel
+import ClusterSteps
+
+/// The objects and files in the controller's backups.
+///
+/// A backup never changes, and opening one starts an API server, so a plan and its run share one reading. It stays in memory.
+actor LocalContents: BackupContents {
+    private let backups: LocalBackups
+    private let tools: ToolPath
+    private var known: [BackupID: [ObjectSelection: [ClusterObject]]] = [:]
+    private var archives: [StoredFile: [String: [UInt8]]] = [:]
+
+    init(backups: LocalBackups, tools: ToolPath) {
+        self.backups = backups
+        self.tools = tools
+    }
+
+    func objects(_ selection: ObjectSelection, in id: BackupID, identity: String?) async throws -> [ClusterObject] {
+        if let objects = known[id]?[selection] { return objects }
+        let objects = try await selection.read(from: id, in: store(for: id), access(identity))
+        known[id, default: [:]][selection] = objects
+        return objects
+    }
+
+    func files(of archive: StoredArchive, in id: BackupID, identity: String?) async throws -> [String: [UInt8]] {
+        if let files = archives[archive.file] { return files }
+        let files = try await store(for: id).files(in: archive.file.name, of: id, access(identity)) { _ in true }
+        archives[archive.file] = files
+        return files
+    }
+
+    private func store(for id: BackupID) throws -> BackupStore {
+        guard let store = try backups.existing() else { throw BackupError.notFound(id.text) }
+        return store
+    }
+
+    private func access(_ identity: String?) -> SnapshotAccess {
+        SnapshotAccess(identity: identity, tools: tools, deadline: .minutes(30), time: backups.time)
+    }
+}

@@ -1,0 +1,121 @@
+import ClusterModel
+import Manifests
+import RunEngine
+import ShippedRunbooks
+import TestSupport
+import Testing
+
+@testable import BackupStore
+@testable import ClusterSteps
+
+@Suite("Rebuilding a control plane")
+struct RebuildTests {
+    private static let before = Cluster.sample(masters: 3, workers: 1, loadBalancers: 1)
+
+    /// The sample cluster after `master3` was replaced by a host of another name and address.
+    private func moved(to address: String = "192.0.2.7") throws -> Cluster {
+        var hosts = Self.before.hosts
+        let place = try #require(hosts.firstIndex { $0.name.text == "master3" })
+        var ssh = hosts[place].ssh
+        ssh.address = address
+        hosts[place] = Host(name: try #require(HostName("new")), role: .master, ssh: ssh)
+        return Cluster(id: Self.before.id, vip: Self.before.vip, hosts: hosts)
+    }
+
+    private func plan(
+        _ cluster: Cluster,
+        _ inputs: [String: String] = [:],
+        lacking: String = "",
+        change: (EngineTrial) -> Void = { _ in }
+    ) async throws -> Plan {
+        var trial = EngineTrial(cluster, registry: .shipped)
+        trial.library = ShippedRunbookCase.library
+        PlanScene(runbook: "control-plane-rebuild", cluster: cluster).set(trial)
+        change(trial)
+        let contents = CannedContents(cluster: Self.before, lacking: lacking)
+        var backup = try CannedRestore(of: cluster.id)
+        backup.archives = contents.archives
+        var views = StepServices()
+        views.add(backup as any RestoreOutlook)
+        views.add(contents as any BackupContents)
+        views.add(CannedOutlook() as any BackupOutlook)
+        views.add(trial.time as any TimeSource)
+        let runbook = try #require(ShippedRunbookCase.library["control-plane-rebuild"])
+        return try await trial.plan(runbook, inputs: inputs.merging(["backup": CannedRestore.id]) { $1 }, views: views)
+    }
+
+    private func refusal(_ plan: Plan) -> String { plan.obstacles.first.map { "\($0)" } ?? "none" }
+
+    @Test("the plan pairs old and new masters, and shows no content of a file")
+    func paired() async throws {
+        let plan = try await plan(try moved(), ["poweredOff": "master3"])
+        let text = String(decoding: try plan.bytes(), as: UTF8.self)
+        #expect(plan.obstacles == [] && !text.contains("canary"))
+        for words in [
+            "new (192.0.2.7) takes the place of master3", "delete the Node master3",
+            "registry.example/k8s/etcd:3.5.16-0",
+        ] {
+            #expect(text.contains(words), "\(words)")
+        }
+    }
+
+    @Test("it is refused while an old master may be serving")
+    func serving() async throws {
+        let cluster = try moved()
+        #expect(refusal(try await plan(cluster)).contains("poweredOff=master3"))
+        #expect(refusal(try await plan(cluster, ["poweredOff": "master3,master1"])).contains("no such master"))
+        let old = try #require(Self.before.hosts(in: .master).last).clusterAddress
+        func answering(_ command: RemoteCommand, with text: String, on names: [String]) async throws -> String {
+            refusal(
+                try await plan(cluster, ["poweredOff": "master3"]) { trial in
+                    for name in names { trial.hosts[name].answers[command] = CommandResult(text: text) }
+                }
+            )
+        }
+        let ping = RemoteAnswer(from: old, in: cluster).command
+        #expect(try await answering(ping, with: "answers\n", on: ["worker1"]).contains("master3 is not powered off"))
+        #expect(
+            try await answering(ping, with: "unable\n", on: cluster.hosts.map(\.name.text)).contains("no host can tell")
+        )
+        let endpoint = RemoteAnswer(behind: "\(cluster.vip ?? ""):6443").command
+        #expect(try await answering(endpoint, with: "answers\n", on: ["lb1"]).contains("an API server answers"))
+        let traces = "[files]\n/var/lib/etcd/member\n[claim]\n[end]\n"
+        #expect(
+            try await answering(NodeTraces(cluster.paths).command, with: traces, on: ["master2"]).contains(
+                "master2 is not bare"
+            )
+        )
+    }
+
+    @Test(
+        "a backup without a key is refused by the plan",
+        arguments: ["/etc/kubernetes/pki/etcd/ca.key", "/etc/kubernetes/pki/sa.key", "/srv/keys.yaml"]
+    )
+    func keys(path: String) async throws {
+        #expect(refusal(try await plan(Self.before, lacking: path)).contains("it lacks \(path)"))
+    }
+
+    @Test("only whole addresses are replaced, all at once")
+    func addresses() {
+        let swapped = ["10.0.0.1": "10.0.0.2", "10.0.0.2": "10.0.0.1", "fd00::1": "fd00::9"]
+        let text = "https://10.0.0.1:2379,10.0.0.2 10.0.0.11 110.0.0.1 10.0.0.1.5 [fd00::1]:6443 fd00::11 a:10.0.0.1:1"
+        #expect(
+            text.replacing(addresses: swapped)
+                == "https://10.0.0.2:2379,10.0.0.1 10.0.0.11 110.0.0.1 10.0.0.1.5 [fd00::9]:6443 fd00::11 a:10.0.0.2:1"
+        )
+    }
+
+    @Test("a renamed master's Node gets the old labels and taints, but not those of a machine or its condition")
+    func node() throws {
+        let old = try ObjectValue(
+            json:
+                #"{"metadata":{"labels":{"zone":"a","kubernetes.io/hostname":"old"}},"spec":{"taints":[{"key":"master"},{"key":"node.kubernetes.io/unreachable"}]}}"#
+        )
+        let new = try ObjectValue(
+            json: #"{"metadata":{"resourceVersion":"7"},"spec":{"taints":[{"key":"node.kubernetes.io/not-ready"}]}}"#
+        )
+        let expected =
+            #"{"metadata":{"labels":{"zone":"a"},"resourceVersion":"7"},"spec":{"taints":[{"key":"master"},{"key":"node.kubernetes.io/not-ready"}]}}"#
+        #expect(RebuildNodes.patch(of: new, toSucceed: old).json == expected)
+    }
+}

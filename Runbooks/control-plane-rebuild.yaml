@@ -1,5 +1,5 @@
 # Makes the control plane again from a backup, on bare hosts, when all masters are gone: `--set backup=ID --set confirm=CLUSTER`.
-# The inventory names the new masters, under the old names and addresses or others. Workers keep their pods, and reconnect.
+# The inventory names the new masters, under the old names and addresses or others. Workers reconnect, and keep the pods that the backup knows.
 format: 1
 runbook: control-plane-rebuild
 summary: Rebuild all masters on bare hosts, from a backup.

@@ -22,6 +22,7 @@ stages:
     on: masters:etcd:loadBalancers
     steps:
       - uses: restore.rehearse-outage
+        with: { backup: "${inputs.backup}", identity: "${inputs.identity}" }
 
   # One member at a time, so that a slow disk never holds up a quorum.
   - name: Send each member its data

@@ -10,6 +10,17 @@ struct CannedContents: BackupContents {
     /// A path that no archive has.
     var lacking = ""
 
+    private static let keys = """
+        resources:
+          - resources: [secrets]
+            providers:
+              - aescbc:
+                  keys:
+                    - name: key1
+                      secret: canary00
+
+        """
+
     static func object(_ resource: String, _ kind: String, _ json: String) throws -> ClusterObject {
         let name = String(resource.prefix { $0 != "." })
         let group = String(resource.dropFirst(name.count + 1))
@@ -88,7 +99,7 @@ struct CannedContents: BackupContents {
             ("/var/lib/kubelet/config.yaml", "clusterDomain: cluster.local\n"),
             ("/var/lib/kubelet/kubeadm-flags.env", "KUBELET_KUBEADM_ARGS=\"--node-ip=\(address)\"\n"),
             ("/var/lib/kubelet/pki/kubelet.key", "canary\n"), ("/usr/lib/systemd/system/kubelet.service", "[Unit]\n"),
-            ("/etc/containerd/config.toml", "version = 2\n"), ("/srv/keys.yaml", "canary\n"),
+            ("/etc/containerd/config.toml", "version = 2\n"), ("/srv/keys.yaml", Self.keys),
         ]
         return Dictionary(uniqueKeysWithValues: pods + keys + others).filter { $0.key != lacking }
     }

@@ -116,14 +116,6 @@ struct CannedRestoreSource: RestoreSource {
 
     func read(_ id: BackupID, identity: String?, _ time: any TimeSource) -> [ReadTest] { [] }
 
-    func files(
-        _ paths: [String],
-        of host: HostName,
-        in id: BackupID,
-        identity: String?,
-        _ time: any TimeSource
-    ) -> [String: String] { [:] }
-
     func memberData(
         of id: BackupID,
         as member: RestoredMember,

@@ -149,6 +149,39 @@ struct ObjectPlanTests {
         #expect(shown.count == 6 && shown.contains("+ spec.replicas: 2") && !shown.asText.contains("canary"))
     }
 
+    @Test("an empty rule is a difference, and a StatefulSet is not scaled where that deletes claims")
+    func hiddenHarm() throws {
+        let open = try object("networkpolicies.networking.k8s.io", "a", #""spec":{"podSelector":{},"ingress":[{}]}"#)
+        let closed = try object("networkpolicies.networking.k8s.io", "a", #""spec":{"podSelector":{}}"#)
+        #expect(try plan([closed], live: [open]).entries.first?.line.contains("differs in spec.ingress[0]") == true)
+        func set(_ replicas: Int, _ policy: String) throws -> ClusterObject {
+            try object(
+                "statefulsets.apps",
+                "db",
+                #""spec":{"replicas":\#(replicas),"persistentVolumeClaimRetentionPolicy":{"whenScaled":"\#(policy)"}}"#
+            )
+        }
+        #expect(
+            try plan([set(3, "Delete")], live: [set(5, "Retain")], overwrites: true).entries.map(\.isChange) == [false]
+        )
+        #expect(
+            try plan([set(3, "Retain")], live: [set(5, "Retain")], overwrites: true).entries.map(\.isChange) == [true]
+        )
+    }
+
+    @Test("an operator's Secret comes back, and gets its owner from a later run if need be")
+    func owners() throws {
+        let (secret, owner) = (
+            try object("secrets", "a", meta: Self.owner("Kind")), try object("widgets.example.com", "x")
+        )
+        #expect(try created(secret) != nil)
+        let restored = try object("secrets", "a", meta: #""annotations":{"rollbook.io/restored":"id"}"#)
+        #expect(try plan([secret, owner], live: [restored, owner]).entries.map(\.action) == [.repairOwners, .same])
+        #expect(
+            try plan([secret, owner], live: [object("secrets", "a"), owner]).entries.map(\.action) == [.same, .same]
+        )
+    }
+
     private func volume(_ policy: String, claim: String? = "data", uid: Bool = true) throws -> ClusterObject {
         let holder =
             claim.map { #","claimRef":{"namespace":"shop","name":"\#($0)"\#(uid ? #","uid":"old""# : "")}"# } ?? ""

@@ -19,7 +19,7 @@ struct PlanScene: Sendable {
         case "certificates-install", "certificates-request": ["folder": "requests"]
         case "cluster-create": ["version": "1.31.14"]
         case "control-plane-rebuild": ["backup": CannedRestore.id]
-        case "objects-restore": ["namespace": "shop"]
+        case "objects-restore": ["namespace": "shop", "backup": CannedRestore.id]
         case "control-plane-settings": ["file": "settings.yaml"]
         case "master-replace": ["host": lastMaster]
         case "node-remove": ["host": lastMaster]
@@ -72,6 +72,10 @@ struct PlanScene: Sendable {
             return [
                 HostClock().command: recorded.replacing(/\[clock\]\n\d+/, with: "[clock]\n\(TestTime().now.seconds)")
             ]
+        case "control-plane-rebuild" where host.has(.master):
+            let recorded = Fixtures.planned(HostAddresses.name, about: host, in: cluster).text
+            let own = recorded.replacing(/[0-9]+(\.[0-9]+){3}\//, with: "\(host.clusterAddress)/")
+            return [HostAddresses(cluster.paths).command: own]
         case "encryption-rotate":
             let file = ["/etc/kubernetes/enc/encryption.yaml": Self.encryption]
             return [EncryptionConfiguration.fact(cluster.paths).command: FileTexts.packed(file)]

@@ -85,7 +85,10 @@ struct SceneDecisionTests {
 
     private func decision(on kind: String, _ item: Case, _ trial: EngineTrial) async throws -> (String, String) {
         var views = StepServices()
-        views.add(try CannedRestore(of: Self.cluster.id) as any RestoreOutlook)
+        var backup = try CannedRestore(of: Self.cluster.id)
+        backup.archives = CannedContents(cluster: Self.cluster).archives
+        views.add(backup as any RestoreOutlook)
+        views.add(CannedContents(cluster: Self.cluster) as any BackupContents)
         views.add(PlanSceneFiles() as any RunbookFiles)
         views.add(PlanSceneFiles() as any SettingsFiles)
         views.add(trial.time as any TimeSource)

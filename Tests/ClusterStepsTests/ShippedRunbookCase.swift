@@ -47,6 +47,7 @@ struct ShippedRunbookCase: Hashable, CustomTestStringConvertible {
         case "load-balancers-configure": ["overwrite": "true"]
         case "preflight": ["fix": "true"]
         case "etcd-restore": ["backup": CannedRestore.id, "confirm": confirm]
+        case "restore-rehearsal": ["backup": CannedRestore.id]
         case "rolling-upgrade": ["version": UpgradeScene.wanted]
         default: [:]
         }

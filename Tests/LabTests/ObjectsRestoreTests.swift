@@ -75,7 +75,7 @@ extension LabSuite {
             Figure.note("objects-restore of a namespace, until it serves", seconds: -started.timeIntervalSinceNow)
 
             #expect(try await onMaster(look) == before && before.contains("0.25 겨울 yes"))
-            #expect(try await lab.shell("worker1", "wc -l </srv/shop/starts") == "2")
+            #expect(try await lab.shell("worker1", "cat /srv/shop/starts") == "start\nstart\n")
             let uids = try await onMaster(
                 "kubectl -n shop get offer/winter sts/db -o jsonpath='{.items[*].metadata.uid}'; echo; "
                     + "kubectl -n shop get cm/terms pvc/data-db-0 -o jsonpath='{..ownerReferences[*].uid}'"
@@ -127,7 +127,7 @@ extension LabSuite {
             try await onMaster("kubectl delete ns/sample --timeout=3m")
             let killed = try await controller.rollbook("run", "objects-restore", "--set", "namespace=sample", "--yes") {
                 running in
-                try await running.line(with: "deployments.apps/", within: .seconds(120))
+                try await running.line(with: "… deployments.apps/", within: .seconds(120))
                 try running.kill()
             }
             let resumed = try await controller.resume()

@@ -90,7 +90,7 @@ extension LabSuite {
                 #expect(try await containers(on: "worker1", "worker2") == before)
             }
             try await expectServing(nodes: UpgradeDrill.nodes)
-            #expect(try await lab.shell("master2", "pgrep -af 'kube-scheduler --v=1' | wc -l") != "0")
+            #expect(try await lab.shell("master2", "pgrep -ax kube-scheduler").contains(" --v=1 "))
             let health = try await empty.rollbook("health")
             #expect(health.code == 0, "\(health)")
         }

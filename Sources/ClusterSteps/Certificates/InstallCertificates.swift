@@ -32,6 +32,7 @@ struct InstallCertificates: RepeatableStep, SigningFolderStep {
         }
         let new = try await signed.new(of: leaves, on: target.name, facts)
         guard !new.isEmpty else { return .noop("they are installed already") }
+        try await facts.requireRestartablePods(on: target.name)
         let hasKubeadm = try await facts.read(IssuingMaster(facts.cluster.paths), on: target.name).kubeadm != nil
         let install = PlannedChange(
             "install \(new.listed), then restart the control plane, one component at a time",

@@ -22,6 +22,17 @@ struct RotateAuthorities: RepeatableStep, ConsequentialStep {
         let done = try await facts.read(RotationState(facts.cluster.paths), on: target.name)
         guard done.map({ $0 < phase }) ?? (phase <= .issue) else { return .noop("it is past this phase") }
         let host = try target.requiredHost
+        if let absent = facts.cluster.nodes.first(where: { target.without.contains($0.name) }),
+            let needed = phase.prerequisite(of: absent)
+        {
+            let look = await UnboundFacts(facts).look(at: RotationState(facts.cluster.paths), on: absent.name)
+            guard case .seen(let reached?) = look, reached >= needed else {
+                throw OperatorMessage.refusal(
+                    "\(absent.name) is left out, and would be locked out of the cluster",
+                    next: "bring it back, or remove it: rollbook run node-remove"
+                )
+            }
+        }
         var action = ""
         var remarks: [String] = []
         switch phase {
@@ -41,7 +52,9 @@ struct RotateAuthorities: RepeatableStep, ConsequentialStep {
         case .clear: action = "delete what is left of the rotation, including old keys"
         }
         guard !components.isEmpty else { return .change([PlannedChange(action, diff: remarks.map { "  \($0)" })]) }
+        try await facts.require("openssl", on: host.name)
         guard host.has(.master) else { return .change([PlannedChange("\(action); restart kubelet")]) }
+        try await facts.requireRestartablePods(on: host.name)
         let readers = try await StaticPodReaders.changes(on: host.name, facts)
         return .change([PlannedChange("\(action); restart \((components + ["kubelet"]).listed)")] + readers)
     }

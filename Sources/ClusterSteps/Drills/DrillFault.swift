@@ -53,6 +53,8 @@ struct DrillFault: ConsequentialStep {
                 next: "--set duration=\(Self.longestSilence.brief), or less"
             )
         }
+        if fault.cutsOff { try await facts.require("nft", on: host.name) }
+        if let observer = Drill.observer(of: target) { try await facts.require("python3", on: observer.name) }
         var condition = ""
         if fault.isOfVIP, try await !facts.holdsVIP(target.name).get() {
             condition = "only if it holds the VIP by then: "

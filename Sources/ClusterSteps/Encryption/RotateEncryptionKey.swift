@@ -23,6 +23,13 @@ struct RotateEncryptionKey: RepeatableStep {
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let own = try await EncryptionConfiguration.required(of: target.name, facts)
         try own.requireRotatable()
+        if let absent = facts.cluster.hosts(in: .master).first(where: { target.without.contains($0.name) }) {
+            throw OperatorMessage.refusal(
+                "\(absent.name) is left out, and could not read with the new key",
+                next: "rollbook run encryption-rotate, for all masters"
+            )
+        }
+        try await facts.requireRestartablePods(on: target.name)
         let action =
             switch phase {
             case .read: "add a new key to \(own.path), for reading only"

@@ -56,6 +56,16 @@ package struct DefragmentEtcd: Step {
         }
         let who = own.isLeader ? "the leader" : "a follower"
         guard pays(space) else { return .noop("\(who), and it would not pay: \(space.text)\(grown)") }
+        if case .seen(let disk) = await UnboundFacts(facts).look(
+            at: EtcdInstallation(paths: facts.cluster.paths),
+            on: target.name
+        ),
+            disk.hasData, disk.freeBytes < space.bytes
+        {
+            let lack =
+                "\(disk.dataDirectory) has \(byteCount(disk.freeBytes)) free, and the database is written a second time"
+            return .blocked(OperatorMessage(.storage, lack, state: "Nothing was changed", next: "make room there"))
+        }
         let next = own.isLeader ? Self.successors(of: own).first : nil
         let name = next.flatMap { id in health.statuses.first { $0.status.memberID == id }?.host.text }
         return .change([

@@ -48,6 +48,17 @@ struct ParkEtcd: Step {
                 )
             }
             if found.isParked, !found.isRunning { return .noop("its manifest is parked, and no etcd runs") }
+            if case .seen(let pods) = await UnboundFacts(facts).look(
+                at: ControlPlanePods(paths: facts.cluster.paths),
+                on: target.name
+            ) {
+                let copies = pods.copies?.filter { $0.original == "etcd.yaml" }
+                if let finding = ManifestCopy.finding(copies) {
+                    return .blocked(
+                        .refusal(finding, next: ManifestCopy.remedy(copies, in: facts.cluster.paths.kubernetes))
+                    )
+                }
+            }
             return .change([
                 PlannedChange(
                     "stop etcd: move its manifest away and wait until its process is gone",

@@ -51,3 +51,11 @@ struct ControlPlanePods: Fact {
     /// Which there are; where they are changes with the run's own steps.
     func bound(_ value: Value) throws -> JSONValue? { .array(value.all.map { .string($0) }) }
 }
+
+extension FactReader {
+    /// Refuses a master that is seen to be unable to restart a static pod: without a kubelet, or with a copy of a manifest.
+    func requireRestartablePods(on master: HostName) async throws {
+        let look = await UnboundFacts(self).look(at: ControlPlanePods(paths: cluster.paths), on: master)
+        if case .seen(let pods) = look, let obstacle = pods.obstacle(in: cluster.paths) { throw obstacle }
+    }
+}

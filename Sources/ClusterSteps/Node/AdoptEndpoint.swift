@@ -33,6 +33,13 @@ struct AdoptEndpoint: RepeatableStep {
                 next: "set cluster.vip and loadBalancers, then: rollbook run load-balancers-configure"
             )
         }
+        try await facts.require("curl", on: host.name)
+        if let url = cluster.vipURL, case .seen(false) = await facts.look(at: VIPFromAfar(url: url), on: host.name) {
+            throw OperatorMessage.refusal(
+                "the API does not answer at \(vip)",
+                next: "rollbook run load-balancers-configure"
+            )
+        }
         let first =
             host.has(.master)
             ? "add \(vip) to the API server's certificate, kubeadm-config, cluster-info and kube-proxy, and restart kube-proxy; "

@@ -26,6 +26,15 @@ struct JoinNode: RepeatableStep {
                     next: "kubeadm join, by hand"
                 )
             }
+            try await facts.require("kubeadm", on: membership.api.master.name)
+            let state = try await facts.certificates(on: membership.api.master.name)
+            let needed = ["front-proxy-ca"] + (facts.cluster.topology == .stacked ? ["etcd/ca"] : [])
+            if host.has(.master), let keyless = needed.first(where: state.isExternal) {
+                throw OperatorMessage.refusal(
+                    "\(membership.api.master.name) has no \(keyless).key, which a new master needs",
+                    next: "kubeadm join, by hand"
+                )
+            }
             if let obstacle = membership.obstacle(toJoining: host) {
                 return .blockedUntil(kind: ForgetNode.kind, obstacle)
             }

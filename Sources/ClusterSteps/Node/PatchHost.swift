@@ -55,6 +55,14 @@ struct PatchHost: RepeatableStep {
                 ? .noop("it has all security updates that its repositories mark")
                 : .warning(remarks.joined(separator: "; "))
         }
+        if case .seen(let state) = await UnboundFacts(facts).look(at: PackageState(), on: target.name),
+            state.manager != nil, !state.isDatabaseSound
+        {
+            throw OperatorMessage.refusal(
+                "its package manager cannot read its database",
+                next: "rollbook plan preflight --only packages"
+            )
+        }
         return .change([
             PlannedChange(
                 (["install these updates, and any that come out before its turn"] + remarks).joined(separator: "; "),

@@ -81,6 +81,12 @@ struct PrepareNode: RepeatableStep {
             }
         }
         let wanted = try await wanted(facts).images
+        let address = ConfigureRepository.address(repository, minor: wanted.version.minor)
+        if address.contains("/v\(wanted.version.release)/") {
+            try await facts.require(wanted.version, in: address, on: host.name)
+        }
+        let own = host.has(.master) ? ["\(wanted.registry)/kube-apiserver:\(wanted.version.tag)"] : []
+        try await facts.require(images: own + (images ?? []), on: host.name)
         return .change(
             changes + [
                 PlannedChange(

@@ -44,6 +44,9 @@ full_image_name() (
 )
 
 containerd_setting() { sed -n "s/^ *$1 = [\"']\([^\"':]\{1,\}\).*/\1/p" | head -n 1; }
+# These two read `configured`, the output of `containerd config dump`.
+has_inline_registries() { printf '%s\n' "$configured" | grep -Eq 'registry\.(mirrors|configs)\.'; }
+registries_folder() { printf '%s\n' "$configured" | sed -n '/cri.*\.registry\]/,/config_path/p' | containerd_setting config_path; }
 
 # Read-only, and with containerd alone: CRI has no call for it.
 mount_image() {
@@ -58,9 +61,9 @@ pull_with_ctr() (
     ! list_images | grep -qxF -- "$image" || exit 0
     configured=$(containerd config dump 2>/dev/null) || { echo 'containerd does not show its configuration' >&2; exit 1; }
     # Mirrors and credentials in that file itself cannot be passed on; the kubelet will pull through them.
-    ! printf '%s\n' "$configured" | grep -Eq 'registry\.(mirrors|configs)\.' || exit 0
+    ! has_inline_registries || exit 0
     snapshotter=$(printf '%s\n' "$configured" | containerd_setting snapshotter)
-    folder=$(printf '%s\n' "$configured" | sed -n '/cri.*\.registry\]/,/config_path/p' | containerd_setting config_path)
+    folder=$(registries_folder)
     set -- ${snapshotter:+"--snapshotter=$snapshotter"} ${folder:+"--hosts-dir=$folder"}
     # ctr downloads in its own process, so it needs the proxy that the daemon was given.
     daemon=$(systemctl show --property=MainPID --value containerd 2>/dev/null)

@@ -1,6 +1,6 @@
 /// What is known about single kinds: which objects must not come back, and what of the others must not.
 extension ClusterObject {
-    /// Says which run wrote an object last, from which backup.
+    /// Says from which backup an object was restored.
     static let mark = "rollbook.io/restored"
 
     /// Why an object of a namespace is not restored unless it is named; nil for one that is.
@@ -9,8 +9,9 @@ extension ClusterObject {
         if value.isBeingDeleted { return "it was being deleted" }
         if let controller {
             let kind = controller["kind"]?.text ?? "controller"
-            // A controller would make a new claim, with an empty volume. Only that of a pod is meant to go with it.
-            if !isOf("persistentvolumeclaims") || kind == "Pod" { return "its \(kind) makes it again" }
+            // A controller would make a new claim with an empty volume, or a new password for the old data.
+            let isIrreplaceable = isOf("secrets") || (isOf("persistentvolumeclaims") && kind != "Pod")
+            if !isIrreplaceable { return "its \(kind) makes it again" }
         }
         if isOf("configmaps"), name == "kube-root-ca.crt" { return "Kubernetes makes it again" }
         if isOf("endpoints"),
@@ -62,13 +63,23 @@ extension ClusterObject {
             object["metadata", "annotations", "kubernetes.io/service-account.uid"] = nil
         default: break
         }
+        for key in ["labels", "annotations"] where object["metadata", key]?.entries.isEmpty == true {
+            object["metadata", key] = nil
+        }
         return object
     }
 
-    /// Why a live object of this kind is never overwritten; nil where it can be.
-    var reasonToKeepLive: String? {
-        if isOf("persistentvolumeclaims") || isOf("persistentvolumes") { return "storage is never overwritten" }
-        return isOf("pods") || isOf("jobs.batch") ? "it cannot be changed; delete it first" : nil
+    /// Why a live object is not overwritten with this one; nil where it can be.
+    func reasonToKeep(_ live: ObjectValue) -> String? {
+        if isStorage { return "storage is never overwritten" }
+        if isOf("pods") || isOf("jobs.batch") { return "it cannot be changed; delete it first" }
+        guard isOf("statefulsets.apps") else { return nil }
+        let deletesClaims = [value, live].contains {
+            $0["spec", "persistentVolumeClaimRetentionPolicy", "whenScaled"]?.text == "Delete"
+        }
+        let hasOtherPods = ["replicas", "ordinals"].contains { value["spec", $0] != live["spec", $0] }
+        return deletesClaims && hasOtherPods
+            ? "with whenScaled: Delete, other replicas could delete claims; scale it yourself first" : nil
     }
 
     /// The live object with this one's content. What makes it the same object stays, and so does a Service's address.
@@ -101,6 +112,10 @@ extension ClusterObject {
 }
 
 extension ObjectValue {
+    var isRestoredWithoutOwners: Bool {
+        self["metadata", "annotations", ClusterObject.mark] != nil && self["metadata", "ownerReferences"] == nil
+    }
+
     /// A volume that the next claim of its old claim's name binds to, and no other.
     var reservedByNameOnly: ObjectValue {
         var volume = self

@@ -27,6 +27,8 @@ package struct ClusterObject: Sendable, Hashable {
 
     func isOf(_ fullName: String) -> Bool { resource.fullName == fullName }
 
+    var isStorage: Bool { isOf("persistentvolumeclaims") || isOf("persistentvolumes") }
+
     /// The names of roles, for one, may hold anything but `/` and `%`.
     static func escaped(_ name: String) -> String {
         name.utf8.map { byte in

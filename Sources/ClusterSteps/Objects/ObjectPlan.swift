@@ -9,6 +9,8 @@ struct ObjectPlan {
         case overwrite(ObjectValue, diff: [String])
         /// A volume whose claim was deleted is made to wait for the restored one.
         case reserve(ObjectValue)
+        /// An earlier run restored it before its owner.
+        case repairOwners
         case same
         case differs(in: [String], why: String)
         case leaveOut(why: String)
@@ -41,6 +43,16 @@ struct ObjectPlan {
                 entries.append(Entry(object: object, action: .create(object.forCreating)))
             }
         }
+        let candidates = Self.candidates(among: all)
+        for index in entries.indices where entries[index].action == .same {
+            let object = entries[index].object
+            let hasOwnerHere = object.owners.contains { owner in
+                candidates.contains { $0.resource.kind == owner["kind"]?.text && $0.name == owner["name"]?.text }
+            }
+            if hasOwnerHere, live.objects[object.path]?.isRestoredWithoutOwners == true {
+                entries[index].action = .repairOwners
+            }
+        }
         try pairClaimsWithVolumes(live)
     }
 
@@ -61,7 +73,7 @@ struct ObjectPlan {
         let wanted = object.overwriting(live)
         let difference = ObjectDifference(from: ClusterObject(live, of: object.resource).overwriting(live), to: wanted)
         if difference.paths.isEmpty { return .same }
-        if let why = object.reasonToKeepLive { return .differs(in: difference.paths, why: why) }
+        if let why = object.reasonToKeep(live) { return .differs(in: difference.paths, why: why) }
         guard overwrites else { return .differs(in: difference.paths, why: "overwrite=true would replace it") }
         return .overwrite(wanted, diff: difference.lines(hidingValues: object.isOf("secrets")))
     }
@@ -144,7 +156,7 @@ struct ObjectPlan {
 extension ObjectPlan.Entry {
     var isChange: Bool {
         switch action {
-        case .create, .overwrite, .reserve: true
+        case .create, .overwrite, .reserve, .repairOwners: true
         case .same, .differs, .leaveOut: false
         }
     }
@@ -156,6 +168,7 @@ extension ObjectPlan.Entry {
             case .create: "create"
             case .overwrite: "overwrite"
             case .reserve: "reserve for its restored claim"
+            case .repairOwners: "give it its owners back"
             case .same: "is there"
             case .differs(let paths, let why):
                 "stays, and differs in \(paths.prefix(4).listed)\(paths.count > 4 ? ", …" : ""); \(why)"

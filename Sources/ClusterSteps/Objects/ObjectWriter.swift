@@ -5,7 +5,7 @@ import RunEngine
 struct ObjectWriter {
     let api: KubernetesAPI
     let context: StepContext
-    /// The value of `ClusterObject.mark` for this run.
+    /// The value of `ClusterObject.mark`.
     let mark: String
 
     enum Outcome {
@@ -32,26 +32,41 @@ struct ObjectWriter {
         let object = entry.object
         switch entry.action {
         case .create(let value):
-            guard let (reason, why) = try await write("create", marked(value), to: object.collection, object) else {
-                return .done(remark: nil)
-            }
-            if reason == .alreadyExists { return try await adopt(object) }
-            guard reason == .invalid, object.isOf("services"), why.contains(/allocat|not in the valid range/) else {
-                return outcome(reason, why)
-            }
-            let again = try await write("create", marked(value.withoutAllocations), to: object.collection, object)
-            return again.map(outcome) ?? .done(remark: "its address or node port was taken, so it has NEW ones")
+            return try await put("create", value, at: object.collection, object)
         case .overwrite(let value, _):
-            return try await write("replace", marked(value), to: object.path, object).map(outcome) ?? .done(remark: nil)
+            return try await put("replace", value, at: object.path, object)
         case .reserve(let value):
             return try await write("replace", value, to: object.path, object).map(outcome) ?? .done(remark: nil)
-        case .same, .differs, .leaveOut:
+        case .repairOwners, .same, .differs, .leaveOut:
             return .done(remark: nil)
         }
     }
 
+    /// A Service whose address or node port is another's by now gets what is free, or keeps what it has.
+    private func put(
+        _ verb: String,
+        _ value: ObjectValue,
+        at path: String,
+        _ object: ClusterObject
+    ) async throws -> Outcome {
+        guard let (reason, why) = try await write(verb, marked(value), to: path, object) else {
+            return .done(remark: nil)
+        }
+        if reason == .alreadyExists { return try await adopt(object) }
+        guard reason == .invalid, object.isOf("services"), why.contains(/allocat|not in the valid range/) else {
+            return outcome(reason, why)
+        }
+        let again = try await write(verb, marked(value.withoutAllocations), to: path, object)
+        return again.map(outcome) ?? .done(remark: "its address or node port was taken, so it has NEW ones")
+    }
+
     /// Kubernetes makes the account `default` in every new namespace, without the pull secrets that the backup's may have.
     private func adopt(_ object: ClusterObject) async throws -> Outcome {
+        guard !object.isOf("persistentvolumeclaims") else {
+            return .refused(
+                "a controller has just made a claim of this name, which may get another volume: scale its workload to 0, and delete that claim"
+            )
+        }
         guard object.isOf("serviceaccounts"), object.name == "default" else {
             return .done(remark: "something else has just made it, so the backup's was not used")
         }
@@ -59,12 +74,10 @@ struct ObjectWriter {
         return try await write("replace", wanted, to: object.path, object).map { .notYet($1) } ?? .done(remark: nil)
     }
 
-    /// Gives an object that this run wrote its owners back, by their present UIDs. An owner that does not exist is left away.
+    /// Gives a restored object its owners back, by their present UIDs. An owner that does not exist is left away.
     func repairOwners(of object: ClusterObject) async throws -> Outcome {
         var live = try await read(object)
-        guard live["metadata", "annotations", ClusterObject.mark]?.text == mark,
-            live["metadata", "ownerReferences"] == nil
-        else {
+        guard live.isRestoredWithoutOwners else {
             return .done(remark: nil)
         }
         var owners: [ObjectValue] = []

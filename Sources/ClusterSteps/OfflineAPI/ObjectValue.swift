@@ -72,12 +72,12 @@ package enum ObjectValue: Sendable, Hashable, Codable {
         self = .fields(entries)
     }
 
-    /// Every scalar by its path, such as `spec.ports[0].port`; empty maps and lists say nothing.
+    /// Every scalar by its path, such as `spec.ports[0].port`; an empty map counts, since an empty selector selects all.
     func flattened(below path: String = "") -> [(path: String, value: ObjectValue)] {
         switch self {
         case .null: []
         case .list(let items): items.enumerated().flatMap { $1.flattened(below: "\(path)[\($0)]") }
-        case .fields(let entries):
+        case .fields(let entries) where !entries.isEmpty:
             entries.sorted { $0.key < $1.key }.flatMap { $1.flattened(below: path.isEmpty ? $0 : "\(path).\($0)") }
         default: [(path, self)]
         }

@@ -47,6 +47,8 @@ struct ConfigureRepository: Step {
                 )
             )
         }
+        // Flat repositories, such as the official ones, have a folder for each minor.
+        if new.contains("/v\(version.release)/") { try await facts.require(version, in: new, on: target.name) }
         let update =
             switch manager {
             case .apt: "apt-get update, of this repository only"

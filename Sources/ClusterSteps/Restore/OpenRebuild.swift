@@ -9,7 +9,9 @@ struct OpenRebuild: ConsequentialStep {
     static let kind = "rebuild.open"
     static let summary = "Prove that a backup can rebuild the control plane, and that no old master serves"
     static let stepClass = StepClass.read
-    var losses: [String] { ["everything that was written to etcd after the backup"] }
+    var losses: [String] {
+        ["pods that were created after the backup: their kubelets stop them, and start the backup's"]
+    }
 
     @Parameter("the backup's id") var backup: String
     @Parameter("the cluster's id, to confirm the rebuild") var confirm = ""
@@ -73,6 +75,20 @@ struct OpenRebuild: ConsequentialStep {
 
     private func requireBareMasters(_ plane: LostControlPlane, _ facts: any FactReader) async throws {
         for host in plane.successions.map(\.host) {
+            // Else the host that is seen to be bare is not the one that has the old master's address.
+            if case .seen(let own) = await UnboundFacts(facts).look(
+                at: HostAddresses(facts.cluster.paths),
+                on: host.name
+            ), own.isKnown,
+                !own.addresses.contains(where: {
+                    IPAddress.areSame(String($0.prefix.prefix { $0 != "/" }), host.clusterAddress)
+                })
+            {
+                throw OperatorMessage.refusal(
+                    "\(host.name) does not have the address \(host.clusterAddress)",
+                    next: "set its clusterAddress in the inventory"
+                )
+            }
             let files = try await facts.traces(on: host.name).files
             guard !files.isEmpty else { continue }
             throw OperatorMessage.refusal(
@@ -85,7 +101,8 @@ struct OpenRebuild: ConsequentialStep {
 
     private func requireSilence(_ plane: LostControlPlane, _ facts: any FactReader, _ target: StepTarget) async throws {
         let cluster = facts.cluster
-        if let unknown = poweredOff.first(where: { name in !plane.elsewhere.contains { $0.node == name } }) {
+        let elsewhere = plane.elsewhere + (await laterMasters(plane, facts, target))
+        if let unknown = poweredOff.first(where: { name in !elsewhere.contains { $0.node == name } }) {
             throw OperatorMessage(
                 .usage,
                 at: "poweredOff=\(unknown)",
@@ -97,12 +114,12 @@ struct OpenRebuild: ConsequentialStep {
         let witnesses = target.present(
             cluster.hosts(in: .loadBalancer) + cluster.hosts(in: .master) + cluster.hosts(in: .worker).prefix(2)
         )
-        for old in plane.elsewhere {
+        for old in elsewhere {
             guard poweredOff.contains(old.node) else {
                 throw OperatorMessage.refusal(
                     "the old master \(old.node) (\(old.address)) may still be running, and serve the workers",
                     next:
-                        "switch it off for good, then add --set poweredOff=\(plane.elsewhere.map(\.node).joined(separator: ","))"
+                        "switch it off for good, then add --set poweredOff=\(elsewhere.map(\.node).joined(separator: ","))"
                 )
             }
             let found = await RemoteAnswer(from: old.address, in: cluster).asked(by: witnesses, facts)
@@ -118,12 +135,43 @@ struct OpenRebuild: ConsequentialStep {
                 )
             }
         }
-        if let hearing = await RemoteAnswer(behind: plane.endpoint).asked(by: witnesses, facts).hearing {
+        let endpoint = await RemoteAnswer(behind: plane.endpoint).asked(by: witnesses, facts)
+        guard endpoint.wasAsked else {
+            throw OperatorMessage.refusal(
+                "no host can tell whether \(plane.endpoint) answers",
+                next: "install curl on a master"
+            )
+        }
+        if let hearing = endpoint.hearing {
             throw OperatorMessage.refusal(
                 "an API server answers \(hearing.name) at \(plane.endpoint)",
                 next: "find that master, and put it into the inventory: rollbook health"
             )
         }
+    }
+
+    /// Masters that joined after the backup: HAProxy lists them beside those that the backup knows.
+    private func laterMasters(
+        _ plane: LostControlPlane,
+        _ facts: any FactReader,
+        _ target: StepTarget
+    ) async -> [(node: String, address: String)] {
+        let known = Set(plane.members.map(\.address) + plane.successions.map(\.host.clusterAddress))
+        var later: [String: String] = [:]
+        for balancer in target.present(facts.cluster.hosts(in: .loadBalancer)) {
+            guard
+                case .seen(let state) = await UnboundFacts(facts).look(
+                    at: HAProxyServers(facts.cluster.paths),
+                    on: balancer.name
+                )
+            else { continue }
+            let servers = state.servers.filter { $0.port == facts.cluster.apiPort && IPAddress($0.address) != nil }
+            let pools = Set(servers.filter { known.contains($0.address) }.map(\.backend))
+            for server in servers where pools.contains(server.backend) && !known.contains(server.address) {
+                later[server.address] = server.name
+            }
+        }
+        return later.sorted { $0.key < $1.key }.map { ($0.value, $0.key) }
     }
 
     private func requireKeys(of old: LostControlPlane.Master, _ paths: ClusterPaths) throws {

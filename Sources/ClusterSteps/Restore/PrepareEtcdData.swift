@@ -55,6 +55,7 @@ struct PrepareEtcdData: Step {
                 )
             )
         }
+        if rehearsal { try await Self.requireNoDiskPressure(after: best.file.plain.bytes + 128 << 20, facts, target) }
         let all = try await Self.initialCluster(facts, target)
         let leaf = ".restore-" + (rehearsal ? Self.rehearsalName : "RUN")
         let place = found.dataDirectory + (found.isMountPoint ? "/" : "") + leaf
@@ -70,6 +71,25 @@ struct PrepareEtcdData: Step {
                 ]
             )
         ])
+    }
+
+    /// A kubelet evicts pods when less than 10 % of its disk is free, or 15 % of that of the images.
+    private static func requireNoDiskPressure(
+        after bytes: Int64,
+        _ facts: any FactReader,
+        _ target: StepTarget
+    ) async throws {
+        let folders = try await UnboundFacts(facts).read(DiskSpace(paths: facts.cluster.paths), on: target.name).folders
+        guard let etcd = folders.first(where: { $0.purpose == .etcd }), target.host?.has(.master) == true else {
+            return
+        }
+        let isShared = folders.contains { [.kubelet, .runtime].contains($0.purpose) && $0.device == etcd.device }
+        guard isShared, (etcd.available - bytes) * 100 < etcd.total * 16 else { return }
+        throw OperatorMessage(
+            .storage,
+            "with \(byteCount(bytes)) more in \(etcd.path), its kubelet might evict pods",
+            next: "make room there"
+        )
     }
 
     /// All etcd hosts that nobody left out, by the names and peer URLs that they are set up with.

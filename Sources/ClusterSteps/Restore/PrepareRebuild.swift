@@ -38,10 +38,20 @@ struct PrepareRebuild: RepeatableStep {
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        try await preparation(LostControlPlane(backup: backup, identity: identity, facts, target), target).decide(
-            facts,
-            on: target
-        )
+        let plane = try await LostControlPlane(backup: backup, identity: identity, facts, target)
+        let old = try plane.succession(of: target.name).old
+        let settings = ["kubeadm-flags.env", "instance-config.yaml", "config.yaml"].compactMap {
+            old.files.text(of: "/var/lib/kubelet/\($0)")
+        }
+        let sockets = try await UnboundFacts(facts).read(ContainerRuntime(), on: target.name).sockets.map(\.path)
+        for runtime in ["crio.sock", "cri-dockerd.sock"]
+        where settings.contains(where: { $0.contains(runtime) }) != sockets.contains(where: { $0.hasSuffix(runtime) }) {
+            throw OperatorMessage.refusal(
+                "only one of \(old.host) and this host has the container runtime at \(runtime)",
+                next: "give it the old master's runtime; Rollbook installs containerd only"
+            )
+        }
+        return try await preparation(plane, target).decide(facts, on: target)
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {

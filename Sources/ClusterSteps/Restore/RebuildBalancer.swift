@@ -15,6 +15,8 @@ struct RebuildBalancer: RepeatableStep {
         let present: [String: String]
         let files: [RebuiltFiles.File]
         let isLost: Bool
+        /// Masters that its files will name neither by address nor by name.
+        let unlisted: [HostName]
     }
 
     /// Nil if the backup has no files of this load balancer.
@@ -35,11 +37,7 @@ struct RebuildBalancer: RepeatableStep {
 
         // One that names a master has outlived them, and may have been changed since the backup.
         let marks = Set(plane.members.flatMap { [$0.node, $0.address] } + plane.successions.map(\.host.clusterAddress))
-        let isLost = !present.values.contains { text in
-            text.matches(of: /[A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\]/).contains {
-                marks.contains($0.0.filter { $0 != "[" && $0 != "]" })
-            }
-        }
+        let isLost = Self.words(in: present.values).isDisjoint(with: marks)
         let files = entries.compactMap { entry -> RebuiltFiles.File? in
             let path = entry.absolutePath
             guard let text = (isLost ? saved.text(of: path) : present[path])?.replacing(addresses: plane.addresses),
@@ -51,7 +49,26 @@ struct RebuildBalancer: RepeatableStep {
                 mode: String(archive.file(at: path)?.mode ?? 0o600, radix: 8)
             )
         }
-        return Work(present: present, files: files, isLost: isLost)
+        let result = present.merging(files.map { ($0.path, $0.text) }) { $1 }
+        let listed = Self.words(in: result.values)
+        let unlisted = plane.successions.map(\.host).filter {
+            listed.isDisjoint(with: [$0.clusterAddress, $0.name.text])
+        }
+        guard unlisted.count < plane.successions.count else {
+            throw OperatorMessage.refusal(
+                "its files would name none of the new masters",
+                next: "put them into its configuration, then plan again"
+            )
+        }
+        return Work(present: present, files: files, isLost: isLost, unlisted: unlisted.map(\.name))
+    }
+
+    /// All that may be a host's name or address, with the first label of each DNS name.
+    private static func words(in texts: some Sequence<String>) -> Set<String> {
+        let whole = texts.flatMap { $0.matches(of: /[A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\]/) }.map {
+            String($0.0.filter { $0 != "[" && $0 != "]" })
+        }
+        return Set(whole + whole.map { String($0.prefix { $0 != "." }) })
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
@@ -61,13 +78,16 @@ struct RebuildBalancer: RepeatableStep {
                 next: "rollbook run load-balancers-configure, before the rebuild"
             )
         }
-        guard !work.files.isEmpty else { return .noop("it has the masters' addresses") }
+        let gap =
+            work.unlisted.isEmpty
+            ? nil : "it does not list \(work.unlisted.map(\.text).listed): run load-balancers-configure afterwards"
+        guard !work.files.isEmpty else { return gap.map { .warning($0) } ?? .noop("it has the masters' addresses") }
         let texts = Dictionary(work.files.map { ($0.path, $0.text) }) { $1 }
         let writing =
             work.isLost
             ? [PlannedChange("write its files from the backup", diff: texts.keys.sorted().map { "+ \($0)" })]
             : FileTexts.changes(from: work.present, to: texts)
-        return .change(writing + [PlannedChange("reload the proxy and keepalived")])
+        return .change(writing + [PlannedChange("reload the proxy and keepalived" + (gap.map { "; \($0)" } ?? ""))])
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {

@@ -24,6 +24,11 @@ struct RebuiltFiles {
     private static let parked = "/var/lib/rollbook-host/parked"
     private static let pods = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"]
     private static let kubeletFlags = "/var/lib/kubelet/kubeadm-flags.env"
+    /// A new Node has it from its first moment; `rebuild.nodes` then gives it the old one's taints in its place.
+    private static let registrationTaint = "--register-with-taints=node-role.kubernetes.io/control-plane:NoSchedule"
+    private static let runtimePlaces = [
+        "/etc/containerd/", "/etc/crio/", "/etc/crictl.yaml", "/etc/systemd/system/containerd.service.d/",
+    ]
     private static let ofKubelet = [
         "/var/lib/kubelet/config.yaml", "/var/lib/kubelet/instance-config.yaml", kubeletFlags, "/etc/default/kubelet",
         "/etc/sysconfig/kubelet",
@@ -39,6 +44,11 @@ struct RebuiltFiles {
             let path = entry.absolutePath
             // Packages bring their own units, and the kubelet gets new certificates.
             guard !["/usr/lib/", "/lib/", "/var/lib/kubelet/pki/"].contains(where: path.hasPrefix) else { continue }
+            // A unit of the operator's own starts a program that no backup has, and would hide the package's.
+            guard path.wholeMatch(of: #//etc/systemd/system/[^/]+\.service/#) == nil else { continue }
+            // A network plugin writes these for its node.
+            let isOfOtherNode = path.hasPrefix("/etc/cni/") && succession.node != old.node
+            guard !isOfOtherNode || old.files.text(of: path)?.contains(old.node) != true else { continue }
             let pod = Self.pods.first { path == "\(paths.kubernetes)/manifests/\($0).yaml" }
             var file: File
             if entry.type == .symlink, pod == nil {
@@ -62,12 +72,15 @@ struct RebuiltFiles {
             if Self.ofKubelet.contains(path), file.mode != nil {
                 file.text = Self.naming(succession.node, in: file.text, isKubeadms: path == Self.kubeletFlags)
             }
+            if path == Self.kubeletFlags, succession.node != old.node {
+                file.text = Self.adding(Self.registrationTaint, to: file.text)
+            }
 
             if Self.ofKubelet.contains(path)
                 || [paths.kubernetes, paths.pki].contains(where: { path.hasPrefix($0 + "/") })
             {
                 own.append(file)
-            } else if ["/etc/containerd/", "/etc/crio/", "/etc/crictl.yaml"].contains(where: path.hasPrefix) {
+            } else if Self.runtimePlaces.contains(where: path.hasPrefix) {
                 ofRuntime.append(file)
             } else {
                 others.append(file)
@@ -88,7 +101,11 @@ struct RebuiltFiles {
     private static func naming(_ node: String, in flags: String, isKubeadms: Bool) -> String {
         let named = flags.replacing(/--hostname-override[= ][^\s"']+/, with: "--hostname-override=\(node)")
         guard isKubeadms, !named.contains("--hostname-override") else { return named }
-        return named.replacing(/KUBELET_KUBEADM_ARGS="?/) { "\($0.0)--hostname-override=\(node) " }
+        return adding("--hostname-override=\(node)", to: named)
+    }
+
+    private static func adding(_ flag: String, to flags: String) -> String {
+        flags.contains(flag) ? flags : flags.replacing(/KUBELET_KUBEADM_ARGS="?/) { "\($0.0)\(flag) " }
     }
 
     /// The form that `rebuild-files.sh` reads.

@@ -7,11 +7,18 @@ struct RehearseOutage: RepeatableStep {
     static let summary = "See that nothing on a host would refuse the outage of a restore"
     static let stepClass = StepClass.read
 
+    @Parameter("the backup's id") var backup: String
+    @Parameter("the age identity file on the controller, for an encrypted backup") var identity = ""
+
     private func steps(on target: StepTarget) throws -> [any Step] {
         let host = try target.requiredHost
         let isMember = target.cluster.etcdHosts.contains { $0.name == host.name }
         return try (host.has(.loadBalancer) ? [CloseLoadBalancer(parameters: [:])] : [])
-            + (host.has(.master) ? [ParkControlPlane(parameters: [:]), StartControlPlane(parameters: [:])] : [])
+            + (host.has(.master)
+                ? [
+                    RestoreEncryptionKeys(parameters: ["backup": .string(backup), "identity": .string(identity)]),
+                    ParkControlPlane(parameters: [:]), StartControlPlane(parameters: [:]),
+                ] : [])
             + (isMember
                 ? [ParkEtcd(parameters: [:]), SetEtcdDataAside(parameters: [:]), StartEtcd(parameters: [:])] : [])
     }

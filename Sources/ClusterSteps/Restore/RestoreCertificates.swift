@@ -30,25 +30,39 @@ struct RestoreCertificates: RepeatableStep {
         guard backup.archives.allSatisfy({ $0.file.encryption == .none }) || !identity.isEmpty else {
             return .warning("backup \(backup.id) is encrypted, and is not used", next: "--set identity=FILE")
         }
+        guard await isOfThisCluster(backup, facts, target) else {
+            return .warning("backup \(backup.id) has another CA, and is not used")
+        }
+        // Opening it tries the key.
+        _ = try await saved(in: backup, facts, target)
         return .change([PlannedChange("take \(paths.listed) from backup \(backup.id)")])
+    }
+
+    private func saved(
+        in backup: Manifest,
+        _ facts: any FactReader,
+        _ target: StepTarget
+    ) async throws -> ArchivedFiles? {
+        guard let archive = backup.archives.first(where: { $0.file.name == .archive(of: target.name) }) else {
+            return nil
+        }
+        return try await facts.files(of: archive, in: backup.id, identity: identity)
+    }
+
+    /// A backup from before a CA rotation would bring the old authority back.
+    private func isOfThisCluster(_ backup: Manifest, _ facts: any FactReader, _ target: StepTarget) async -> Bool {
+        let own = ClusterIdentity(caFingerprint: await UnboundFacts(facts).authority(for: target)?.fingerprint)
+        return (try? backup.requireIdentity(of: facts.cluster.id, own)) != nil
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
         guard let backup = try context.service((any RestoreOutlook).self).newestGood() else { return StepNote() }
-        let source = try context.service((any RestoreSource).self)
-        // A backup from before a CA rotation would bring the old authority back.
-        let own = ClusterIdentity(caFingerprint: await context.facts.authority(for: context.target)?.fingerprint)
-        guard (try? backup.requireIdentity(of: context.cluster.id, own)) != nil else {
+        guard await isOfThisCluster(backup, context.facts, context.target) else {
             return StepNote("backup \(backup.id) has another CA, and was not used")
         }
         let paths = damaged(try await context.facts.certificates(on: context.target.name))
-        let files = try await source.files(
-            paths,
-            of: context.target.name,
-            in: backup.id,
-            identity: identity.isEmpty ? nil : identity,
-            context.time
-        )
+        let saved = try await saved(in: backup, context.facts, context.target)
+        let files = paths.reduce(into: [String: String]()) { $0[$1] = saved?.text(of: $1) }
         try await context.stage(files.filter { !$0.value.isEmpty })
         try await context.output(of: RemoteCommand(Script.putStagedFiles, [context.changeName]))
         return StepNote()

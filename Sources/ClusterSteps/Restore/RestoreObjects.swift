@@ -68,7 +68,7 @@ struct RestoreObjects: RepeatableStep {
         }
         let lines = entries.flatMap { entry -> [String] in
             switch entry.action {
-            case .create, .reserve: ["+ \(entry.line)"]
+            case .create, .reserve, .repairOwners: ["+ \(entry.line)"]
             case .overwrite(_, let diff): ["  \(entry.line)"] + diff.map { $0.prefix(1) + "   " + $0.dropFirst() }
             case .differs, .leaveOut: ["  \(entry.line)"]
             case .same: []
@@ -89,11 +89,11 @@ struct RestoreObjects: RepeatableStep {
 
     func perform(_ context: StepContext) async throws -> StepNote {
         let (plan, api) = try await plan(context.facts)
-        let writer = ObjectWriter(api: api, context: context, mark: "from \(backup) by \(context.run)")
+        let writer = ObjectWriter(api: api, context: context, mark: backup)
         var remarks: [String: [String]] = [:]
         let changes = plan.entries.filter(\.isChange)
         var failures = try await inRounds(changes, &remarks, context) { try await writer.apply($0) }
-        // Also those that an earlier attempt of this run has created.
+        // Also those that an earlier attempt has created.
         let owned = plan.entries.filter { entry in
             if case .leaveOut = entry.action { return false }
             return !entry.object.owners.isEmpty && failures[entry.object.label] == nil
@@ -106,7 +106,7 @@ struct RestoreObjects: RepeatableStep {
             throw OperatorMessage(
                 .partial,
                 "not restored: " + failures.sorted { $0.key < $1.key }.map { "\($0): \($1)" }.joined(separator: "; "),
-                state: "The other objects of the plan are restored",
+                state: "What was restored until then stays",
                 next: "remove the cause, then run objects-restore again: it does only what is left"
             )
         }
@@ -132,26 +132,34 @@ struct RestoreObjects: RepeatableStep {
         var end: Duration?
         while !waiting.isEmpty {
             var early: [ObjectPlan.Entry] = []
-            // A controller would make an empty claim of its own while the restored one is missing.
-            var missingClaim: String?
+            // A claim would wait in vain without its volume, and a controller would make an empty claim in place of a missing one.
+            var missingStorage: ClusterObject?
             for entry in waiting {
-                let label = entry.object.label
-                context.progress(label)
-                let isHeld = missingClaim != nil && !entry.object.isOf("persistentvolumeclaims")
-                let outcome = isHeld ? .notYet("it waits for \(missingClaim ?? "")") : try await attempt(entry)
+                let object = entry.object
+                context.progress(object.label)
+                let holder = missingStorage.flatMap { $0.rank < object.rank ? $0 : nil }
+                let outcome: ObjectWriter.Outcome
+                if let holder {
+                    outcome = .notYet("it waits for \(holder.label)")
+                } else {
+                    outcome = try await attempt(entry)
+                }
                 switch outcome {
                 case .done(let remark):
-                    failures[label] = nil
-                    if let remark { remarks[label, default: []].append(remark) }
-                    continue
+                    failures[object.label] = nil
+                    if let remark { remarks[object.label, default: []].append(remark) }
                 case .notYet(let why):
-                    failures[label] = why
+                    failures[object.label] = why
                     early.append(entry)
+                    if object.isStorage { missingStorage = missingStorage ?? object }
                 case .refused(let why):
-                    failures[label] = why
-                    if entry.object.isOf("persistentvolumeclaims") { early.append(entry) }
+                    failures[object.label] = why
+                    guard object.isStorage else { continue }
+                    for later in waiting where later.object.rank > object.rank {
+                        failures[later.object.label] = "it was not tried without \(object.label)"
+                    }
+                    return failures
                 }
-                if entry.object.isOf("persistentvolumeclaims") { missingClaim = label }
             }
             end = end ?? context.time.uptime + timeout
             guard !early.isEmpty, let end, context.time.uptime < end else { break }

@@ -26,14 +26,6 @@ package protocol RestoreSource: Sendable {
     func prove(_ id: BackupID, identity: String?, _ time: any TimeSource) async throws -> VerificationReport
     /// Lets the set's own API server read it: level 4. The result is noted beside the set.
     func read(_ id: BackupID, identity: String?, _ time: any TimeSource) async throws -> [ReadTest]
-    /// The texts of those of a host's files that the set has, by their absolute paths.
-    func files(
-        _ paths: [String],
-        of host: HostName,
-        in id: BackupID,
-        identity: String?,
-        _ time: any TimeSource
-    ) async throws -> [String: String]
     /// Makes the data directory of a member from the set's best snapshot.
     func memberData(
         of id: BackupID,
@@ -88,21 +80,6 @@ package struct RestoreWorkspace: RestoreSource {
         _ time: any TimeSource
     ) async throws -> PackedMember {
         try await store.restoredData(of: id, as: member, request(level: 3, identity: identity, time))
-    }
-
-    package func files(
-        _ paths: [String],
-        of host: HostName,
-        in id: BackupID,
-        identity: String?,
-        _ time: any TimeSource
-    ) async throws -> [String: String] {
-        let absolute: @Sendable (String) -> String = { "/" + $0.trimmingPrefix("./") }
-        let access = SnapshotAccess(identity: identity, tools: tools, time: time)
-        let found = try await store.files(in: .archive(of: host), of: id, access) {
-            paths.contains(absolute($0))
-        }
-        return found.reduce(into: [:]) { $0[absolute($1.key)] = String(decoding: $1.value, as: UTF8.self) }
     }
 
     private func request(level: Int, identity: String?, _ time: any TimeSource) -> VerificationRequest {

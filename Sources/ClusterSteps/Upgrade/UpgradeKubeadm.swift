@@ -90,6 +90,10 @@ struct UpgradeKubeadm: Step {
             return .blocked(OperatorMessage(.refused, "no supported package manager found (apt-get, dnf or zypper)"))
         }
         if Self.hasEtcd(target), let lacks = Self.lackOfSpace(seen.state) { return .blocked(lacks) }
+        let images = seen.state.images.filter { $0.key.hasPrefix("kube-") }.values.map {
+            $0.replacing(/(:[^:\/]*)?(@.*)?$/, with: "", maxReplacements: 1)
+        }
+        try await facts.require(images: images.sorted().map { "\($0):\(version.tag)" }, on: target.name)
         var changes: [PlannedChange] = []
         if seen.packages.version(of: "kubeadm") != version {
             let old = seen.packages.packages.first { $0.name == "kubeadm" }

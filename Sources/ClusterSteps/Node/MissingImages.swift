@@ -1,0 +1,27 @@
+import ClusterModel
+import RunEngine
+
+/// Which of some images a host neither has nor can get.
+struct MissingImages: ChangingFact {
+    static let name = "host.missing-images"
+    let command: RemoteCommand
+
+    init(among images: [String]) { command = RemoteCommand(Script.missingImages, images) }
+
+    func parse(_ answer: ProbeBatch.Answer) throws -> [String] {
+        try SectionedOutput(complete: answer).lines("missing")
+    }
+}
+
+extension FactReader {
+    /// Refuses where the registry says that it does not have an image.
+    func require(images: [String], on host: HostName) async throws {
+        guard !images.isEmpty, case .seen(let missing) = await look(at: MissingImages(among: images), on: host),
+            !missing.isEmpty
+        else { return }
+        throw OperatorMessage.refusal(
+            "the registry does not have \(missing.listed)",
+            next: "check the version, or put the image into your registry"
+        )
+    }
+}

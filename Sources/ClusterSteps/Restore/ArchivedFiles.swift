@@ -1,0 +1,37 @@
+import BackupStore
+import ClusterModel
+import RunEngine
+
+/// One archive of a backup, open.
+struct ArchivedFiles {
+    let archive: StoredArchive
+    let contents: [String: [UInt8]]
+
+    /// Of a file by its path on the host, through links; nil if the archive lacks it.
+    func text(of path: String) -> String? {
+        archive.file(at: path).flatMap { contents[$0.path] }.map(String.init(anyBytes:))
+    }
+}
+
+extension FactReader {
+    func files(of archive: StoredArchive, in id: BackupID, identity: String) async throws -> ArchivedFiles {
+        if identity.isEmpty, archive.file.encryption == .age {
+            throw OperatorMessage(
+                .refused,
+                at: id.text,
+                "it is encrypted",
+                next: "--set identity=/path/of/the/age/identity"
+            )
+        }
+        do {
+            let contents = try await view((any BackupContents).self).files(
+                of: archive,
+                in: id,
+                identity: identity.isEmpty ? nil : identity
+            )
+            return ArchivedFiles(archive: archive, contents: contents)
+        } catch let error as BackupError {
+            throw error.message
+        }
+    }
+}

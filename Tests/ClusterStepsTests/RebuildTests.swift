@@ -77,7 +77,8 @@ struct RebuildTests {
         #expect(
             try await answering(ping, with: "unable\n", on: cluster.hosts.map(\.name.text)).contains("no host can tell")
         )
-        let endpoint = RemoteAnswer(behind: "\(cluster.vip ?? ""):6443").command
+        let endpoint = RemoteAnswer(behind: "\(cluster.vip ?? cluster.hosts(in: .master)[0].clusterAddress):6443")
+            .command
         #expect(try await answering(endpoint, with: "answers\n", on: ["lb1"]).contains("an API server answers"))
         let traces = "[files]\n/var/lib/etcd/member\n[claim]\n[end]\n"
         #expect(

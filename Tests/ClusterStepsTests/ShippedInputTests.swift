@@ -111,7 +111,8 @@ struct ShippedInputTests {
         }
         #expect(
             Set(free) == [
-                "acceptLoss", "confirm", "folder", "ignorePreflightErrors", "names", "poweredOff", "skipPhases",
+                "acceptLoss", "confirm", "folder", "ignorePreflightErrors", "names", "namespace", "objects",
+                "poweredOff", "skipPhases",
             ]
         )
     }

@@ -111,6 +111,12 @@ extension LabSuite {
             )
             try controller.write(inventory, to: "inventory.yaml")
 
+            for (old, new) in ["master1": "cp1", "master2": "cp2", "worker2": "cp3"] {
+                try await lab.shell(
+                    old,
+                    "hostname \(new); echo \(new) >/etc/hostname; echo \"$(hostname -I | cut -d' ' -f1) \(new)\" >>/etc/hosts"
+                )
+            }
             let inputs = ["control-plane-rebuild", "backup=latest", "confirm=lab", repository]
             try await controller.run(inputs, code: 4, saying: "--set poweredOff=master3")
             try await controller.run(inputs + ["poweredOff=master3"], code: 4, saying: "master3 is not powered off")

@@ -72,6 +72,8 @@ struct DocumentedCommand {
         _ inputs: (String) -> Set<String>?
     ) -> [String] {
         var (rest, found, places, set): (ArraySlice<String>, [String], [String], [String]) = (rest, [], [], [])
+        // What follows `--` is for another program.
+        if command.commandName == "kubectl" { rest = rest.prefix { $0 != "--" } }
         while let word = rest.popFirst() {
             guard word.hasPrefix("-"), word != "-", !word.hasPrefix("-…") else {
                 if word != "…" { places.append(word) }

@@ -58,7 +58,9 @@ extension BackupStore {
         }
     }
 
-    /// A file of a set, open for reading. If it is compressed or encrypted, that is a plain copy without a name.
+    /// A file of a set, open for reading.
+    ///
+    /// If it is compressed or encrypted, that is a plain copy without a name.
     func plainText(
         of file: StoredFile,
         in id: BackupID,

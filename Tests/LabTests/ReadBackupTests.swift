@@ -24,7 +24,9 @@ extension LabSuite {
             #expect(answer.code == 0, "\(answer)")
         }
 
-        /// Takes a backup while these masters' files of keys are changed. Their API servers read the file only at their start.
+        /// Takes a backup while these masters' files of keys are changed.
+        ///
+        /// Their API servers read the file only at their start.
         private func backup(
             of controller: Controller,
             on masters: [String],

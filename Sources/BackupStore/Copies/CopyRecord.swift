@@ -22,7 +22,9 @@ package struct CopyRecord: Sendable, Hashable, Codable {
     package var level: Int
     /// All files but this one, as they lie in the copy.
     package var files: [File]
-    /// True if the set had failed level 4 by then, else nil. The reason stays on the controller: it names objects.
+    /// True if the set had failed level 4 by then, else nil.
+    ///
+    /// The reason stays on the controller: it names objects.
     var unreadable: Bool?
 
     package var summary: BackupSummary { summary(isPinned: false) }

@@ -56,7 +56,9 @@ struct ProgramCopies: Sendable {
 }
 
 extension BackupStore {
-    /// Brings back the programs that a set names. Returns why some are missing: the set is of use without them.
+    /// Brings back the programs that a set names.
+    ///
+    /// Returns why some are missing: the set is of use without them.
     package func fetchPrograms(
         of manifest: Manifest,
         from place: any CopyPlace,

@@ -2,7 +2,9 @@ import ClusterModel
 import FoundationEssentials
 import SystemPackage
 
-/// An etcd of one member in a workroom. It listens only on Unix sockets in the room's folder, so no other user reaches it.
+/// An etcd of one member in a workroom.
+///
+/// It listens only on Unix sockets in the room's folder, so no other user reaches it.
 package struct ScratchEtcd {
     package let room: Workroom
     let tools: EtcdTools
@@ -15,7 +17,9 @@ package struct ScratchEtcd {
         token: "rollbook-restore-test"
     )
 
-    /// What Go, QEMU and the kernel say when this machine is at fault. etcd has one exit code for that and for a bad snapshot.
+    /// What Go, QEMU and the kernel say when this machine is at fault.
+    ///
+    /// etcd has one exit code for that and for a bad snapshot.
     private static let troubles = [
         "fatal error: ", "runtime: ", "qemu", "no space left", "quota exceeded", "cannot allocate memory",
     ]

@@ -19,7 +19,9 @@ package final class Workroom {
         var wasCutOff: Bool { exitCode >= 126 }
     }
 
-    /// Requests are `put SIZE NAME` and `run SIZE`, each with so many bytes behind it. An answer is `CODE SIZE SIZE`, and so many
+    /// Requests are `put SIZE NAME` and `run SIZE`, each with so many bytes behind it.
+    ///
+    /// An answer is `CODE SIZE SIZE`, and so many
     /// bytes of standard error and standard output. Commands run in the background, so that the end of the input is seen at once.
     private static let shell = #"""
         umask 077

@@ -17,7 +17,9 @@ struct WorkroomWalls: Sendable {
     static let programs = "/programs"
     /// Where an isolated room sees the folder that it shares with the outside.
     static let door = "/door"
-    /// Whom root becomes in an isolated room. Debian reserves this id, so it is no user's, unlike that of `nobody`.
+    /// Whom root becomes in an isolated room.
+    ///
+    /// Debian reserves this id, so it is no user's, unlike that of `nobody`.
     private static let stranger: UInt32 = 65533
 
     /// No walls, for programs that the operator installed; the folder is removed with the room.

@@ -55,7 +55,9 @@ struct ProgramOffer: Sendable {
         return offers.filter(\.isNative) + offers.filter { !$0.isNative }
     }
 
-    /// Takes the programs from the host, unless they are kept and whole. `remark` says why new ones could not be tried.
+    /// Takes the programs from the host, unless they are kept and whole.
+    ///
+    /// `remark` says why new ones could not be tried.
     func keep(_ context: StepContext) async throws -> (kept: KeptPrograms, remark: String?) {
         let workspace = try context.service(BackupWorkspace.self)
         let shelf = workspace.store.programs

@@ -30,7 +30,9 @@ extension ClusterObject {
         }
     }
 
-    /// The object as its author would write it. Owners come later: the garbage collector deletes what names one that is gone.
+    /// The object as its author would write it.
+    ///
+    /// Owners come later: the garbage collector deletes what names one that is gone.
     var forCreating: ObjectValue {
         var object = value
         object["status"] = nil
@@ -82,7 +84,9 @@ extension ClusterObject {
             ? "with whenScaled: Delete, other replicas could delete claims; scale it yourself first" : nil
     }
 
-    /// The live object with this one's content. What makes it the same object stays, and so does a Service's address.
+    /// The live object with this one's content.
+    ///
+    /// What makes it the same object stays, and so does a Service's address.
     func overwriting(_ live: ObjectValue) -> ObjectValue {
         var object = forCreating
         for key in ["uid", "resourceVersion", "ownerReferences", "finalizers"] {

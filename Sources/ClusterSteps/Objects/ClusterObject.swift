@@ -4,7 +4,9 @@ package struct ClusterObject: Sendable, Hashable {
     var value: ObjectValue
     /// The operator named it, and not only its namespace.
     var isNamed = false
-    /// It is only there because others need it: a namespace, a CRD or a volume. Such a one is never overwritten.
+    /// It is only there because others need it: a namespace, a CRD or a volume.
+    ///
+    /// Such a one is never overwritten.
     var isNeededOnly = false
 
     /// Items of a list have no type of their own.

@@ -1,7 +1,9 @@
 import ClusterModel
 import RunEngine
 
-/// What the live cluster has in the places of some objects. It holds Secrets, so a plan has only digests of it.
+/// What the live cluster has in the places of some objects.
+///
+/// It holds Secrets, so a plan has only digests of it.
 struct LiveObjects: Fact {
     static let name = "kubernetes.objects"
     let api: KubernetesAPI

@@ -93,7 +93,9 @@ struct ObjectPlan {
         )
     }
 
-    /// Decides for each claim that comes back which volume it gets. A volume is touched only for the sake of such a claim.
+    /// Decides for each claim that comes back which volume it gets.
+    ///
+    /// A volume is touched only for the sake of such a claim.
     private mutating func pairClaimsWithVolumes(_ live: LiveObjects.Value) throws(OperatorMessage) {
         for volume in entries.indices
         where entries[volume].object.isOf("persistentvolumes") && entries[volume].object.isNeededOnly {

@@ -74,7 +74,9 @@ struct ObjectWriter {
         return try await write("replace", wanted, to: object.path, object).map { .notYet($1) } ?? .done(remark: nil)
     }
 
-    /// Gives a restored object its owners back, by their present UIDs. An owner that does not exist is left away.
+    /// Gives a restored object its owners back, by their present UIDs.
+    ///
+    /// An owner that does not exist is left away.
     func repairOwners(of object: ClusterObject) async throws -> Outcome {
         var live = try await read(object)
         guard live.isRestoredWithoutOwners else {

@@ -1,6 +1,8 @@
 import FoundationEssentials
 
-/// A Kubernetes object, or a part of one. Unlike `JSONValue` it has fractions, which custom resources may hold.
+/// A Kubernetes object, or a part of one.
+///
+/// Unlike `JSONValue` it has fractions, which custom resources may hold.
 package enum ObjectValue: Sendable, Hashable, Codable {
     case null
     case bool(Bool)
@@ -55,7 +57,9 @@ package enum ObjectValue: Sendable, Hashable, Codable {
     var items: [ObjectValue] { if case .list(let value) = self { value } else { [] } }
     var entries: [String: ObjectValue] { if case .fields(let value) = self { value } else { [:] } }
 
-    /// The value below a path of keys. Setting nil removes it; setting a value makes the maps on the way.
+    /// The value below a path of keys.
+    ///
+    /// Setting nil removes it; setting a value makes the maps on the way.
     subscript(path: String...) -> ObjectValue? {
         get { path.reduce(self) { $0?.entries[$1] } }
         set { set(path[...], to: newValue) }

@@ -2,7 +2,9 @@ package import BackupStore
 import ClusterModel
 import FoundationEssentials
 
-/// The backup's own version of kube-apiserver on its data, in an isolated room. Its one user may only read.
+/// The backup's own version of kube-apiserver on its data, in an isolated room.
+///
+/// Its one user may only read.
 package struct OfflineAPIServer {
     package static let port = 6443
     private static let startLimit = Duration.minutes(5)
@@ -145,7 +147,9 @@ package struct OfflineAPIServer {
 
     private static func randomBytes() -> [UInt8] { (0..<32).map { _ in .random(in: .min ... .max) } }
 
-    /// It insists on a key for service accounts' tokens. With the backup's own, the cluster's tokens would be valid here.
+    /// It insists on a key for service accounts' tokens.
+    ///
+    /// With the backup's own, the cluster's tokens would be valid here.
     ///
     /// A P-256 key is 32 random bytes; around them is the DER of RFC 5915's ECPrivateKey.
     private static func signingKey() -> String {

@@ -2,7 +2,9 @@ package import BackupStore
 import ClusterModel
 import FoundationEssentials
 
-/// The cluster's own kubectl, in the room of an API server on a backup. It sees no file of this machine.
+/// The cluster's own kubectl, in the room of an API server on a backup.
+///
+/// It sees no file of this machine.
 package struct OfflineKubectl {
     private let room: Workroom
     private let command: [String]

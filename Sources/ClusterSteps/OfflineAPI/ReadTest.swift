@@ -61,7 +61,9 @@ package struct ReadTest: Sendable, Hashable {
         return test
     }
 
-    /// A list fails at its first unreadable object. Where a KMS explains that, the other keys are still tried, on one object each.
+    /// A list fails at its first unreadable object.
+    ///
+    /// Where a KMS explains that, the other keys are still tried, on one object each.
     private static func listing(of resource: ServedResource, by server: OfflineAPIServer) async throws -> Listing {
         let why: String
         do { return .listed(try await server.revisions(of: resource)) } catch let problem as OperatorMessage {
@@ -125,7 +127,9 @@ extension ReadTest {
         }
     }
 
-    /// Every key must be the key of a listed object. One with a lease, such as an event, may be on its way out.
+    /// Every key must be the key of a listed object.
+    ///
+    /// One with a lease, such as an event, may be on its way out.
     mutating func compare(_ listings: [ServedResource: Listing], with keys: [ScratchEtcd.Key], below root: String) {
         guard keys.contains(where: { $0.name.hasPrefix(root + "namespaces/") }) else {
             findings.append("etcd has no objects of Kubernetes below \(root)")
@@ -174,7 +178,9 @@ extension [ReadTest] {
 
     package var unchecked: [String] { Set(flatMap(\.unchecked)).sorted() }
 
-    /// Notes the result beside the set. One that Kubernetes cannot read is no good backup until it passes.
+    /// Notes the result beside the set.
+    ///
+    /// One that Kubernetes cannot read is no good backup until it passes.
     package func record(for id: BackupID, in store: BackupStore, at moment: UTCMoment, run: RunID? = nil) throws {
         if hasPassed { try store.noteVerified(id, level: 4, at: moment, run: run) }
         if !findings.isEmpty { try store.noteUnreadable(id, why: findings.summary, at: moment) }

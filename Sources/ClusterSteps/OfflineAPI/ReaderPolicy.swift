@@ -5,7 +5,9 @@ import ClusterModel
 enum ReaderPolicy {
     static let user = "backup-reader"
 
-    /// ABAC cannot exclude, so the rest of the core group is named. That group gets no new resources.
+    /// ABAC cannot exclude, so the rest of the core group is named.
+    ///
+    /// That group gets no new resources.
     private static let coreResources = [
         "configmaps", "endpoints", "events", "limitranges", "namespaces", "nodes", "persistentvolumeclaims",
         "persistentvolumes", "pods", "podtemplates", "replicationcontrollers", "resourcequotas", "serviceaccounts",

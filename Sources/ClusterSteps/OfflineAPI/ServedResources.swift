@@ -38,7 +38,9 @@ package struct ServedResource: Sendable, Hashable {
 /// All that an API server on a backup serves.
 package struct ServedResources: Sendable {
     package private(set) var resources: [ServedResource] = []
-    /// The APIs of other servers, such as `v1beta1.metrics.k8s.io`. They keep their objects elsewhere.
+    /// The APIs of other servers, such as `v1beta1.metrics.k8s.io`.
+    ///
+    /// They keep their objects elsewhere.
     private(set) var aggregated: [String] = []
 
     /// From the stored APIServices and CRDs, since discovery learns of those only some time after the start.

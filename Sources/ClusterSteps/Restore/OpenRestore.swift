@@ -152,7 +152,9 @@ struct OpenRestore: Step {
         try await outlook.requireRestorable(manifest.id, members: members, identity: key)
     }
 
-    /// Nil if a fitting etcd is at hand; else a host's, which the run takes. Throws if there is neither.
+    /// Nil if a fitting etcd is at hand; else a host's, which the run takes.
+    ///
+    /// Throws if there is neither.
     private func etcdToTake(
         for manifest: Manifest,
         _ facts: any FactReader,

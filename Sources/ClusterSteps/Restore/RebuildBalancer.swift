@@ -2,7 +2,9 @@ import BackupStore
 import ClusterModel
 import RunEngine
 
-/// `rebuild.balancer`: points a load balancer at the new masters. One that was lost too first gets its files from the backup.
+/// `rebuild.balancer`: points a load balancer at the new masters.
+///
+/// One that was lost too first gets its files from the backup.
 struct RebuildBalancer: RepeatableStep {
     static let kind = "rebuild.balancer"
     static let summary = "Give a load balancer the new masters' addresses, or all its files from a backup"

@@ -14,7 +14,9 @@ struct RebuiltFiles {
 
     /// kubeadm's and the kubelet's: they take the place of what a package has brought.
     private(set) var own: [File] = []
-    /// The container runtime's, which say where images come from. Like `others`, they are written only where the host has none.
+    /// The container runtime's, which say where images come from.
+    ///
+    /// Like `others`, they are written only where the host has none.
     private(set) var ofRuntime: [File] = []
     private(set) var others: [File] = []
     /// Paths of files that are too large to be brought back.

@@ -120,7 +120,9 @@ struct RestoreObjects: RepeatableStep {
         return note
     }
 
-    /// Tries all entries in their order, and again those that may only be early. Returns why some failed, by their labels.
+    /// Tries all entries in their order, and again those that may only be early.
+    ///
+    /// Returns why some failed, by their labels.
     private func inRounds(
         _ entries: [ObjectPlan.Entry],
         _ remarks: inout [String: [String]],

@@ -26,10 +26,12 @@ struct ShippedRunbookCase: Hashable, CustomTestStringConvertible {
         "node-join", "node-remove",
     ]
 
-    /// A runbook that needs another member of etcd is only for three masters.
+    /// A runbook that needs another member of etcd, or goes from one to the next, is only for three masters.
     static func all(masters: Int) -> [ShippedRunbookCase] {
         Set(ShippedRunbooks.all.keys).subtracting(unsimulated).sorted()
-            .filter { masters > 1 || !["etcd-member-", "etcd-save-"].contains(where: $0.hasPrefix) }
+            .filter {
+                masters > 1 || !["etcd-member-", "etcd-save-", "restore-rehearsal"].contains(where: $0.hasPrefix)
+            }
             .map { ShippedRunbookCase(runbook: $0, masters: masters) }
     }
 

@@ -51,15 +51,16 @@ package struct CompareKeyspace: Step {
     static func patience(_ bytes: UInt64) -> Duration { .seconds(60 + Int64(clamping: bytes * 60 >> 30)) }
 
     package func perform(_ context: StepContext) async throws -> Output {
-        let health = await EtcdHealth.now(context)
+        var health = await EtcdHealth.now(context)
         if let reason = Self.obstacle(health.healthy.map(\.status)) { return Output(hash: nil, remark: reason) }
+        let silent = health.statuses.filter { !$0.status.answers }.compactMap { context.cluster.host(named: $0.host) }
+        var unreached: [String] = []
+        for host in silent where (try? await context.connection(to: host)) == nil { unreached.append(host.name.text) }
+        // A host that answers now may only have been out of reach for a moment, and would be passed over without a word.
+        if unreached.count < silent.count { health = await EtcdHealth.now(context) }
         var output = try await compare(health, context)
-        for (name, status) in health.statuses where !status.answers {
-            guard let host = context.cluster.host(named: name), (try? await context.connection(to: host)) == nil else {
-                continue
-            }
-            output.unreached = (output.unreached ?? []) + [name.text]
-        }
+        unreached.removeAll { output.hash?.members.contains($0) == true }
+        output.unreached = unreached.isEmpty ? nil : unreached
         return output
     }
 

@@ -20,6 +20,10 @@ inputs:
     type: boolean
     default: false
     summary: also replace objects that exist and differ from the backup's
+  otherCA:
+    type: boolean
+    default: false
+    summary: take them from a backup with another CA, as after the cluster was created again
   identity:
     type: file
     default: ""
@@ -38,5 +42,6 @@ stages:
           namespace: "${inputs.namespace}"
           objects: "${inputs.objects}"
           overwrite: "${inputs.overwrite}"
+          otherCA: "${inputs.otherCA}"
           identity: "${inputs.identity}"
           timeout: "${inputs.timeout}"

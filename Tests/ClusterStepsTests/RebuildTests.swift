@@ -26,6 +26,7 @@ struct RebuildTests {
         _ cluster: Cluster,
         _ inputs: [String: String] = [:],
         lacking: String = "",
+        backup special: CannedRestore.Special = .nothing,
         change: (EngineTrial) -> Void = { _ in }
     ) async throws -> Plan {
         var trial = EngineTrial(cluster, registry: .shipped)
@@ -33,7 +34,7 @@ struct RebuildTests {
         PlanScene(runbook: "control-plane-rebuild", cluster: cluster).set(trial)
         change(trial)
         let contents = CannedContents(cluster: Self.before, lacking: lacking)
-        var backup = try CannedRestore(of: cluster.id)
+        var backup = try CannedRestore(of: cluster.id, special.rawValue)
         backup.archives = contents.archives
         var views = StepServices()
         views.add(backup as any RestoreOutlook)
@@ -94,6 +95,47 @@ struct RebuildTests {
     )
     func keys(path: String) async throws {
         #expect(refusal(try await plan(Self.before, lacking: path)).contains("it lacks \(path)"))
+    }
+
+    @Test("workers must have the backup's CA", arguments: ["c4", "1f"])
+    func trust(digits: String) async throws {
+        let plan = try await plan(Self.before, backup: .otherCA) { trial in
+            let question = CertificateAuthority(pki: Self.before.paths.pki).command
+            trial.hosts["worker1"].answers[question] = CommandResult(
+                text: String(repeating: digits, count: 32) + "  -\n"
+            )
+        }
+        #expect(digits == "c4" ? plan.obstacles == [] : refusal(plan).contains("is not that of worker1"))
+    }
+
+    @Test("a Node is not deleted if a worker has its name now")
+    func nameTaken() async throws {
+        var hosts = try moved().hosts
+        let place = try #require(hosts.firstIndex { $0.name.text == "worker1" })
+        hosts[place] = Host(name: try #require(HostName("master3")), role: .worker, ssh: hosts[place].ssh)
+        let plan = try await plan(
+            Cluster(id: Self.before.id, vip: Self.before.vip, hosts: hosts),
+            ["poweredOff": "master3"]
+        )
+        #expect(plan.obstacles == [])
+        #expect(!String(decoding: try plan.bytes(), as: UTF8.self).contains("delete the Node"))
+    }
+
+    @Test(
+        "only a load balancer that serves nothing gets its files from the backup",
+        arguments: [("127.0.0.1:5001", true), ("shop.example:443", false)]
+    )
+    func balancer(server: String, isLost: Bool) async throws {
+        let path = "/etc/haproxy/haproxy.cfg"
+        let plan = try await plan(Self.before) { trial in
+            var question = FileTexts([path], isReliedOn: false)
+            question.takesAnyBytes = true
+            let files = FileTexts.packed([path: "backend app\n  server app1 \(server) check\n"])
+            trial.hosts["lb1"].answers[question.command] = CommandResult(text: files)
+        }
+        let writes = String(decoding: try plan.bytes(), as: UTF8.self).contains("write its files from the backup")
+        #expect(writes == isLost)
+        #expect(refusal(plan).contains("names no master, but the server shop.example") == !isLost)
     }
 
     @Test("only whole addresses are replaced, all at once")

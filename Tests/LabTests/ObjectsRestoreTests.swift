@@ -120,6 +120,22 @@ extension LabSuite {
             try await onMaster("kubectl -n shop delete svc/web svc/squatter")
         }
 
+        @Test("a backup with another CA is used only on request")
+        func otherCA() async throws {
+            let controller = try Controller()
+            try await onMaster("kubectl -n sample create configmap moved")
+            try await controller.backup()
+            try await onMaster("kubectl -n sample delete configmap moved")
+            // A cluster is known by the first CA of the file; with the real one behind it, everything goes on working.
+            let file = "/etc/kubernetes/pki/ca.crt"
+            try await onMaster("cp -p \(file) /root/ca; cat /etc/kubernetes/pki/front-proxy-ca.crt /root/ca >\(file)")
+            let inputs = ["objects-restore", "namespace=sample", "objects=cm/moved"]
+            try await controller.run(inputs, code: 11, saying: "--set otherCA=true")
+            #expect(try await onMaster("kubectl -n sample get configmap moved --ignore-not-found") == "")
+            try await controller.run(inputs + ["otherCA=true"])
+            try await onMaster("cat /root/ca >\(file); kubectl -n sample delete configmap moved")
+        }
+
         @Test("a resource waits for its webhook, which is in the same deleted namespace, also across kills")
         func webhook() async throws {
             let controller = try Controller()

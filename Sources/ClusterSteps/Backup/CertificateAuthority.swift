@@ -1,3 +1,4 @@
+import BackupStore
 import ClusterModel
 import RunEngine
 
@@ -43,5 +44,14 @@ extension FactReader {
             if case .seen(let found) = look, found.fingerprint != nil { return found }
         }
         return nil
+    }
+
+    /// Refuses the backup of another cluster, whatever that is called.
+    ///
+    /// A CA that a rotation has replaced is still this cluster's.
+    func requireOwn(_ backup: Manifest, for target: StepTarget) async throws(BackupError) {
+        let authority = await authority(for: target)
+        let retired = authority?.retired?.first { $0 == backup.identity.caFingerprint }
+        try backup.requireIdentity(of: cluster.id, ClusterIdentity(caFingerprint: retired ?? authority?.fingerprint))
     }
 }

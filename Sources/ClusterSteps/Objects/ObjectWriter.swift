@@ -53,9 +53,8 @@ struct ObjectWriter {
             return .done(remark: nil)
         }
         if reason == .alreadyExists { return try await adopt(object) }
-        guard reason == .invalid, object.isOf("services"), why.contains(/allocat|not in the valid range/) else {
-            return outcome(reason, why)
-        }
+        guard reason == .invalid, object.isOf("services") else { return outcome(reason, why) }
+        // If anything else is invalid, this is refused too.
         let again = try await write(verb, marked(value.withoutAllocations), to: path, object)
         return again.map(outcome) ?? .done(remark: "its address or node port was taken, so it has NEW ones")
     }
@@ -86,10 +85,7 @@ struct ObjectWriter {
         var gone: [String] = []
         for var owner in object.owners {
             let (kind, name) = (owner["kind"]?.text ?? "", owner["name"]?.text ?? "")
-            let group = (owner["apiVersion"]?.text ?? "").split(separator: "/").dropLast().joined()
-            owner["uid"] = try await uid(of: group.isEmpty ? kind : "\(kind).\(group)", name, in: object.namespace).map(
-                ObjectValue.text
-            )
+            owner["uid"] = try await uid(of: kind, name, in: owner["apiVersion"]?.text ?? "", beside: object)
             if owner["uid"] == nil { gone.append("\(kind) \(name)") } else { owners.append(owner) }
         }
         let remark = gone.isEmpty ? nil : "its owner \(gone.listed) does not exist, and no longer owns it"
@@ -99,29 +95,32 @@ struct ObjectWriter {
     }
 
     /// Nil for one that is gone or going: the garbage collector would take along what names it.
-    private func uid(of type: String, _ name: String, in namespace: String?) async throws -> String? {
-        let question = [
-            "get", type, "--ignore-not-found", "--output=jsonpath={.metadata.uid} {.metadata.deletionTimestamp}",
-        ]
-        let command = api.command(
-            Script.runKubectl,
-            with: question + (namespace.map { ["--namespace=\($0)"] } ?? []) + ["--", name]
-        )
-        let result = try await api.run(command, in: context)
-        if result.errorOutput.text.contains("doesn't have a resource type") { return nil }
-        guard result.succeeded else { throw OperatorMessage(.stepFailed, result.errorOutput.lastLine) }
-        let words = result.output.text.words
-        return words.count == 1 ? words[0] : nil
+    private func uid(
+        of kind: String,
+        _ name: String,
+        in apiVersion: String,
+        beside object: ClusterObject
+    ) async throws -> ObjectValue? {
+        let root = apiVersion.contains("/") ? "/apis/\(apiVersion)" : "/api/\(apiVersion)"
+        let resources = try await live(at: root)?["resources"]?.items ?? []
+        // Subresources, such as `deployments/status`, have the same kind.
+        let resource = resources.first { $0["kind"]?.text == kind && $0["name"]?.text?.contains("/") == false }
+        guard let resource, let plural = resource["name"]?.text else { return nil }
+        let namespace = resource["namespaced"] == .bool(true) ? "/namespaces/\(object.namespace ?? "")" : ""
+        let owner = try await live(at: "\(root)\(namespace)/\(plural)/\(ClusterObject.escaped(name))")
+        return owner?["metadata", "deletionTimestamp"] == nil ? owner?["metadata", "uid"] : nil
     }
 
     private func read(_ object: ClusterObject) async throws -> ObjectValue {
-        let fact = LiveObjects(api: api, paths: [object.path], wanted: [object.path])
-        guard
-            let live = try await UnboundFacts(context.freshFacts()).read(fact, on: api.master.name).objects[object.path]
-        else {
+        guard let found = try await live(at: object.path) else {
             throw OperatorMessage(.stepFailed, "it is gone again")
         }
-        return live
+        return found
+    }
+
+    private func live(at path: String) async throws -> ObjectValue? {
+        let fact = LiveObjects(api: api, paths: [path], wanted: [path])
+        return try await UnboundFacts(context.freshFacts()).read(fact, on: api.master.name).objects[path]
     }
 
     private func marked(_ value: ObjectValue) -> ObjectValue {

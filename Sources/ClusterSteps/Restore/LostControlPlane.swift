@@ -116,7 +116,15 @@ struct LostControlPlane {
     }
 
     /// The Nodes that no kubelet will report again.
-    var staleNodes: [String] { members.map(\.node).filter { node in !successions.contains { $0.node == node } } }
+    ///
+    /// A name that a worker has now is not the lost master's any more.
+    func staleNodes(in cluster: Cluster) -> [String] {
+        members.map(\.node).filter { node in
+            let isAMasters = successions.contains { $0.node == node }
+            let isAWorkers = cluster.hosts(in: .worker).contains { $0.isCalled(node) && !$0.has(.master) }
+            return !isAMasters && !isAWorkers
+        }
+    }
 }
 
 extension String {

@@ -104,7 +104,7 @@ struct LostHosts {
                 .refused,
                 at: host.name.text,
                 found.hearing.map { "it is not powered off: \($0.name) gets an answer from \(host.clusterAddress)" }
-                    ?? "no other host can tell whether it is powered off: that takes curl",
+                    ?? "no other host can tell whether it is powered off: that takes curl or bash",
                 state: "Nothing was changed",
                 next: "switch it off, or restore with it: do not leave \(host.name) out"
             )

@@ -22,6 +22,9 @@ struct OpenRebuild: ConsequentialStep {
         target.present(target.cluster.hosts(in: .master)).map {
             FactRequest(NodeTraces(target.cluster.paths), on: $0.name)
         }
+            + target.present(target.cluster.hosts(in: .worker)).map {
+                FactRequest(CertificateAuthority(pki: target.cluster.paths.pki), on: $0.name)
+            }
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
@@ -51,6 +54,7 @@ struct OpenRebuild: ConsequentialStep {
         }
         try await requireBareMasters(plane, facts)
         try await requireSilence(plane, facts, target)
+        try await requireTrust(in: plane.manifest, facts, target)
         for succession in plane.successions { try requireKeys(of: succession.old, facts.cluster.paths) }
         let address = plane.endpoint.hostOfURL
         if plane.elsewhere.contains(where: { $0.address == address }) {
@@ -172,6 +176,26 @@ struct OpenRebuild: ConsequentialStep {
             }
         }
         return later.sorted { $0.key < $1.key }.map { ($0.value, $0.key) }
+    }
+
+    /// A worker with another CA would never reach the new API servers, and its pods would be given to the others while they still run.
+    private func requireTrust(in manifest: Manifest, _ facts: any FactReader, _ target: StepTarget) async throws {
+        guard let saved = manifest.identity.caFingerprint else { return }
+        var strangers: [String] = []
+        for worker in target.present(facts.cluster.hosts(in: .worker)) {
+            let look = await facts.look(at: CertificateAuthority(pki: facts.cluster.paths.pki), on: worker.name)
+            guard case .seen(let authority) = look, let own = authority.fingerprint, own != saved else { continue }
+            strangers.append(worker.name.text)
+        }
+        guard !strangers.isEmpty else { return }
+        throw OperatorMessage(
+            .security,
+            at: backup,
+            "its CA (SHA-256 \(saved.prefix(16))…) is not that of \(strangers.listed)",
+            state: "Nothing was changed",
+            next: "choose a backup from after the last ca-rotate; "
+                + "or switch those workers off, leave them out with --without, and install and join them again afterwards"
+        )
     }
 
     private func requireKeys(of old: LostControlPlane.Master, _ paths: ClusterPaths) throws {

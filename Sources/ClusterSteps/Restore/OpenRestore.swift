@@ -143,11 +143,7 @@ struct OpenRestore: Step {
     ) async throws {
         try LostHosts(target).requireNamed(in: poweredOff, restoring: backup)
         try await LostHosts(target).requirePoweredOff(facts)
-        let authority = await facts.authority(for: target)
-        // A CA that a rotation has replaced is still this cluster's.
-        let retired = authority?.retired?.first { $0 == manifest.identity.caFingerprint }
-        let own = ClusterIdentity(caFingerprint: retired ?? authority?.fingerprint)
-        try manifest.requireIdentity(of: facts.cluster.id, own)
+        try await facts.requireOwn(manifest, for: target)
         let members = target.present(facts.cluster.etcdHosts).count
         try await outlook.requireRestorable(manifest.id, members: members, identity: key)
     }

@@ -38,8 +38,15 @@ struct RebuildBalancer: RepeatableStep {
         let present = try await facts.read(question, on: target.name)
 
         // One that names a master has outlived them, and may have been changed since the backup.
-        let marks = Set(plane.members.flatMap { [$0.node, $0.address] } + plane.successions.map(\.host.clusterAddress))
+        let successors = plane.successions.flatMap { [$0.host.name.text, $0.host.clusterAddress] }
+        let marks = Set(plane.members.flatMap { [$0.node, $0.address] } + successors)
         let isLost = Self.words(in: present.values).isDisjoint(with: marks)
+        if isLost, let (path, server) = Self.otherServer(in: present) {
+            throw OperatorMessage.refusal(
+                "\(path) names no master, but the server \(server): the backup's file would replace it",
+                next: "put the masters into its configuration, or move that file away; then plan again"
+            )
+        }
         let files = entries.compactMap { entry -> RebuiltFiles.File? in
             let path = entry.absolutePath
             guard let text = (isLost ? saved.text(of: path) : present[path])?.replacing(addresses: plane.addresses),
@@ -63,6 +70,18 @@ struct RebuildBalancer: RepeatableStep {
             )
         }
         return Work(present: present, files: files, isLost: isLost, unlisted: unlisted.map(\.name))
+    }
+
+    /// A server that shows these files to be in use; the samples in HAProxy's packages have some on the loopback.
+    private static func otherServer(in files: [String: String]) -> (path: String, address: String)? {
+        for (path, text) in files.sorted(by: { $0.key < $1.key }) {
+            let lines = text.lines.filter { $0.words.first == "server" }
+            let servers = lines.compactMap { ProxySections.server(in: $0, isNginx: path.contains("nginx")) }
+            if let used = servers.first(where: { !CheckResolution.isLoopback($0.address) }) {
+                return (path, used.address)
+            }
+        }
+        return nil
     }
 
     /// All that may be a host's name or address, with the first label of each DNS name.

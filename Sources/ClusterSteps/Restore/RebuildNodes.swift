@@ -24,7 +24,9 @@ struct RebuildNodes: RepeatableStep {
             plane.successions.filter { $0.node != $0.old.node }.map {
                 PlannedChange("give the Node \($0.node) the labels and taints of \($0.old.node)")
             }
-            + plane.staleNodes.map { PlannedChange("delete the Node \($0)", commands: ["kubectl delete node \($0)"]) }
+            + plane.staleNodes(in: facts.cluster).map {
+                PlannedChange("delete the Node \($0)", commands: ["kubectl delete node \($0)"])
+            }
         return changes.isEmpty ? .noop("all masters keep their names") : .change(changes)
     }
 
@@ -62,9 +64,7 @@ struct RebuildNodes: RepeatableStep {
                 return nil
             }
         }
-        // A name that a worker has now is not the lost master's any more.
-        for name in plane.staleNodes
-        where !context.cluster.hosts.contains(where: { $0.isCalled(name) && !$0.has(.master) }) {
+        for name in plane.staleNodes(in: context.cluster) {
             try await api.kubectl(["delete", "node", name, "--ignore-not-found", "--wait=false"], in: context)
         }
         return StepNote()

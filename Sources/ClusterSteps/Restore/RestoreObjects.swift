@@ -15,6 +15,7 @@ struct RestoreObjects: RepeatableStep {
     @Parameter("the namespace; without objects, all of it") var namespace = ""
     @Parameter("single objects, as TYPE/NAME") var objects: [String] = []
     @Parameter("true: replace objects that exist and differ") var overwrite = false
+    @Parameter("true: take them from a backup with another CA than the cluster has") var otherCA = false
     @Parameter("the age identity file on the controller, for an encrypted backup") var identity = ""
     @Parameter("how long objects are tried again that wait for a webhook or a CRD") var timeout = Duration.minutes(3)
 
@@ -59,7 +60,23 @@ struct RestoreObjects: RepeatableStep {
         return (try ObjectPlan(all, live: live, overwrites: overwrite), api)
     }
 
+    /// Two clusters may have one id, and each would take the other's Secrets and volumes for its own.
+    private func requireOwnBackup(_ facts: any FactReader, _ target: StepTarget) async throws {
+        guard !otherCA else { return }
+        let manifest = try facts.view((any RestoreOutlook).self).backup(backup).manifest
+        do { try await UnboundFacts(facts).requireOwn(manifest, for: target) } catch {
+            throw OperatorMessage(
+                .security,
+                at: backup,
+                error.message.event,
+                state: "Nothing was changed",
+                next: "if that cluster is gone, and this one was created in its place, add --set otherCA=true"
+            )
+        }
+    }
+
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        try await requireOwnBackup(facts, target)
         let entries = try await plan(facts).plan.entries
         let differing = entries.filter { if case .differs = $0.action { true } else { false } }
         guard entries.contains(where: \.isChange) else {
@@ -88,6 +105,7 @@ struct RestoreObjects: RepeatableStep {
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
+        try await requireOwnBackup(context.freshFacts(), context.target)
         let (plan, api) = try await plan(context.facts)
         let writer = ObjectWriter(api: api, context: context, mark: backup)
         var remarks: [String: [String]] = [:]

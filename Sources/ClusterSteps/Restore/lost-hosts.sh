@@ -1,11 +1,20 @@
 # $1 address, then ports; says `answers` when anything there does.
-command -v curl >/dev/null 2>&1 || echo unable
-ping -c 1 -W 2 "$1" >/dev/null 2>&1 && echo answers &
-address=$1; shift; case $address in *:*) address="[$address]" ;; esac
-for port in "$@"; do
-    {
-        curl -sk --noproxy '*' --max-time 3 -o /dev/null "https://$address:$port/"
-        case $? in 6 | 7 | 28 | 127) ;; *) echo answers ;; esac
-    } 2>/dev/null &
+address=$1; shift
+if command -v curl >/dev/null 2>&1; then
+    case $address in *:*) host="[$address]" ;; *) host=$address ;; esac
+    is_open() {
+        curl -sk --noproxy '*' --max-time 3 -o /dev/null "https://$host:$1/"
+        case $? in 6 | 7 | 28 | 127) return 1 ;; esac
+    }
+elif command -v bash >/dev/null 2>&1; then
+    # shellcheck disable=SC2016 # expanded by bash
+    is_open() { timeout 3 env -u BASH_ENV bash --norc -c 'exec 3<>"/dev/tcp/$0/$1"' "$address" "$1"; }
+else
+    echo unable
+    is_open() { return 1; }
+fi
+ping -c 1 -W 2 "$address" >/dev/null 2>&1 && echo answers &
+for port; do
+    is_open "$port" 2>/dev/null && echo answers &
 done
 wait

@@ -77,6 +77,7 @@ struct ObjectPlanTests {
             try object("pods", "owned", meta: Self.owner("ReplicaSet")), try object("configmaps", "kube-root-ca.crt"),
             try object("persistentvolumeclaims", "ephemeral", meta: Self.owner("Pod")), try object("endpoints", "web"),
             try object("jobs.batch", "done", #""status":{"conditions":[{"type":"Complete","status":"True"}]}"#),
+            try object("volumesnapshots.snapshot.storage.k8s.io", "a", #""spec":{"source":{"persistentVolumeClaimName":"data"}}"#),
             try object("secrets", "going", meta: #""deletionTimestamp":"2026-01-01T00:00:00Z""#),
         ]
         let service = try object("services", "web", #""spec":{"selector":{"app":"web"}}"#)
@@ -228,6 +229,49 @@ struct ObjectPlanTests {
             try plan([claim, volume("Retain")], live: [claim, volume("Retain")], overwrites: true).entries.map(\.action)
                 == [.same, .same]
         )
+    }
+
+    @Test("a claim that has outlived its volume gets it back by its UID, unless the storage was to be deleted")
+    func lostClaim() throws {
+        var survivor = try claim
+        survivor.value["metadata", "uid"] = .text("live")
+        func holder(_ volume: ClusterObject, live: [ClusterObject]) throws -> ObjectValue? {
+            let entry = try plan([volume], live: live).entries[0]
+            guard case .create(let value) = entry.action else { return .text(entry.line) }
+            return value["spec", "claimRef", "uid"]
+        }
+        #expect(try holder(volume("Retain"), live: [survivor]) == .text("live"))
+        #expect(try holder(volume("Delete"), live: [survivor])?.text?.contains("name it in objects") == true)
+        var named = try volume("Delete")
+        (named.isNamed, named.isNeededOnly) = (true, false)
+        #expect(try holder(named, live: [survivor]) == .text("live"))
+        // With the UID of a claim that is gone, it would be released and wiped.
+        #expect(try holder(named, live: []) == nil)
+    }
+
+    @Test("a claim that is filled from a source is not called empty")
+    func source() throws {
+        var filled = try claim
+        filled.value["spec", "dataSource"] = try ObjectValue(json: #"{"kind":"VolumeSnapshot","name":"monday"}"#)
+        #expect(try plan([filled]).entries[0].line.contains("one from the VolumeSnapshot monday"))
+    }
+
+    @Test("the blank account of a namespace that an earlier attempt has created still gets its pull secrets")
+    func account() throws {
+        let saved = try object("serviceaccounts", "default", #""imagePullSecrets":[{"name":"registry"}]"#)
+        let blank = try object("serviceaccounts", "default")
+        let mark = #""annotations":{"rollbook.io/restored":"id"}"#
+        #expect(try created(saved, live: [blank, object("namespaces", "shop", meta: mark)]) != nil)
+        #expect(try created(saved, live: [blank, object("namespaces", "shop")]) == nil)
+        let emptied = try object("serviceaccounts", "default", meta: mark)
+        #expect(try created(saved, live: [emptied, object("namespaces", "shop", meta: mark)]) == nil)
+    }
+
+    @Test("custom resources wait for Secrets, but workloads do not: one of them may be the Secrets' webhook")
+    func waiting() throws {
+        let (secret, workload) = (try object("secrets", "a"), try object("deployments.apps", "a"))
+        #expect(try object("widgets.example.com", "a").mustFollow(secret) && !workload.mustFollow(secret))
+        #expect(try workload.mustFollow(claim) && claim.mustFollow(volume("Retain")) && !claim.mustFollow(claim))
     }
 
     @Test(

@@ -138,6 +138,13 @@ struct RebuildTests {
         #expect(refusal(plan).contains("names no master, but the server shop.example") == !isLost)
     }
 
+    @Test("a load balancer's addresses are moved once, also where one master has another's old one")
+    func movedOnce() {
+        let chain = ["10.0.0.1": "10.0.0.2", "10.0.0.2": "10.0.0.3"]
+        let once = RebuildBalancer.pointed("10.0.0.1:6443 10.0.0.2:6443", at: chain)
+        #expect(once == "10.0.0.2:6443 10.0.0.3:6443" && RebuildBalancer.pointed(once, at: chain) == once)
+    }
+
     @Test("only whole addresses are replaced, all at once")
     func addresses() {
         let swapped = ["10.0.0.1": "10.0.0.2", "10.0.0.2": "10.0.0.1", "fd00::1": "fd00::9"]

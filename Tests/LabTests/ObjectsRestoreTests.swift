@@ -84,6 +84,15 @@ extension LabSuite {
             let shown = try await controller.rollbook("show")
             #expect(shown.output.contains("offers.shop.lab/winter: create; done"), "\(shown)")
             try await controller.expectIdle("objects-restore", "namespace=shop")
+
+            try await onMaster(
+                """
+                kubectl delete pv shop-data --wait=false; kubectl patch pv shop-data -p '{"metadata":{"finalizers":null}}'
+                kubectl -n shop wait pvc/data-db-0 --for=jsonpath='{.status.phase}'=Lost --timeout=1m
+                """
+            )
+            try await controller.run(["objects-restore", "objects=pv/shop-data"], saying: "gets it back")
+            try await onMaster("kubectl -n shop wait pvc/data-db-0 --for=jsonpath='{.status.phase}'=Bound --timeout=1m")
             try await expectNoSecret(in: controller, plan, answer, shown)
         }
 

@@ -102,6 +102,7 @@ extension LabSuite {
             var inventory = text(of: controller.inventory).replacing(#/  - name: worker2\n(    .*\n)+/#, with: "")
             try controller.write(inventory, to: "inventory.yaml")
             try await lab.kubectl("label node master3 zone=c")
+            try await lab.shell("lb2", "echo net.ipv4.ip_nonlocal_bind=1 >/etc/sysctl.d/vip.conf")
             try await controller.backup()
             let before = try await containers(on: "worker1")
             try await lab.run("reinstall", "master1", "master2", "worker2", "lb2")
@@ -141,6 +142,7 @@ extension LabSuite {
                 )
                 #expect(servers.contains("10.77.0.22:6443") && !servers.contains("10.77.0.13"), "\(servers)")
             }
+            #expect(try await lab.shell("lb2", "cat /proc/sys/net/ipv4/ip_nonlocal_bind") == "1\n")
             let answer = try await lab.shell(
                 "worker2",
                 "curl -s --cacert /etc/kubernetes/pki/ca.crt https://10.77.0.22:6443/livez"

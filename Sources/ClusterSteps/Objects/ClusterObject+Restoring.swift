@@ -19,6 +19,9 @@ extension ClusterObject {
         {
             return "its Service makes it again"
         }
+        if isOf("volumesnapshots.snapshot.storage.k8s.io"), value["spec", "source", "persistentVolumeClaimName"] != nil {
+            return "it would be a new snapshot under the old name"
+        }
         return hasFinished ? "it had finished, and would run again" : nil
     }
 
@@ -98,6 +101,22 @@ extension ClusterObject {
         return object
     }
 
+    /// Whether it must not be created while the other one is missing.
+    ///
+    /// A claim would wait in vain without its volume, a controller would make an empty claim in place of a missing one,
+    /// and an operator a new password in place of a missing Secret.
+    func mustFollow(_ other: ClusterObject) -> Bool {
+        (other.isStorage && other.rank < rank) || (other.isOf("secrets") && resource.isCustom)
+    }
+
+    /// Of a volume: where its claim is in the API.
+    var claimPath: String? {
+        guard isOf("persistentvolumes"), let namespace = value["spec", "claimRef", "namespace"]?.text,
+            let name = value["spec", "claimRef", "name"]?.text
+        else { return nil }
+        return "/api/v1/namespaces/\(namespace)/persistentvolumeclaims/\(Self.escaped(name))"
+    }
+
     /// What others need comes first, and what restricts pods comes before pods.
     ///
     /// Custom resources follow the workloads, one of which may be their webhook. A new quota refuses all until it is counted.
@@ -116,8 +135,14 @@ extension ClusterObject {
 }
 
 extension ObjectValue {
-    var isRestoredWithoutOwners: Bool {
-        self["metadata", "annotations", ClusterObject.mark] != nil && self["metadata", "ownerReferences"] == nil
+    var isRestored: Bool { self["metadata", "annotations", ClusterObject.mark] != nil }
+
+    var isRestoredWithoutOwners: Bool { isRestored && self["metadata", "ownerReferences"] == nil }
+
+    /// A ServiceAccount as Kubernetes makes it in a new namespace.
+    var isBlankAccount: Bool {
+        Set(entries.keys).isSubset(of: ["apiVersion", "kind", "metadata"]) && self["metadata", "annotations"] == nil
+            && self["metadata", "labels"] == nil
     }
 
     /// A volume that the next claim of its old claim's name binds to, and no other.

@@ -29,6 +29,8 @@ package struct ClusterObject: Sendable, Hashable {
 
     func isOf(_ fullName: String) -> Bool { resource.fullName == fullName }
 
+    var isDefaultAccount: Bool { isOf("serviceaccounts") && name == "default" }
+
     var isStorage: Bool { isOf("persistentvolumeclaims") || isOf("persistentvolumes") }
 
     /// The names of roles, for one, may hold anything but `/` and `%`.

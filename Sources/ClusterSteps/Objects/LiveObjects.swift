@@ -61,10 +61,13 @@ struct LiveObjects: Fact {
 
 extension LiveObjects {
     init(of objects: [ClusterObject], through api: KubernetesAPI) {
+        let own = Set(objects.map(\.path))
+        // A claim may have outlived its volume.
+        let claims = objects.compactMap(\.claimPath).filter { !own.contains($0) }
         self.init(
             api: api,
-            paths: Set(objects.map { $0.namespace == nil ? $0.path : $0.collection }).sorted(),
-            wanted: Set(objects.map(\.path))
+            paths: Set(objects.map { $0.namespace == nil ? $0.path : $0.collection } + claims).sorted(),
+            wanted: own.union(claims)
         )
     }
 }

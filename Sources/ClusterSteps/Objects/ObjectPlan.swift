@@ -14,6 +14,8 @@ struct ObjectPlan {
         case same
         case differs(in: [String], why: String)
         case leaveOut(why: String)
+        /// A volume that a live claim lacks, and that is not created.
+        case lost(why: String)
     }
 
     struct Entry {
@@ -34,6 +36,8 @@ struct ObjectPlan {
         for object in all.sorted(by: { ($0.rank, $0.label) < ($1.rank, $1.label) }) {
             if let why = object.reasonToLeaveOut(among: all) {
                 entries.append(Entry(object: object, action: .leaveOut(why: why)))
+            } else if Self.awaitsAdoption(object, live) {
+                entries.append(Entry(object: object, action: .create(object.forCreating)))
             } else if let present = live.objects[object.path] {
                 entries.append(
                     Entry(object: object, action: try Self.action(on: present, toBe: object, overwrites: overwrites))
@@ -54,6 +58,14 @@ struct ObjectPlan {
             }
         }
         try pairClaimsWithVolumes(live)
+        returnVolumesToLostClaims(live)
+    }
+
+    /// An earlier attempt has created the namespace, and Kubernetes has put its own account `default` in the place of the backup's.
+    private static func awaitsAdoption(_ object: ClusterObject, _ live: LiveObjects.Value) -> Bool {
+        guard object.isDefaultAccount, !object.forCreating.isBlankAccount else { return false }
+        return live.objects[object.path]?.isBlankAccount == true
+            && live.objects["/api/v1/namespaces/\(object.namespace ?? "")"]?.isRestored == true
     }
 
     private static func action(
@@ -114,9 +126,35 @@ struct ObjectPlan {
                 wanted["spec", "volumeName"] = nil
                 wanted["metadata", "annotations", "volume.kubernetes.io/selected-node"] = nil
                 entries[claim].action = .create(wanted)
-                entries[claim].remark = "its volume \(name) was deleted with its data: it gets a new, EMPTY one"
+                let source = (wanted["spec", "dataSourceRef"] ?? wanted["spec", "dataSource"]).map {
+                    "one from the \($0["kind"]?.text ?? "source") \($0["name"]?.text ?? ""), and waits until that exists"
+                }
+                entries[claim].remark =
+                    "its volume \(name) was deleted with its data: it gets " + (source ?? "a new, EMPTY one")
             }
         }
+    }
+
+    /// A claim that has outlived its volume is `Lost` until a volume of that name has the claim's UID.
+    private mutating func returnVolumesToLostClaims(_ live: LiveObjects.Value) {
+        for index in entries.indices {
+            let volume = entries[index].object
+            guard live.objects[volume.path] == nil, let claim = volume.claimPath.flatMap({ live.objects[$0] }),
+                claim["spec", "volumeName"]?.text == volume.name, !claim.isBeingDeleted
+            else { continue }
+            guard Self.mayStillHaveStorage(volume) else {
+                entries[index].action = .lost(why: "it had the policy Delete; if its storage is still there, name it in objects")
+                continue
+            }
+            var wanted = volume.forCreating
+            wanted["spec", "claimRef", "uid"] = claim["metadata", "uid"]
+            entries[index].action = .create(wanted)
+            entries[index].remark = "its claim has lost it, and gets it back"
+        }
+    }
+
+    private static func mayStillHaveStorage(_ volume: ClusterObject) -> Bool {
+        volume.isNamed || volume.value["spec", "persistentVolumeReclaimPolicy"]?.text == "Retain"
     }
 
     /// Nil if the storage is gone, or going.
@@ -126,8 +164,7 @@ struct ObjectPlan {
         _ live: LiveObjects.Value
     ) throws(OperatorMessage) -> Action? {
         guard let present = live.objects[volume.path] else {
-            let isRetained = volume.value["spec", "persistentVolumeReclaimPolicy"]?.text == "Retain"
-            return isRetained || volume.isNamed ? .create(volume.forCreating) : nil
+            return mayStillHaveStorage(volume) ? .create(volume.forCreating) : nil
         }
         guard let holder = present["spec", "claimRef"] else { return .same }
         let (namespace, name) = (holder["namespace"]?.text, holder["name"]?.text ?? "")
@@ -159,7 +196,15 @@ extension ObjectPlan.Entry {
     var isChange: Bool {
         switch action {
         case .create, .overwrite, .reserve, .repairOwners: true
-        case .same, .differs, .leaveOut: false
+        case .same, .differs, .leaveOut, .lost: false
+        }
+    }
+
+    /// The cluster stays unlike the backup, in a way that an operator should know of.
+    var isWorthAWarning: Bool {
+        switch action {
+        case .differs, .lost: true
+        case .create, .overwrite, .reserve, .repairOwners, .same, .leaveOut: false
         }
     }
 
@@ -175,6 +220,7 @@ extension ObjectPlan.Entry {
             case .differs(let paths, let why):
                 "stays, and differs in \(paths.prefix(4).listed)\(paths.count > 4 ? ", …" : ""); \(why)"
             case .leaveOut(let why): "left out: \(why)"
+            case .lost(let why): "its claim has lost it; \(why)"
             }
         return "\(object.label): \(what)" + (remark.map { "; \($0)" } ?? "")
     }

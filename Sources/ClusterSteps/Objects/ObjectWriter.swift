@@ -34,10 +34,12 @@ struct ObjectWriter {
         case .create(let value):
             return try await put("create", value, at: object.collection, object)
         case .overwrite(let value, _):
+            // A repeated step is not compared with its plan, since its own first attempt has changed the cluster.
+            guard context.attempt == 1 else { return .refused("it may have been changed since the plan, so it is not overwritten") }
             return try await put("replace", value, at: object.path, object)
         case .reserve(let value):
             return try await write("replace", value, to: object.path, object).map(outcome) ?? .done(remark: nil)
-        case .repairOwners, .same, .differs, .leaveOut:
+        case .repairOwners, .same, .differs, .leaveOut, .lost:
             return .done(remark: nil)
         }
     }
@@ -66,7 +68,10 @@ struct ObjectWriter {
                 "a controller has just made a claim of this name, which may get another volume: scale its workload to 0, and delete that claim"
             )
         }
-        guard object.isOf("serviceaccounts"), object.name == "default" else {
+        if object.isOf("secrets"), let saved = object.forCreating["data"], try await read(object)["data"] != saved {
+            return .refused("something else has just made it, with other values; overwrite=true would replace it")
+        }
+        guard object.isDefaultAccount else {
             return .done(remark: "something else has just made it, so the backup's was not used")
         }
         let wanted = marked(object.overwriting(try await read(object)))

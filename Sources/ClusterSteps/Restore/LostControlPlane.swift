@@ -115,6 +115,14 @@ struct LostControlPlane {
         members.filter { member in !successions.contains { $0.host.clusterAddress == member.address } }
     }
 
+    /// The masters whose Node the backup lacks; one that only gave the backup no files has its own.
+    var newcomers: [Succession] {
+        successions.filter { succession in
+            let hasOwnNode = !succession.takesItsPlace && members.contains { $0.node == succession.node }
+            return succession.node != succession.old.node && !hasOwnNode
+        }
+    }
+
     /// The Nodes that no kubelet will report again.
     ///
     /// A name that a worker has now is not the lost master's any more.

@@ -46,20 +46,22 @@ struct PrepareEtcdData: Step {
             return .blocked(OperatorMessage(.refused, "it is not known where its etcd keeps its data"))
         }
         let need = best.file.plain.bytes * 2 + 128 << 20
+        let beside = found.dataDirectory + (found.isMountPoint ? "/" : "") + ".restore-"
+        let makeRoom = "make room there; a rehearsal that was killed may have left \(beside)\(Self.rehearsalName)*"
         guard found.freeBytes > need else {
             return .blocked(
                 OperatorMessage(
                     .storage,
                     "\(found.dataDirectory) has \(byteCount(found.freeBytes)) free, the restore needs \(byteCount(need))",
-                    next: "make room there"
+                    next: makeRoom
                 )
             )
         }
-        if rehearsal { try await Self.requireNoDiskPressure(after: best.file.plain.bytes + 128 << 20, facts, target) }
+        if rehearsal { try await Self.requireNoDiskPressure(after: best.file.plain.bytes + 128 << 20, next: makeRoom, facts, target) }
         let all = try await Self.initialCluster(facts, target)
-        let leaf = ".restore-" + (rehearsal ? Self.rehearsalName : "RUN")
-        let place = found.dataDirectory + (found.isMountPoint ? "/" : "") + leaf
-        let log = found.walDirectory.isEmpty ? "" : ", its log in \(found.walDirectory)\(leaf)"
+        let name = rehearsal ? Self.rehearsalName : "RUN"
+        let place = beside + name
+        let log = found.walDirectory.isEmpty ? "" : ", its log in \(found.walDirectory).restore-\(name)"
         let end = rehearsal ? ", and remove it again" : ""
         return .change([
             PlannedChange(
@@ -76,6 +78,7 @@ struct PrepareEtcdData: Step {
     /// A kubelet evicts pods when less than 10 % of its disk is free, or 15 % of that of the images.
     private static func requireNoDiskPressure(
         after bytes: Int64,
+        next: String,
         _ facts: any FactReader,
         _ target: StepTarget
     ) async throws {
@@ -88,7 +91,7 @@ struct PrepareEtcdData: Step {
         throw OperatorMessage(
             .storage,
             "with \(byteCount(bytes)) more in \(etcd.path), its kubelet might evict pods",
-            next: "make room there"
+            next: next
         )
     }
 

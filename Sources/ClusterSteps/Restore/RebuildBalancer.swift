@@ -49,9 +49,11 @@ struct RebuildBalancer: RepeatableStep {
         }
         let files = entries.compactMap { entry -> RebuiltFiles.File? in
             let path = entry.absolutePath
-            guard let text = (isLost ? saved.text(of: path) : present[path])?.replacing(addresses: plane.addresses),
-                text != present[path]
-            else { return nil }
+            let wanted =
+                isLost
+                ? saved.text(of: path)?.replacing(addresses: plane.addresses)
+                : present[path].map { Self.pointed($0, at: plane.addresses) }
+            guard let text = wanted, text != present[path] else { return nil }
             return RebuiltFiles.File(
                 path: path,
                 text: text,
@@ -70,6 +72,13 @@ struct RebuildBalancer: RepeatableStep {
             )
         }
         return Work(present: present, files: files, isLost: isLost, unlisted: unlisted.map(\.name))
+    }
+
+    /// A text without any address that is given up stays: where one master has another's old address, a second pass would move it again.
+    static func pointed(_ text: String, at addresses: [String: String]) -> String {
+        let givenUp = Set(addresses.keys).subtracting(addresses.values)
+        let erased = text.replacing(addresses: Dictionary(uniqueKeysWithValues: givenUp.map { ($0, "") }))
+        return erased == text ? text : text.replacing(addresses: addresses)
     }
 
     /// A server that shows these files to be in use; the samples in HAProxy's packages have some on the loopback.

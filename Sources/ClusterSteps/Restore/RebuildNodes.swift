@@ -21,7 +21,7 @@ struct RebuildNodes: RepeatableStep {
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let plane = try await LostControlPlane(backup: backup, identity: identity, facts, target)
         let changes =
-            plane.successions.filter { $0.node != $0.old.node }.map {
+            plane.newcomers.map {
                 PlannedChange("give the Node \($0.node) the labels and taints of \($0.old.node)")
             }
             + plane.staleNodes(in: facts.cluster).map {
@@ -40,7 +40,7 @@ struct RebuildNodes: RepeatableStep {
                 on: api.master.name
             ).objects[path]
         }
-        for succession in plane.successions where succession.node != succession.old.node {
+        for succession in plane.newcomers {
             // The old Nodes go only when all new ones are done, so an earlier attempt has got that far.
             guard let old = try await node(succession.old.node) else { continue }
             let host = succession.host.name

@@ -6,9 +6,9 @@ struct RemoteAnswer: ChangingFact {
     static let name = "host.answers"
     let command: RemoteCommand
 
-    /// To a ping, or on the port of the API server or of etcd.
+    /// To a ping, or on the port of the API server, of etcd or of SSH: a host that is only stopped can start them again.
     init(from address: String, in cluster: Cluster) {
-        command = RemoteCommand(Script.lostHosts, [address, String(cluster.apiPort), "2379", "2380"])
+        command = RemoteCommand(Script.lostHosts, [address, String(cluster.apiPort), "2379", "2380", "22"])
     }
 
     /// From an API server behind `ADDRESS:PORT`.

@@ -78,16 +78,16 @@ struct RestoreObjects: RepeatableStep {
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         try await requireOwnBackup(facts, target)
         let entries = try await plan(facts).plan.entries
-        let differing = entries.filter { if case .differs = $0.action { true } else { false } }
+        let differing = entries.filter(\.isWorthAWarning)
         guard entries.contains(where: \.isChange) else {
             if differing.isEmpty { return .noop("the cluster has all of it, as the backup does") }
-            return .warning("nothing is missing; " + differing.map(\.line).joined(separator: "; "))
+            return .warning("nothing is restored; " + differing.map(\.line).joined(separator: "; "))
         }
         let lines = entries.flatMap { entry -> [String] in
             switch entry.action {
             case .create, .reserve, .repairOwners: ["+ \(entry.line)"]
             case .overwrite(_, let diff): ["  \(entry.line)"] + diff.map { $0.prefix(1) + "   " + $0.dropFirst() }
-            case .differs, .leaveOut: ["  \(entry.line)"]
+            case .differs, .leaveOut, .lost: ["  \(entry.line)"]
             case .same: []
             }
         }
@@ -113,8 +113,10 @@ struct RestoreObjects: RepeatableStep {
         var failures = try await inRounds(changes, &remarks, context) { try await writer.apply($0) }
         // Also those that an earlier attempt has created.
         let owned = plan.entries.filter { entry in
-            if case .leaveOut = entry.action { return false }
-            return !entry.object.owners.isEmpty && failures[entry.object.label] == nil
+            switch entry.action {
+            case .leaveOut, .lost: false
+            default: !entry.object.owners.isEmpty && failures[entry.object.label] == nil
+            }
         }
         failures.merge(try await inRounds(owned, &remarks, context) { try await writer.repairOwners(of: $0.object) }) {
             $1
@@ -149,18 +151,18 @@ struct RestoreObjects: RepeatableStep {
     ) async throws -> [String: String] {
         var failures: [String: String] = [:]
         var waiting = entries
+        var refused: [ClusterObject] = []
         var end: Duration?
         while !waiting.isEmpty {
             var early: [ObjectPlan.Entry] = []
-            // A claim would wait in vain without its volume, and a controller would make an empty claim in place of a missing one.
-            var missingStorage: ClusterObject?
             for entry in waiting {
                 let object = entry.object
                 context.progress(object.label)
-                let holder = missingStorage.flatMap { $0.rank < object.rank ? $0 : nil }
                 let outcome: ObjectWriter.Outcome
-                if let holder {
-                    outcome = .notYet("it waits for \(holder.label)")
+                if let missing = refused.first(where: object.mustFollow) {
+                    outcome = .refused("it was not tried without \(missing.label)")
+                } else if let missing = early.map(\.object).first(where: object.mustFollow) {
+                    outcome = .notYet("it waits for \(missing.label)")
                 } else {
                     outcome = try await attempt(entry)
                 }
@@ -171,14 +173,9 @@ struct RestoreObjects: RepeatableStep {
                 case .notYet(let why):
                     failures[object.label] = why
                     early.append(entry)
-                    if object.isStorage { missingStorage = missingStorage ?? object }
                 case .refused(let why):
                     failures[object.label] = why
-                    guard object.isStorage else { continue }
-                    for later in waiting where later.object.rank > object.rank {
-                        failures[later.object.label] = "it was not tried without \(object.label)"
-                    }
-                    return failures
+                    refused.append(object)
                 }
             }
             end = end ?? context.time.uptime + timeout

@@ -13,7 +13,7 @@ in_small_pieces() {
     done 3>&1
 }
 
-umask 077; forget "$1"; part=$new.part-$2
+umask 077; forget rehearsal; forget "$1"; part=$new.part-$2
 mkdir -p -m 0700 -- "$part" || exit 1
 if [ "$3" = gently ]; then
     nice gzip -dc | in_small_pieces | tar --extract --file=- --directory="$part" --no-same-owner

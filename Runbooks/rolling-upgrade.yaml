@@ -35,11 +35,15 @@ inputs:
     type: strings
     default: []
     summary: settings made by hand that may be lost, by the names that the refusal gives
+  etcdPatch:
+    type: imageTag
+    default: ""
+    summary: the patch release of etcd on the way to its next minor; by default the first that is enough and that the registry has
 stages:
   - name: Ready
     on: controller
     require:
-      - { uses: upgrade.ready, with: { version: "${inputs.version}", deleteLocalData: "${inputs.deleteLocalData}", allowUnmanaged: "${inputs.allowUnmanaged}" } }
+      - { uses: upgrade.ready, with: { version: "${inputs.version}", deleteLocalData: "${inputs.deleteLocalData}", allowUnmanaged: "${inputs.allowUnmanaged}", patchesEtcd: true } }
       - { uses: kubeadm.keeps-settings, with: { version: "${inputs.version}", acceptLoss: "${inputs.acceptLoss}" } }
       - controlplane.alike
       - etcd.healthy
@@ -51,14 +55,29 @@ stages:
     purpose: preparation
     include: nightly-backup
 
-  # Every node must be able to get the packages before the first one changes. If this version brings etcd 3.6, the backup just
-  # made also shows whether etcd 3.6 would read the member list correctly.
+  # Every node must be able to get the packages before the first one changes.
   - name: Package repository
     on: masters:workers
-    require:
-      - { uses: etcd.stored-members, with: { version: "${inputs.version}" } }
     steps:
       - { uses: package.repository, with: { version: "${inputs.version}" } }
+
+  # These three have work only if kubeadm is about to bring the next minor of etcd.
+  - name: The patch that etcd's next minor needs
+    on: etcd
+    takeOut: [api, etcd]
+    steps:
+      - { uses: etcd.patch, with: { kubernetes: "${inputs.version}", patch: "${inputs.etcdPatch}" } }
+
+  - name: The members that etcd has stored
+    on: etcd
+    serial: 1
+    steps:
+      - { uses: etcd.repair-members, with: { kubernetes: "${inputs.version}" } }
+
+  - name: The flags that kubeadm gives etcd
+    on: controller
+    steps:
+      - { uses: etcd.record, with: { kubernetes: "${inputs.version}" } }
 
   - name: Control plane
     on: masters

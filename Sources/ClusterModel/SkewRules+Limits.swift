@@ -7,12 +7,6 @@ extension SkewRules {
     ///
     /// Source: etcd's announcement of 2022-03-31, "v3.5.[0-2] not recommended for production"; fixed in 3.5.3.
     package static let corruptingEtcd = ProgramVersion(3, 5, 0)..<ProgramVersion(3, 5, 3)
-    /// etcd 3.6 after an older 3.5 may bring removed members back.
-    ///
-    /// Source: etcd.io/blog/2025/zombie_members_upgrade.
-    package static let leastEtcdBefore36 = ProgramVersion(3, 5, 26)
-    /// kubeadm's upgrade to this minor brings etcd 3.6.
-    package static let firstWithEtcd36 = 34
     /// Older ones are refused by `ExternalEtcdVersion` of kubeadm's newest patches.
     package static let leastExternalEtcd = ProgramVersion(3, 5, 24)
     /// Source: kubernetes.io "Container runtimes": CRI v1, which a kubelet needs since 1.26, came with containerd 1.6.

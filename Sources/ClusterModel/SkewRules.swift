@@ -1,7 +1,7 @@
 /// Whether a cluster may go to a release, from the versions that run in it: pure arithmetic.
 ///
-/// Sources: <https://kubernetes.io/releases/version-skew-policy/>, kubeadm's own checks (one minor at a time, no downgrade), and etcd
-/// "Upgrade 3.5 to 3.6" (every member at 3.5.26 or later first; kubeadm brings 3.6 from 1.34 on).
+/// Sources: <https://kubernetes.io/releases/version-skew-policy/>, kubeadm's own checks (one minor at a time, no downgrade), and
+/// `EtcdRelease`.
 package struct SkewRules: Sendable, Hashable {
     /// Something with a version: an API server or a kubelet, by the name of its host or node.
     package struct Component: Sendable, Hashable {
@@ -51,7 +51,7 @@ package struct SkewRules: Sendable, Hashable {
         guard Set((apiServers + kubelets).map(\.version.major) + [target.major]).count == 1 else {
             return ["\(target) is of another major release than what runs"]
         }
-        return now(newest, oldest) + steps(to: target) + kubelets(at: target) + members(at: target)
+        return now(newest, oldest) + steps(to: target) + kubelets(at: target)
     }
 
     /// What is wrong already.
@@ -103,18 +103,34 @@ package struct SkewRules: Sendable, Hashable {
         return found
     }
 
-    private func members(at target: KubernetesVersion) -> [String] {
-        guard target.minor >= Self.firstWithEtcd36 else { return [] }
-        let old = etcd.filter { member in
-            ProgramVersion(member.version).map { $0 < Self.leastEtcdBefore36 } ?? true
+    /// Why etcd could not follow to `target`, and the version that its members must be given first.
+    ///
+    /// `pinned` is the version that kubeadm-config names; the upgrade itself gives the members in `patched` the patch that is needed.
+    package func etcdRefusal(
+        to target: KubernetesVersion,
+        pinned: ProgramVersion? = nil,
+        patched: Set<String> = []
+    ) -> (why: String, first: String)? {
+        let next = EtcdRelease.brought(by: target, pinned: pinned)
+        func members(where isMeant: (String, ProgramVersion?) -> Bool) -> String? {
+            let found = etcd.filter { isMeant($0.name, ProgramVersion($0.version)) }
+            let words = found.map { "\($0.name) has \($0.version.isEmpty ? "an unknown one" : $0.version)" }
+            return found.isEmpty ? nil : words.joined(separator: ", ")
         }
-        guard !old.isEmpty else { return [] }
-        return [
-            "Kubernetes \(target.release) brings etcd 3.6, which only members of 3.5.26 or later may go to: "
-                + old.map { "\($0.name) has \($0.version.isEmpty ? "an unknown one" : $0.version)" }.joined(
-                    separator: ", "
-                )
-        ]
+        let bringing = "Kubernetes \(target.release) brings etcd \(next)"
+        if let far = members(where: { $1.map { next.minor - $0.minor > 1 } == true }) {
+            return ("\(bringing), and etcd goes one minor at a time: \(far)", "3.\(next.minor - 1).PATCH")
+        }
+        if let required = EtcdRelease.required(by: target), next.minor < required.minor {
+            let why = "kubeadm \(target.release) needs etcd \(required), and kubeadm-config pins \(next)"
+            return (why, "\(required).PATCH")
+        }
+        guard let least = next.leastBefore,
+            let old = members(where: { name, version in
+                version.map { next.needsPatch(of: $0) && !patched.contains(name) } ?? true
+            })
+        else { return nil }
+        return ("\(bringing), which only members of \(least) or later may go to: \(old)", least.description)
     }
 
     /// `master1 1.31.14, master2 1.32.1`; of many the first five.

@@ -155,9 +155,27 @@ struct SkewRulesTests {
             configured: try row.configured.map(version),
             etcd: row.etcd.enumerated().map { SkewRules.Member("etcd\($0.offset + 1)", $0.element) }
         )
-        let refused = rules.refusals(to: try version(row.target))
+        let target = try version(row.target)
+        let refused = rules.refusals(to: target) + [rules.etcdRefusal(to: target)?.why].compactMap(\.self)
         #expect(refused.count == row.refused.count, "\(refused)")
         for (found, expected) in zip(refused, row.refused) { #expect(found.hasPrefix(expected)) }
+    }
+
+    @Test(
+        "what etcd needs first, where the upgrade patches it itself",
+        arguments: [
+            ("3.5.16", "", "1.34.1", nil), ("3.6.8", "", "1.37.0", nil), ("3.5.30", "3.5.30-0", "1.35.0", nil),
+            ("3.5.30", "3.5.30-0", "1.36.0", "3.6.PATCH"), ("3.5.30", "", "1.37.0", "3.6.PATCH"),
+        ] as [(String, String, String, String?)]
+    )
+    func etcd(member: String, pin: String, target: String, first: String?) throws {
+        let rules = SkewRules(apiServers: [], kubelets: [], etcd: [SkewRules.Member("etcd1", member)])
+        let refusal = rules.etcdRefusal(
+            to: try #require(KubernetesVersion(target)),
+            pinned: ProgramVersion(pin),
+            patched: ["etcd1"]
+        )
+        #expect(refusal?.first == first)
     }
 
     @Test("of very many nodes a few are named")

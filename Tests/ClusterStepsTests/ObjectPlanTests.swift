@@ -77,7 +77,11 @@ struct ObjectPlanTests {
             try object("pods", "owned", meta: Self.owner("ReplicaSet")), try object("configmaps", "kube-root-ca.crt"),
             try object("persistentvolumeclaims", "ephemeral", meta: Self.owner("Pod")), try object("endpoints", "web"),
             try object("jobs.batch", "done", #""status":{"conditions":[{"type":"Complete","status":"True"}]}"#),
-            try object("volumesnapshots.snapshot.storage.k8s.io", "a", #""spec":{"source":{"persistentVolumeClaimName":"data"}}"#),
+            try object(
+                "volumesnapshots.snapshot.storage.k8s.io",
+                "a",
+                #""spec":{"source":{"persistentVolumeClaimName":"data"}}"#
+            ),
             try object("secrets", "going", meta: #""deletionTimestamp":"2026-01-01T00:00:00Z""#),
         ]
         let service = try object("services", "web", #""spec":{"selector":{"app":"web"}}"#)

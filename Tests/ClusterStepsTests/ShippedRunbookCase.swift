@@ -21,7 +21,7 @@ struct ShippedRunbookCase: Hashable, CustomTestStringConvertible {
     /// crash matrix; LabTests runs them on real hosts.
     static let unsimulated: Set = [
         "ca-rotate", "ca-rotate-finish", "certificates-install", "certificates-recover", "certificates-request",
-        "cluster-create", "control-plane-rebuild", "objects-restore",
+        "cluster-create", "control-plane-rebuild", "etcd-upgrade", "objects-restore",
         "control-plane-settings", "encryption-rotate", "failover-drill", "host-maintenance", "master-replace",
         "node-join", "node-remove",
     ]
@@ -49,6 +49,7 @@ struct ShippedRunbookCase: Hashable, CustomTestStringConvertible {
         case "load-balancers-configure": ["overwrite": "true"]
         case "preflight": ["fix": "true"]
         case "etcd-restore": ["backup": CannedRestore.id, "confirm": confirm]
+        case "etcd-upgrade": ["version": "3.5.30"]
         case "restore-rehearsal": ["backup": CannedRestore.id]
         case "rolling-upgrade": ["version": UpgradeScene.wanted]
         default: [:]

@@ -29,7 +29,7 @@ struct StoredMembersTests {
         let stored = stored.split(separator: " ").map {
             StoredMember(id: String($0.prefix(2)), isLearner: $0.hasSuffix("-"))
         }
-        #expect(StoredMembersGate.differences(stored, Self.members) == expected)
+        #expect(StoredMemberList.differences(stored, Self.members) == expected)
     }
 
     @Test(

@@ -92,7 +92,8 @@ struct EtcdDrill: Sendable {
         get async throws {
             let statuses = try await etcdctl("endpoint", "status")
             let line = try #require(
-                statuses.split(separator: "\n").first { $0.split(separator: ",")[4].contains("true") },
+                // etcdctl 3.6 has more columns before it.
+                statuses.split(separator: "\n").first { $0.firstMatch(of: /, (true|false),/)?.1 == "true" },
                 "\(statuses)"
             )
             let index = try #require(

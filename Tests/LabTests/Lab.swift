@@ -17,6 +17,9 @@ struct Lab: Sendable {
     static let releases = setting("ROLLBOOK_LAB_KUBERNETES")
     /// The tag of etcd's image, as `3.5.30-0`.
     static let etcdTag = setting("ROLLBOOK_LAB_ETCD_TAG")
+    /// The oldest first; each has a folder `etcd-vVERSION` in `etcdFolder`, and an image.
+    static let etcdVersions = setting("ROLLBOOK_LAB_ETCD_VERSIONS").split(separator: " ").map(String.init)
+    static let etcdFolder = setting("ROLLBOOK_LAB_ETCD_FOLDER")
 
     /// What `lab env` exports; empty without a lab.
     private static func setting(_ name: String) -> String { ProcessInfo.processInfo.environment[name] ?? "" }

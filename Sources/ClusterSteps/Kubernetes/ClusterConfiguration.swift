@@ -14,6 +14,7 @@ struct ClusterConfiguration: Fact {
         let etcdImageTag: String?
 
         var version: KubernetesVersion? { KubernetesVersion(kubernetesVersion) }
+        var pinnedEtcd: ProgramVersion? { etcdImageTag.flatMap { ProgramVersion($0) } }
     }
 
     var command: RemoteCommand { api.command(Script.clusterConfiguration, limit: .seconds(9)) }

@@ -19,7 +19,8 @@ extension ClusterObject {
         {
             return "its Service makes it again"
         }
-        if isOf("volumesnapshots.snapshot.storage.k8s.io"), value["spec", "source", "persistentVolumeClaimName"] != nil {
+        if isOf("volumesnapshots.snapshot.storage.k8s.io"), value["spec", "source", "persistentVolumeClaimName"] != nil
+        {
             return "it would be a new snapshot under the old name"
         }
         return hasFinished ? "it had finished, and would run again" : nil

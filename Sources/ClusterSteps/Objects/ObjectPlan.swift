@@ -143,7 +143,9 @@ struct ObjectPlan {
                 claim["spec", "volumeName"]?.text == volume.name, !claim.isBeingDeleted
             else { continue }
             guard Self.mayStillHaveStorage(volume) else {
-                entries[index].action = .lost(why: "it had the policy Delete; if its storage is still there, name it in objects")
+                entries[index].action = .lost(
+                    why: "it had the policy Delete; if its storage is still there, name it in objects"
+                )
                 continue
             }
             var wanted = volume.forCreating

@@ -35,7 +35,9 @@ struct ObjectWriter {
             return try await put("create", value, at: object.collection, object)
         case .overwrite(let value, _):
             // A repeated step is not compared with its plan, since its own first attempt has changed the cluster.
-            guard context.attempt == 1 else { return .refused("it may have been changed since the plan, so it is not overwritten") }
+            guard context.attempt == 1 else {
+                return .refused("it may have been changed since the plan, so it is not overwritten")
+            }
             return try await put("replace", value, at: object.path, object)
         case .reserve(let value):
             return try await write("replace", value, to: object.path, object).map(outcome) ?? .done(remark: nil)

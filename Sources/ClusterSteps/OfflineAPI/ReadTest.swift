@@ -111,7 +111,8 @@ extension ReadTest {
 
     mutating func judge(_ listings: [ServedResource: Listing]) {
         // Events are listed by two groups.
-        objects = Set(listings.values.flatMap { $0.revisions ?? [] }).count
+        objects = listings.filter { $0.key.fullName != "events.events.k8s.io" }.map { $0.value.revisions?.count ?? 0 }
+            .reduce(0, +)
         for (resource, listing) in listings.sorted(by: { $0.key.fullName < $1.key.fullName }) {
             switch listing {
             case .listed(let revisions):

@@ -166,11 +166,12 @@ struct CheckVersions: PreflightCheck {
                 "etcd \(version) is older than \(SkewRules.leastExternalEtcd), which kubeadm's newest patches want of an external etcd"
             )
         }
-        let goesTo36 =
-            members.contains { $0.version >= ProgramVersion(3, 6, 0) } || (minor ?? 0) >= SkewRules.firstWithEtcd36 - 1
-        if version < SkewRules.leastEtcdBefore36, version.release == "3.5", goesTo36 {
+        let next = EtcdRelease.v36
+        let goesOn =
+            members.contains { $0.version.minor >= next.minor } || (minor ?? 0) + 1 >= next.firstKubernetes ?? .max
+        if goesOn, next.needsPatch(of: version), let least = next.leastBefore {
             verdict.remarks.append(
-                "etcd \(version) is older than \(SkewRules.leastEtcdBefore36): going to 3.6 from it may bring removed members back"
+                "etcd \(version) is older than \(least): going to \(next) from it may bring removed members back"
             )
         }
     }

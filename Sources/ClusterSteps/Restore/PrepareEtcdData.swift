@@ -57,7 +57,14 @@ struct PrepareEtcdData: Step {
                 )
             )
         }
-        if rehearsal { try await Self.requireNoDiskPressure(after: best.file.plain.bytes + 128 << 20, next: makeRoom, facts, target) }
+        if rehearsal {
+            try await Self.requireNoDiskPressure(
+                after: best.file.plain.bytes + 128 << 20,
+                next: makeRoom,
+                facts,
+                target
+            )
+        }
         let all = try await Self.initialCluster(facts, target)
         let name = rehearsal ? Self.rehearsalName : "RUN"
         let place = beside + name

@@ -10,6 +10,7 @@ struct UpgradeReadyGate: Gate {
     @Parameter("the version to upgrade to") var version: KubernetesVersion
     @Parameter("the value that node.drain will get") var deleteLocalData = false
     @Parameter("the value that node.drain will get") var allowUnmanaged = false
+    @Parameter("true: etcd.patch follows, so etcd may lack the patch that its next minor needs") var patchesEtcd = false
 
     func facts(in cluster: Cluster) -> [FactRequest] {
         KubernetesAPI.facts(in: cluster)
@@ -48,6 +49,13 @@ struct UpgradeReadyGate: Gate {
                 next: "kubectl get nodes shows the versions; Docs/Upgrade.md has the rules",
                 isFinal: true
             )
+        }
+        let inPlan = cluster.etcdHosts.map(\.name).filter {
+            occasion.planned?.contains($0) ?? !occasion.without.contains($0)
+        }
+        let patched = patchesEtcd ? inPlan.map(\.text) : []
+        if let (why, first) = skew.etcdRefusal(to: target, pinned: configured.pinnedEtcd, patched: Set(patched)) {
+            findings.refuse(why, next: "rollbook run etcd-upgrade --set version=\(first)", isFinal: true)
         }
         if let tag = configured.etcdImageTag {
             findings.remark("kubeadm-config pins etcd's image to \(tag), so etcd is not upgraded")

@@ -114,8 +114,8 @@ struct InspectionView {
         return [
             "",
             "note: etcd 3.5.1 to 3.5.19 keeps a learner that was promoted as one in its database, and works all the same:",
-            "      etcdctl member list shows who votes. etcd 3.6 (Kubernetes 1.34) would not start with it: have all members run",
-            "      3.5.26 or later before, which puts it right when it starts.",
+            "      etcdctl member list shows who votes. etcd 3.6 (Kubernetes 1.34) may not start with it:",
+            "      rolling-upgrade and etcd-upgrade put it right on their way.",
         ]
     }
 

@@ -29,6 +29,12 @@ component_tag() { # NAME VERSION: as registry.k8s.io spells it
 
 newest_tag() { component_tag "$1" "$(component_versions "$1" | tail -n1)"; } # NAME
 
+wants_old_etcd() { [[ -n ${ROLLBOOK_LAB_OLD_ETCD-} ]]; }
+
+first_etcd() { # the version that a new cluster starts on
+    if wants_old_etcd; then component_versions etcd | sed -n 1p; else component_versions etcd | tail -n1; fi
+}
+
 default_tags() { # NAME: what the kubeadm of each version asks for
     local version
     for version in "${KUBERNETES_VERSIONS[@]}"; do
@@ -38,6 +44,10 @@ default_tags() { # NAME: what the kubeadm of each version asks for
 
 pinned_tag() { # NAME: nothing if all that kubeadm asks for is at hand, else the newest that is
     local tag version
+    if [[ $1 == etcd ]] && wants_old_etcd; then
+        component_tag etcd "$(first_etcd)"
+        return
+    fi
     for tag in $(default_tags "$1"); do
         version=${tag#v}
         [[ ! -d $(component_path "$1" "${version%-*}") || $tag != "$(component_tag "$1" "${version%-*}")" ]] || continue
@@ -60,13 +70,16 @@ ensure_component() { # NAME
                 "run $directory$1 --version, and rename the directory"
     done
     [[ -n $(component_versions "$1") ]] || phase "$1 fetched" fetch_component "$1"
+    if [[ $1 == etcd && $(component_folder etcd) == "$LAB_RELEASES" && $(component_versions etcd | wc -l) == 1 ]] && wants_old_etcd; then
+        phase "an old etcd fetched" fetch_component etcd trixie
+    fi
 }
 
-fetch_component() { # NAME
+fetch_component() { # NAME [DEBIAN'S SUITE]
     local version
     mkdir -p "$LAB_RELEASES"
     begin_download
-    "fetch_$1" "$LAB_DOWNLOAD"
+    "fetch_$1" "$LAB_DOWNLOAD" "${@:2}"
     version=$("$1_version" "$LAB_DOWNLOAD") || fail "the $1 that was fetched does not run on this machine" \
         "$LAB_DOWNLOAD/$1" "put a release of it into $LAB_KUBERNETES/$1-vX.Y.Z/"
     finish_download "$LAB_RELEASES/$1-v$version"
@@ -75,8 +88,8 @@ fetch_component() { # NAME
 etcd_version() { "$1/etcd" --version | sed -n 's/^etcd Version: //p'; } # DIRECTORY
 
 # Debian 13 has 3.5.16, and the way to etcd 3.6 leads through 3.5.26 or later. conda-forge has only 3.4.
-fetch_etcd() { # DIRECTORY
-    unpack_debian_packages unstable "$1/unpacked" etcd-server etcd-client
+fetch_etcd() { # DIRECTORY [SUITE]
+    unpack_debian_packages "${2:-unstable}" "$1/unpacked" etcd-server etcd-client
     mv "$1"/unpacked/usr/bin/{etcd,etcdctl,etcdutl} "$1/"
     rm -r "$1/unpacked"
 }
@@ -99,7 +112,7 @@ ensure_components() {
     for name in "${!COMPONENT_PROGRAMS[@]}"; do
         ensure_component "$name"
         tag=$(pinned_tag "$name")
-        [[ -z $tag ]] ||
+        [[ -z $tag ]] || { [[ $name == etcd ]] && wants_old_etcd; } ||
             note "$name is pinned to $tag: not all that kubeadm asks for is at hand ($(default_tags "$name" | xargs))"
     done
 }
@@ -115,6 +128,8 @@ component_exports() { # for `lab env`: a test that makes a cluster has to name t
     for name in "${!COMPONENT_PROGRAMS[@]}"; do
         printf 'export ROLLBOOK_LAB_%s_TAG=%q\n' "${name^^}" "$(newest_tag "$name")"
     done
+    printf 'export ROLLBOOK_LAB_ETCD_VERSIONS=%q\n' "$(component_versions etcd | xargs)"
+    printf 'export ROLLBOOK_LAB_ETCD_FOLDER=%q\n' "$(component_folder etcd)"
 }
 
 # The test of a restore from S3 needs `rclone serve s3`, which Debian's rclone lacks.

@@ -72,7 +72,7 @@ prepare_master() { # NAME ROOT
 prepare_etcd() { # NAME ROOT
     local name=$1 root=$2 pki=$2/etc/kubernetes/pki
     install_tree etcd "$name" "$root"
-    install -m 0755 -t "$root/usr/local/bin" "$LAB_CACHE"/bin/{etcd,etcdctl,etcdutl}
+    install -m 0755 -t "$root/usr/local/bin" "$(component_path etcd "$(first_etcd)")"/{etcd,etcdctl,etcdutl}
     etcd_certificates "$name" "$pki"
     chroot "$root" useradd --system --home-dir /var/lib/etcd --shell /usr/sbin/nologin etcd
     chown -R "$(awk -F: '$1 == "etcd" { print $3 ":" $4 }' "$root/etc/passwd")" "$(host_dir "$name")/etcd" "$pki"/etcd/*.key

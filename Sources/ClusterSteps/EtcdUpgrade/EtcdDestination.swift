@@ -1,0 +1,59 @@
+import ClusterModel
+import RunEngine
+
+/// Where a run takes etcd: to a version that is named, or wherever an upgrade of Kubernetes does.
+struct EtcdDestination {
+    let release: EtcdRelease
+
+    /// Nil where the upgrade of Kubernetes leaves etcd alone, because that is external.
+    ///
+    /// Without `asksForPin`, no API server is needed.
+    init?(etcd: String, kubernetes: KubernetesVersion?, asksForPin: Bool = true, _ facts: any FactReader) async throws {
+        guard let kubernetes else {
+            release = .of(minor: try EtcdTag(etcd).version.minor)
+            return
+        }
+        guard facts.cluster.topology == .stacked else { return nil }
+        release = .brought(by: kubernetes, pinned: asksForPin ? try await facts.kubeadmConfiguration().pinnedEtcd : nil)
+    }
+
+    /// Whether a member of that version has its next minor ahead.
+    func follows(_ member: ProgramVersion) -> Bool { release.minor == member.minor + 1 }
+}
+
+/// A version of etcd as an operator writes it: three numbers, or the whole tag of its image.
+struct EtcdTag {
+    let version: ProgramVersion
+    private let text: String
+
+    init(_ text: String) throws(OperatorMessage) {
+        guard let version = ProgramVersion(text), version.major == 3 else {
+            throw OperatorMessage(
+                .usage,
+                at: "version",
+                "'\(text)' is not a version of etcd",
+                next: "give all three numbers, such as 3.6.5, or the tag of its image, such as 3.6.5-0"
+            )
+        }
+        self.version = version
+        self.text = text
+    }
+
+    /// Three numbers are spelt as the tag in use is: Kubernetes' images end in `-0`, etcd's own begin with `v`.
+    func spelt(like used: String) -> String {
+        guard text == version.description else { return text }
+        return (used.hasPrefix("v") ? "v" : "") + text + (used.contains(/-[0-9]+$/) ? "-0" : "")
+    }
+
+    /// Refuses such parameters before any host is asked.
+    static func require(_ names: String..., in parameters: [String: JSONValue]) throws(OperatorMessage) {
+        for text in names.compactMap({ parameters[$0]?.stringValue }) where !text.isEmpty { _ = try Self(text) }
+    }
+}
+
+extension FactReader {
+    fileprivate func kubeadmConfiguration() async throws -> ClusterConfiguration.Value {
+        let api = try await KubernetesAPI.chosen(UnboundFacts(self))
+        return try await read(ClusterConfiguration(api), on: api.master.name)
+    }
+}

@@ -1,0 +1,93 @@
+import ClusterModel
+import RunEngine
+
+/// `etcd.patch`: gives a host's member the patch release and the flags that its next minor needs, if a run goes on to that.
+struct PatchEtcd: RepeatableStep {
+    static let kind = "etcd.patch"
+    static let summary = "Restart a member with the patch release that etcd's next minor needs"
+    static let stepClass = StepClass.guarded
+    static let reversal = UpgradeEtcd.reversal
+    var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true) }
+
+    /// How many patch releases a registry is asked for.
+    private static let patchesTried = 12
+
+    @Parameter("the version of etcd that the run goes on to") var etcd = ""
+    @Parameter("or that of Kubernetes") var kubernetes: KubernetesVersion?
+    @Parameter("the patch release, or its tag; by default the first that is enough and that the registry has")
+    var patch = ""
+
+    static func completed(
+        _ parameters: [String: JSONValue],
+        at location: SourceLocation,
+        _ views: StepServices
+    ) throws -> [String: JSONValue] {
+        try EtcdTag.require("etcd", "patch", in: parameters)
+        return parameters
+    }
+
+    private func change(_ facts: any FactReader, _ target: StepTarget) async throws -> (EtcdSwitch, EtcdRelease)? {
+        // A member that an earlier attempt has left stopped may be the only one, and the API is down with it.
+        let own = try await facts.read(EtcdStatus(pki: facts.cluster.paths.pki, isReliedOn: false), on: target.name)
+        guard let next = try await EtcdDestination(etcd: etcd, kubernetes: kubernetes, asksForPin: own.answers, facts),
+            let least = next.release.leastBefore
+        else { return nil }
+        let installed = try await InstalledEtcd(on: target.name, facts)
+        guard next.follows(installed.version) else { return nil }
+        let needsPatch = installed.version < least
+        guard case .staticPod(_, let settings) = installed.source else {
+            guard needsPatch else { return nil }
+            throw OperatorMessage.refusal(
+                "it has etcd \(installed.version), and \(next.release) needs \(least) or a later patch first",
+                next: "rollbook run etcd-upgrade --set version=\(least) --set programs=/THAT/FOLDER"
+            )
+        }
+        let tag =
+            needsPatch
+            ? try await tag(atLeast: least, like: settings, on: target.name, facts) : try EtcdTag(settings.imageTag)
+        // `etcd.upgrade` changes the flags together with the version, but kubeadm does not.
+        let flags = kubernetes == nil ? EtcdRelease.of(minor: least.minor) : next.release
+        let knowsNewNames = installed.version.minor >= EtcdRelease.v36.minor
+        let change = try EtcdSwitch(installed, to: tag, flagsFor: flags, renames: kubernetes != nil && knowsNewNames)
+        return change.map { ($0, next.release) }
+    }
+
+    private func tag(
+        atLeast least: ProgramVersion,
+        like settings: ComponentSettings,
+        on host: HostName,
+        _ facts: any FactReader
+    ) async throws -> EtcdTag {
+        guard patch.isEmpty else {
+            let named = try EtcdTag(patch)
+            guard named.version.minor == least.minor, named.version >= least else {
+                throw OperatorMessage.refusal(
+                    "etcd \(named.version) is not enough for the next minor",
+                    next: "name \(least), or a later patch of \(least.release)"
+                )
+            }
+            return named
+        }
+        let name = settings.fields["image"] ?? ""
+        for number in least.patch..<least.patch + Self.patchesTried {
+            let candidate = try EtcdTag("\(least.release).\(number)")
+            let question = MissingImages(among: ["\(name):\(candidate.spelt(like: settings.imageTag))"])
+            guard case .seen(let missing) = await facts.look(at: question, on: host), !missing.isEmpty else {
+                return candidate
+            }
+        }
+        throw OperatorMessage.refusal(
+            "etcd needs \(least) before its next minor, and the registry has no such tag of \(name)",
+            next: "put \(least) or a later patch into it, or name its tag: --set etcdPatch=TAG"
+        )
+    }
+
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        guard let (change, next) = try await change(facts, target) else { return .noop("etcd needs no patch first") }
+        return try await change.decision(on: target.name, facts, remark: ", as \(next) needs")
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote {
+        try await change(context.freshFacts(), context.target)?.0.perform(context) ?? StepNote()
+    }
+}

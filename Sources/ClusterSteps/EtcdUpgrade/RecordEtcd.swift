@@ -1,0 +1,133 @@
+import ClusterModel
+import RunEngine
+
+/// `etcd.record`: makes kubeadm-config fit the etcd that a run goes to, so that upgrades and new masters start it.
+///
+/// kubeadm never downgrades etcd, so a later patch needs no pin. One that is older than the members would keep etcd back for good.
+struct RecordEtcd: RepeatableStep {
+    static let kind = "etcd.record"
+    static let summary = "Make etcd's flags and pinned tag in kubeadm-config fit its new version"
+    static let stepClass = StepClass.idempotent
+
+    private static let local = ["etcd", "local"]
+
+    @Parameter("the version of etcd that the members have now") var etcd = ""
+    @Parameter("or that of Kubernetes, which is about to bring the next etcd") var kubernetes: KubernetesVersion?
+    @Parameter("keep: a pinned tag becomes the new one, and none is made; set; remove") var pin = "keep"
+
+    static func completed(
+        _ parameters: [String: JSONValue],
+        at location: SourceLocation,
+        _ views: StepServices
+    ) throws -> [String: JSONValue] {
+        try EtcdTag.require("etcd", in: parameters)
+        guard ["keep", "set", "remove"].contains(parameters["pin"]?.stringValue ?? "keep") else {
+            throw refusal(location, kind, "pin is keep, set or remove")
+        }
+        return parameters
+    }
+
+    private func edited(_ text: String, _ facts: any FactReader) async throws -> String {
+        guard let next = try await EtcdDestination(etcd: etcd, kubernetes: kubernetes, facts) else { return text }
+        let known = try KubeadmImages(BlockYAML(text), registry: "")
+        let renames = EtcdFlags.areRenamed(for: next.release, beside: kubernetes ?? known.version)
+        let fitted = try Self.withFlags(for: next.release, renames: renames, in: text)
+        guard kubernetes == nil else { return fitted }
+        let tag = try EtcdTag(etcd)
+        guard pin == "set" || (pin == "keep" && !known.etcd.tag.isEmpty) else {
+            try Self.requireJoinable(tag.version, by: known.version)
+            return try Self.pinned(to: nil, in: fitted)
+        }
+        // From 3.7 on, etcd does not start with the flags that an older kubeadm writes.
+        if next.release.minor > EtcdRelease.brought(by: known.version).minor + 1 {
+            throw OperatorMessage.refusal(
+                "kubeadm \(known.version.release) cannot start etcd \(next.release)",
+                next: "upgrade Kubernetes first: rollbook run rolling-upgrade"
+            )
+        }
+        let master = try await KubernetesAPI.chosen(UnboundFacts(facts)).master
+        let used = try await UnboundFacts(facts).read(NodeSettings(facts.cluster.paths), on: master.name)[.etcd]?
+            .imageTag
+        return try Self.pinned(to: tag.spelt(like: used ?? known.etcd.tag), in: fitted)
+    }
+
+    private static func requireJoinable(_ version: ProgramVersion, by kubernetes: KubernetesVersion) throws {
+        let own = EtcdRelease.brought(by: kubernetes)
+        guard version.minor > own.minor else { return }
+        throw OperatorMessage.refusal(
+            "kubeadm \(kubernetes.release) would give a new master etcd \(own), which cannot join members of \(version.release)",
+            next: "let rolling-upgrade bring \(version.release); or pin it in kubeadm-config: --set pin=set"
+        )
+    }
+
+    static func pinned(to tag: String?, in text: String) throws -> String {
+        var configuration = BlockYAML(text)
+        guard configuration["etcd", "local", "imageTag"] != tag else { return text }
+        try configuration.edit(local) { entries in
+            entries.removeAll { BlockYAML($0)["imageTag"] != nil }
+            if let tag { entries.append(["imageTag: \(tag)"]) }
+        }
+        return configuration.text
+    }
+
+    static func withFlags(for release: EtcdRelease, renames: Bool, in text: String) throws -> String {
+        // A mapping in v1beta3, and a list since v1beta4.
+        let given = try JSONValue(yaml: text).value(at: "etcd", "local", "extraArgs")
+        var flags = (given?.objectValue ?? [:]).compactMapValues(\.stringValue)
+        for item in given?.arrayValue ?? [] {
+            flags[item["name"]?.stringValue ?? ""] = item["value"]?.stringValue ?? ""
+        }
+        var change = try EtcdFlags.change(of: flags, for: release, renames: renames)
+        guard !change.removedFlags.isEmpty else { return text }
+        // The flag takes the place of kubeadm's own, which has this gate.
+        if flags["feature-gates"] == nil, let gates = change.flags["feature-gates"],
+            !gates.contains("InitialCorruptCheck=")
+        {
+            change.flags["feature-gates"] = (gates.split(separator: ",") + ["InitialCorruptCheck=true"]).sorted()
+                .joined(separator: ",")
+        }
+        return try change.applied(toConfiguration: text)
+    }
+
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        guard facts.cluster.topology == .stacked else { return .noop("kubeadm does not start an external etcd") }
+        let next = try await EtcdDestination(etcd: etcd, kubernetes: kubernetes, facts)
+        if kubernetes != nil, next?.release.leastBefore == nil {
+            return .noop("that etcd has all the flags of the one before")
+        }
+        let old = try await ConfigMapText.kubeadm(.chosen(UnboundFacts(facts))).read(facts)
+        guard !old.isEmpty else { throw OperatorMessage.refusal("there is no ConfigMap kubeadm-config") }
+        let new = try await edited(old, facts)
+        let changes = FileTexts.changes(
+            from: ["kubeadm-config": old],
+            to: ["kubeadm-config": new]
+        )
+        guard kubernetes == nil, BlockYAML(new)["etcd", "local", "imageTag"] == nil else {
+            return changes.isEmpty ? .noop("kubeadm-config fits that etcd") : .change(changes)
+        }
+        let caveat = "no tag is pinned: while kubeadm's own etcd is older, upgrades do not renew etcd's certificates"
+        guard changes.isEmpty else { return .change(changes + [PlannedChange(caveat)]) }
+        return .warning(caveat, next: "schedule certificates-renew, or add --set pin=set")
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote {
+        let facts = context.freshFacts()
+        if kubernetes == nil {
+            let wanted = try EtcdTag(etcd).version
+            let behind = await EtcdHealth.read(facts).statuses.filter { ProgramVersion($0.status.version) != wanted }
+            guard behind.isEmpty else {
+                return StepNote(
+                    "kubeadm-config stays as it is: \(behind.map(\.host).inBrief) not seen to run etcd \(wanted)"
+                )
+            }
+        }
+        let map = try await ConfigMapText.kubeadm(.chosen(facts))
+        let old = try await map.read(facts)
+        let new = try await edited(old, facts)
+        try await map.update(in: context) { now in
+            guard now == old else { throw OperatorMessage(.stepFailed, "kubeadm-config was changed meanwhile") }
+            return new
+        }
+        return StepNote()
+    }
+}

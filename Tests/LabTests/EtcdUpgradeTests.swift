@@ -1,0 +1,140 @@
+import Foundation
+import TestSupport
+import Testing
+
+extension LabSuite {
+    /// Upgrades on a lab that was started with `--old-etcd`.
+    ///
+    /// With a folder of programs that has etcd 3.6, the way leads through the newest 3.5 to that.
+    @Suite("upgrading etcd")
+    struct EtcdUpgradeTests {
+        private let lab = Lab.here
+        private let old = Lab.etcdVersions.first ?? ""
+        private static let newest = Lab.etcdVersions.last ?? ""
+        private static let has36 = newest.hasPrefix("3.6.")
+
+        private func versions(_ drill: EtcdDrill) async throws -> [String] {
+            try await drill.etcdctl("endpoint", "status").split(separator: "\n").map {
+                $0.split(separator: ",")[2].trimmingCharacters(in: .whitespaces)
+            }
+        }
+
+        private func configuration() async throws -> String {
+            try await lab.kubectl(
+                "-n kube-system get configmap kubeadm-config -o jsonpath={.data.ClusterConfiguration}"
+            )
+        }
+
+        /// Unpacks a release on the hosts of an external etcd, and returns the input that names it.
+        private func unpack(_ version: String, _ drill: EtcdDrill) async throws -> String {
+            for host in drill.members {
+                let pipe = "tar -C \(Lab.etcdFolder) -c etcd-v\(version) | \(lab.tool) ssh \(host) sudo tar -C /opt -x"
+                let copied = try await drill.controller.bash(pipe)
+                try #require(copied.code == 0, "\(copied)")
+            }
+            return "programs=/opt/etcd-v\(version)"
+        }
+
+        private func expectNoStoredLearner(_ drill: EtcdDrill) async throws {
+            try await drill.controller.backup()
+            for member in drill.members {
+                let inspected = try await drill.controller.rollbook("backups", "inspect", "--member", member)
+                #expect(inspected.code == 0 && !inspected.output.contains("learner"), "\(inspected)")
+            }
+        }
+
+        @Test("what cannot work is refused by the plan")
+        func refused() async throws {
+            let drill = try await EtcdDrill()
+            let lacking = drill.topology == .stacked ? "the registry does not have" : "--set programs="
+            let cases = [
+                ("3.5.9", 4, "downgrade"), ("3.7.1", 4, "one minor at a time"), ("3.5.98", 4, lacking),
+                ("3.6", 2, "all three numbers"),
+            ]
+            for (version, code, words) in cases {
+                let answer = try await drill.controller.rollbook("plan", "etcd-upgrade", "--set", "version=\(version)")
+                #expect(answer.code == code && (answer.output + answer.errors).contains(words), "\(answer)")
+            }
+        }
+
+        @Test("a member that does not come up goes back, and the others are not touched")
+        func takenBack() async throws {
+            let drill = try await EtcdDrill()
+            let breaking =
+                drill.topology == .stacked
+                ? "ctr -n k8s.io images tag --force lab.local/workload:1.0 registry.k8s.io/etcd:3.5.99-0"
+                : """
+                mkdir -p /opt/broken; cd /opt/broken
+                for name in etcd etcdctl etcdutl; do
+                    printf '#!/bin/sh\\ncase $1 in *version) echo 3.5.99 ;; *) exit 1 ;; esac\\n' >$name; chmod +x $name
+                done
+                """
+            for host in drill.members { try await lab.shell(host, breaking) }
+            let before = try await drill.memberIDs()
+            try await drill.writing(through: [try await drill.leader]) { [old] in
+                let inputs = ["etcd-upgrade", "version=3.5.99", "programs=/opt/broken"]
+                try await drill.controller.run(inputs, code: 5, saying: "It runs \(old) again")
+                try await drill.controller.abandonLast()
+            }
+            #expect(try await versions(drill) == [old, old, old])
+            #expect(try await drill.memberIDs() == before)
+            try await UpgradeDrill.waitForMasters(outOfService: [])
+        }
+
+        @Test("to the newest version at hand, under load, with the controller killed on the way: nobody notices")
+        func upgraded() async throws {
+            let drill = try await EtcdDrill()
+            let before = try await drill.memberIDs()
+            // A unit has no registry from which a patch could be taken.
+            for version in drill.topology == .stacked ? [Self.newest] : Array(Lab.etcdVersions.dropFirst()) {
+                let programs = drill.topology == .stacked ? [] : [try await unpack(version, drill)]
+                let inputs = Controller.arguments(["etcd-upgrade", "version=\(version)"] + programs)
+                try await drill.writing(through: drill.members) {
+                    let killed = try await drill.controller.process(["run"] + inputs + ["--yes"]).run { running in
+                        try await running.line(
+                            withAny: "etcd.patch begins",
+                            "etcd.upgrade begins",
+                            within: .seconds(240)
+                        )
+                        try await Task.sleep(for: .seconds(drill.topology == .stacked ? 8 : 1))
+                        try running.kill()
+                    }
+                    var process = drill.controller.process(["resume"])
+                    process.deadline = .seconds(1500)
+                    let answer = try await process.run()
+                    try #require(killed.code == -9 && answer.code == 0, "\(killed) \(answer)")
+                    print(answer.errors + answer.output)
+                }
+                #expect(try await versions(drill) == [version, version, version])
+            }
+            #expect(try await drill.memberIDs() == before)
+            #expect(try await configuration().contains("imageTag: \(Self.newest)-0") == (drill.topology == .stacked))
+            try await drill.controller.expectIdle("etcd-upgrade", "version=\(Self.newest)")
+            if Self.has36 { try await expectNoStoredLearner(drill) }
+        }
+
+        @Test("rolling-upgrade alone leads from an etcd that stores voters as learners to 3.6", .enabled(if: has36))
+        func withKubernetes() async throws {
+            let drill = try await EtcdDrill()
+            // As in most clusters, etcd is not pinned.
+            try await lab.shell(
+                "master1",
+                """
+                export KUBECONFIG=/etc/kubernetes/admin.conf
+                kubectl -n kube-system get configmap kubeadm-config -o yaml | sed '/^ *imageTag: 3/d' | kubectl replace -f -
+                """
+            )
+            try await drill.writing(through: drill.members, within: .seconds(3600)) {
+                var process = drill.controller.process(["run", "rolling-upgrade"] + UpgradeDrill.inputs + ["--yes"])
+                process.deadline = .seconds(3600)
+                let answer = try await process.run()
+                try #require(answer.code == 0, "\(answer)")
+                print(answer.errors + answer.output)
+            }
+            try await UpgradeDrill.expectNodes(at: UpgradeDrill.new)
+            #expect(try await versions(drill).allSatisfy { $0.hasPrefix("3.6.") })
+            #expect(try await !configuration().contains("imageTag: 3"))
+            try await expectNoStoredLearner(drill)
+        }
+    }
+}

@@ -55,7 +55,7 @@ struct CannedRestore: RestoreOutlook {
                 bytes: special == .huge ? 60 << 30 : 1_294_336,
                 sha256: String(repeating: "5a", count: 32)
             )
-        else { throw OperatorMessage(.usage, at: id, "there is no such backup", next: "rollbook backups list") }
+        else { throw BackupError.notFound(id) }
         let facts = SnapshotFacts(
             revision: special == .older ? 700 : 990,
             totalKeys: 812,

@@ -112,7 +112,7 @@ struct ShippedInputTests {
         #expect(
             Set(free) == [
                 "acceptLoss", "confirm", "folder", "ignorePreflightErrors", "names", "namespace", "objects",
-                "poweredOff", "skipPhases",
+                "poweredOff", "programs", "skipPhases",
             ]
         )
     }

@@ -55,7 +55,8 @@ struct TakeOutRunTests {
             if outcome.step.text.hasSuffix(ReportAvailability.kind) {
                 report = try outcome.output.decode(AvailabilityCount.self)
             }
-            guard outcome.step.text.hasSuffix(MeasureAvailability.kind) else { continue }
+            // In the stage that patches etcd, nobody has a turn.
+            guard outcome.step.text.hasSuffix(MeasureAvailability.kind), outcome.result != .skipped else { continue }
             let output = try outcome.output.decode(MeasureAvailability.Output.self)
             #expect(!outcome.step.text.contains(try #require(output.observer).text))
             if output.relieved != nil { shifts += 1 }

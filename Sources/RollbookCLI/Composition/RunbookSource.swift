@@ -75,8 +75,10 @@ struct RunbookSource: Sendable {
 
     private func unknown(_ name: String) -> OperatorMessage {
         // People type `upgrade` and `restore`; the names say more.
-        let guess = nearest(to: name, among: names) ?? names.first { $0.split(separator: "-").contains(name[...]) }
-        let hint = guess.map { "; did you mean '\($0)'?" } ?? ""
+        let guesses =
+            nearest(to: name, among: names).map { [$0] }
+            ?? names.filter { $0.split(separator: "-").contains(name[...]) }
+        let hint = guesses.isEmpty ? "" : "; did you mean '\(guesses.joined(separator: "' or '"))'?"
         return OperatorMessage(.usage, at: name, "no such runbook\(hint)", next: "rollbook runbooks")
     }
 

@@ -172,8 +172,8 @@ package struct Planner: Sendable {
     static func decision(of step: any Step, _ reader: any FactReader, _ target: StepTarget) async -> Decision {
         do { return try await step.decide(reader, on: target) } catch let failure as FactFailure {
             return .blocked(failure.message)
-        } catch let message as OperatorMessage {
-            return .blocked(message)
+        } catch let failure as any OperatorMessageConvertible {
+            return .blocked(failure.operatorMessage)
         } catch {
             return .blocked(OperatorMessage(.fault, "\(error)"))
         }
@@ -220,8 +220,8 @@ package struct Planner: Sendable {
     ) async -> GateVerdict {
         do { return try await gate.evaluate(reader, on: occasion) } catch let failure as FactFailure {
             return .closed(failure.message)
-        } catch let message as OperatorMessage {
-            return .closed(message)
+        } catch let failure as any OperatorMessageConvertible {
+            return .closed(failure.operatorMessage)
         } catch {
             return .closed(OperatorMessage(.fault, "\(error)"))
         }

@@ -86,6 +86,25 @@ struct TakeOutRunTests {
         #expect(both?.code == .usage && both?.next == "set only host")
     }
 
+    @Test("an including runbook need not declare inputs that have defaults, so a new one does not break it")
+    func includedDefaults() async throws {
+        let shipped = ShippedRunbookCase(runbook: "rolling-upgrade", masters: 3)
+        let world = try shipped.world(shipped.cluster)
+        defer { world.close() }
+        func plan(declaring inputs: String, _ given: [String: String]) async throws -> Plan {
+            let text = "format: 1\nrunbook: own\nsummary: s\n\(inputs)stages: [{ name: U, include: rolling-upgrade }]\n"
+            let including = try RunbookLoader.load(Array(text.utf8), path: "own.yaml", catalogue: StepRegistry.shipped)
+            return try await world.trial.plan(including, inputs: given, views: ShippedWorld.views)
+        }
+        let made = try await plan(
+            declaring: "inputs: { version: { type: kubernetesVersion } }\n",
+            ["version": UpgradeScene.wanted]
+        )
+        #expect(made.obstacles == [] && made.inputs == ["version": UpgradeScene.wanted])
+        #expect(made.steps.first { $0.kind == PatchEtcd.kind }?.parameters["patch"] == .string(""))
+        await #expect(throws: OperatorMessage.self) { try await plan(declaring: "", [:]) }
+    }
+
     @Test("an including runbook that has another use for the new name still aims at the host of the former one")
     func formerNameWins() async throws {
         let world = try Self.world()

@@ -13,7 +13,9 @@ enum StoredMemberList {
         let status = try await SaveEtcdSnapshot.fetch(name, into: scratch, workspace.tools, context)
         _ = try await scratch.unpack(name, with: workspace.tools, time: context.time)
         guard !status.members.isEmpty else { throw OperatorMessage(.stepFailed, "its etcd does not list the members") }
-        return differences(try scratch.check(snapshot: name, with: workspace.checker).members ?? [], status.members)
+        let stored = try scratch.check(snapshot: name, with: workspace.checker).members ?? []
+        guard !stored.isEmpty else { return ["no member is stored"] }
+        return differences(stored, status.members)
     }
 
     /// What a database has otherwise than the members themselves have it.

@@ -30,7 +30,6 @@ struct EtcdTag {
         guard let version = ProgramVersion(text), version.major == 3 else {
             throw OperatorMessage(
                 .usage,
-                at: "version",
                 "'\(text)' is not a version of etcd",
                 next: "give all three numbers, such as 3.6.5, or the tag of its image, such as 3.6.5-0"
             )

@@ -68,7 +68,7 @@ struct EtcdSwitch {
     ) throws {
         guard program.package.isEmpty else {
             throw OperatorMessage.refusal(
-                "\(program.path) belongs to the package \(program.package), whose next update would put an old etcd on new data",
+                "\(program.path) or a tool beside it belongs to the package \(program.package), whose next update would undo the upgrade",
                 next: "upgrade that package, one host at a time: rollbook run host-maintenance"
             )
         }
@@ -91,11 +91,8 @@ struct EtcdSwitch {
     ///
     /// etcd only warns of a variable or a key that it does not know, so a setting could be lost in silence.
     private static func requireFlags(of program: EtcdUnitProgram.Value, toSuit release: EtcdRelease) throws {
-        let change = try EtcdFlags.change(
-            of: program.flags,
-            for: release,
-            renames: release.minor >= EtcdRelease.v37.minor
-        )
+        let renames = EtcdFlags.areRenamed(for: release, beside: nil)
+        let change = try EtcdFlags.change(of: program.flags, for: release, renames: renames)
         let harmful = change.removedFlags.filter {
             program.arguments.contains($0) || $0.hasPrefix("experimental-") || $0 == "v2-deprecation"
         }
@@ -109,14 +106,16 @@ struct EtcdSwitch {
     }
 
     func decision(on host: HostName, _ facts: any FactReader, remark: String = "") async throws -> Decision {
-        let wayBack = "go back to the old one if it does not come up"
+        let exception = old?.minor == new.minor ? "" : ", unless it is the last member to get \(new.release)"
+        let wayBack = "go back to the old one if it does not come up\(exception)"
         switch work {
         case .image(let image, _, let diff):
             try await facts.require(images: [image], on: host)
             return .change([PlannedChange("pull \(image), and restart etcd with it\(remark); \(wayBack)", diff: diff)])
         case .programs(let folder, let path):
+            let replacing = "restart etcd with \(new) from \(folder) in place of \(path)"
             return .change([
-                PlannedChange("restart etcd with \(new) from \(folder) in place of \(path)\(remark); \(wayBack)")
+                PlannedChange("\(replacing), and of the etcdctl and etcdutl beside it\(remark); \(wayBack)")
             ])
         }
     }

@@ -14,7 +14,7 @@ struct EtcdUnitProgram: ChangingFact {
         let path: String
         /// Empty unless it is etcd itself, and not a script that starts a container.
         let version: String
-        /// The package that it belongs to; empty for none.
+        /// The package that it, or the etcdctl or etcdutl beside it, belongs to; empty for none.
         let package: String
         /// Those that a later release may lack, wherever they are set.
         let flags: [String: String]

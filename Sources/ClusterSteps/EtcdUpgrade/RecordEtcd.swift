@@ -114,11 +114,19 @@ struct RecordEtcd: RepeatableStep {
         let facts = context.freshFacts()
         if kubernetes == nil {
             let wanted = try EtcdTag(etcd).version
-            let behind = await EtcdHealth.read(facts).statuses.filter { ProgramVersion($0.status.version) != wanted }
-            guard behind.isEmpty else {
-                return StepNote(
-                    "kubeadm-config stays as it is: \(behind.map(\.host).inBrief) not seen to run etcd \(wanted)"
+            let statuses = await EtcdHealth.read(facts).statuses
+            if let (host, status) = statuses.first(where: { !$0.status.answers }) {
+                throw OperatorMessage(
+                    .stepFailed,
+                    "which etcd \(host) runs is not known: \(status.problem ?? "")",
+                    state: "kubeadm-config is as it was",
+                    next: Diagnosis.etcdMembers
                 )
+            }
+            // The plan has left these out.
+            let behind = statuses.filter { ProgramVersion($0.status.version) != wanted }.map(\.host)
+            guard behind.isEmpty else {
+                return StepNote("kubeadm-config stays as it is until etcd \(wanted) also runs on \(behind.inBrief)")
             }
         }
         let map = try await ConfigMapText.kubeadm(.chosen(facts))

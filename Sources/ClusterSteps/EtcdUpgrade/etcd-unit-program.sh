@@ -7,7 +7,11 @@ program=$(printf '%s\n' "$args" | head -n 1)
 printf '[path]\n%s\n[version]\n' "$program"
 if [ "${program##*/}" = etcd ] && head -c 4 -- "$program" 2>/dev/null | grep -q ELF; then version_of "$program" --version; fi
 echo '[package]'
-if owner=$(dpkg-query --search "$program" 2>/dev/null || rpm --query --file "$program" 2>/dev/null); then echo "${owner%%:*}"; fi
+for file in "$program" "${program%/*}/etcdctl" "${program%/*}/etcdutl"; do
+    owner=$(dpkg-query --search "$file" 2>/dev/null || rpm --query --file "$file" 2>/dev/null) || continue
+    echo "${owner%%:*}"
+    break
+done
 echo '[flags]'
 printf '%s\n' "$told" | grep -E '^(experimental-|proxy|enable-v2|discovery|v2-deprecation|feature-gates)'
 echo '[arguments]'

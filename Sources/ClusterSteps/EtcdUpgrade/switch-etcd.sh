@@ -6,11 +6,12 @@
 . Etcd/installed-etcd.sh
 . General/staged-files.sh
 
-manifest=$staged/$1$kubernetes/manifests/etcd.yaml
+side=$1
+manifest=$staged/$side$kubernetes/manifests/etcd.yaml
 program=$(printf '%s\n' "$args" | head -n 1)
 installed=${program%/*}
 kept=$staged/old-programs
-if [ "$1" = old ]; then programs=$kept; else programs=$2; fi
+if [ "$side" = old ]; then programs=$kept; else programs=$2; fi
 
 keep_old_programs() {
     [ ! -d "$kept" ] || return 0
@@ -42,19 +43,21 @@ if [ "$form" = unit ]; then
 else
     [ -s "$manifest" ] || give_up "there is no $manifest"
     # An earlier attempt has put the new image there, and an operator may have repaired that manifest since.
-    if [ "$1" = new ] && [ "$(images_in "$source")" != "$(images_in "$staged/old$kubernetes/manifests/etcd.yaml")" ]; then
+    if [ "$side" = new ] && [ "$(images_in "$source")" != "$(images_in "$staged/old$kubernetes/manifests/etcd.yaml")" ]; then
         [ "$(images_in "$source")" != "$(images_in "$manifest")" ] || manifest=
     fi
 fi
 
 . Etcd/park-etcd.sh
 
-# If this fails, etcd is started as it was, and the step sees its version.
+# etcd is started again even if this fails.
 if [ "$form" = unit ]; then
     place_programs
 else
     source=$parked
     [ -z "$manifest" ] || replace "$parked" <"$manifest"
 fi
+placed=$?
 
 . Etcd/start-etcd.sh
+[ "$placed" = 0 ] || fail "its $side files could not be put in place"

@@ -128,9 +128,9 @@ struct LostControlPlane {
     /// A name that a worker has now is not the lost master's any more.
     func staleNodes(in cluster: Cluster) -> [String] {
         members.map(\.node).filter { node in
-            let isAMasters = successions.contains { $0.node == node }
-            let isAWorkers = cluster.hosts(in: .worker).contains { $0.isCalled(node) && !$0.has(.master) }
-            return !isAMasters && !isAWorkers
+            let isUsedByMaster = successions.contains { $0.node == node }
+            let isUsedByWorker = cluster.hosts(in: .worker).contains { $0.isCalled(node) && !$0.has(.master) }
+            return !isUsedByMaster && !isUsedByWorker
         }
     }
 }

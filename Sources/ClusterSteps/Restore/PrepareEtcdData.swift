@@ -76,6 +76,7 @@ struct PrepareEtcdData: Step {
                 commands: [
                     "etcdutl snapshot restore (on the controller) --name \(found.name) --initial-cluster \(all) "
                         + "--initial-cluster-token RUN --bump-revision \(BackupStore.revisionBump) --mark-compacted",
+                    "rm -r \(beside)\(Self.rehearsalName)*, if a rehearsal has left that",
                     "tar --extract into \(place)",
                 ]
             )

@@ -74,7 +74,9 @@ struct RebuildBalancer: RepeatableStep {
         return Work(present: present, files: files, isLost: isLost, unlisted: unlisted.map(\.name))
     }
 
-    /// A text without any address that is given up stays: where one master has another's old address, a second pass would move it again.
+    /// Changes only a text that still has an address which no master keeps.
+    ///
+    /// Where one master has another's old address, a second pass would move that again.
     static func pointed(_ text: String, at addresses: [String: String]) -> String {
         let givenUp = Set(addresses.keys).subtracting(addresses.values)
         let erased = text.replacing(addresses: Dictionary(uniqueKeysWithValues: givenUp.map { ($0, "") }))

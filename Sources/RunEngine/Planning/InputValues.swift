@@ -9,6 +9,9 @@ struct InputValues: Sendable {
     /// The hosts that inputs leave out, each with the input that says so.
     private(set) var leftOut: [(host: String, input: String)] = []
 
+    /// For references of an included stage to inputs that the including runbook lacks.
+    private var includedDefaults: [String: String] = [:]
+
     /// The values for a runbook and those that it includes, each of the form that its input asks for.
     init(
         _ runbook: WholeRunbook,
@@ -98,6 +101,7 @@ struct InputValues: Sendable {
     /// The former name wins: a runbook that was written against it may use the present name for something else.
     func seen(by stage: RunbookStage) -> InputValues {
         var seen = self
+        seen.includedDefaults = stage.inputDefaults
         for (present, former) in stage.formerNames { seen.values[present] = values[former] ?? values[present] }
         return seen
     }
@@ -183,7 +187,10 @@ struct InputValues: Sendable {
     }
 
     private func value(of name: String, for target: StepTarget?) -> String? {
-        if name.hasPrefix("inputs.") { return values[String(name.dropFirst("inputs.".count))] }
+        if name.hasPrefix("inputs.") {
+            let input = String(name.dropFirst("inputs.".count))
+            return values[input] ?? includedDefaults[input]
+        }
         switch name {
         case "host.name": return target?.name.text
         case "host.address": return target?.host?.clusterAddress

@@ -105,6 +105,8 @@ package struct RunbookStage: Sendable, Hashable {
     package var groupLabel: String?
     /// In a stage of an included runbook: the former names of that runbook's inputs, by their present names.
     var formerNames: [String: String] = [:]
+    /// Likewise the defaults of its inputs: a runbook that includes it keeps working when it gets a new one.
+    var inputDefaults: [String: String] = [:]
     package let location: SourceLocation
 
     package init(
@@ -141,6 +143,11 @@ extension RunbookStage {
         var stage = self
         for input in runbook.inputs where stage.formerNames[input.name] == nil {
             stage.formerNames[input.name] = input.formerName
+        }
+        // A backup is never chosen unasked: no plan would pin it.
+        for input in runbook.inputs where input.form != .backupId {
+            guard let value = input.defaultValue else { continue }
+            stage.inputDefaults[input.name] = input.type.canonical(value)
         }
         stage.name = "\(outer.name): \(name)"
         stage.isPreparation = isPreparation || outer.isPreparation

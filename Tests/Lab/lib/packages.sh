@@ -23,7 +23,8 @@ package_sources() { # what the packages depend on
 has_cri_tools() { [[ -x $LAB_KUBERNETES/crictl ]]; }
 
 kubeadm_dependencies() { # VERSION
-    if needs_crictl "$1"; then printf 'cri-tools (>= 1.30.0)\n'; fi
+    # Without crictl, kubeadm 1.31 only warns.
+    if has_cri_tools && dpkg --compare-versions "$1" lt 1.32; then printf 'cri-tools (>= 1.30.0)\n'; fi
 }
 
 add_kubernetes_packages() { # TARGET

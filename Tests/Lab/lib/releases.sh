@@ -29,8 +29,6 @@ used_versions() { # FOLDER: the one to install first, then those to upgrade to
     done
 }
 
-needs_crictl() { dpkg --compare-versions "$1" lt 1.32; } # VERSION of kubeadm
-
 expect_releases() { # FOLDER
     local directory program versions
     for directory in "$1"/v[0-9]*/; do
@@ -43,9 +41,6 @@ expect_releases() { # FOLDER
     mapfile -t versions < <(used_versions "$1")
     ((${#versions[@]} > 0)) || fail "the folder has no release of Kubernetes" "$1/vX.Y.Z/" \
         "fill it as Tests/Lab/README.md says, or let the lab get Kubernetes: lab up"
-    if needs_crictl "${versions[0]}" && [[ ! -x $1/crictl ]]; then
-        fail "kubeadm ${versions[0]} needs crictl" "$1/crictl" "add it, or start on Kubernetes 1.32 or later"
-    fi
 }
 
 release_source() {

@@ -1,7 +1,14 @@
-/// Every version number that a check or a gate decides by.
+/// The version numbers that checks and gates decide by, besides those of `KubernetesRelease`.
 extension SkewRules {
     /// How many minor releases a kubelet may be older than an API server.
     package static func allowedLag(ofKubelet version: KubernetesVersion) -> Int { version.minor < 25 ? 2 : 3 }
+
+    /// Whether a kubelet may stay as it is while the control plane goes on to `next`.
+    ///
+    /// Before 1.29, kubeadm allowed less than the skew policy does: one minor.
+    package static func kubelet(_ version: KubernetesVersion, mayWaitFor next: KubernetesVersion) -> Bool {
+        next.minor - version.minor <= (next.minor < 29 ? 1 : allowedLag(ofKubelet: version))
+    }
 
     /// etcd releases that may lose data silently after a crash.
     ///
@@ -11,9 +18,6 @@ extension SkewRules {
     package static let leastExternalEtcd = ProgramVersion(3, 5, 24)
     /// Source: kubernetes.io "Container runtimes": CRI v1, which a kubelet needs since 1.26, came with containerd 1.6.
     package static let leastContainerd = ProgramVersion(1, 6, 0)
-    /// kubeadm's `ContainerRuntimeVersion`: a warning from 1.35, an error from 1.38 (kubernetes/kubernetes#139122).
+    /// What `KubernetesRelease.firstRefusingContainerd` needs.
     package static let nextContainerd = ProgramVersion(2, 0, 0)
-    package static let firstWarningOfContainerd = 35
-    package static let firstRefusingContainerd = 38
-
 }

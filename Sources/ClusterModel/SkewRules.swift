@@ -7,10 +7,13 @@ package struct SkewRules: Sendable, Hashable {
     package struct Component: Sendable, Hashable {
         package let name: String
         package let version: KubernetesVersion
+        /// Of a kubelet that talks to its own master's API server alone: the version of that one.
+        package let ownServer: KubernetesVersion?
 
-        package init(_ name: String, _ version: KubernetesVersion) {
+        package init(_ name: String, _ version: KubernetesVersion, ownServer: KubernetesVersion? = nil) {
             self.name = name
             self.version = version
+            self.ownServer = ownServer
         }
     }
 
@@ -62,7 +65,7 @@ package struct SkewRules: Sendable, Hashable {
                 "the API servers are \(newest.minor - oldest.minor) minor releases apart (\(list(apiServers)))"
             )
         }
-        let ahead = kubelets.filter { $0.version.minor > oldest.minor }
+        let ahead = kubelets.filter { $0.version.minor > ($0.ownServer ?? oldest).minor }
         if !ahead.isEmpty {
             found.append(
                 "a kubelet must not be newer than any API server: \(list(ahead)), and there is an API server of \(oldest)"

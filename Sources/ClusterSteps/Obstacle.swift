@@ -1,4 +1,5 @@
 import ClusterModel
+import RunEngine
 
 /// Why a gate is closed or a step still waits, and what an operator can do about that.
 struct Obstacle: Hashable {
@@ -30,20 +31,13 @@ struct Obstacle: Hashable {
 }
 
 extension [Obstacle] {
-    /// More next steps than these are not read; the others show once the first are out of the way.
-    private static let mostNextSteps = 3
+    /// One message for each.
+    func refusals(state: String? = nil) -> [OperatorMessage] {
+        map { OperatorMessage(.refused, $0.text, state: state, next: $0.next) }
+    }
 
     /// One message for all of them.
-    func refusal(state: String? = nil) -> OperatorMessage {
-        var nextSteps: [String] = []
-        for obstacle in self where !nextSteps.contains(obstacle.next) { nextSteps.append(obstacle.next) }
-        return OperatorMessage(
-            .refused,
-            map(\.text).joined(separator: "; "),
-            state: state,
-            next: nextSteps.prefix(Self.mostNextSteps).joined(separator: "; ")
-        )
-    }
+    func refusal(state: String? = nil) -> OperatorMessage { OperatorMessage(refusingFor: refusals(state: state)) }
 }
 
 /// The commands that show why a part of the cluster does not work.

@@ -32,6 +32,7 @@ package enum StepCatalogue {
         EnsurePackage.self,
         EnsureService.self,
         FetchFile.self,
+        FetchUpgrade.self,
         ForgetNode.self,
         InitCluster.self,
         InstallBalancer.self,
@@ -74,7 +75,9 @@ package enum StepCatalogue {
         RecoverCertificates.self,
         RecoverKubelet.self,
         RehearseOutage.self,
+        RehearseUpgrade.self,
         ReleaseVIP.self,
+        RememberNode.self,
         RemoveEtcdMember.self,
         RenewCertificates.self,
         RepairStoredMembers.self,
@@ -88,6 +91,8 @@ package enum StepCatalogue {
         RestoreEtcdData.self,
         RestoreObjects.self,
         RetainBackups.self,
+        RevertControlPlane.self,
+        RevertNode.self,
         ReviewCertificates.self,
         ReviewVIP.self,
         RewriteEncrypted.self,
@@ -113,6 +118,7 @@ package enum StepCatalogue {
         AuthorityFollowedGate.self,
         AuthorityReachGate.self,
         AuthoritySettledGate.self,
+        CompatibleGate.self,
         ControlPlaneReadyGate.self,
         EtcdHealthyGate.self,
         EtcdQuorumGate.self,
@@ -163,6 +169,7 @@ package enum StepCatalogue {
         let (paths, api) = (cluster.paths, KubernetesAPI(on: host, in: cluster))
         return [
             APIServerReadiness(of: host, in: cluster),
+            AlphaObjects(api),
             AvailabilityProbe(cluster),
             CertificateAuthority(pki: paths.pki),
             ClusterConfiguration(api),
@@ -176,6 +183,7 @@ package enum StepCatalogue {
             ContainerRuntime(),
             ControlPlanePods(paths: paths),
             ControlPlaneState(of: host, in: cluster),
+            DeprecatedRequests(api),
             DialledPorts(DialPlan(of: host, in: cluster)),
             DiskSpace(paths: paths),
             EncryptionConfiguration.fact(paths),
@@ -206,6 +214,7 @@ package enum StepCatalogue {
             KubeVIP(api: api),
             KubeadmOutlook(command: RemoteCommand(Script.kubeadmWouldWrite, ["", "", ""])),
             KubeadmState(paths: paths),
+            KubeletFlags(paths, judgedBy: KubernetesVersion(1, 34, 3)),
             KubeletServer(paths),
             KubernetesClient(paths),
             KubernetesPackages(),
@@ -227,14 +236,21 @@ package enum StepCatalogue {
             NodeTraces(paths),
             OpenWindow.TimeLeft(command: RemoteCommand(Script.windowLeft, ["UTC", "22:00", "05:00", "0"])),
             OperatingSystem(),
+            OwnWrites(api),
             PKIState(paths),
             PackageSources(),
             PackageState(),
             PendingPatches(),
             PortListeners(),
+            ProgramObjections(
+                image: "registry.k8s.io/kube-apiserver:v1.34.3",
+                program: "kube-apiserver",
+                flags: ["--v=2"]
+            ),
             RebootNeed(),
+            RememberedNode(before: "20261120T021500Z-42d87eb7", paths),
             RemoteAnswer(from: host.clusterAddress, in: cluster),
-            RepositoryLack(of: "http://packages.lab/core:/stable:/v1.33/deb/", KubernetesVersion(1, 33, 99)),
+            RepositoryOffer(at: "http://packages.lab/core:/stable:/v1.33/deb/"),
             RootAccess(),
             RotationState(paths),
             RuntimeClients(),
@@ -262,6 +278,7 @@ extension StepRegistry {
         for check in StepCatalogue.checks { registry.register(check) }
         registry.checks = StepCatalogue.checks.map { ($0.kind, $0.title) }
         registry.takeOut = .shipped
+        registry.routes = KubernetesRoutes()
         return registry
     }()
 }

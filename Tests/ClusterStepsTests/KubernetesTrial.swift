@@ -94,13 +94,7 @@ extension PlannedStep.Outlook {
 }
 
 extension GateVerdict {
-    var closed: OperatorMessage? {
-        switch self {
-        case .closed(let message), .refused(let message): message
-        case .open: nil
-        }
-    }
-    var isFinal: Bool { if case .refused = self { true } else { false } }
+    var closed: OperatorMessage? { refusal }
     var detail: String? { if case .open(let detail, _) = self { detail } else { nil } }
     var remarks: [String] { if case .open(_, let remarks) = self { remarks } else { [] } }
 }

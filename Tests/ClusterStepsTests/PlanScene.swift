@@ -94,6 +94,8 @@ struct PlanScene: Sendable {
         case "\(Script.endpointAnswers)", "\(Script.lostHosts)": ""
         case "\(Script.liveObjects)":
             arguments.dropFirst(4).map { $0.hasSuffix("/shop") ? "absent" : #"found {"items":[]}"# }.asText + "end\n"
+        case "\(Script.rememberedNode)": Self.remembered(host)
+        case "\(Script.kubeletFlags)": Fixtures.answer(KubeletFlags.name, "debian-12-worker").text
         case "\(Script.runtimeClients)": "[clients]\nctr\n[end]\n"
         case "\(Script.pkiState)": certificates(of: host)
         case "\(Script.certificateIssuer)": issuer(host)
@@ -106,6 +108,16 @@ struct PlanScene: Sendable {
         case "\(Script.balancerFiles)" where runbook != "load-balancers-configure": balancerFiles(arguments)
         default: SimulatedSettings.answer(script, arguments, isMaster: host.has(.master))
         }
+    }
+
+    /// The node had 1.30.9 before its last upgrade.
+    private static func remembered(_ host: Host) -> String {
+        let packages = ["kubeadm", "kubelet", "kubectl"].map { "\($0) 1.30.9-1.1" }
+        let manifests = FetchUpgrade.controlPlane.map {
+            "\($0) other registry.k8s.io/\($0):v1.30.9 registry.k8s.io/\($0):v1.31.14"
+        }
+        return "[runs]\n\(CannedRestore.id)\n[packages]\n\(packages.asText)[files]\n/var/lib/kubelet/config.yaml\n"
+            + "[manifests]\n\(host.has(.master) ? manifests.asText : "")[end]\n"
     }
 
     /// For `certificates-recover`, everything ended in 2025.

@@ -111,8 +111,8 @@ struct ShippedInputTests {
         }
         #expect(
             Set(free) == [
-                "acceptLoss", "confirm", "folder", "ignorePreflightErrors", "names", "namespace", "objects",
-                "poweredOff", "programs", "skipPhases",
+                "acceptLoss", "confirm", "folder", "ignore", "ignorePreflightErrors", "names", "namespace", "objects",
+                "poweredOff", "programs", "skipPhases", "then",
             ]
         )
     }

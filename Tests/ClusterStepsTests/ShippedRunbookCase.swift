@@ -23,7 +23,7 @@ struct ShippedRunbookCase: Hashable, CustomTestStringConvertible {
         "ca-rotate", "ca-rotate-finish", "certificates-install", "certificates-recover", "certificates-request",
         "cluster-create", "control-plane-rebuild", "etcd-upgrade", "objects-restore",
         "control-plane-settings", "encryption-rotate", "failover-drill", "host-maintenance", "master-replace",
-        "node-join", "node-remove",
+        "node-join", "node-remove", "upgrade-rehearsal", "upgrade-rollback",
     ]
 
     /// A runbook that needs another member of etcd, or goes from one to the next, is only for three masters.
@@ -48,10 +48,10 @@ struct ShippedRunbookCase: Hashable, CustomTestStringConvertible {
         case "etcd-member-replace": ["member": member, "reason": "bad-disk"]
         case "load-balancers-configure": ["overwrite": "true"]
         case "preflight": ["fix": "true"]
-        case "etcd-restore": ["backup": CannedRestore.id, "confirm": confirm]
+        case "etcd-restore", "upgrade-rollback": ["backup": CannedRestore.id, "confirm": confirm]
         case "etcd-upgrade": ["version": "3.5.30"]
         case "restore-rehearsal": ["backup": CannedRestore.id]
-        case "rolling-upgrade": ["version": UpgradeScene.wanted]
+        case "rolling-upgrade", "upgrade-rehearsal": ["version": UpgradeScene.wanted]
         default: [:]
         }
     }

@@ -31,7 +31,7 @@ final class SimulatedUpgrade: Sendable {
     private static let unconfigure = text(Script.configureRepositoryUndo)
     private static let install = text(Script.packageManagerInstall)
     private static let before = text(Script.packageManagerBefore)
-    private static let goBack = text(Script.upgradeKubeletUndo)
+    private static let goBack = text(Script.installFromMinor)
     private static let restart = text(Script.upgradeKubelet)
     private static let upgrade = text(Script.upgradeKubeadm)
 
@@ -43,6 +43,7 @@ final class SimulatedUpgrade: Sendable {
         case state: return CommandResult(text: kubeadmState(of: host))
         case "\(Script.nodeSettings)":
             return SimulatedSettings.answer(script, arguments, isMaster: true).map { CommandResult(text: $0) }
+        case "\(Script.fetchUpgrade)", "\(Script.rememberNode)": return CommandResult(text: "")
         case Self.configure:
             host.values["minor"] = arguments[1]
             return CommandResult(text: "")

@@ -331,7 +331,7 @@ struct UpgradeHostTree {
     }
     static func goBack(_ minor: Int, _ items: String...) -> RemoteCommand {
         RemoteCommand(
-            Script.upgradeKubeletUndo,
+            Script.installFromMinor,
             [String(minor)] + items
         )
     }

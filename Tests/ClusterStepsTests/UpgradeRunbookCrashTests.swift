@@ -102,7 +102,10 @@ struct UpgradeRunbookCrashTests {
         }.map { "\($0.kind) \($0.host)" }
     }
 
-    private static func between(_ steps: [String]) -> [String] { steps + ["availability.report controller"] }
+    private static func between(fetching hosts: [String] = names, _ steps: [String]) -> [String] {
+        let before = names.flatMap { ["upgrade.remember \($0)"] + (hosts.contains($0) ? ["upgrade.fetch \($0)"] : []) }
+        return before + ["upgrade.rehearse controller"] + steps + ["availability.report controller"]
+    }
 
     private static let masterLeaves = [
         "etcd.keep-quorum", "availability.measure", "loadBalancer.drain-backend", "etcd.move-leader",
@@ -119,9 +122,11 @@ struct UpgradeRunbookCrashTests {
             .map { "\($0) \(name)" }
     }
 
-    private static func worker(_ name: String) -> [String] {
-        ["kubeadm.upgrade", "availability.measure", "node.cordon", "node.drain", "kubelet.upgrade", "node.uncordon"]
-            .map { "\($0) \(name)" }
+    private static func workers(_ names: String...) -> [String] {
+        let turn = [
+            "kubeadm.upgrade", "availability.measure", "node.cordon", "node.drain", "kubelet.upgrade", "node.uncordon",
+        ]
+        return names.flatMap { name in turn.map { "\($0) \(name)" } }
     }
 
     private static let masters = ["master1", "master2", "master3"]
@@ -135,7 +140,7 @@ struct UpgradeRunbookCrashTests {
             planned
                 == Self.between(
                     Self.names.map { "package.repository \($0)" } + Self.turns.flatMap(Self.controlPlane)
-                        + Self.turns.flatMap(Self.kubelet) + ["worker1", "worker2"].flatMap(Self.worker)
+                        + Self.turns.flatMap(Self.kubelet) + Self.workers("worker1", "worker2")
                 )
         )
     }
@@ -148,7 +153,7 @@ struct UpgradeRunbookCrashTests {
                 == Self.between(
                     Self.names.dropFirst().map { "package.repository \($0)" }
                         + ["master2", "master3"].flatMap(Self.controlPlane) + Self.turns.flatMap(Self.kubelet)
-                        + ["worker1", "worker2"].flatMap(Self.worker)
+                        + Self.workers("worker1", "worker2")
                 )
         )
     }
@@ -158,7 +163,59 @@ struct UpgradeRunbookCrashTests {
         let planned = try await plan { scene, trial in
             scene.finish(Self.masters + ["worker1"], kubelet: true, in: trial)
         }
-        #expect(planned == Self.between(["package.repository worker2"] + Self.worker("worker2")))
+        #expect(
+            planned == Self.between(fetching: ["worker2"], ["package.repository worker2"] + Self.workers("worker2"))
+        )
+    }
+
+    @Test("where the masters' kubelets talk to their own API servers, each master leaves service once")
+    func onePass() async throws {
+        func point(_ names: [String], _ trial: EngineTrial) {
+            let gate = "featureGates:\n  ControlPlaneKubeletLocalMode: true\n\nend\n"
+            for master in trial.cluster.hosts(in: .master) {
+                let question = ConfigMapText.kubeadm(KubernetesAPI(on: master, in: trial.cluster))
+                trial.hosts[master.name.text].answers[question.command] = CommandResult(
+                    text: SimulatedSettings.configuration + gate
+                )
+            }
+            for master in trial.cluster.hosts(in: .master) where names.contains(master.name.text) {
+                trial.hosts[master.name.text].answers[KubeletServer(trial.cluster.paths).command] = CommandResult(
+                    text: "[server]\nhttps://\(master.clusterAddress):6443\n[end]\n"
+                )
+            }
+        }
+        let planned = try await plan { _, trial in point(Self.masters, trial) }
+        let both = Self.turns.flatMap { name in
+            Self.kubelet(name).flatMap { $0.hasPrefix("kubelet.upgrade") ? ["kubeadm.upgrade \(name)", $0] : [$0] }
+        }
+        #expect(
+            planned
+                == Self.between(
+                    Self.names.map { "package.repository \($0)" } + both + Self.workers("worker1", "worker2")
+                )
+        )
+        let halfway = try await plan { scene, trial in
+            point(Self.masters, trial)
+            scene.finish(["master2"], kubelet: true, in: trial)
+        }
+        #expect(
+            halfway.filter { $0.hasPrefix("kubeadm.upgrade master") } == [
+                "kubeadm.upgrade master3", "kubeadm.upgrade master1",
+            ]
+        )
+        let mixed = try await plan { _, trial in point(["master1", "master2"], trial) }
+        #expect(mixed.count { $0.hasPrefix("loadBalancer.drain-backend") } == 6)
+    }
+
+    @Test("before the last hop no node is drained, and no kubelet is upgraded")
+    func earlierHop() async throws {
+        let world = try Self.runbook.world(Self.runbook.cluster)
+        defer { world.close() }
+        let plan = try await Self.runbook.plan(in: world, with: ["then": "1.33.4"])
+        #expect(plan.obstacles == [])
+        let kinds = plan.steps.filter { $0.decision.noop == nil }.map(\.kind)
+        #expect(kinds.count { $0 == "kubeadm.upgrade" } == 5)
+        #expect(Set(kinds).isDisjoint(with: ["node.cordon", "node.drain", "kubelet.upgrade"]))
     }
 
     @Test("with everything done there is nothing to do, no backup before it and nothing to measure")
@@ -197,14 +254,14 @@ struct UpgradeRunbookCrashTests {
                 == Self.between(
                     Self.names.dropFirst().map { "package.repository \($0)" } + [back]
                         + ["master2", "master3"].flatMap(Self.controlPlane) + Self.turns.flatMap(Self.kubelet)
-                        + ["worker1", "worker2"].flatMap(Self.worker)
+                        + Self.workers("worker1", "worker2")
                 )
         )
         let done = try await plan { scene, trial, world in
             scene.finish(Self.names, kubelet: true, in: trial)
             leave(world)
         }
-        #expect(done == Self.between([back]))
+        #expect(done == Self.between(fetching: [], [back]))
     }
 
     @Test("a run after one whose journal is lost ends as any other, with never two masters out of the load balancer")
@@ -232,6 +289,6 @@ struct UpgradeRunbookCrashTests {
                 node.by = "20261119T101010Z-00000001"
             }
         }
-        #expect(planned == Self.between(["node.uncordon worker1"]))
+        #expect(planned == Self.between(fetching: [], ["node.uncordon worker1"]))
     }
 }

@@ -295,6 +295,29 @@ struct UpgradePackagesShellTests {
         #expect(host.text(Self.list) == list && host.names("/state/holds") == ["kubeadm", "kubelet"])
     }
 
+    @Test("a run that was rolled back installs nothing more")
+    func rolledBack() async throws {
+        let host = try UpgradeHostTree()
+        defer { host.remove() }
+        try await host.do(UpgradeHostTree.repository(32, "1.32.13"))
+        try host.tree.write("/var/lib/rollbook-host/before-upgrade/\(UpgradeHostTree.run)/rolled-back", "")
+        let refusal = await #expect(throws: UpgradeHostTree.Failed.self) {
+            try await host.do(UpgradeHostTree.install("kubelet=1.32.13"))
+        }
+        #expect(refusal?.text.contains("was rolled back") == true)
+        #expect(host.text("/state/packages/kubelet") == "1.31.14-1.1")
+    }
+
+    @Test("a node that catches up gets the newest kubeadm of a minor, and its own repository stays")
+    func newestOfMinor() async throws {
+        let host = try UpgradeHostTree()
+        defer { host.remove() }
+        let list = host.text(Self.list)
+        try await host.do(UpgradeHostTree.goBack(32, "kubeadm=newest"))
+        #expect(host.text("/state/packages/kubeadm") == "1.32.13-1.1\n")
+        #expect(host.text(Self.list) == list && host.names("/state/holds") == ["kubeadm", "kubelet"])
+    }
+
     @Test("the kubelet is restarted once, however often the step is begun, and its running version is what counts")
     func restart() async throws {
         let host = try UpgradeHostTree()

@@ -116,14 +116,7 @@ extension LabSuite {
         @Test("rolling-upgrade alone leads from an etcd that stores voters as learners to 3.6", .enabled(if: has36))
         func withKubernetes() async throws {
             let drill = try await EtcdDrill()
-            // As in most clusters, etcd is not pinned.
-            try await lab.shell(
-                "master1",
-                """
-                export KUBECONFIG=/etc/kubernetes/admin.conf
-                kubectl -n kube-system get configmap kubeadm-config -o yaml | sed '/^ *imageTag: 3/d' | kubectl replace -f -
-                """
-            )
+            try await UpgradeDrill.unpinEtcd()
             try await drill.writing(through: drill.members, within: .seconds(3600)) {
                 var process = drill.controller.process(["run", "rolling-upgrade"] + UpgradeDrill.inputs + ["--yes"])
                 process.deadline = .seconds(3600)

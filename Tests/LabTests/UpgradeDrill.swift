@@ -41,6 +41,17 @@ enum UpgradeDrill {
         try await waitForMasters(outOfService: [])
     }
 
+    /// As in most clusters, kubeadm then chooses etcd's version.
+    static func unpinEtcd() async throws {
+        try await Lab.here.shell(
+            "master1",
+            """
+            export KUBECONFIG=/etc/kubernetes/admin.conf
+            kubectl -n kube-system get configmap kubeadm-config -o yaml | sed '/^ *imageTag: 3/d' | kubectl replace -f -
+            """
+        )
+    }
+
     /// Waits until every load balancer has exactly these masters out of service; it needs a few checks to notice a change.
     static func waitForMasters(outOfService expected: Set<String>) async throws {
         for balancer in balancers {

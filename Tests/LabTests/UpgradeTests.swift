@@ -12,9 +12,10 @@ extension LabSuite {
         }
 
         @Test(
-            "what would break the skew rules is refused before anything is changed",
+            "a version that cannot be reached is refused before anything is changed",
             arguments: [
-                (Lab.minor(2) + ".1", "one minor"), (Lab.minor(-1) + ".9", "downgrade"),
+                (Lab.minor(2) + ".1", "upgrade.compatible: there is no repository"),
+                (Lab.minor(-1) + ".9", "upgrade.ready: \(Lab.minor(-1)).9 would be a downgrade"),
             ]
         )
         func refused(version: String, reason: String) async throws {
@@ -22,7 +23,6 @@ extension LabSuite {
             let controller = try Controller()
             let answer = try await controller.rollbook("run", "rolling-upgrade", "--set", "version=\(version)", "--yes")
             #expect(answer.code == 4, "\(answer)")
-            #expect(answer.errors.contains("upgrade.ready"), "\(answer)")
             #expect(answer.errors.contains(reason), "\(answer)")
             #expect(
                 try await UpgradeDrill.nodes().values.allSatisfy {

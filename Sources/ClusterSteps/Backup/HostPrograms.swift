@@ -34,6 +34,8 @@ struct ProgramOffer: Sendable {
     let version: ProgramVersion
     let architecture: String
     let host: Host
+    /// The image that has them, if they are not those that the host runs.
+    var image: String?
 
     var name: String { "\(kit.rawValue) \(version)" }
 
@@ -79,7 +81,8 @@ struct ProgramOffer: Sendable {
     }
 
     private func download(into file: CopiedFile, _ context: StepContext) async throws {
-        let values = ["", context.cluster.paths.kubernetes, kit.rawValue, version.description]
+        let values =
+            ["", context.cluster.paths.kubernetes, kit.rawValue, version.description] + (image.map { [$0] } ?? [])
         let result = try await context.connection(to: host)
             .download(RemoteCommand(Script.packPrograms, values), to: CopySink(file: file), limits: .transfer)
         guard result.succeeded else {

@@ -9,6 +9,8 @@ struct OpenBackup: Step {
     static let kind = "backup.open"
     static let summary = "Begin a backup set on the controller"
     static let stepClass = StepClass.idempotent
+    /// It writes on the controller only.
+    var traits: StepTraits { StepTraits(Self.stepClass, changesHost: false) }
 
     struct Output: Codable, Sendable {
         let started: UTCMoment

@@ -9,6 +9,8 @@ package struct PublishBackup: Step {
     package static let kind = "backup.publish"
     package static let summary = "Publish the set: manifest, sync, one rename"
     package static let stepClass = StepClass.idempotent
+    /// It writes on the controller only.
+    package var traits: StepTraits { StepTraits(Self.stepClass, changesHost: false) }
 
     package init() {}
 

@@ -1,10 +1,17 @@
 # Prints a flat tar.gz of the programs of the kit $3 in the version $4, with the C library and its loader if they need them.
+#
+# $5 is an image to take them from, in place of what the host runs.
 # shellcheck disable=SC2154 # program-places.sh sets `version`, `tree`, `image` and `folders`
 . General/shell-basics.sh
 . Backup/program-places.sh
 kit=$1
-locate "$kit" || fail "$kit does not run here, and its image is not here"
-[ "$version" = "$2" ] || fail "$kit is $version now, not $2"
+if [ -n "$3" ]; then
+    image=$3
+    has_image || fail "the image $image is not here"
+else
+    locate "$kit" || fail "$kit does not run here, and its image is not here"
+    [ "$version" = "$2" ] || fail "$kit is $version now, not $2"
+fi
 
 open_tree || exit 1
 

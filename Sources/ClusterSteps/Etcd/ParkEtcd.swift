@@ -38,7 +38,8 @@ struct ParkEtcd: Step {
             )
         case .staticPod:
             guard found.canStart else {
-                return .blocked(
+                return .blockedUntil(
+                    kind: ControlPlanePods.mendingKind,
                     OperatorMessage(
                         .refused,
                         "its kubelet does not run, so changing a manifest would not stop the pod",

@@ -4,6 +4,8 @@ import RunEngine
 /// The three static pods of a master besides etcd: where their manifests are, and whether they run.
 struct ControlPlanePods: Fact {
     static let name = "controlplane.pods"
+    /// The kind of step that gives a master a kubelet that runs again.
+    static let mendingKind = "node.revert"
     let kubernetes: String
 
     init(paths: ClusterPaths) { kubernetes = paths.kubernetes }

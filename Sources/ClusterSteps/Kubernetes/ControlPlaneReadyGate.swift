@@ -21,6 +21,8 @@ struct ControlPlaneReadyGate: Gate {
     @Parameter("the version that all components must have") var version: KubernetesVersion?
     @Parameter("true: the run may be there to repair a component, so one that does not work is only a remark")
     var repairing = false
+    @Parameter("a kind of step: the version counts only on masters where such a step of this run had work")
+    var onlyAfter: String?
 
     func facts(in cluster: Cluster) -> [FactRequest] { KubernetesAPI.facts(in: cluster) }
 
@@ -30,6 +32,7 @@ struct ControlPlaneReadyGate: Gate {
 
     func evaluate(_ facts: any FactReader, on occasion: GateOccasion) async throws -> GateVerdict {
         let batch = occasion.batch ?? facts.cluster.hosts.map(\.name)
+        let version = try versionCounts(on: batch, occasion) ? version : nil
         let cluster = facts.cluster
         let masters = cluster.hosts(in: .master)
         let judged = masters.filter { batch.contains($0.name) }
@@ -119,6 +122,12 @@ struct ControlPlaneReadyGate: Gate {
                 "\(judged.count == 1 ? "1 master's control plane" : "\(judged.count) masters' control planes") ready\(at)",
             remarks: remarks
         )
+    }
+
+    private func versionCounts(on batch: [HostName], _ occasion: GateOccasion) throws -> Bool {
+        guard let onlyAfter else { return true }
+        let worked = try occasion.results(of: onlyAfter).filter { $0.succeeded && !$0.wasSkipped }
+        return batch.allSatisfy(worked.map(\.host).contains)
     }
 
     /// Whether a manifest is missing or of another version: the kubelet only does what they say.

@@ -9,6 +9,7 @@ struct NodeReadyGate: Gate {
     static let summary = "The nodes are Ready, with fresh leases and without a cordon of ours; after a batch, its nodes"
 
     @Parameter("their kubelets have this version") var version: KubernetesVersion?
+    @Parameter("\(LaterHops.help); a kubelet that may wait for them need not have the version") var then: [String] = []
 
     func facts(in cluster: Cluster) -> [FactRequest] { KubernetesAPI.facts(in: cluster) }
 
@@ -23,6 +24,7 @@ struct NodeReadyGate: Gate {
         let hosts = facts.cluster.hosts.filter { batch.contains($0.name) && ($0.role == .master || $0.role == .worker) }
         let api = try await KubernetesAPI.chosen(facts, avoiding: batch.count == 1 ? batch.first : nil, orItself: true)
         let seen = try await facts.read(ClusterNodes(api), on: api.master.name)
+        let later = try LaterHops(then)
         var problems: [Obstacle] = []
         var remarks: [String] = []
         for host in hosts {
@@ -30,13 +32,14 @@ struct NodeReadyGate: Gate {
                 problems.append(.notANode(host.name))
                 continue
             }
-            problems += node.problems(on: host.name, at: seen.clock, version: version).map { $0.on(host.name) }
+            let wanted = later.leave(kubelet: node.version) ? nil : version
+            problems += node.problems(on: host.name, at: seen.clock, version: wanted).map { $0.on(host.name) }
             if node.isCordoned, node.cordonedBy == nil { remarks.append("\(host.name) was cordoned by an operator") }
         }
         guard problems.isEmpty else {
             return .closed(problems.refusal())
         }
-        let at = version.map { " at \($0)" } ?? ""
+        let at = then.isEmpty ? version.map { " at \($0)" } ?? "" : ""
         return .open(detail: "\(hosts.count == 1 ? "1 node" : "\(hosts.count) nodes") Ready\(at)", remarks: remarks)
     }
 }

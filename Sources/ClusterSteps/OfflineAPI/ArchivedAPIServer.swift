@@ -4,11 +4,11 @@ import ClusterModel
 /// What a master's API server read etcd with, as the backup's own files tell it.
 struct ArchivedAPIServer: Sendable {
     let master: HostName
-    let version: ProgramVersion
+    var version: ProgramVersion
     /// The folder of its keys in etcd.
     let root: String
     /// Those of its flags that decide what is stored, and where.
-    let flags: [String]
+    var flags: [String]
     let keys: Keys
 
     enum Keys: Sendable, Hashable {

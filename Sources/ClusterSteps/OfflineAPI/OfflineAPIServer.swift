@@ -74,6 +74,11 @@ package struct OfflineAPIServer {
         try await waitUntilAlive()
     }
 
+    /// It writes its default roles at its start, and dies if a webhook that fails closed is asked about them.
+    static let disabledPlugins = [
+        "MutatingAdmissionWebhook", "ValidatingAdmissionWebhook", "ValidatingAdmissionPolicy",
+    ]
+
     private static let isolationFlags = [
         "--etcd-servers=\(ScratchEtcd.endpoint)", "--etcd-compaction-interval=0",
         "--bind-address=127.0.0.1", "--secure-port=\(port)", "--cert-dir=tls",
@@ -84,8 +89,7 @@ package struct OfflineAPIServer {
         // Not RBAC: the backup's own bindings would count, and it cannot say "all but Secrets" either.
         "--anonymous-auth=false", "--token-auth-file=tokens.csv",
         "--authorization-mode=ABAC", "--authorization-policy-file=policy.jsonl",
-        // It writes its default roles at its start, and dies if a webhook that fails closed is asked about them.
-        "--disable-admission-plugins=MutatingAdmissionWebhook,ValidatingAdmissionWebhook,ValidatingAdmissionPolicy",
+        "--disable-admission-plugins=\(disabledPlugins.joined(separator: ","))",
         // Every answer comes from etcd, and no cache holds a second copy of it.
         "--watch-cache=false", "--enable-priority-and-fairness=false", "--profiling=false", "--request-timeout=10m",
     ]

@@ -19,12 +19,21 @@ package struct ReadTest: Sendable, Hashable {
     /// One test for each set of encryption keys that the masters had: as a rule, one.
     package static func all(of id: BackupID, in store: BackupStore, _ access: SnapshotAccess) async throws -> [ReadTest]
     {
-        try access.tools.require("curl")
         var tests: [ReadTest] = []
         for settings in try await ArchivedAPIServer.all(in: id, of: store, access) {
-            tests.append(try await LiveBackup.open(id, in: store, access) { try await run(on: $0, settings) })
+            tests.append(try await of(id, by: settings, in: store, access))
         }
         return tests
+    }
+
+    static func of(
+        _ id: BackupID,
+        by server: ArchivedAPIServer,
+        in store: BackupStore,
+        _ access: SnapshotAccess
+    ) async throws -> ReadTest {
+        try access.tools.require("curl")
+        return try await LiveBackup.open(id, in: store, access) { try await run(on: $0, server) }
     }
 
     private static func run(on backup: LiveBackup, _ settings: ArchivedAPIServer) async throws -> ReadTest {

@@ -92,7 +92,7 @@ struct ConfigureRepository: Step {
         Self.address(given ?? entry?.url ?? Self.official(manager), minor: version.minor)
     }
 
-    private static func official(_ manager: PackageTool) -> String {
+    static func official(_ manager: PackageTool) -> String {
         "https://pkgs.k8s.io/core:/stable:/v1.0/\(manager == .apt ? "deb" : "rpm")/"
     }
 

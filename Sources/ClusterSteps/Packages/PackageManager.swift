@@ -42,6 +42,25 @@ enum PackageManager {
         return previous(in: outcome.text)
     }
 
+    /// Installs versions by package, older ones too.
+    ///
+    /// They can be of several minors: kubeadm and kubectl follow the control plane while a kubelet waits.
+    static func install(_ versions: [String: KubernetesVersion], in context: StepContext) async throws {
+        for (index, minor) in Set(versions.values.map(\.minor)).sorted().enumerated() {
+            let items = versions.filter { $0.value.minor == minor }.map { "\($0.key)=\($0.value)" }.sorted(by: >)
+            try await install(items, ofMinor: minor, part: index == 0 ? "package" : "package-\(minor)", in: context)
+        }
+    }
+
+    /// Installs `NAME=VERSION` or `NAME=newest` from the repository of a minor; the host's own entry is not touched.
+    static func install(_ items: [String], ofMinor minor: Int, part: String, in context: StepContext) async throws {
+        let command = RemoteCommand(Script.installFromMinor, [String(minor)] + items)
+        let outcome = try await context.guardedOutcome(command, part: part, deadline: patience, telling: news)
+        guard outcome.exitCode == 0 else {
+            throw OperatorMessage(.stepFailed, complaint(output: outcome.text, errorOutput: outcome.errorText))
+        }
+    }
+
     /// What packages were before this run changed them, asked over a connection.
     static func previous(of names: [String], _ context: StepContext) async throws -> [String: KubernetesVersion] {
         let result = try await context.connection.run(

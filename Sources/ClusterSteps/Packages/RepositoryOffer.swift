@@ -1,27 +1,44 @@
 import ClusterModel
 import RunEngine
 
-/// What a repository that a host does not use yet is seen to lack: `version`, or the `repository` itself.
-struct RepositoryLack: ChangingFact {
-    static let name = "kubernetes.repository-lack"
+/// Which versions of kubeadm a repository has that a host need not use yet.
+struct RepositoryOffer: ChangingFact {
+    static let name = "kubernetes.repository-offer"
     let command: RemoteCommand
 
-    init(of address: String, _ version: KubernetesVersion) {
-        command = RemoteCommand(Script.repositoryLack, [address, version.description])
+    init(at address: String) { command = RemoteCommand(Script.repositoryOffer, [address]) }
+
+    enum Value: Codable, Sendable, Hashable {
+        /// The oldest first.
+        case versions([KubernetesVersion])
+        case noRepository
+        /// The package manager may have a proxy or credentials that curl has not.
+        case notListed
     }
 
-    func parse(_ answer: ProbeBatch.Answer) throws -> [String] { try SectionedOutput(complete: answer).lines("lacks") }
+    func parse(_ answer: ProbeBatch.Answer) throws -> Value {
+        let output = try SectionedOutput(complete: answer)
+        if try !output.lines("absent").isEmpty { return .noRepository }
+        let versions = Set(try output.lines("versions").compactMap { KubernetesVersion($0) })
+        return versions.isEmpty ? .notListed : .versions(versions.sorted())
+    }
 }
 
 extension FactReader {
+    func offer(at address: String, on host: HostName) async -> RepositoryOffer.Value {
+        guard address.hasPrefix("http"), case .seen(let offer) = await look(at: RepositoryOffer(at: address), on: host)
+        else { return .notListed }
+        return offer
+    }
+
+    /// Refuses where the repository is seen to lack the version.
     func require(_ version: KubernetesVersion, in address: String, on host: HostName) async throws {
-        guard address.hasPrefix("http"),
-            case .seen(let lacks) = await look(at: RepositoryLack(of: address, version), on: host), !lacks.isEmpty
-        else { return }
-        throw OperatorMessage.refusal(
-            lacks == ["version"]
-                ? "the repository \(address) has no kubeadm \(version)" : "there is no repository at \(address)",
-            next: "check the version and the repository's address"
-        )
+        let next = "check the version and the repository's address"
+        switch await offer(at: address, on: host) {
+        case .noRepository: throw OperatorMessage.refusal("there is no repository at \(address)", next: next)
+        case .versions(let versions) where !versions.contains(version):
+            throw OperatorMessage.refusal("the repository \(address) has no kubeadm \(version)", next: next)
+        case .versions, .notListed: break
+        }
     }
 }

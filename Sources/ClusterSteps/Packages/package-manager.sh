@@ -3,6 +3,7 @@
 # - `held NAMES`: those of them that are held: dpkg's hold, dnf's version lock, zypper's lock.
 # - `release NAMES`, `restore`: lets held packages change, and holds them again. What was held is on disk before the first hold
 #   is taken off, so that a script that was killed between leaves the next one everything to put it right.
+# - `offered NAME`: the versions of a package that can be installed.
 # - `exact NAME VERSION`: the package's own version of a Kubernetes version, such as `1.32.13-1.1`; empty when not available.
 # - `install NAME=VERSION …`: installs exactly these, and fails when anything would be removed or is not there afterwards; a name
 #   with a question mark is left alone where it is not installed.
@@ -52,15 +53,15 @@ restore() {
     done
     rm -f "$store/held"
 }
-exact() {
+offered() {
     case $pm in
-    apt-get) apt-cache $source madison "$1" | awk -F'|' -v v="$2-" '{ gsub(/[ \t]/, "", $2) } index($2, v) == 1 { print $2; exit }' ;;
+    apt-get) apt-cache $source madison "$1" | awk -F'|' '{ gsub(/[ \t]/, "", $2); print $2 }' ;;
     dnf) dnf -q $source --cacheonly "$all" list --showduplicates "$1" 2>/dev/null |
-        awk -v n="$1." -v v="$2-" 'index($1, n) == 1 { sub(/^[0-9]+:/, "", $2) } index($1, n) == 1 && index($2, v) == 1 { print $2; exit }' ;;
-    zypper) zypper -n --no-refresh $source se -s --match-exact "$1" 2>/dev/null |
-        awk -F'|' -v v="$2-" '{ gsub(/ /, "") } $3 == "package" && index($4, v) == 1 { print $4; exit }' ;;
+        awk -v n="$1." 'index($1, n) == 1 { sub(/^[0-9]+:/, "", $2); print $2 }' ;;
+    zypper) zypper -n --no-refresh $source se -s --match-exact "$1" 2>/dev/null | awk -F'|' '{ gsub(/ /, "") } $3 == "package" { print $4 }' ;;
     esac
 }
+exact() { offered "$1" | awk -v v="$2-" 'index($0, v) == 1 { print; exit }'; }
 finish_interrupted() {
     [ -e "$store/installing" ] || return 0
     if [ "$pm" = apt-get ]; then

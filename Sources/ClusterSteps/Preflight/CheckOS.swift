@@ -13,14 +13,6 @@ struct CheckOS: PreflightCheck {
     @Parameter("the version to judge by (default: that of kubelet and kubeadm on the host)") var kubernetes:
         KubernetesVersion?
 
-    /// From this minor on kubeadm and kubelet refuse cgroup v1.
-    ///
-    /// Source: kubelet's `failCgroupV1`, true by default since 1.35.
-    static let firstWithoutCgroupV1 = 35
-    /// From this minor on kubeadm refuses kernels older than 4.19.
-    ///
-    /// Source: system-validators 1.9, in kubeadm 1.32.
-    static let firstWithNewKernelsOnly = 32
     static let leastKernel = KernelVersion(major: 4, minor: 19)
     /// Source: kubernetes.io "About cgroup v2", requirements.
     static let leastKernelForCgroupV2 = KernelVersion(major: 5, minor: 8)
@@ -77,24 +69,21 @@ struct CheckOS: PreflightCheck {
         var remarks: [String] = []
         if kernel < Self.leastKernel {
             let finding = "kernel \(system.kernel) is older than \(Self.leastKernel)"
-            if let minor, minor >= Self.firstWithNewKernelsOnly {
+            if let minor, minor >= KubernetesRelease.firstWithNewKernelsOnly {
                 return .fail("\(finding), which \(version) refuses", remedy: "boot a newer kernel")
             }
-            remarks.append("\(finding): Kubernetes refuses it from 1.\(Self.firstWithNewKernelsOnly) on")
+            remarks.append("\(finding): Kubernetes refuses it from 1.\(KubernetesRelease.firstWithNewKernelsOnly) on")
         } else if system.cgroup == 2, kernel < Self.leastKernelForCgroupV2 {
             remarks.append("kernel \(system.kernel) is older than \(Self.leastKernelForCgroupV2), wanted for cgroup v2")
         }
         if system.cgroup == 1 {
-            let remedy = "grubby --update-kernel=ALL --args=systemd.unified_cgroup_hierarchy=1, and restart the host"
-            let onGrub =
-                "add systemd.unified_cgroup_hierarchy=1 to GRUB_CMDLINE_LINUX, update-grub, and restart the host"
-            if let minor, minor >= Self.firstWithoutCgroupV1, !system.kubeletAllowsCgroupV1 {
+            if let minor, minor >= KubernetesRelease.firstWithoutCgroupV1, !system.kubeletAllowsCgroupV1 {
                 return .fail(
                     "cgroup v1, which \(version) refuses",
-                    remedy: system.family == .dnf ? remedy : onGrub
+                    remedy: system.wayToCgroupV2
                 )
             }
-            remarks.append("cgroup v1: Kubernetes refuses it from 1.\(Self.firstWithoutCgroupV1) on")
+            remarks.append("cgroup v1: Kubernetes refuses it from 1.\(KubernetesRelease.firstWithoutCgroupV1) on")
         }
         return remarks.isEmpty ? .ok("") : .warn(remarks.joined(separator: "; "))
     }
@@ -173,6 +162,12 @@ struct OperatingSystem: Fact {
         /// As kubelet and kubeadm on the host say; none on a fresh one.
         let versions: [String]
         let kubeletAllowsCgroupV1: Bool
+
+        var wayToCgroupV2: String {
+            family == .dnf
+                ? "grubby --update-kernel=ALL --args=systemd.unified_cgroup_hierarchy=1, and restart the host"
+                : "add systemd.unified_cgroup_hierarchy=1 to GRUB_CMDLINE_LINUX, update-grub, and restart the host"
+        }
     }
 
     var command: RemoteCommand {

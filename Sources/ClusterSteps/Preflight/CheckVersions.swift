@@ -179,9 +179,9 @@ struct CheckVersions: PreflightCheck {
     private static func containerd(_ version: ProgramVersion, _ minor: Int?, _ verdict: inout Verdict) {
         if version < SkewRules.leastContainerd {
             verdict.remarks.append("containerd \(version) is older than \(SkewRules.leastContainerd), which has CRI v1")
-        } else if let minor, minor >= SkewRules.firstWarningOfContainerd, version < SkewRules.nextContainerd {
+        } else if let minor, minor >= KubernetesRelease.firstWarningOfContainerd, version < SkewRules.nextContainerd {
             let finding = "containerd \(version) is older than \(SkewRules.nextContainerd)"
-            if minor >= SkewRules.firstRefusingContainerd {
+            if minor >= KubernetesRelease.firstRefusingContainerd {
                 verdict.failures.append(
                     (
                         "\(finding), which Kubernetes 1.\(minor) refuses",
@@ -190,7 +190,7 @@ struct CheckVersions: PreflightCheck {
                 )
             } else {
                 verdict.remarks.append(
-                    "\(finding): Kubernetes refuses it from 1.\(SkewRules.firstRefusingContainerd) on"
+                    "\(finding): Kubernetes refuses it from 1.\(KubernetesRelease.firstRefusingContainerd) on"
                 )
             }
         }

@@ -11,7 +11,11 @@ struct LostHosts {
     private let members: (before: Int, after: Int)
     private let target: StepTarget
 
-    init(_ target: StepTarget) {
+    /// The one that its advice names.
+    private let runbook: String
+
+    init(_ target: StepTarget, in runbook: String) {
+        self.runbook = runbook
         self.target = target
         let etcd = target.cluster.etcdHosts
         hosts = Self.serving(target.cluster).filter { target.without.contains($0.name) }
@@ -45,7 +49,7 @@ struct LostHosts {
     /// The command that restores a backup without them, and without one more.
     func command(_ backup: String, losing more: Host? = nil) -> String {
         let all = (hosts + (more.map { [$0] } ?? [])).map(\.name.text)
-        return "rollbook run etcd-restore --set backup=\(backup) --set confirm=\(target.cluster.id)"
+        return "rollbook run \(runbook) --set backup=\(backup) --set confirm=\(target.cluster.id)"
             + (all.isEmpty ? "" : " --set poweredOff=\(all.joined(separator: ","))")
     }
 

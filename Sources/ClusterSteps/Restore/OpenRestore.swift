@@ -16,6 +16,7 @@ struct OpenRestore: Step {
     @Parameter("age identity file on the controller, for an encrypted backup") var identity: String?
     @Parameter("hosts left out that are known to be off, separated by commas") var poweredOff: String?
     @Parameter("true: no restore follows, so nothing has to be confirmed") var rehearsal = false
+    @Parameter("the runbook that its advice names") var runbook = "etcd-restore"
 
     /// An input that was not given is an empty text.
     private var key: String? { identity.flatMap { $0.isEmpty ? nil : $0 } }
@@ -66,7 +67,7 @@ struct OpenRestore: Step {
                 )
             )
         }
-        let lost = LostHosts(target)
+        let lost = LostHosts(target, in: runbook)
         if let problem = await lost.unreachable(facts, restoring: backup) { return .blocked(problem) }
         let missingEtcd: ProgramOffer?
         do {
@@ -141,8 +142,8 @@ struct OpenRestore: Step {
         _ outlook: any RestoreOutlook,
         _ target: StepTarget
     ) async throws {
-        try LostHosts(target).requireNamed(in: poweredOff, restoring: backup)
-        try await LostHosts(target).requirePoweredOff(facts)
+        try LostHosts(target, in: runbook).requireNamed(in: poweredOff, restoring: backup)
+        try await LostHosts(target, in: runbook).requirePoweredOff(facts)
         try await facts.requireOwn(manifest, for: target)
         let members = target.present(facts.cluster.etcdHosts).count
         try await outlook.requireRestorable(manifest.id, members: members, identity: key)
@@ -172,7 +173,7 @@ struct OpenRestore: Step {
 
     func perform(_ context: StepContext) async throws -> Output {
         let cluster = context.target.cluster
-        let lost = LostHosts(context.target)
+        let lost = LostHosts(context.target, in: runbook)
         guard rehearsal || confirm == cluster.id.text else {
             throw OperatorMessage(
                 .refused,

@@ -32,11 +32,20 @@ struct KubeadmOutlook: ChangingFact {
 
 extension KubeadmOutlook {
     /// Asks for those files that the node has; `kubelet` is empty to leave its configuration out.
-    init(for live: NodeSettings.Value, on host: Host, in cluster: Cluster, configuration: String, kubelet: String) {
+    ///
+    /// With `fetched`, it is the kubeadm of that version that is asked, where `upgrade.fetch` has left it.
+    init(
+        for live: NodeSettings.Value,
+        on host: Host,
+        in cluster: Cluster,
+        configuration: String,
+        kubelet: String,
+        fetched: KubernetesVersion? = nil
+    ) {
         var own = BlockYAML(configuration)
         // In an upgrade that was cut off, the ConfigMap is ahead of this master.
-        if let running = live[.apiServer].flatMap({ KubernetesVersion($0.imageTag) }) {
-            own.set("kubernetesVersion", to: running.tag)
+        if let version = fetched ?? live[.apiServer].flatMap({ KubernetesVersion($0.imageTag) }) {
+            own.set("kubernetesVersion", to: version.tag)
         }
         let isExternal = live[.controllerManager]?.flags["cluster-signing-key-file"] == [""]
         let certificates = own["certificatesDir"] ?? cluster.paths.pki
@@ -63,9 +72,31 @@ extension KubeadmOutlook {
                 [
                     live.pods.isEmpty ? "" : forPods, live[.etcd] == nil ? "" : forPods,
                     live.kubelet == nil || kubelet.isEmpty ? "" : forKubelet,
-                ]
+                ] + (fetched.map { [FetchedPrograms.path(of: "kubeadm", $0)] } ?? [])
             ),
             externalCA: isExternal ? certificates : nil
         )
+    }
+}
+
+extension FactReader {
+    /// The manifests that the kubeadm of a later version would write on a master; nil unless `upgrade.fetch` has left it there.
+    func manifests(
+        of version: KubernetesVersion,
+        for live: NodeSettings.Value,
+        on master: Host,
+        _ configuration: String
+    ) async -> Look<NodeSettings.Value>? {
+        let program = MissingPrograms(among: [FetchedPrograms.path(of: "kubeadm", version)])
+        guard case .seen(let missing) = await look(at: program, on: master.name), missing.isEmpty else { return nil }
+        let outlook = KubeadmOutlook(
+            for: live,
+            on: master,
+            in: cluster,
+            configuration: configuration,
+            kubelet: "",
+            fetched: version
+        )
+        return await look(at: outlook, on: master.name)
     }
 }

@@ -23,6 +23,9 @@ struct UpgradeKubeadm: Step {
     @Parameter("folder with patches of manifests on every host, in place of the inventory's paths.patches") var patches:
         String?
     @Parameter("kubeadm's own checks that may fail") var ignorePreflightErrors: [String] = []
+    @Parameter(LaterHops.help) var then: [String] = []
+    @Parameter("own: only if kubeadm needs a pass before the kubelets; shared: only if it does not") var pass =
+        KubeadmPass.any
 
     struct Output: Codable, Sendable {
         /// Of kubeadm before; empty when it was not known.
@@ -42,11 +45,23 @@ struct UpgradeKubeadm: Step {
         ]
     }
 
+    func sharedFacts(in cluster: Cluster) -> [FactRequest] { pass == .any ? [] : KubeadmPass.facts(in: cluster) }
+
+    func reasonToLeaveToAnother(_ facts: any FactReader, on target: StepTarget) async -> String? {
+        guard let host = target.host else { return nil }
+        return await pass.reasonToSkip(on: host, version, isLastHop: then.isEmpty, facts)
+    }
+
+    /// kubectl supports API servers one minor away, so it cannot wait for the kubelet.
+    private var packages: [String] { then.isEmpty ? ["kubeadm"] : ["kubeadm", "?kubectl"] }
+
     /// The host as it is now.
     private struct Seen {
         let packages: KubernetesPackages.Value
         let state: KubeadmState.Value
         let situation: KubeadmSituation
+        /// Nil for a master: it goes with its control plane.
+        let skipped: SkippedMinors?
     }
 
     private func look(_ facts: any FactReader, at target: StepTarget) async throws -> Seen {
@@ -62,7 +77,8 @@ struct UpgradeKubeadm: Step {
             isMaster: target.host?.role == .master,
             hasEtcd: Self.hasEtcd(target)
         )
-        return Seen(packages: packages, state: state, situation: situation)
+        let skipped = target.host?.role == .worker ? SkippedMinors(packages, state, toward: version) : nil
+        return Seen(packages: packages, state: state, situation: situation, skipped: skipped)
     }
 
     private static func hasEtcd(_ target: StepTarget) -> Bool {
@@ -94,7 +110,8 @@ struct UpgradeKubeadm: Step {
             $0.replacing(/(:[^:\/]*)?(@.*)?$/, with: "", maxReplacements: 1)
         }
         try await facts.require(images: images.sorted().map { "\($0):\(version.tag)" }, on: target.name)
-        var changes: [PlannedChange] = []
+        try await seen.skipped?.requireRepositories(on: target.name, facts)
+        var changes = seen.skipped?.changes ?? []
         if seen.packages.version(of: "kubeadm") != version {
             let old = seen.packages.packages.first { $0.name == "kubeadm" }
             changes.append(
@@ -104,6 +121,9 @@ struct UpgradeKubeadm: Step {
                     commands: PackageManager.preview(["kubeadm"], version: version.description, manager: manager)
                 )
             )
+        }
+        if !then.isEmpty, seen.packages.version(of: "kubectl").map({ $0 != version }) == true {
+            changes.append(PlannedChange("install kubectl \(version)"))
         }
         let remark = seen.situation.remark.map { "\($0); " } ?? ""
         changes.append(
@@ -161,30 +181,56 @@ struct UpgradeKubeadm: Step {
 
     func perform(_ context: StepContext) async throws -> Output {
         guard let host = context.target.host else { throw StepFault("a step on the controller upgrades nothing") }
-        let before = try await PackageManager.install(["kubeadm"], version, in: context)
-        context.progress("kubeadm upgrade; a master takes minutes")
-        let log = "/var/lib/rollbook-host/logs/kubeadm-upgrade-\(context.run.text).log"
-        let outcome = try await context.guardedOutcome(script(on: host, context, version), deadline: Self.patience) {
-            said in
-            said.isEmpty ? nil : "kubeadm: \(said)"
-        }
-        guard outcome.exitCode == 0 else {
-            let said = KubeadmOutput.failure(in: outcome.errorText)
-            throw OperatorMessage(.stepFailed, said, state: "What it printed is in \(log) on \(host.name)")
-        }
+        if host.role == .worker { try await catchUp(host, context) }
+        let before = try await PackageManager.install(packages, version, in: context)
+        let outcome = try await runKubeadm(on: host, version.description, part: "main", context)
         if host.role == .master, renewCertificates { try await context.restartReaders() }
         let removed = outcome.text.lines.compactMap { $0.wholeMatch(of: /removed (.+)/).map { String($0.1) } }
         let command = outcome.text.split(separator: "\n").last { $0.hasPrefix("command ") }
         return Output(
             previous: before["kubeadm"]?.description ?? "",
             command: command.map { String($0.dropFirst("command ".count)) } ?? "",
-            log: log,
+            log: Self.log(of: context),
             removed: removed.isEmpty ? nil : removed
         )
     }
 
+    private func catchUp(_ host: Host, _ context: StepContext) async throws {
+        for minor in try await look(context.freshFacts(), at: context.target).skipped?.minors ?? [] {
+            context.progress("catching up: kubeadm 1.\(minor)")
+            try await PackageManager.install(["kubeadm=newest"], ofMinor: minor, part: "package-\(minor)", in: context)
+            _ = try await runKubeadm(on: host, "1.\(minor)", part: "minor-\(minor)", context)
+        }
+    }
+
+    private func runKubeadm(
+        on host: Host,
+        _ version: String,
+        part: String,
+        _ context: StepContext
+    ) async throws -> OperationOutcome {
+        context.progress("kubeadm upgrade; a master takes minutes")
+        let command = script(on: host, context, version)
+        let outcome = try await context.guardedOutcome(command, part: part, deadline: Self.patience) { said in
+            said.isEmpty ? nil : "kubeadm: \(said)"
+        }
+        guard outcome.exitCode == 0 else {
+            let said = KubeadmOutput.failure(in: outcome.errorText)
+            throw OperatorMessage(
+                .stepFailed,
+                said,
+                state: "What it printed is in \(Self.log(of: context)) on \(host.name)"
+            )
+        }
+        return outcome
+    }
+
+    private static func log(of context: StepContext) -> String {
+        "/var/lib/rollbook-host/logs/kubeadm-upgrade-\(context.run.text).log"
+    }
+
     /// The same text and values in every attempt: what it decides by is looked up where and when it runs.
-    private func script(on host: Host, _ context: StepContext, _ version: KubernetesVersion) -> RemoteCommand {
+    private func script(on host: Host, _ context: StepContext, _ version: String) -> RemoteCommand {
         let cluster = context.target.cluster
         let masters = cluster.hosts(in: .master)
         let asked = masters.filter { $0.name != host.name } + masters.filter { $0.name == host.name }
@@ -195,7 +241,7 @@ struct UpgradeKubeadm: Step {
         return RemoteCommand(
             Script.upgradeKubeadm,
             [
-                cluster.paths.kubernetes, version.description, host.role == .master ? "master" : "worker",
+                cluster.paths.kubernetes, version, host.role == .master ? "master" : "worker",
                 Self.hasEtcd(context.target) ? cluster.paths.etcdData : "", servers.joined(separator: " "),
                 context.run.text,
             ] + flags(on: host, cluster.paths)
@@ -210,7 +256,7 @@ struct UpgradeKubeadm: Step {
             let output = Output(
                 previous: "",
                 command: "",
-                log: "/var/lib/rollbook-host/logs/kubeadm-upgrade-\(context.run.text).log"
+                log: Self.log(of: context)
             )
             return .done(output: output, detail: "it is at \(version)")
         case .packageIsOld: return .notDone(detail: "kubeadm is not at \(version)")

@@ -15,6 +15,7 @@ struct UpgradeKubelet: Step {
     static let names = ["kubelet", "kubectl"]
 
     @Parameter("the version to upgrade to") var version: KubernetesVersion
+    @Parameter("\(LaterHops.help); a kubelet waits for them as long as the skew policy allows") var then: [String] = []
 
     struct Output: Codable, Sendable {
         /// Versions of what was replaced, by package.
@@ -47,6 +48,10 @@ struct UpgradeKubelet: Step {
             )
         }
         if Self.isDone(found, version) { return .noop("the kubelet that runs is \(version)") }
+        // One that is half replaced is finished.
+        if found.isKubeletCurrent, let running = found.runningKubelet, try LaterHops(then).leave(kubelet: running) {
+            return .noop("the kubelet \(running) may wait for a later hop")
+        }
         if let installed = KubernetesVersion(kubelet.version), installed > version {
             return .blocked(
                 OperatorMessage(
@@ -87,7 +92,7 @@ struct UpgradeKubelet: Step {
     /// Always the same words, whatever is found: kubectl only where it is installed.
     private static let installed = ["kubelet", "?kubectl"]
 
-    private static func restart(
+    static func restart(
         to version: KubernetesVersion,
         in context: StepContext,
         part: String = "main"
@@ -124,18 +129,7 @@ struct UpgradeKubelet: Step {
     /// is not touched.
     func undo(_ output: Output, _ context: StepContext) async throws {
         guard let old = output.previous["kubelet"].flatMap({ KubernetesVersion($0) }) else { return }
-        let items = Self.names.compactMap { name in output.previous[name].map { "\(name)=\($0)" } }
-        let command = RemoteCommand(
-            Script.upgradeKubeletUndo,
-            [String(old.minor)] + items
-        )
-        let outcome = try await context.guardedOutcome(command, part: "package", deadline: PackageManager.patience)
-        guard outcome.exitCode == 0 else {
-            throw OperatorMessage(
-                .stepFailed,
-                PackageManager.complaint(output: outcome.text, errorOutput: outcome.errorText)
-            )
-        }
+        try await PackageManager.install(output.previous.compactMapValues { KubernetesVersion($0) }, in: context)
         try await Self.restart(to: old, in: context)
     }
 

@@ -13,7 +13,7 @@ struct UpgradeReadyGate: Gate {
     @Parameter("true: etcd.patch follows, so etcd may lack the patch that its next minor needs") var patchesEtcd = false
 
     func facts(in cluster: Cluster) -> [FactRequest] {
-        KubernetesAPI.facts(in: cluster)
+        KubernetesAPI.facts(in: cluster) + KubeadmPass.facts(in: cluster)
             + cluster.hosts(in: .master).map { FactRequest(ControlPlaneState(of: $0, in: cluster), on: $0.name) }
             + cluster.etcdHosts.map { FactRequest(EtcdStatus(pki: cluster.paths.pki), on: $0.name) }
     }
@@ -30,7 +30,7 @@ struct UpgradeReadyGate: Gate {
         let configured = try await facts.read(ClusterConfiguration(api), on: api.master.name)
         var findings = Findings()
         let servers = await findings.judgeMasters(facts)
-        let kubelets = nodes.nodes.compactMap { node in node.version.map { SkewRules.Component(node.name, $0) } }
+        let kubelets = await Self.kubelets(of: nodes, servers, facts)
         for node in nodes.nodes where node.version == nil {
             findings.refuse(
                 "the kubelet of \(node.name) has a version that cannot be read: \(node.kubelet)",
@@ -71,7 +71,23 @@ struct UpgradeReadyGate: Gate {
                 remarks: findings.remarks
             )
         }
-        return .closed(findings.refusals.refusal(state: "Nothing was changed"), isFinal: findings.isFinal)
+        let refusals = findings.refusals.refusals(state: "Nothing was changed")
+        return .findings(refusals, isFinal: findings.isFinal, remarks: findings.remarks)
+    }
+
+    private static func kubelets(
+        of nodes: ClusterNodes.Value,
+        _ servers: [SkewRules.Component],
+        _ facts: any FactReader
+    ) async -> [SkewRules.Component] {
+        var ownServers: [String: KubernetesVersion] = [:]
+        for master in facts.cluster.hosts(in: .master) where await facts.isKubeletLocal(on: master) {
+            guard let node = nodes.node(of: master) else { continue }
+            ownServers[node.name] = servers.first { $0.name == master.name.text }?.version
+        }
+        return nodes.nodes.compactMap { node in
+            node.version.map { SkewRules.Component(node.name, $0, ownServer: ownServers[node.name]) }
+        }
     }
 
     private static func etcd(_ facts: any FactReader) async -> [SkewRules.Member] {

@@ -1,5 +1,5 @@
 # $1 kubeadm's folder, $2 version, $3 master or worker, $4 etcd's data by the inventory where it is a static pod, $5 API servers in the
-# order to ask them, $6 run, then kubeadm's own flags.
+# order to ask them, $6 run, then kubeadm's own flags. For a worker that catches up, $2 is a minor that the cluster has passed.
 #
 # From any point that an earlier run was cut off at it goes on to the same end: what that run left is put in order first
 # (kubeadm takes manifests that are equal for done without looking whether they run, and cannot go on when one is missing).
@@ -13,7 +13,8 @@ version=$2; role=$3; data=$4; servers=$5; run=$6; shift 6
 say() { [ ! -d "$ROLLBOOK_OPERATION" ] || printf '%s\n' "$1" >"$ROLLBOOK_OPERATION/said"; }
 logs="/var/lib/rollbook-host/logs"; log=$logs/kubeadm-upgrade-$run.log
 (umask 077; mkdir -p "$logs" "${begun%/*}") || exit 1
-[ "$(kubeadm version -o short)" = "v$version" ] || fail "kubeadm is $(kubeadm version -o short), not v$version"
+own=$(kubeadm version -o short)
+case $own in "v$version" | "v$version".*) ;; *) fail "kubeadm is $own, not v$version" ;; esac
 conf=$kubernetes/admin.conf; [ "$role" = master ] || conf=$kubernetes/kubelet.conf
 i=0; while p=$(upgrading); do
     i=$((i + 1)); [ "$i" -lt 300 ] || fail "another kubeadm upgrade is still running after 25 min (process $p)"
@@ -92,7 +93,8 @@ master)
     # `apply` records the version before its last phases, which `node` does not have.
     if [ "$known" = "v$version" ] && ! grep -qsxF "apply $version" "$begun"; then set -- upgrade node "$@"; else set -- upgrade apply "v$version" --yes "$@"; fi ;;
 worker)
-    [ -z "$known" ] || [ "$known" = "v$version" ] || fail "the cluster is at $known by ConfigMap kubeadm-config; its masters come first"
+    older=$(printf '%s\n' "$known" "$own" | sort -V | head -n 1)
+    [ -z "$known" ] || [ "$older" = "$own" ] || fail "the cluster is at $known by ConfigMap kubeadm-config; its masters come first"
     set -- upgrade node "$@" ;;
 esac
 printf '%s\n' "$version" "$2 $version" | replace "$begun" || exit 1

@@ -35,3 +35,5 @@ until [ "$good" -ge 5 ] && [ "$i" -ge "$least" ]; do
     fi
     sleep 1
 done
+# What `upgrade.fetch` unpacked to try it is installed now.
+rm -rf "/var/lib/rollbook-host/upgrade/$version"

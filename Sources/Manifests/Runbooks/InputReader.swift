@@ -39,6 +39,16 @@ struct InputReader {
                 log.error("'inputs.\(input.name).formerly' must be an input name that no other input has", at: mark)
             }
         }
+        if let later = input.laterHops {
+            let isList = inputs.contains { $0.name == later && $0.type == .strings }
+            if !isList || input.type != .kubernetesVersion || inputs.count(where: { $0.laterHops != nil }) > 1 {
+                log.error(
+                    "'inputs.\(input.name).laterHops' must name an input of type strings",
+                    at: mark,
+                    suggestion: "it belongs to one input of type kubernetesVersion"
+                )
+            }
+        }
         guard let source = input.leavesOut else { return }
         let namesHosts = inputs.contains { $0.name == source && [.string, .strings].contains($0.type) }
         if !namesHosts || (source != input.name && input.type != .boolean) {
@@ -73,6 +83,7 @@ struct InputReader {
         let written = section.node("default")
         let formerName = section.string("formerly")?.value
         let leavesOut = section.string("leavesOut")?.value
+        let laterHops = section.string("laterHops")?.value
         section.finish()
         if let required, required.value, written != nil {
             log.error(
@@ -92,6 +103,7 @@ struct InputReader {
         )
         input.formerName = formerName
         input.leavesOut = leavesOut
+        input.laterHops = laterHops
         input.form = form
         return input
     }

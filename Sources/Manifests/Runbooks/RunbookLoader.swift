@@ -25,6 +25,7 @@ package enum RunbookLoader {
         let summary = top.string("summary", required: true)
         refuseReference(in: summary?.value, "summary", at: summary?.mark ?? top.mark, log: top.log)
         let report = top.choice("report", Runbook.Report.self)?.value ?? Runbook.Report.none
+        let hops = top.choice("hops", Runbook.Hops.self)?.value ?? .all
         let inputs = InputReader(top)
         let references = References(inputs: inputs.inputs, log: top.log)
         let calls = CallReader(catalogue: catalogue, references: references, log: top.log)
@@ -49,6 +50,7 @@ package enum RunbookLoader {
         }
         if !stages.contains(where: { $0.stage.include != nil }) {
             let used = references.used.union(inputs.inputs.filter { $0.leavesOut != nil }.map(\.name))
+                .union(inputs.inputs.compactMap(\.laterHops))
             for (name, mark) in inputs.marks where !used.contains(name) {
                 top.log.error(
                     "input '\(name)' is never used",
@@ -67,6 +69,7 @@ package enum RunbookLoader {
             digest: digest
         )
         runbook.report = report
+        runbook.hops = hops
         return runbook
     }
 }

@@ -13,6 +13,11 @@ enum RunbookSchema {
                 .words(Runbook.Report.allCases.map(\.rawValue)),
                 "backup: its runs count for backup.ping and for the metrics of backup runs."
             ),
+            SchemaField(
+                "hops",
+                .words(Runbook.Hops.allCases.map(\.rawValue)),
+                "first: no run follows for the later hops."
+            ),
             SchemaField("inputs", .entries(.mapping(input)), "The values that can be set with --set name=value."),
             SchemaField(
                 "stages",
@@ -34,6 +39,11 @@ enum RunbookSchema {
         SchemaField("summary", .text, "One sentence for runbooks show."),
         SchemaField("formerly", .text, "An earlier name that --set still accepts."),
         SchemaField("leavesOut", .text, "The input whose hosts are left out, as by --without, when this one is set."),
+        SchemaField(
+            "laterHops",
+            .text,
+            "Of a version several minors away: the input that gets the hops after the first."
+        ),
     ]
 
     static func stage(catalogue: any KindCatalogue) -> [SchemaField] {

@@ -45,10 +45,13 @@ struct ApplyCommand: AsyncParsableCommand {
         let lock = try session.lock(for: run, runbook: saved.runbook)
         defer { lock.release() }
         try Staleness(session: session).check(saved, id: id)
+        let runbook = try session.source.find(saved.bindings.runbookFile ?? saved.runbook).runbook
         let report = session.notifier(for: run, saved.runbook, saved.report, action: "apply")
         try await report.follow(since: began) {
             try await RunFlow(session: session, view: view, asks: !yes, takesOver: ownership.takeOver)
                 .execute(saved, run: run, since: began, report)
         }
+        // A saved plan was approved as it is, and the next hop has none yet.
+        FollowingRun(after: saved, of: runbook)?.announce()
     }
 }

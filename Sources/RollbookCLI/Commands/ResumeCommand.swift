@@ -41,7 +41,7 @@ struct ResumeCommand: AsyncParsableCommand {
             takesOver: ownership.takeOver,
             mayAsk: !yes,
             runbook: runbook
-        ).work(.resume, retry: steps)
+        ).work(.resume, retry: steps)?.start(cluster, progress, asks: !yes)
     }
 }
 
@@ -78,7 +78,9 @@ struct ReopenedRun {
     let mayAsk: Bool
     var runbook: String?
 
-    func work(_ purpose: RunResumed.Purpose, retry: Set<StepID> = []) async throws {
+    /// Returns the run that follows one that was resumed to its end, if there is one.
+    @discardableResult
+    func work(_ purpose: RunResumed.Purpose, retry: Set<StepID> = []) async throws -> FollowingRun? {
         let surroundings = try Surroundings.current()
         let began = surroundings.time.uptime
         let context = try ClusterContext.load(cluster, surroundings)
@@ -88,7 +90,7 @@ struct ReopenedRun {
         if let runbook { _ = try session.source.find(runbook) }
         guard let folder = try find(session.state, context.cluster.id) else {
             if !view.isQuiet { Terminal.error("rollbook: \(runbook ?? "") has no run to resume") }
-            return
+            return nil
         }
         if purpose == .abandon, mayAsk { try confirm(folder, surroundings) }
         let lock = try session.lock(for: folder.run, runbook: purpose.rawValue)
@@ -105,6 +107,7 @@ struct ReopenedRun {
                 since: began
             )
         }
+        return purpose == .resume ? try FollowingRun(notedIn: try JournalReader.verify(folder)) : nil
     }
 
     private func confirm(_ folder: RunFolder, _ surroundings: Surroundings) throws {

@@ -23,6 +23,11 @@ struct RunCommand: AsyncParsableCommand {
     @Flag(name: .shortAndLong, help: "Do not ask.") var yes = false
 
     func run() async throws {
+        try await runOneHop()?.start(cluster, progress, asks: !yes)
+    }
+
+    /// Returns only if the run is done, and then with the lock released.
+    func runOneHop() async throws -> FollowingRun? {
         let surroundings = try Surroundings.current()
         let entry = try RunbookSource(surroundings, registry: .shipped).find(runbook)
         guard yes || surroundings.asksOnTerminal else {
@@ -46,15 +51,24 @@ struct RunCommand: AsyncParsableCommand {
             throw error
         }
         defer { lock.release() }
+        var following: FollowingRun?
         try await report.follow(since: began) {
             let given = try inputs.values()
             let plan =
                 try await yes
                 ? session.planPatiently(entry, inputs: given, scope: scope, checks: checks)
                 : session.plan(entry, inputs: given, scope: scope, checks: checks)
-            return try await RunFlow(session: session, view: view, asks: !yes, takesOver: ownership.takeOver)
-                .execute(plan, run: run, since: began, report)
+            following = FollowingRun(after: plan, of: entry.runbook)
+            return try await RunFlow(
+                session: session,
+                view: view,
+                asks: !yes,
+                takesOver: ownership.takeOver,
+                following: following
+            )
+            .execute(plan, run: run, since: began, report)
         }
+        return following
     }
 }
 
@@ -64,6 +78,8 @@ struct RunFlow: Sendable {
     let view: RunView
     let asks: Bool
     var takesOver = false
+    /// What the command goes on to when this run is done.
+    var following: FollowingRun?
 
     func execute(_ plan: Plan, run: RunID, since began: Duration, _ report: Notifier) async throws -> RunOutcome {
         let id = ContentHash(of: try plan.bytes()).text
@@ -77,7 +93,7 @@ struct RunFlow: Sendable {
             throw RunOutcome.notConfirmed
         }
         await report.started()
-        let ending = try await session.execute(plan, as: run, takingOver: takesOver)
+        let ending = try await session.execute(plan, as: run, takingOver: takesOver, noting: following?.note)
         return try finish(ending, plan: plan, run: run, since: began)
     }
 
@@ -88,6 +104,7 @@ struct RunFlow: Sendable {
         let own = session.surroundings.time.uptime - began
         let time = RunTime(took: sessions > 1 ? recorded.duration ?? own : own, sessions: sessions)
         try view.show(ending, of: plan, run: run, facts: facts, time)
+        if ending.result == .partial { try FollowingRun(notedIn: recorded)?.announce() }
         let causes = SharedCauses(plan.cluster).merged(ending.problems)
         var outcome = RunOutcome(ending.exitCode, ending.spokenResult, problems: causes, facts: facts)
         outcome.certificates =

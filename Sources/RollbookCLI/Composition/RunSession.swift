@@ -113,7 +113,7 @@ struct RunSession: Sendable {
     }
 
     /// Executes a plan under a lock that is held already.
-    func execute(_ plan: Plan, as run: RunID, takingOver: Bool) async throws -> Executor.Ending {
+    func execute(_ plan: Plan, as run: RunID, takingOver: Bool, noting note: Note?) async throws -> Executor.Ending {
         try person.check(plan)
         let bytes = try plan.bytes()
         let id = ContentHash(of: bytes)
@@ -133,6 +133,7 @@ struct RunSession: Sendable {
             begin: begin,
             clock: surroundings.clock
         )
+        if let note { try journal.note(note) }
         try journal.append(.lockTaken(LockTaken(epoch: epoch)))
         let executor = try executor(for: plan, id: id, run: run, journal: journal, fence: fence)
         showBoard(plan, run)

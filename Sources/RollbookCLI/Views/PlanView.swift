@@ -69,6 +69,14 @@ struct PlanView {
         group.allSatisfy(obstacles.contains) ? nil : causes.merged(group)[0].next.map { "Next: \($0)" }
     }
 
+    /// Whether a gate that is asked at its turn has been asked for this plan too, in another stage.
+    func hasVerdict(of gate: PlannedGate) -> Bool {
+        plan.stages.flatMap(\.require).contains { other in
+            other.kind == gate.kind && other.parameters == gate.parameters
+                && (other.detail != nil || other.closed != nil)
+        }
+    }
+
     private var stages: [String] {
         let steps = Dictionary(grouping: plan.steps, by: \.stage)
         let shown = plan.stages.indices.filter { isShown(plan.stages[$0], steps[$0] ?? []) }

@@ -50,7 +50,7 @@ struct StageView {
         for gate in stage.require {
             if let closed = gate.closed {
                 lines.append("   gate      \(gate.kind) is CLOSED: \(closed.event)")
-            } else {
+            } else if gate.detail != nil || isVerbose || !view.hasVerdict(of: gate) {
                 lines.append("   gate      \(gate.kind): \(gate.detail ?? "asked when its turn comes")")
             }
             lines += gate.remarks.map { "             note: \($0)" }

@@ -21,6 +21,7 @@ struct InputValues: Sendable {
     ) throws(OperatorMessage) {
         try self.init(declared: runbook.inputs, given: given)
         for input in runbook.inputs + runbook.includedInputs { try checkForm(of: input, given, cluster, files) }
+        for input in runbook.inputs { _ = try namedHops(of: input) }
     }
 
     /// - Throws: `OperatorMessage` with code `usage` for an unknown, missing or ill-typed input.
@@ -35,10 +36,10 @@ struct InputValues: Sendable {
         for input in declared {
             let name = try Self.givenName(of: input, in: given)
             if let value = given[name] ?? input.defaultValue {
-                guard input.isNotGiven(value) || input.type.accepts(value) else {
+                if !input.isNotGiven(value), let flaw = input.flaw(of: value) {
                     let place =
                         given[name] == nil ? "the runbook's default of \(name)" : "--set \(name)"
-                    throw OperatorMessage(.usage, at: place, "'\(value)' is not \(input.type.expectation)")
+                    throw OperatorMessage(.usage, at: place, flaw)
                 }
                 values[input.name] = input.type.canonical(value)
                 asGiven[name] = values[input.name]
@@ -94,6 +95,35 @@ struct InputValues: Sendable {
                 if asGiven[name] != nil { asGiven[name] = newest }
             }
         }
+    }
+
+    /// The versions that an input and its `laterHops` name, the destination last; none for any other input.
+    func namedHops(of input: RunbookInput) throws(OperatorMessage) -> [WantedVersion] {
+        guard let later = input.laterHops, let first = values[input.name].flatMap({ WantedVersion($0) }) else {
+            return []
+        }
+        var named = [first]
+        for text in (values[later] ?? "").split(separator: ",") {
+            guard let version = WantedVersion(text), version.minor > named[named.count - 1].minor else {
+                throw OperatorMessage(
+                    .usage,
+                    at: "--set \(later)",
+                    "'\(text)' is not a version of a later minor than \(named[named.count - 1])",
+                    state: "Nothing was contacted"
+                )
+            }
+            named.append(version)
+        }
+        return named
+    }
+
+    /// Makes these the values of one plan for the first hop.
+    mutating func pin(_ hops: [KubernetesVersion], to input: RunbookInput) {
+        guard let later = input.laterHops, let first = hops.first else { return }
+        let rest = hops.dropFirst().map(\.description).joined(separator: ",")
+        values[input.name] = first.description
+        asGiven[input.formerName.flatMap { asGiven[$0] == nil ? nil : $0 } ?? input.name] = first.description
+        (values[later], asGiven[later]) = (rest, rest)
     }
 
     /// The values as an included stage sees them.

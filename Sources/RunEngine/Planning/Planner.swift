@@ -35,6 +35,7 @@ package struct Planner: Sendable {
         var inputs = try InputValues(whole, given: request.inputs, in: cluster, files: request.files)
         try inputs.pinLatestBackup(of: whole, to: request.newestBackup)
         let without = try request.without + hostsLeftOut(by: inputs)
+        for input in whole.inputs { try await findHops(of: input, in: &inputs, without: without) }
         var drafts = try draft(
             whole.stages.filter(inputs.want),
             inputs: inputs,
@@ -97,6 +98,14 @@ package struct Planner: Sendable {
         )
     }
 
+    /// A plan is for one hop: what a later one will find cannot be known before the first has run.
+    private func findHops(of input: RunbookInput, in inputs: inout InputValues, without: [HostName]) async throws {
+        let named = try inputs.namedHops(of: input)
+        guard !named.isEmpty, let routes = registry.routes else { return }
+        await facts.prefetch(routes.facts(in: cluster).filter { !without.contains($0.host) })
+        inputs.pin(try await routes.hops(through: named, without: without, facts.reader(of: cluster)), to: input)
+    }
+
     /// What the stages will ask for, each once, beginning with who each host is.
     private func wantedFacts(of drafts: [StageDraft]) -> [FactRequest] {
         var wanted: [FactRequest] = []
@@ -140,8 +149,14 @@ package struct Planner: Sendable {
     /// A step as facts read now decide it; `fixed` are the kinds of which the plan has a step with something to do already.
     private func decide(_ draft: StepDraft, after fixed: Set<String>, isDeferred: Bool) async throws -> PlannedStep {
         let reader = RecordingFactReader(cluster: cluster, cache: facts, views: views)
-        let decision: Decision =
-            isDeferred ? .unknown(until: "its turn comes") : await Self.decision(of: draft.step, reader, draft.target)
+        let decision: Decision
+        if let reason = await draft.step.reasonToLeaveToAnother(facts.reader(of: cluster), on: draft.target) {
+            decision = .noop(reason)
+        } else if isDeferred {
+            decision = .unknown(until: "its turn comes")
+        } else {
+            decision = await Self.decision(of: draft.step, reader, draft.target)
+        }
         let traits = draft.step.traits
         let outlook: PlannedStep.Outlook =
             switch decision {
@@ -180,34 +195,38 @@ package struct Planner: Sendable {
     }
 
     /// Gates that are only waited for are not evaluated: they have no occasion yet.
+    ///
+    /// A gate with several findings is in the plan once for each, so that each keeps its own next step.
     private func gates(_ calls: [ResolvedGate], evaluate occasion: GateOccasion?) async throws -> [PlannedGate] {
         var planned: [PlannedGate] = []
         for call in calls {
-            var detail: String?
-            var remarks: [String] = []
-            var closed: OperatorMessage?
-            var isFinal = false
-            if let occasion {
-                switch await Self.verdict(
-                    of: call.gate,
-                    RecordingFactReader(cluster: cluster, cache: facts, views: views),
-                    on: occasion
-                ) {
-                case .open(let text, let notes): (detail, remarks) = (text, notes)
-                case .closed(let message): closed = message.completed(place: call.kind)
-                case .refused(let message): (closed, isFinal) = (message.completed(place: call.kind), true)
+            func add(detail: String? = nil, closed: OperatorMessage? = nil, isFinal: Bool = false, _ remarks: [String])
+            {
+                planned.append(
+                    PlannedGate(
+                        kind: call.kind,
+                        parameters: call.parameters,
+                        detail: detail,
+                        remarks: remarks,
+                        closed: closed?.completed(place: call.kind),
+                        isFinal: isFinal ? true : nil
+                    )
+                )
+            }
+            guard let occasion else {
+                add([])
+                continue
+            }
+            let reader = RecordingFactReader(cluster: cluster, cache: facts, views: views)
+            switch await Self.verdict(of: call.gate, reader, on: occasion) {
+            case .open(let text, let remarks): add(detail: text, remarks)
+            case .closed(let message): add(closed: message, [])
+            case .refused(let message): add(closed: message, isFinal: true, [])
+            case .findings(let messages, let isFinal, let remarks):
+                for (index, message) in messages.enumerated() {
+                    add(closed: message, isFinal: isFinal, index == messages.count - 1 ? remarks : [])
                 }
             }
-            planned.append(
-                PlannedGate(
-                    kind: call.kind,
-                    parameters: call.parameters,
-                    detail: detail,
-                    remarks: remarks,
-                    closed: closed,
-                    isFinal: isFinal ? true : nil
-                )
-            )
         }
         return planned
     }

@@ -11,6 +11,10 @@ package struct Runbook: Sendable, Hashable {
     /// `sha256:…` of the file's bytes; plans bind it.
     package let digest: String
     package var report = Report.none
+    package var hops = Hops.all
+
+    /// Which hops are run, if an input has `laterHops`.
+    package enum Hops: String, Sendable, Hashable, CaseIterable { case all, first }
 
     /// What its runs count as for the inventory's `backup.ping`, and for the metrics of backup runs.
     package enum Report: String, Sendable, Hashable, Codable, CaseIterable { case none, backup }
@@ -41,6 +45,8 @@ package struct RunbookInput: Sendable, Hashable {
     package var formerName: String?
     /// The input that names hosts to leave out, as `--without` does, once this one is true or not empty; it may be this one.
     package var leavesOut: String?
+    /// Of a version that may be several minors away: the input that gets the hops after the first.
+    package var laterHops: String?
     /// What a value must be beyond its type.
     package var form: InputForm?
 
@@ -60,6 +66,12 @@ package struct RunbookInput: Sendable, Hashable {
 
     /// The word for what it accepts.
     package var typeWord: String { form.flatMap { $0.type == .strings ? nil : $0.word } ?? type.word }
+
+    /// Why a value is not of its type; nil when it is.
+    func flaw(of value: String) -> String? {
+        guard laterHops != nil else { return type.accepts(value) ? nil : "'\(value)' is not \(type.expectation)" }
+        return WantedVersion(value) == nil ? "'\(value)' is not \(type.expectation), or a minor such as 1.34" : nil
+    }
 
     /// Whether a value stands for none: the empty text, where that is the default.
     func isNotGiven(_ value: String) -> Bool { value.isEmpty && defaultValue == "" }

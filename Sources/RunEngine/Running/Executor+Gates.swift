@@ -124,14 +124,12 @@ extension Executor {
             switch verdict {
             case .open(let text, let remarks):
                 GateLook(kind: planned.kind, detail: ([text] + remarks).joined(separator: "; "), closed: nil)
-            case .closed(let message):
-                GateLook(kind: planned.kind, detail: message.event, closed: message.completed(place: planned.kind))
-            case .refused(let message):
+            case .closed, .refused, .findings:
                 GateLook(
                     kind: planned.kind,
-                    detail: message.event,
-                    closed: message.completed(place: planned.kind),
-                    isFinal: true
+                    detail: verdict.refusal?.event ?? "",
+                    closed: verdict.refusal?.completed(place: planned.kind),
+                    isFinal: verdict.isFinal
                 )
             }
         try journal.append(

@@ -54,9 +54,43 @@ package enum GateVerdict: Sendable, Hashable {
     case closed(OperatorMessage)
     /// It does not hold, and no waiting changes that: a wrong version, a missing file.
     case refused(OperatorMessage)
+    /// It does not hold for at least one reason, and a plan lists each with its own next step.
+    case findings([OperatorMessage], isFinal: Bool, remarks: [String])
+
+    /// Why it does not hold, in one message; nil when it is open.
+    package var refusal: OperatorMessage? {
+        switch self {
+        case .open: nil
+        case .closed(let message), .refused(let message): message
+        case .findings(let messages, _, _): OperatorMessage(refusingFor: messages)
+        }
+    }
+
+    package var isFinal: Bool {
+        switch self {
+        case .open, .closed: false
+        case .refused: true
+        case .findings(_, let isFinal, _): isFinal
+        }
+    }
 
     /// Closed, or refused where somebody has to do something first.
     package static func closed(_ message: OperatorMessage, isFinal: Bool) -> GateVerdict {
         isFinal ? .refused(message) : .closed(message)
+    }
+}
+
+extension OperatorMessage {
+    /// More next steps than these are not read; the others show once the first are out of the way.
+    private static let mostNextSteps = 3
+
+    /// One message for several reasons.
+    package init(refusingFor reasons: [OperatorMessage]) {
+        self.init(
+            .refused,
+            reasons.map(\.event).joined(separator: "; "),
+            state: reasons.first?.state,
+            next: reasons.compactMap(\.next).uniqued.prefix(Self.mostNextSteps).joined(separator: "; ")
+        )
     }
 }

@@ -29,6 +29,10 @@ package protocol Step: RunbookKind {
     func sharedFacts(in cluster: Cluster) -> [FactRequest]
     /// Why its host should come last where hosts take turns; nil when the order does not matter to it, as for nearly every step.
     func reasonToBeLast(_ facts: any FactReader, on target: StepTarget) async -> String?
+    /// Why the plan leaves its work to another step; nil for nearly every step.
+    ///
+    /// Unlike `decide`, it is never asked again, so that a run's own changes cannot take the work from both.
+    func reasonToLeaveToAnother(_ facts: any FactReader, on target: StepTarget) async -> String?
     /// Decides from facts alone what there is to do.
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision
     func perform(_ context: StepContext) async throws -> Output
@@ -49,6 +53,7 @@ extension Step {
     package func facts(on target: StepTarget) -> [FactRequest] { [] }
     package func sharedFacts(in cluster: Cluster) -> [FactRequest] { [] }
     package func reasonToBeLast(_ facts: any FactReader, on target: StepTarget) async -> String? { nil }
+    package func reasonToLeaveToAnother(_ facts: any FactReader, on target: StepTarget) async -> String? { nil }
     package func undo(_ output: Output, _ context: StepContext) async throws {}
 }
 

@@ -9,6 +9,7 @@ package struct StepRegistry: KindCatalogue {
     package private(set) var gateSignatures: [String: KindSignature] = [:]
     package var checks: [(kind: String, stage: String)] = []
     package var takeOut: TakeOutRules?
+    package var routes: (any RouteFinder)?
 
     package init() {}
 

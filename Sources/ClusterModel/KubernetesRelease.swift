@@ -1,0 +1,129 @@
+/// What one minor release of Kubernetes no longer accepts: the one table that readiness for an upgrade is judged by.
+///
+/// A release's own programs judge flags and gates better. The table is for plans, which are made before those are on any host.
+package struct KubernetesRelease: Sendable, CustomStringConvertible {
+    package let minor: Int
+    /// By program.
+    package var removedFlags: [String: [String]] = [:]
+    /// Of all programs but kubeadm.
+    package var removedGates: [String] = []
+    package var removedKubeadmGates: [String] = []
+    /// As `GROUP/VERSION`.
+    package var removedAPIs: [String] = []
+    /// False while upstream's notes on it are a draft.
+    package var isComplete = true
+
+    package var description: String { "1.\(minor)" }
+
+    /// From this minor on, kubeadm refuses kernels older than 4.19 (system-validators 1.9).
+    package static let firstWithNewKernelsOnly = 32
+    /// From this minor on, the kubelet refuses a static pod that names a Secret, a ConfigMap or a service account (#131837).
+    package static let firstWithSelfContainedStaticPods = 34
+    /// From this minor on, kubeadm and the kubelet refuse cgroup v1: `failCgroupV1` is true by default.
+    package static let firstWithoutCgroupV1 = 35
+    /// kubeadm's `ContainerRuntimeVersion` warns of containerd 1.x from this minor on.
+    package static let firstWarningOfContainerd = 35
+    /// From this one on it refuses it (#139122).
+    package static let firstRefusingContainerd = 38
+    /// kubeadm takes this flag out of its own `kubeadm-flags.env` when the kubelet loses it.
+    package static let kubeletFlagThatKubeadmRemoves = "pod-infra-container-image"
+
+    /// Those after one minor, up to another.
+    package static func between(_ present: Int, and destination: Int) -> [KubernetesRelease] {
+        all.filter { $0.minor > present && $0.minor <= destination }
+    }
+
+    package static func of(minor: Int) -> KubernetesRelease? { all.first { $0.minor == minor } }
+
+    /// Sources: `CHANGELOG-1.N.md` of kubernetes/kubernetes, whose pull requests the numbers name; for gates up to 1.36, the difference
+    /// between the feature lists in two releases' source; for APIs, the lifecycle markers of kubernetes/api.
+    private static let all = [
+        KubernetesRelease(
+            minor: 32,
+            removedGates: [
+                "CloudDualStackNodeIPs", "DRAControlPlaneController", "HPAContainerMetrics", "KMSv2", "KMSv2KDF",
+                "LegacyServiceAccountTokenCleanUp", "MinDomainsInPodTopologySpread", "NewVolumeManagerReconstruction",
+                "NodeOutOfServiceVolumeDetach", "PodHostIPs", "ServerSideApply", "ServerSideFieldValidation",
+                "StableLoadBalancerNodeSet", "ValidatingAdmissionPolicy", "ZeroLimitedNominalConcurrencyShares",
+            ],
+            removedAPIs: ["coordination.k8s.io/v1alpha1", "flowcontrol.apiserver.k8s.io/v1beta3"]
+        ),
+        KubernetesRelease(
+            minor: 33,
+            removedFlags: ["kube-apiserver": ["cloud-config", "cloud-provider"]],
+            removedGates: [
+                "APIListChunking", "AdmissionWebhookMatchConditions", "AggregatedDiscoveryEndpoint", "AppArmor",
+                "AppArmorFields", "CPUManager", "DisableCloudProviders", "DisableKubeletCloudCredentialProviders",
+                "EfficientWatchResumption", "JobPodFailurePolicy", "KubeProxyDrainingTerminatingNodes",
+                "PDBUnhealthyPodEvictionPolicy", "PersistentVolumeLastPhaseTransitionTime", "RemainingItemCount",
+                "VolumeCapacityPriority", "WatchBookmark",
+            ],
+            removedKubeadmGates: ["EtcdLearnerMode"]
+        ),
+        KubernetesRelease(
+            minor: 34,
+            removedFlags: ["kubelet": ["cloud-config", "register-schedulable"]],
+            removedGates: [
+                "DevicePluginCDIDevices", "ElasticIndexedJob", "LegacySidecarContainers", "PodDisruptionConditions",
+                "StatefulSetStartOrdinal",
+            ],
+            removedAPIs: ["networking.k8s.io/v1alpha1"]
+        ),
+        KubernetesRelease(
+            minor: 35,
+            removedFlags: ["kubelet": [kubeletFlagThatKubeadmRemoves]],
+            removedGates: [
+                "AllowServiceLBStatusOnNonLB", "ComponentSLIs", "CronJobsScheduledAnnotation", "LoadBalancerIPMode",
+                "PodIndexLabel", "ProbeHostPodSecurityStandards", "SizeMemoryBackedVolumes", "StatefulSetAutoDeletePVC",
+                "StrictCostEnforcementForVAP", "StrictCostEnforcementForWebhooks", "UserNamespacesPodSecurityStandards",
+            ],
+            removedKubeadmGates: ["WaitForAllControlPlaneComponents"],
+            removedAPIs: ["storagemigration.k8s.io/v1alpha1"]
+        ),
+        KubernetesRelease(
+            minor: 36,
+            removedGates: [
+                "CSIMigrationPortworx", "HonorPVReclaimPolicy", "InPlacePodVerticalScalingAllocatedStatus",
+                "InTreePluginPortworxUnregister", "MemoryManager", "ServiceTrafficDistribution",
+                "StructuredAuthorizationConfiguration", "TopologyAwareHints", "WatchFromStorageWithoutResourceVersion",
+            ],
+            removedKubeadmGates: ["ControlPlaneKubeletLocalMode"],
+            removedAPIs: ["scheduling.k8s.io/v1alpha1"]
+        ),
+        KubernetesRelease(
+            minor: 37,
+            removedFlags: [
+                "kube-controller-manager": ["concurrent-service-syncs"],
+                // Those that came with cAdvisor (#139870).
+                "kubelet": [
+                    "application-metrics-count-limit", "boot-id-file", "container-hints", "containerd",
+                    "containerd-namespace", "enable-load-reader", "event-storage-age-limit",
+                    "event-storage-event-limit",
+                    "global-housekeeping-interval", "log-cadvisor-usage", "machine-id-file",
+                    "storage-driver-buffer-duration", "storage-driver-db", "storage-driver-host",
+                    "storage-driver-password", "storage-driver-secure", "storage-driver-table", "storage-driver-user",
+                ],
+            ],
+            removedGates: [
+                "APIServerTracing", "AnyVolumeDataSource", "BtreeWatchCache", "ConsistentListFromCache",
+                "GangScheduling", "OrderedNamespaceDeletion", "PreventStaticPodAPIReferences",
+                "RelaxedDNSSearchValidation", "ResilientWatchCacheInitialization", "RetryGenerateName",
+                "SidecarContainers", "StreamingCollectionEncodingToJSON", "StreamingCollectionEncodingToProtobuf",
+                "WorkloadAwarePreemption",
+            ],
+            removedKubeadmGates: ["NodeLocalCRISocket", "PublicKeysECDSA"],
+            removedAPIs: ["scheduling.k8s.io/v1alpha2"],
+            isComplete: false
+        ),
+        KubernetesRelease(
+            minor: 38,
+            removedFlags: ["kubelet": ["cgroup-driver"]],
+            removedGates: [
+                "AggregatedDiscoveryRemoveBetaType", "CRDValidationRatcheting", "CustomResourceFieldSelectors",
+                "DynamicResourceAllocation", "KubeletTracing", "PodSchedulingReadiness",
+                "SeparateTaintEvictionController",
+            ],
+            isComplete: false
+        ),
+    ]
+}

@@ -1,0 +1,65 @@
+import ClusterModel
+import RunEngine
+
+/// What a new control plane will meet in the cluster: clients and objects of APIs that go, and webhooks in the way of its own writes.
+struct APIRules {
+    /// Of the oldest control plane.
+    let present: KubernetesVersion
+
+    func judge(_ api: KubernetesAPI, _ masters: [Host], _ facts: any FactReader, _ readiness: inout Readiness) async {
+        await judgeWebhooks(api, facts, &readiness)
+        guard present.minor < readiness.destination.minor else { return }
+        await judgeAlphaObjects(api, facts, &readiness)
+        for master in masters { await judgeRequests(to: master, facts, &readiness) }
+    }
+
+    /// Only a remark: the metric names no caller and no time, and one request of a scanner sets it.
+    private func judgeRequests(to master: Host, _ facts: any FactReader, _ readiness: inout Readiness) async {
+        let question = DeprecatedRequests(KubernetesAPI(on: master, in: facts.cluster))
+        let requests = await readiness.look(at: question, on: master.name, for: "deprecated requests", facts) ?? []
+        for request in requests where readiness.reaches(request.removedIn, from: present) {
+            readiness.remark(
+                "a client has asked for \(request.resource) of \(request.api), which 1.\(request.removedIn) no longer serves; "
+                    + "the audit log names it, with k8s.io/removed-release"
+            )
+        }
+    }
+
+    private func judgeAlphaObjects(_ api: KubernetesAPI, _ facts: any FactReader, _ readiness: inout Readiness) async {
+        let found = await readiness.look(at: AlphaObjects(api), on: api.master.name, for: "alpha objects", facts)
+        for resource in found ?? [] {
+            let objects = "\(resource.name) of \(resource.api) (\(resource.objects))"
+            guard
+                let removal = readiness.releases(after: present).first(where: { $0.removedAPIs.contains(resource.api) })
+            else {
+                readiness.remark("there are \(objects), and an alpha API may go in any release")
+                continue
+            }
+            let parts = resource.api.split(separator: "/")
+            let fullName = ([resource.name] + parts.reversed().map(String.init)).joined(separator: ".")
+            readiness.refuse(
+                resource.name,
+                "there are \(objects), which \(removal) cannot read",
+                next: "save them, then delete them: kubectl get \(fullName) -A -o yaml"
+            )
+        }
+    }
+
+    private func judgeWebhooks(_ api: KubernetesAPI, _ facts: any FactReader, _ readiness: inout Readiness) async {
+        let failures = await readiness.look(at: OwnWrites(api), on: api.master.name, for: "webhooks", facts) ?? []
+        for webhook in failures.map(\.webhook).uniqued {
+            let own = failures.filter { $0.webhook == webhook }
+            let writes = "the upgrade's own writes, such as \(own[0].object)"
+            guard own.contains(where: \.isSilent) else {
+                readiness.remark("the webhook \(webhook) denies a dry run of \(writes)")
+                continue
+            }
+            readiness.refuse(
+                webhook,
+                "the webhook \(webhook) does not answer, and \(writes), have to pass it",
+                next: "bring it back, or delete its configuration: "
+                    + "kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations"
+            )
+        }
+    }
+}

@@ -1,0 +1,83 @@
+import ClusterModel
+import RunEngine
+
+/// `upgrade.compatible`: nothing on the hosts or in the cluster is known to break with a release on the way to a version.
+///
+/// `upgrade.ready` is about the cluster as it runs now, and about one hop. This one is about what the releases ahead no longer accept.
+struct CompatibleGate: Gate {
+    static let kind = "upgrade.compatible"
+    static let summary = "No release on the way to a version refuses the hosts, flags, feature gates or APIs in use"
+
+    @Parameter("the version to upgrade to") var version: KubernetesVersion
+    @Parameter(LaterHops.help) var then: [String] = []
+    @Parameter("findings that do not close it, by their names") var ignore: [String] = []
+    @Parameter("the value that kubeadm.upgrade will get") var ignorePreflightErrors: [String] = []
+
+    func facts(in cluster: Cluster) -> [FactRequest] {
+        let destination = then.last.flatMap { KubernetesVersion($0) } ?? version
+        return KubernetesAPI.facts(in: cluster)
+            + cluster.nodes.flatMap { node in
+                [
+                    FactRequest(OperatingSystem(), on: node.name), FactRequest(ContainerRuntime(), on: node.name),
+                    FactRequest(NodeSettings(cluster.paths), on: node.name),
+                    FactRequest(KubeletFlags(cluster.paths, judgedBy: destination), on: node.name),
+                ]
+            }
+    }
+
+    func evaluate(_ facts: any FactReader) async throws -> GateVerdict {
+        try await evaluate(facts, on: GateOccasion())
+    }
+
+    func evaluate(_ facts: any FactReader, on occasion: GateOccasion) async throws -> GateVerdict {
+        let hops = [version] + (try LaterHops(then).versions)
+        let api = try await KubernetesAPI.chosen(facts)
+        let nodes = try await facts.read(ClusterNodes(api), on: api.master.name)
+        let planned = facts.cluster.nodes.filter { !occasion.spares($0) && !occasion.without.contains($0.name) }
+        let masters = planned.filter { $0.has(.master) }
+        var readiness = Readiness(for: hops[hops.count - 1])
+        var settings = try await UsedSettings(api, facts)
+
+        let skipsSystemChecks = ignorePreflightErrors.contains {
+            ["all", "systemverification"].contains($0.lowercased())
+        }
+        let rules = NodeRules(skipsSystemChecks: skipsSystemChecks, sharedKubelet: settings.sharedKubelet)
+        for host in planned {
+            guard let kubelet = nodes.node(of: host)?.version, kubelet < readiness.destination else { continue }
+            settings.gates += await rules.judge(host, at: kubelet, facts, &readiness)
+        }
+        let present = await settings.readControlPlanes(of: masters, facts, &readiness)
+        let kubelets = planned.compactMap { nodes.node(of: $0)?.version }.filter { $0 < readiness.destination }
+        settings.noteSharedGates(oldestKubelet: kubelets.min())
+        let isJudgedByPrograms = await settings.judge(on: masters, facts, &readiness)
+        if let present {
+            await APIRules(present: present).judge(api, masters, facts, &readiness)
+            remarkOnUnknownReleases(after: present, &readiness)
+        }
+        if hops.count > 1 {
+            await settings.judgeForWaitingKubelets(facts, &readiness)
+            let others = nodes.nodes.filter { node in !planned.contains { nodes.node(of: $0) == node } }
+            try await LaterHopRules(hops: hops.dropFirst()).judge(leaving: others, api, settings, facts, &readiness)
+        }
+        let judge = isJudgedByPrograms ? "the rules, and by the programs of \(readiness.destination)" : "the rules"
+        if !isJudgedByPrograms, present != nil {
+            readiness.remark(
+                "no program of \(readiness.destination) has judged the control plane's flags yet; a run does that before it "
+                    + "changes anything, and so does: rollbook run upgrade-rehearsal --set version=\(readiness.destination)"
+            )
+        }
+        if hops.count > 1 { readiness.remark("the way, with one run for each: \(hops.map(\.description).listed)") }
+        return readiness.verdict(ignoring: ignore, detail: "judged up to \(readiness.destination) by \(judge)")
+    }
+
+    private func remarkOnUnknownReleases(after present: KubernetesVersion, _ readiness: inout Readiness) {
+        for minor in stride(from: present.minor + 1, through: readiness.destination.minor, by: 1) {
+            switch KubernetesRelease.of(minor: minor)?.isComplete {
+            case true?: break
+            case false?:
+                readiness.remark("the rules for 1.\(minor) are from a draft of its release notes: read the final ones")
+            case nil: readiness.remark("this Rollbook has no rules for 1.\(minor): read its release notes")
+            }
+        }
+    }
+}

@@ -1,0 +1,47 @@
+import ClusterModel
+import RunEngine
+
+/// What the gates of a later hop would refuse, as far as that can be seen today.
+struct LaterHopRules {
+    let hops: ArraySlice<KubernetesVersion>
+
+    /// `others` are the nodes that no hop upgrades.
+    func judge(
+        leaving others: [NodeEntry],
+        _ api: KubernetesAPI,
+        _ settings: UsedSettings,
+        _ facts: any FactReader,
+        _ readiness: inout Readiness
+    ) async throws {
+        let destination = readiness.destination
+        for node in others {
+            guard let kubelet = node.version, !SkewRules.kubelet(kubelet, mayWaitFor: destination) else { continue }
+            readiness.refuse(
+                node.name,
+                "\(node.name) is not in the plan, and its kubelet \(kubelet) is too old for \(destination.release)",
+                next: "take it into the plan, or remove it from the cluster"
+            )
+        }
+        let pinned = try await facts.read(ClusterConfiguration(api), on: api.master.name).pinnedEtcd
+        if let pinned, let required = EtcdRelease.required(by: destination), pinned.minor < required.minor {
+            readiness.refuse(
+                "etcd",
+                "kubeadm \(destination.release) needs etcd \(required), and kubeadm-config pins \(pinned.release)",
+                next: "rollbook run etcd-upgrade --set version=\(required).PATCH --set pin=remove"
+            )
+        }
+        let repository = try await facts.read(KubernetesRepository(), on: api.master.name)
+        for hop in hops {
+            do {
+                let address = repository.address(ofMinor: hop.minor)
+                if address.contains("/v\(hop.release)/") {
+                    try await facts.require(hop, in: address, on: api.master.name)
+                }
+                let images = FetchUpgrade.controlPlane.map { "\(settings.registry)/\($0):\(hop.tag)" }
+                try await facts.require(images: images, on: api.master.name)
+            } catch let lack as OperatorMessage {
+                readiness.refuse(hop.description, lack.event, next: lack.next ?? "check the version")
+            }
+        }
+    }
+}

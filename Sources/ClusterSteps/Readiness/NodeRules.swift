@@ -1,0 +1,123 @@
+import ClusterModel
+import RunEngine
+
+/// What the releases ahead ask of one node: its kernel, cgroups and runtime, its kubelet's flags, and its static pods.
+struct NodeRules {
+    /// kubeadm is told to let `SystemVerification` fail.
+    let skipsSystemChecks: Bool
+    /// The configuration that kubeadm gives every kubelet.
+    let sharedKubelet: ComponentSettings?
+
+    /// Returns the feature gates that the node's own files set.
+    func judge(
+        _ host: Host,
+        at kubelet: KubernetesVersion,
+        _ facts: any FactReader,
+        _ readiness: inout Readiness
+    ) async -> [UsedGate] {
+        let name = host.name
+        if let system = await readiness.look(at: OperatingSystem(), on: name, for: "kernel and cgroups", facts) {
+            judge(system, on: name, at: kubelet, &readiness)
+        }
+        if let runtime = await readiness.look(at: ContainerRuntime(), on: name, for: "the runtime", facts) {
+            judge(runtime, on: name, &readiness)
+        }
+        var gates: [UsedGate] = []
+        let question = KubeletFlags(facts.cluster.paths, judgedBy: readiness.destination)
+        if let found = await readiness.look(at: question, on: name, for: "the kubelet's flags", facts) {
+            judge(found, on: name, at: kubelet, &readiness)
+            for flag in found.flags where flag.name == "feature-gates" {
+                gates += UsedGate.all(inFlag: flag.value, at: .file(flag.file, name), since: kubelet)
+            }
+        }
+        let files = NodeSettings(facts.cluster.paths)
+        // kubeadm writes this file again from the ConfigMap, so only a patch can keep a gate of its own there.
+        if facts.cluster.paths.patches != nil,
+            let own = await readiness.look(at: files, on: name, for: "the kubelet's configuration", facts)?.kubelet
+        {
+            let shared = sharedKubelet.map { UsedGate.settings(in: $0) } ?? [:]
+            for (gate, value) in UsedGate.settings(in: own).sorted(by: <) where shared[gate] == nil {
+                gates.append(UsedGate(name: gate, value: value, place: .kubeletPatch(name), since: kubelet))
+            }
+        }
+        return gates
+    }
+
+    private func judge(
+        _ system: OperatingSystem.Value,
+        on host: HostName,
+        at kubelet: KubernetesVersion,
+        _ readiness: inout Readiness
+    ) {
+        let kernelRule = KubernetesRelease.firstWithNewKernelsOnly
+        let isOld = KernelVersion(release: system.kernel).map { $0 < CheckOS.leastKernel } ?? false
+        if isOld, readiness.reaches(kernelRule, from: kubelet), !skipsSystemChecks {
+            readiness.refuse(
+                "kernel",
+                on: host,
+                "kubeadm 1.\(kernelRule) refuses kernels older than \(CheckOS.leastKernel)",
+                next: "boot a newer kernel, or --set ignorePreflightErrors=SystemVerification"
+            )
+        }
+        let cgroupRule = KubernetesRelease.firstWithoutCgroupV1
+        let kubeletAllowsIt = system.kubeletAllowsCgroupV1 || sharedKubelet?.fields["failCgroupV1"] == "false"
+        if system.cgroup == 1, readiness.reaches(cgroupRule, from: kubelet), !(kubeletAllowsIt && skipsSystemChecks) {
+            readiness.refuse(
+                "cgroup",
+                on: host,
+                "Kubernetes 1.\(cgroupRule) refuses cgroup v1",
+                next: "\(system.wayToCgroupV2); or set failCgroupV1: false in the ConfigMap kubelet-config, "
+                    + "and --set ignorePreflightErrors=SystemVerification"
+            )
+        }
+    }
+
+    private func judge(_ runtime: ContainerRuntime.Value, on host: HostName, _ readiness: inout Readiness) {
+        let used = runtime.endpoint.flatMap(ContainerRuntime.Kind.init(path:)) ?? .containerd
+        guard used == .containerd, let version = runtime.sockets.first(where: { $0.kind == used })?.version,
+            version < SkewRules.nextContainerd
+        else { return }
+        let text = "Kubernetes 1.\(KubernetesRelease.firstRefusingContainerd) refuses containerd \(version.release)"
+        if readiness.destination.minor >= KubernetesRelease.firstRefusingContainerd {
+            readiness.refuse(
+                "containerd",
+                on: host,
+                text,
+                next: "upgrade containerd to \(SkewRules.nextContainerd.release) or later"
+            )
+        } else if readiness.destination.minor >= KubernetesRelease.firstWarningOfContainerd {
+            readiness.remark("later on, \(text)")
+        }
+    }
+
+    private func judge(
+        _ found: KubeletFlags.Value,
+        on host: HostName,
+        at kubelet: KubernetesVersion,
+        _ readiness: inout Readiness
+    ) {
+        for flag in found.flags {
+            let isKubeadms = flag.file.hasSuffix("/kubeadm-flags.env")
+            if isKubeadms, flag.name == KubernetesRelease.kubeletFlagThatKubeadmRemoves { continue }
+            let removal = readiness.releases(after: kubelet).first {
+                $0.removedFlags["kubelet"]?.contains(flag.name) == true
+            }
+            guard removal != nil || found.unknown.contains(flag.name) else { continue }
+            readiness.refuse(
+                flag.name,
+                on: host,
+                "the kubelet of \(removal?.description ?? readiness.destination.description) does not start with --\(flag.name)",
+                next: "take it out of \(flag.file)"
+            )
+        }
+        let podRule = KubernetesRelease.firstWithSelfContainedStaticPods
+        for manifest in found.dependentPods where readiness.reaches(podRule, from: kubelet) {
+            readiness.refuse(
+                "static-pod",
+                on: host,
+                "the kubelet of 1.\(podRule) does not run \(manifest), which names a Secret, a ConfigMap or another object of the API",
+                next: "give that pod what it needs in files of the host, with a hostPath volume"
+            )
+        }
+    }
+}

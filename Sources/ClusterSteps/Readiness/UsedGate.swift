@@ -1,0 +1,66 @@
+import ClusterModel
+import RunEngine
+
+/// A feature gate that is set, and where.
+struct UsedGate: Hashable {
+    enum Place: Hashable {
+        case controlPlane(ControlPlaneSettings.Component)
+        case configMap(String)
+        case file(String, HostName)
+        case kubeletPatch(HostName)
+
+        var host: HostName? {
+            switch self {
+            case .controlPlane, .configMap: nil
+            case .file(_, let host), .kubeletPatch(let host): host
+            }
+        }
+
+        /// The program that is asked about it.
+        ///
+        /// The kubelet and kube-proxy look at their gates only when they start, but the API server knows the same ones.
+        var judge: String {
+            guard case .controlPlane(let component) = self else { return "kube-apiserver" }
+            return component.program
+        }
+
+        var reader: String {
+            switch self {
+            case .controlPlane(let component): component.program
+            case .configMap("kube-proxy"): "kube-proxy"
+            case .configMap, .file, .kubeletPatch: "the kubelet"
+            }
+        }
+
+        var remedy: String {
+            switch self {
+            case .controlPlane(let component):
+                "take it out of \(component.rawValue).flags.feature-gates in a settings file, and \(UsedSettings.apply)"
+            case .configMap(let name): "take it out of featureGates: kubectl -n kube-system edit configmap \(name)"
+            case .file(let path, _): "take it out of --feature-gates in \(path)"
+            case .kubeletPatch: "take it out of featureGates in kubeadm's patch of the kubelet"
+            }
+        }
+    }
+
+    let name: String
+    let value: String
+    let place: Place
+    /// The version of the program that has it now.
+    let since: KubernetesVersion
+
+    var flag: String { "--feature-gates=\(name)=\(value)" }
+
+    /// Reads `A=true,kube:B=false`.
+    static func all(inFlag text: String, at place: Place, since version: KubernetesVersion) -> [UsedGate] {
+        text.matches(of: /([A-Za-z0-9]+)\s*=\s*([A-Za-z0-9]+)/).map {
+            UsedGate(name: String($0.1), value: String($0.2), place: place, since: version)
+        }
+    }
+
+    /// The `featureGates` of a configuration.
+    static func settings(in configuration: ComponentSettings) -> [String: String] {
+        let pairs = (configuration.fields["featureGates"] ?? "").matches(of: /"([A-Za-z0-9]+)":"?([A-Za-z]+)/)
+        return Dictionary(pairs.map { (String($0.1), String($0.2)) }) { $1 }
+    }
+}

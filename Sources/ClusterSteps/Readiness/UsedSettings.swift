@@ -1,0 +1,213 @@
+import ClusterModel
+import RunEngine
+
+/// The flags of the control plane and the feature gates of all programs, judged by the table and by the destination's own programs.
+struct UsedSettings {
+    static let apply = "rollbook run control-plane-settings --set file=FILE"
+    private static let components: [ControlPlaneSettings.Component] = [.apiServer, .controllerManager, .scheduler]
+
+    /// The ClusterConfiguration in kubeadm-config.
+    let configuration: String
+    let sharedKubelet: ComponentSettings?
+    var gates: [UsedGate] = []
+
+    private let proxy: ComponentSettings?
+    /// The masters whose control plane is not at the destination.
+    private var behind: [(master: Host, live: NodeSettings.Value, version: KubernetesVersion)] = []
+
+    var registry: String { BlockYAML(configuration)["imageRepository"] ?? "registry.k8s.io" }
+
+    init(_ api: KubernetesAPI, _ facts: any FactReader) async throws {
+        func settings(in map: String, _ key: String) async throws -> ComponentSettings? {
+            let text = try await ConfigMapText(api: api, map: map, key: key).read(facts)
+            return text.isEmpty ? nil : try ComponentSettings(kubelet: text)
+        }
+        configuration = try await ConfigMapText.kubeadm(api).read(facts)
+        sharedKubelet = try await settings(in: "kubelet-config", "kubelet")
+        proxy = try await settings(in: "kube-proxy", "config.conf")
+    }
+
+    /// Returns the version of the oldest control plane; nil if all are at the destination.
+    mutating func readControlPlanes(
+        of masters: [Host],
+        _ facts: any FactReader,
+        _ readiness: inout Readiness
+    ) async -> KubernetesVersion? {
+        for master in masters {
+            let files = NodeSettings(facts.cluster.paths)
+            guard let live = await readiness.look(at: files, on: master.name, for: "the manifests", facts),
+                let version = live[.apiServer].flatMap({ KubernetesVersion($0.imageTag) }),
+                version < readiness.destination
+            else { continue }
+            behind.append((master, live, version))
+        }
+        return behind.map(\.version).min()
+    }
+
+    /// Adds the gates of the ConfigMaps, for programs that are of this version now.
+    mutating func noteSharedGates(oldestKubelet: KubernetesVersion?) {
+        let users = [
+            ("kubelet-config", sharedKubelet, oldestKubelet), ("kube-proxy", proxy, behind.map(\.version).min()),
+        ]
+        for case (let map, let settings?, let version?) in users {
+            gates += UsedGate.settings(in: settings).sorted(by: <).map {
+                UsedGate(name: $0, value: $1, place: .configMap(map), since: version)
+            }
+        }
+    }
+
+    /// Returns whether the destination's programs were there to be asked.
+    func judge(on masters: [Host], _ facts: any FactReader, _ readiness: inout Readiness) async -> Bool {
+        var gates = gates
+        var flags: [UsedFlag] = []
+        for (master, live, version) in behind {
+            judgeKubeadmGates(since: version, &readiness)
+            let written = await written(by: readiness.destination, for: live, on: master, facts, &readiness)
+            for component in Self.components {
+                for (name, values) in ((written ?? live)[component]?.flags ?? [:]).sorted(by: { $0.key < $1.key }) {
+                    for value in values where name == "feature-gates" {
+                        gates += UsedGate.all(inFlag: value, at: .controlPlane(component), since: version)
+                    }
+                    guard name != "feature-gates" else { continue }
+                    flags.append(UsedFlag(component: component, name: name, values: values, since: version))
+                }
+            }
+        }
+        let objections = await objections(to: flags, gates, on: masters, facts, readiness.destination)
+        for flag in flags { flag.judge(objections, &readiness) }
+        for gate in gates { judge(gate, objections, &readiness) }
+        return objections != nil
+    }
+
+    /// A kubelet that waits for a later hop gets the shared configuration all the same, and must start with it after a reboot.
+    func judgeForWaitingKubelets(_ facts: any FactReader, _ readiness: inout Readiness) async {
+        let shared = gates.filter { $0.place == .configMap("kubelet-config") }
+        guard !shared.isEmpty, let oldest = behind.min(by: { $0.version < $1.version }) else { return }
+        let image = "\(registry)/kube-apiserver:\(oldest.version.tag)"
+        let question = ProgramObjections(image: image, program: "kube-apiserver", flags: shared.map(\.flag))
+        guard case .seen(let objections?) = await facts.look(at: question, on: oldest.master.name) else { return }
+        for gate in shared {
+            guard let said = objections[gate.flag] else { continue }
+            readiness.refuse(
+                gate.name,
+                "a kubelet of \(oldest.version.release) that waits for the last hop would not start again: \(said)",
+                next: "until the last hop, \(gate.place.remedy)"
+            )
+        }
+    }
+
+    /// What the destination's kubeadm would write; nil if it is not there, or refuses the configuration.
+    private func written(
+        by version: KubernetesVersion,
+        for live: NodeSettings.Value,
+        on master: Host,
+        _ facts: any FactReader,
+        _ readiness: inout Readiness
+    ) async -> NodeSettings.Value? {
+        switch await facts.manifests(of: version, for: live, on: master, configuration) {
+        case nil: return nil
+        case .seen(let written): return written
+        case .couldNotLook(let why):
+            let text = "kubeadm \(version) cannot write manifests from today's kubeadm-config: \(why.event)"
+            // A hop before it may migrate the configuration.
+            if behind.contains(where: { version.minor - $0.version.minor > 1 }) {
+                readiness.remark(text)
+            } else {
+                readiness.refuse("kubeadm-config", text, next: "kubectl -n kube-system edit configmap kubeadm-config")
+            }
+            return nil
+        }
+    }
+
+    private func objections(
+        to flags: [UsedFlag],
+        _ gates: [UsedGate],
+        on masters: [Host],
+        _ facts: any FactReader,
+        _ version: KubernetesVersion
+    ) async -> Objections? {
+        guard !flags.isEmpty || !gates.isEmpty, let master = masters.first else { return nil }
+        var objections = Objections()
+        for component in Self.components {
+            let program = component.program
+            let own = flags.filter { $0.component == component }
+            // One master's values stand for all: they differ in addresses only.
+            let words =
+                own.map(\.name).uniqued.flatMap { name in own.first { $0.name == name }?.words ?? [] }
+                + gates.filter { $0.place.judge == program }.map(\.flag).uniqued
+            let question = ProgramObjections(
+                image: "\(registry)/\(program):\(version.tag)",
+                program: program,
+                flags: words
+            )
+            guard case .seen(let answer?) = await facts.look(at: question, on: master.name) else { return nil }
+            objections[program] = answer
+        }
+        return objections
+    }
+
+    private func judge(_ gate: UsedGate, _ objections: Objections?, _ readiness: inout Readiness) {
+        let text: String
+        if let removal = readiness.releases(after: gate.since).first(where: { $0.removedGates.contains(gate.name) }) {
+            text = "\(gate.place.reader) of \(removal) does not start with the feature gate \(gate.name)"
+        } else if let said = objections?[gate.place.judge]?[gate.flag] {
+            text =
+                "\(gate.place.reader) of \(readiness.destination) does not start with \(gate.name)=\(gate.value): \(said)"
+        } else {
+            return
+        }
+        readiness.refuse(gate.name, on: gate.place.host, text, next: gate.place.remedy)
+    }
+
+    private func judgeKubeadmGates(since version: KubernetesVersion, _ readiness: inout Readiness) {
+        let configuration = BlockYAML(configuration)
+        for release in readiness.releases(after: version) {
+            for gate in release.removedKubeadmGates where configuration["featureGates", gate] != nil {
+                readiness.refuse(
+                    gate,
+                    "kubeadm \(release) refuses its feature gate \(gate)",
+                    next: "take it out of featureGates: kubectl -n kube-system edit configmap kubeadm-config"
+                )
+            }
+        }
+    }
+}
+
+/// By program and flag, what a program says against that flag.
+private typealias Objections = [String: [String: String]]
+
+private struct UsedFlag {
+    let component: ControlPlaneSettings.Component
+    let name: String
+    let values: [String]
+    let since: KubernetesVersion
+
+    var words: [String] { values.map { "--\(name)=\($0)" } }
+
+    func judge(_ objections: Objections?, _ readiness: inout Readiness) {
+        let program = component.program
+        let releases = readiness.releases(after: since)
+        let place = "\(component.rawValue).flags.\(name)"
+        let unset = "put \(name) into \(component.rawValue).remove of a settings file, and \(UsedSettings.apply)"
+        if let removal = releases.first(where: { $0.removedFlags[program]?.contains(name) == true }) {
+            readiness.refuse(name, "\(program) of \(removal) does not start with --\(name)", next: unset)
+        } else if let said = words.lazy.compactMap({ objections?[program]?[$0] }).first {
+            readiness.refuse(
+                name,
+                "\(program) of \(readiness.destination) does not start with --\(name): \(said)",
+                next: unset
+            )
+        }
+        guard name == "runtime-config" else { return }
+        let keys = values.joined(separator: ",").split(separator: ",").map { String($0).replacing(/=.*/, with: "") }
+        for release in releases {
+            for api in release.removedAPIs where keys.contains(where: { $0 == api || $0.hasPrefix(api + "/") }) {
+                readiness.refuse(
+                    api,
+                    "\(program) of \(release) no longer has \(api), which --runtime-config names",
+                    next: "take it out of \(place) in a settings file, and \(UsedSettings.apply)"
+                )
+            }
+        }
+    }
+}

@@ -1,0 +1,80 @@
+import ClusterModel
+import RunEngine
+
+/// What a node had before a run, by the record that `upgrade.remember` made on it, and what differs now.
+struct RememberedNode: ChangingFact {
+    static let name = "node.remembered"
+    let command: RemoteCommand
+
+    init(before run: String, _ paths: ClusterPaths) {
+        command = RemoteCommand(Script.rememberedNode, [paths.kubernetes, run])
+    }
+
+    struct Manifest: Codable, Sendable, Hashable {
+        let component: String
+        let differs: Bool
+        let image: String
+        /// Nil if the master has no such manifest now.
+        let presentImage: String?
+    }
+
+    struct Value: Codable, Sendable, Hashable {
+        /// All that the node has a record of, the oldest first.
+        let runs: [String]
+        /// Empty if it has none of this run.
+        let packages: [String: KubernetesVersion]
+        /// Those of the kubelet that differ.
+        let files: [String]
+        let manifests: [Manifest]
+
+        var apiServer: KubernetesVersion? {
+            manifests.first { $0.component == "kube-apiserver" }.flatMap { KubernetesVersion(in: $0.image) }
+        }
+    }
+
+    func parse(_ answer: ProbeBatch.Answer) throws -> Value {
+        let output = try SectionedOutput(complete: answer)
+        var packages: [String: KubernetesVersion] = [:]
+        for row in try output.rows("packages") where row.count == 2 { packages[row[0]] = KubernetesVersion(row[1]) }
+        return Value(
+            runs: try output.lines("runs"),
+            packages: packages,
+            files: try output.lines("files"),
+            manifests: try output.rows("manifests").filter { $0.count >= 3 }.map { row in
+                Manifest(
+                    component: row[0],
+                    differs: row[1] != "same",
+                    image: row[2],
+                    presentImage: row.dropFirst(3).first
+                )
+            }
+        )
+    }
+}
+
+extension FactReader {
+    /// The version that all masters had before that run.
+    ///
+    /// - Throws: a refusal unless each master has a record of it, and they had one version.
+    func controlPlaneVersion(before run: String, for target: StepTarget) async throws -> KubernetesVersion {
+        var versions: [KubernetesVersion] = []
+        for master in target.present(cluster.hosts(in: .master)) {
+            let record = try await read(RememberedNode(before: run, cluster.paths), on: master.name)
+            guard let version = record.apiServer else {
+                throw OperatorMessage.refusal(
+                    "\(master.name) has no record of what it ran when backup \(run) was made",
+                    next: "name the backup of a rolling-upgrade, which has that run's id"
+                        + (record.runs.isEmpty ? "" : "; there are records of \(record.runs.suffix(5).listed)")
+                )
+            }
+            versions.append(version)
+        }
+        guard let version = versions.first, versions.uniqued.count == 1 else {
+            throw OperatorMessage.refusal(
+                "backup \(run) was made in the middle of an upgrade: the API servers were \(versions.map(\.description).listed)",
+                next: "name the backup of the run that began that upgrade: rollbook runs"
+            )
+        }
+        return version
+    }
+}

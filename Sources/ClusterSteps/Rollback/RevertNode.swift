@@ -1,0 +1,106 @@
+import ClusterModel
+import RunEngine
+
+/// `node.revert`: gives a node the packages, the package repository and the kubelet's files that it had before an upgrade.
+///
+/// The node is not drained: there may be no API to ask. To undo it, `upgrade.remember` must have run on the node earlier in the same run.
+struct RevertNode: RepeatableStep {
+    static let kind = ControlPlanePods.mendingKind
+    static let summary = "Put back a node's packages and kubelet files from before an upgrade"
+    static let stepClass = StepClass.guarded
+    static let reversal = Reversal.undoable
+    var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true, isOutage: true) }
+    /// A kubelet that was down runs afterwards, and must be restarted after the restore like the others.
+    var subjects: [StepSubject] { [EnsureService.subject("kubelet")] }
+
+    @Parameter("the backup of the upgrade, which has the id of its run") var backup: String
+
+    func facts(on target: StepTarget) -> [FactRequest] {
+        [
+            FactRequest(RememberedNode(before: backup, target.cluster.paths), on: target.name),
+            FactRequest(KubernetesPackages(), on: target.name),
+            FactRequest(KubeadmState(paths: target.cluster.paths), on: target.name),
+        ]
+    }
+
+    func decide(_ reader: any FactReader, on target: StepTarget) async throws -> Decision {
+        let facts = UnboundFacts(reader)
+        let controlPlane = try await facts.controlPlaneVersion(before: backup, for: target)
+        let record = try await facts.read(RememberedNode(before: backup, facts.cluster.paths), on: target.name)
+        let now = try await facts.read(KubernetesPackages(), on: target.name)
+        guard let kubelet = record.packages["kubelet"] else {
+            guard let own = now.version(of: "kubelet"), own.minor > controlPlane.minor else {
+                return .noop("it was not in that upgrade, and its kubelet fits \(controlPlane)")
+            }
+            throw OperatorMessage.refusal(
+                "it was not in that upgrade, and its kubelet \(own) will be newer than the API servers",
+                next: "afterwards: rollbook run node-remove --set host=\(target.name), then node-join"
+            )
+        }
+        let kubeadm = try await facts.read(KubeadmState(paths: facts.cluster.paths), on: target.name).process
+        guard kubeadm == 0 else {
+            throw OperatorMessage.refusal(
+                "kubeadm upgrade still runs there",
+                next: "wait for its end, or: kill \(kubeadm)"
+            )
+        }
+        var changes = Self.differing(record, now).map { name, version in
+            PlannedChange("install \(name) \(version) in place of \(now.version(of: name)?.description ?? "none")")
+        }
+        if !record.files.isEmpty { changes.append(PlannedChange("put back \(record.files.listed)")) }
+        if now.runningKubelet != kubelet {
+            changes.append(PlannedChange("restart the kubelet without a drain, and wait until \(kubelet) runs"))
+        }
+        let repository = try await facts.read(KubernetesRepository(), on: target.name)
+        if let version = Self.repositoryVersion(record, repository) {
+            changes.append(PlannedChange("take packages from the repository of \(version.release)"))
+        }
+        return changes.isEmpty ? .noop("it is as it was before that upgrade") : .change(changes)
+    }
+
+    private static func differing(
+        _ record: RememberedNode.Value,
+        _ now: KubernetesPackages.Value
+    ) -> [(name: String, version: KubernetesVersion)] {
+        record.packages.filter { now.version(of: $0.key) != $0.value }.sorted { $0.key < $1.key }.map {
+            ($0.key, $0.value)
+        }
+    }
+
+    /// The version whose repository the host has to go back to; nil if it has that one, or one for all minors.
+    private static func repositoryVersion(
+        _ record: RememberedNode.Value,
+        _ now: KubernetesRepository.Value
+    ) -> KubernetesVersion? {
+        guard let kubeadm = record.packages["kubeadm"], let minor = now.entry(toward: kubeadm.minor)?.minor else {
+            return nil
+        }
+        return minor == kubeadm.minor ? nil : kubeadm
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote {
+        try await revert(to: backup, context)
+        return StepNote()
+    }
+
+    func undo(_ output: StepNote, _ context: StepContext) async throws {
+        try await revert(to: context.run.text, context)
+    }
+
+    private func revert(to run: String, _ context: StepContext) async throws {
+        let (facts, host, paths) = (context.freshFacts(), context.target.name, context.cluster.paths)
+        let record = try await facts.read(RememberedNode(before: run, paths), on: host)
+        guard let kubelet = record.packages["kubelet"] else {
+            throw OperatorMessage(.stepFailed, "it has no record of what it had before run \(run)")
+        }
+        let repository = try await facts.read(KubernetesRepository(), on: host)
+        if let version = Self.repositoryVersion(record, repository) {
+            _ = try await ConfigureRepository(parameters: ["version": version.parameter]).perform(context)
+        }
+        // All of them, whatever is found: each attempt sends the same commands.
+        try await PackageManager.install(record.packages, in: context)
+        let files = RemoteCommand(Script.revertKubeletFiles, [paths.kubernetes, run])
+        try await context.guarded(files, part: "files", deadline: .minutes(20))
+        try await UpgradeKubelet.restart(to: kubelet, in: context, part: "restart")
+    }
+}

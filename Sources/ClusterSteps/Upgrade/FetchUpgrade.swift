@@ -1,0 +1,62 @@
+import ClusterModel
+import RunEngine
+
+/// `upgrade.fetch`: downloads a node's packages and images while it still serves, and unpacks the programs that judge its settings.
+///
+/// What cannot be had is a note: the steps that need it fetch it themselves, and say why if they cannot either.
+struct FetchUpgrade: RepeatableStep {
+    static let kind = "upgrade.fetch"
+    static let summary = "Download the packages and images of an upgrade, and install nothing"
+    static let stepClass = StepClass.idempotent
+    /// It downloads: nothing that runs on the host is another afterwards.
+    var traits: StepTraits { StepTraits(Self.stepClass, changesHost: false) }
+
+    static let controlPlane = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"]
+
+    @Parameter("the version to upgrade to") var version: KubernetesVersion
+    @Parameter("\(LaterHops.help); the programs of the last are fetched as well") var then: [String] = []
+
+    func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(KubernetesPackages(), on: target.name)] }
+
+    private var destination: KubernetesVersion { get throws { try LaterHops(then).versions.last ?? version } }
+
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        let found = try await UnboundFacts(facts).read(KubernetesPackages(), on: target.name)
+        let destination = try destination
+        if ["kubeadm", "kubelet"].allSatisfy({ found.version(of: $0) == destination }) {
+            return .noop("its packages are at \(destination)")
+        }
+        let more = destination == version ? "" : ", and the programs of \(destination) to try them"
+        return .change([PlannedChange("download the packages and images of \(version)\(more)")])
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote {
+        let host = try context.target.requiredHost
+        let facts = context.freshFacts()
+        let api = try await KubernetesAPI.chosen(facts, takingTurns: true)
+        var configuration = BlockYAML(try await ConfigMapText.kubeadm(api).read(facts))
+        configuration.set("kubernetesVersion", to: version.tag)
+        let registry = configuration["imageRepository"] ?? "registry.k8s.io"
+        let versions = [version, try destination].uniqued
+        let ofMaster = versions.flatMap { version in Self.controlPlane.map { "\(registry)/\($0):\(version.tag)" } }
+        let images = ["\(registry)/kube-proxy:\(version.tag)"] + (host.has(.master) ? ofMaster : [])
+
+        context.progress("downloading packages and images")
+        let command = RemoteCommand(
+            Script.fetchUpgrade,
+            [
+                FetchedPrograms.folder, versions.map(\.description).joined(separator: " "),
+                host.has(.master) ? configuration.text : "",
+            ]
+                + images
+        )
+        let missing: [String]
+        do { missing = try await context.output(of: command, deadline: .minutes(30)).lines } catch {
+            try Task.checkCancellation()
+            missing = [(error as? any OperatorMessageConvertible)?.operatorMessage.event ?? "\(error)"]
+        }
+        return StepNote(
+            missing.isEmpty ? nil : "\(host.name) could not fetch ahead: \(missing.joined(separator: "; "))"
+        )
+    }
+}

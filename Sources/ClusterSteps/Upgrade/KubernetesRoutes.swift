@@ -1,0 +1,90 @@
+import ClusterModel
+import RunEngine
+
+/// Reads where a cluster stands, and chooses the patch of each minor on its way from the masters' package repository.
+struct KubernetesRoutes: RouteFinder {
+    func facts(in cluster: Cluster) -> [FactRequest] {
+        KubernetesAPI.facts(in: cluster)
+            + cluster.hosts(in: .master).map { FactRequest(KubeadmState(paths: cluster.paths), on: $0.name) }
+    }
+
+    func hops(
+        through named: [WantedVersion],
+        without: [HostName],
+        _ facts: any FactReader
+    ) async throws -> [KubernetesVersion] {
+        var seen: [(master: HostName, state: KubeadmState.Value)] = []
+        var unseen: OperatorMessage?
+        for master in facts.cluster.hosts(in: .master) where !without.contains(master.name) {
+            switch await facts.look(at: KubeadmState(paths: facts.cluster.paths), on: master.name) {
+            case .seen(let state): seen.append((master.name, state))
+            case .couldNotLook(let why): unseen = unseen ?? why
+            }
+        }
+        let route = UpgradeRoute(
+            apiServers: seen.compactMap { $0.state.version(of: "kube-apiserver") },
+            kubelets: await kubelets(without: without, facts),
+            begun: seen.compactMap { KubernetesVersion($0.state.begun) }
+        )
+        var hops: [KubernetesVersion] = []
+        for wanted in route.hops(through: named) {
+            if let exact = wanted.exact {
+                hops.append(exact)
+            } else if let master = seen.first?.master {
+                hops.append(try await newest(ofMinor: wanted.minor, on: master, facts))
+            } else {
+                throw unseen ?? OperatorMessage.refusal("no master is left to ask for the newest patch of \(wanted)")
+            }
+        }
+        return hops
+    }
+
+    /// None if the API does not answer: the gates refuse that.
+    private func kubelets(without: [HostName], _ facts: any FactReader) async -> [KubernetesVersion] {
+        guard let api = try? await KubernetesAPI.chosen(facts),
+            case .seen(let nodes) = await facts.look(at: ClusterNodes(api), on: api.master.name)
+        else { return [] }
+        return facts.cluster.nodes.filter { !without.contains($0.name) }.compactMap { nodes.node(of: $0)?.version }
+    }
+
+    private func newest(
+        ofMinor minor: Int,
+        on master: HostName,
+        _ facts: any FactReader
+    ) async throws -> KubernetesVersion {
+        let repository: KubernetesRepository.Value
+        do { repository = try await facts.read(KubernetesRepository(), on: master) } catch { throw error.message }
+        let address = repository.address(ofMinor: minor)
+        let known: [KubernetesVersion]
+        switch await facts.offer(at: address, on: master) {
+        case .versions(let versions): known = versions
+        case .notListed: known = repository.offered
+        case .noRepository:
+            throw OperatorMessage(
+                .refused,
+                at: master.text,
+                "there is no repository at \(address), so Kubernetes 1.\(minor) cannot be had",
+                state: "Nothing was changed",
+                next: "check the version, or add that minor to your mirror"
+            )
+        }
+        guard let newest = known.filter({ $0.minor == minor }).max() else {
+            throw OperatorMessage(
+                .refused,
+                at: master.text,
+                "the newest patch of 1.\(minor) is not known: curl there finds no kubeadm in \(address)",
+                state: "Nothing was changed",
+                next: "name every hop: --set version=FIRST --set then=SECOND,THIRD"
+            )
+        }
+        return newest
+    }
+}
+
+extension KubernetesRepository.Value {
+    /// Where the host would get the packages of a minor.
+    func address(ofMinor minor: Int) -> String {
+        let own = entry(toward: minor)?.url ?? ConfigureRepository.official(manager ?? .apt)
+        return ConfigureRepository.address(own, minor: minor)
+    }
+}

@@ -1,0 +1,4 @@
+format: 1
+apiServer: { remove: [cloud-provider, runtime-config] }
+scheduler: { remove: [feature-gates] }
+controllerManager: { remove: [feature-gates] }

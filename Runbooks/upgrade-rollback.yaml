@@ -135,3 +135,7 @@ stages:
     onFailure: continue
     steps:
       - { uses: service.ensure, with: { name: kubelet, restart: true } }
+
+  - name: The old control plane works
+    on: masters
+    gate: [controlplane.ready]

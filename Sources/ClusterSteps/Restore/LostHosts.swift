@@ -40,9 +40,12 @@ struct LostHosts {
             )
         }
         return lines
-            + hosts.map {
-                "  \($0.name) comes back when it is switched on, alone, with: rollbook run etcd-member-replace "
-                    + "--set host=\($0.name) --set reason=dead"
+            + hosts.map { host in
+                // After another runbook, the programs on it need not fit the cluster any more.
+                runbook == "etcd-restore"
+                    ? "  \(host.name) comes back when it is switched on, alone, with: rollbook run etcd-member-replace "
+                        + "--set host=\(host.name) --set reason=dead"
+                    : "  \(host.name) must be installed again, and comes back with: rollbook run master-replace --set host=\(host.name)"
             }
     }
 

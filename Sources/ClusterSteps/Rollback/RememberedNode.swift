@@ -57,17 +57,19 @@ extension FactReader {
     ///
     /// - Throws: a refusal unless each master has a record of it, and they had one version.
     func controlPlaneVersion(before run: String, for target: StepTarget) async throws -> KubernetesVersion {
-        var versions: [KubernetesVersion] = []
+        var records: [(master: HostName, value: RememberedNode.Value)] = []
         for master in target.present(cluster.hosts(in: .master)) {
-            let record = try await read(RememberedNode(before: run, cluster.paths), on: master.name)
-            guard let version = record.apiServer else {
-                throw OperatorMessage.refusal(
-                    "\(master.name) has no record of what it ran when backup \(run) was made",
-                    next: "name the backup of a rolling-upgrade, which has that run's id"
-                        + (record.runs.isEmpty ? "" : "; there are records of \(record.runs.suffix(5).listed)")
-                )
-            }
-            versions.append(version)
+            records.append((master.name, try await read(RememberedNode(before: run, cluster.paths), on: master.name)))
+        }
+        let versions = records.compactMap(\.value.apiServer)
+        if let (master, record) = records.first(where: { $0.value.apiServer == nil }) {
+            let others = record.runs.isEmpty ? "" : "; there are records of \(record.runs.suffix(5).listed)"
+            throw OperatorMessage.refusal(
+                "\(master) has no record of what it ran when backup \(run) was made",
+                next: versions.isEmpty
+                    ? "name the backup of a rolling-upgrade, which has that run's id\(others)"
+                    : "it has joined since: switch it off, and add --set poweredOff=\(master)"
+            )
         }
         guard let version = versions.first, versions.uniqued.count == 1 else {
             throw OperatorMessage.refusal(

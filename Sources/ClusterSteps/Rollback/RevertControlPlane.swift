@@ -30,7 +30,7 @@ struct RevertControlPlane: RepeatableStep {
             )
         }
         let changed = record.manifests.filter(\.differs)
-        guard !changed.isEmpty else { return .noop("its manifests are those of \(version)") }
+        guard !changed.isEmpty else { return .warning("its control plane stays at \(version), as before that run") }
         let images = changed.filter { $0.image != $0.presentImage }
         return .change([
             PlannedChange(

@@ -52,6 +52,13 @@ struct RevertNode: RepeatableStep {
             changes.append(PlannedChange("restart the kubelet without a drain, and wait until \(kubelet) runs"))
         }
         let repository = try await facts.read(KubernetesRepository(), on: target.name)
+        for version in Self.differing(record, now).map(\.version).uniqued {
+            let address = repository.address(ofMinor: version.minor)
+            if address.contains("/v\(version.release)/") {
+                try await facts.require(version, in: address, on: target.name)
+            }
+        }
+        try await facts.require(images: record.manifests.map(\.image), on: target.name)
         if let version = Self.repositoryVersion(record, repository) {
             changes.append(PlannedChange("take packages from the repository of \(version.release)"))
         }
@@ -79,20 +86,39 @@ struct RevertNode: RepeatableStep {
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
-        try await revert(to: backup, context)
+        let kubelet = try await putBack(from: backup, context)
+        try await UpgradeKubelet.restart(to: kubelet, in: context, part: "restart")
         return StepNote()
     }
 
     func undo(_ output: StepNote, _ context: StepContext) async throws {
-        try await revert(to: context.run.text, context)
+        // The old API servers stay from then on, and no kubelet may be newer than they are.
+        guard try context.resultsOfAllStages(of: StartControlPlane.kind).allSatisfy(\.wasSkipped) else { return }
+        let kubelet = try await putBack(from: context.run.text, context)
+        do { try await UpgradeKubelet.restart(to: kubelet, in: context, part: "restart") } catch let problem
+            as OperatorMessage
+            where problem.code == .stepFailed
+        {
+            // It may be what the rollback was for, and must not keep the other nodes from being put back.
+            throw OperatorMessage(
+                .partial,
+                problem.event,
+                state: "It has its packages and files again",
+                next: problem.next
+            )
+        }
     }
 
-    private func revert(to run: String, _ context: StepContext) async throws {
+    /// Returns the version of the kubelet that is installed afterwards.
+    private func putBack(from run: String, _ context: StepContext) async throws -> KubernetesVersion {
         let (facts, host, paths) = (context.freshFacts(), context.target.name, context.cluster.paths)
         let record = try await facts.read(RememberedNode(before: run, paths), on: host)
         guard let kubelet = record.packages["kubelet"] else {
             throw OperatorMessage(.stepFailed, "it has no record of what it had before run \(run)")
         }
+        // First, while nothing is changed: the kubelet may have removed them since.
+        let images = RemoteCommand(Script.pullImages, record.manifests.map(\.image))
+        try await context.guarded(images, part: "images", deadline: .minutes(20))
         let repository = try await facts.read(KubernetesRepository(), on: host)
         if let version = Self.repositoryVersion(record, repository) {
             _ = try await ConfigureRepository(parameters: ["version": version.parameter]).perform(context)
@@ -100,7 +126,7 @@ struct RevertNode: RepeatableStep {
         // All of them, whatever is found: each attempt sends the same commands.
         try await PackageManager.install(record.packages, in: context)
         let files = RemoteCommand(Script.revertKubeletFiles, [paths.kubernetes, run])
-        try await context.guarded(files, part: "files", deadline: .minutes(20))
-        try await UpgradeKubelet.restart(to: kubelet, in: context, part: "restart")
+        try await context.guarded(files, part: "files", deadline: .minutes(1))
+        return kubelet
     }
 }

@@ -129,6 +129,13 @@ struct UpgradeKubelet: Step {
     /// is not touched.
     func undo(_ output: Output, _ context: StepContext) async throws {
         guard let old = output.previous["kubelet"].flatMap({ KubernetesVersion($0) }) else { return }
+        // A rollback has chosen this node's kubelet since, and may have gone back further than this run began.
+        let mark = FileState("/var/lib/rollbook-host/before-upgrade/\(context.run)/rolled-back")
+        if case .seen(let found) = await context.freshFacts().look(at: mark, on: context.target.name),
+            found.kind == .file
+        {
+            return
+        }
         try await PackageManager.install(output.previous.compactMapValues { KubernetesVersion($0) }, in: context)
         try await Self.restart(to: old, in: context)
     }

@@ -99,7 +99,7 @@ extension LabSuite {
             try await UpgradeDrill.expectNodes(at: Lab.versions[3])
             for worker in ["worker1", "worker2"] {
                 #expect(
-                    try await UpgradeDrill.calls(on: worker).count { $0.hasPrefix("upgrade node") } == 3,
+                    try await UpgradeDrill.calls(on: worker).count { $0 == "kubeadm upgrade node" } == 3,
                     "\(worker)"
                 )
                 let installed = try await lab.shell(worker, "grep -o 'kubeadm:[^)]*' /var/log/apt/history.log")

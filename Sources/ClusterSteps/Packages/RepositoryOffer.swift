@@ -31,6 +31,16 @@ extension FactReader {
         return offer
     }
 
+    /// Refuses where the host's own mirror has a folder for each minor, and is seen to lack the version.
+    func require(
+        _ version: KubernetesVersion,
+        from repository: KubernetesRepository.Value,
+        on host: HostName
+    ) async throws {
+        let address = repository.address(ofMinor: version.minor)
+        if address.contains("/v\(version.release)/") { try await require(version, in: address, on: host) }
+    }
+
     /// Refuses where the repository is seen to lack the version.
     func require(_ version: KubernetesVersion, in address: String, on host: HostName) async throws {
         let next = "check the version and the repository's address"
@@ -40,5 +50,13 @@ extension FactReader {
             throw OperatorMessage.refusal("the repository \(address) has no kubeadm \(version)", next: next)
         case .versions, .notListed: break
         }
+    }
+}
+
+extension KubernetesRepository.Value {
+    /// Where the host would get the packages of a minor.
+    func address(ofMinor minor: Int) -> String {
+        let own = entry(toward: minor)?.url ?? ConfigureRepository.official(manager ?? .apt)
+        return ConfigureRepository.address(own, minor: minor)
     }
 }

@@ -56,14 +56,15 @@ struct CompatibleGate: Gate {
         }
         if hops.count > 1 {
             await settings.judgeForWaitingKubelets(facts, &readiness)
-            let others = nodes.nodes.filter { node in !planned.contains { nodes.node(of: $0) == node } }
+            let upgraded = Set(planned.compactMap { nodes.node(of: $0)?.name })
+            let others = nodes.nodes.filter { !upgraded.contains($0.name) }
             try await LaterHopRules(hops: hops.dropFirst()).judge(leaving: others, api, settings, facts, &readiness)
         }
         let judge = isJudgedByPrograms ? "the rules, and by the programs of \(readiness.destination)" : "the rules"
         if !isJudgedByPrograms, present != nil {
             readiness.remark(
-                "no program of \(readiness.destination) has judged the control plane's flags yet; a run does that before it "
-                    + "changes anything, and so does: rollbook run upgrade-rehearsal --set version=\(readiness.destination)"
+                "no program of \(readiness.destination) has judged the control plane's flags yet; a run's rehearsal does that before "
+                    + "any change, and so does: rollbook run upgrade-rehearsal --set version=\(readiness.destination)"
             )
         }
         if hops.count > 1 { readiness.remark("the way, with one run for each: \(hops.map(\.description).listed)") }

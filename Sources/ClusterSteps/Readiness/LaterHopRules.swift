@@ -33,10 +33,7 @@ struct LaterHopRules {
         let repository = try await facts.read(KubernetesRepository(), on: api.master.name)
         for hop in hops {
             do {
-                let address = repository.address(ofMinor: hop.minor)
-                if address.contains("/v\(hop.release)/") {
-                    try await facts.require(hop, in: address, on: api.master.name)
-                }
+                try await facts.require(hop, from: repository, on: api.master.name)
                 let images = FetchUpgrade.controlPlane.map { "\(settings.registry)/\($0):\(hop.tag)" }
                 try await facts.require(images: images, on: api.master.name)
             } catch let lack as OperatorMessage {

@@ -13,7 +13,13 @@ struct RememberNode: RepeatableStep {
         ""
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        .change([PlannedChange("keep its manifests, kubelet files and package versions for the way back")])
+        var changes = [PlannedChange("keep its manifests, kubelet files and package versions for the way back")]
+        if !rollingBack.isEmpty {
+            changes.append(
+                PlannedChange("mark run \(rollingBack) and later upgrades as rolled back: they cannot go on")
+            )
+        }
+        return .change(changes)
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {

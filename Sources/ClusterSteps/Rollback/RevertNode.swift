@@ -47,16 +47,15 @@ struct RevertNode: RepeatableStep {
         var changes = Self.differing(record, now).map { name, version in
             PlannedChange("install \(name) \(version) in place of \(now.version(of: name)?.description ?? "none")")
         }
-        if !record.files.isEmpty { changes.append(PlannedChange("put back \(record.files.listed)")) }
+        if !record.files.isEmpty {
+            changes.append(PlannedChange("put back, or remove if it did not exist then: \(record.files.listed)"))
+        }
         if now.runningKubelet != kubelet {
             changes.append(PlannedChange("restart the kubelet without a drain, and wait until \(kubelet) runs"))
         }
         let repository = try await facts.read(KubernetesRepository(), on: target.name)
         for version in Self.differing(record, now).map(\.version).uniqued {
-            let address = repository.address(ofMinor: version.minor)
-            if address.contains("/v\(version.release)/") {
-                try await facts.require(version, in: address, on: target.name)
-            }
+            try await facts.require(version, from: repository, on: target.name)
         }
         try await facts.require(images: record.manifests.map(\.image), on: target.name)
         if let version = Self.repositoryVersion(record, repository) {

@@ -27,7 +27,9 @@ struct FetchUpgrade: RepeatableStep {
             return .noop("its packages are at \(destination)")
         }
         let more = destination == version ? "" : ", and the programs of \(destination) to try them"
-        return .change([PlannedChange("download the packages and images of \(version)\(more)")])
+        return .change([
+            PlannedChange("download the packages and images of \(version)\(more), in place of earlier downloads")
+        ])
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {

@@ -80,11 +80,3 @@ struct KubernetesRoutes: RouteFinder {
         return newest
     }
 }
-
-extension KubernetesRepository.Value {
-    /// Where the host would get the packages of a minor.
-    func address(ofMinor minor: Int) -> String {
-        let own = entry(toward: minor)?.url ?? ConfigureRepository.official(manager ?? .apt)
-        return ConfigureRepository.address(own, minor: minor)
-    }
-}

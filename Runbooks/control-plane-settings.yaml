@@ -1,8 +1,9 @@
-# Changes flags, volumes and files of the control plane: `--set file=settings.yaml`. A master that does not serve with them rolls back,
-# and the run stops there. `--set adopt=true` makes kubeadm keep what all masters got by hand.
+# Changes the control plane, the kubelets and kube-proxy: `--set file=settings.yaml`. A node that does not work with the settings rolls
+# back, and the run stops there. A stage for which the file has no section is left out. `--set adopt=true` makes kubeadm keep what
+# all masters got by hand.
 format: 1
 runbook: control-plane-settings
-summary: Apply a file of control plane settings, one master at a time, with automatic rollback.
+summary: Apply a file of settings to the control plane, kubelets and kube-proxy, with automatic rollback.
 inputs:
   file:
     type: file
@@ -20,6 +21,18 @@ inputs:
     type: strings
     default: []
     summary: flags of the API server whose values may be dropped, by the names that the refusal gives
+  drainTimeout:
+    type: duration
+    default: 10m
+    summary: how long the pods of one node may take to leave
+  deleteLocalData:
+    type: boolean
+    default: false
+    summary: "true: evict pods with emptyDir volumes too; the data in these volumes is lost"
+  allowUnmanaged:
+    type: boolean
+    default: false
+    summary: "true: delete pods that have no controller to recreate them"
 stages:
   # This is also the way back from a wrong setting, so what that has broken does not keep it from starting.
   - name: Ready
@@ -37,9 +50,48 @@ stages:
     steps:
       - { uses: controlplane.settings, with: { file: "${inputs.file}", timeout: "${inputs.timeout}", acceptLoss: "${inputs.acceptLoss}" } }
 
-  # Last, so that no upgrade is given settings that were never seen to work. Adopting needs only this stage, and so works
+  # After the masters, so that no upgrade is given settings that were never seen to work. Adopting needs only this stage, and so works
   # while a master is dead and waits for its replacement.
   - name: Keep them for upgrades
     on: controller
     steps:
       - { uses: kubeadm.settings, with: { file: "${inputs.file}", adopt: "${inputs.adopt}" } }
+
+  # Before the masters, so that the first node to try them is one that the cluster can spare.
+  - name: Kubelets of the workers
+    when: "${inputs.file}"
+    on: workers
+    serial: [1, 20%]
+    per: group
+    takeOut:
+      - pods:
+          timeout: "${inputs.drainTimeout}"
+          deleteLocalData: "${inputs.deleteLocalData}"
+          allowUnmanaged: "${inputs.allowUnmanaged}"
+    steps:
+      - { uses: kubelet.settings, with: { file: "${inputs.file}", timeout: "${inputs.timeout}" } }
+
+  - name: Kubelets of the masters
+    when: "${inputs.file}"
+    on: masters
+    takeOut:
+      - api
+      - etcd
+      - pods:
+          timeout: "${inputs.drainTimeout}"
+          deleteLocalData: "${inputs.deleteLocalData}"
+          allowUnmanaged: "${inputs.allowUnmanaged}"
+    steps:
+      - { uses: kubelet.settings, with: { file: "${inputs.file}", timeout: "${inputs.timeout}" } }
+
+  - name: Keep the kubelets' settings for upgrades
+    when: "${inputs.file}"
+    on: controller
+    steps:
+      - { uses: kubeadm.kubelet-settings, with: { file: "${inputs.file}" } }
+
+  - name: kube-proxy
+    when: "${inputs.file}"
+    on: controller
+    steps:
+      - { uses: kubeProxy.settings, with: { file: "${inputs.file}", timeout: "${inputs.timeout}" } }

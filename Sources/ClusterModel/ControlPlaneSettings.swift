@@ -46,6 +46,11 @@ package struct ControlPlaneSettings: Codable, Sendable, Hashable {
     ]
 
     package let parts: [Part]
+    /// What the file says about the kubelets and kube-proxy; nil for nothing.
+    package let changes: [ConfigurationChange]?
 
-    package init(parts: [Part]) { self.parts = parts }
+    package init(parts: [Part], changes: [ConfigurationChange] = []) {
+        self.parts = parts
+        self.changes = changes.isEmpty ? nil : changes
+    }
 }

@@ -20,4 +20,6 @@ extension SkewRules {
     package static let leastContainerd = ProgramVersion(1, 6, 0)
     /// What `KubernetesRelease.firstRefusingContainerd` needs.
     package static let nextContainerd = ProgramVersion(2, 0, 0)
+    package static let wayToNextContainerd =
+        "rollbook plan runtime-upgrade --set version=\(nextContainerd.release), or a later release"
 }

@@ -7,10 +7,12 @@ import RunEngine
 struct SectionedOutput {
     private let sections: [String: [String]]
 
-    init(_ answer: ProbeBatch.Answer) {
+    init(_ answer: ProbeBatch.Answer) { self.init(answer.text) }
+
+    init(_ text: String) {
         var sections: [String: [String]] = [:]
         var current: String?
-        for line in answer.text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init) {
+        for line in text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init) {
             if line.hasPrefix("["), line.hasSuffix("]"), line.count > 2 {
                 let name = String(line.dropFirst().dropLast())
                 sections[name] = []

@@ -7,14 +7,18 @@ package enum SettingsLoader {
     package static func load(_ bytes: [UInt8], path: String) throws(InvalidManifest) -> ControlPlaneSettings {
         let log = ProblemLog(SourceText(bytes, path: path))
         var parts: [ControlPlaneSettings.Part] = []
+        var changes: [ConfigurationChange] = []
         if let top = topSection(log), checkFormat(top) {
             parts = ControlPlaneSettings.Component.allCases.compactMap { component in
                 top.section(component.rawValue).map { part(component, $0) }
             }
+            changes = ConfigurationChange.Program.allCases.compactMap { program in
+                top.section(program.rawValue).flatMap { ConfigurationChange(program, $0) }
+            }
             top.finish()
         }
         guard !log.hasErrors else { throw log.refusal() }
-        return ControlPlaneSettings(parts: parts)
+        return ControlPlaneSettings(parts: parts, changes: changes)
     }
 
     private static func part(

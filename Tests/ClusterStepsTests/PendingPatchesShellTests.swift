@@ -13,11 +13,14 @@ struct PendingPatchesShellTests {
             .joined()
     }
 
-    @Test("a security update counts behind a later ordinary one, and the runtime keeps its major version")
-    func hiddenAndWithheld() async throws {
+    @Test(
+        "a security update counts behind a later ordinary one, and containerd neither changes its major nor skips a minor",
+        arguments: ["1.7.2", "2.0.5"]
+    )
+    func hiddenAndWithheld(containerd: String) async throws {
         let tree = try HostTree(try #require(HostName("worker1")))
         defer { tree.remove() }
-        let installed = ["hidden": "1.0", "ordinary": "1.0", "fixed": "1.1", "containerd": "1.7.2", "runc": "1.1"]
+        let installed = ["hidden": "1.0", "ordinary": "1.0", "fixed": "1.1", "containerd": containerd, "runc": "1.1"]
         try tree.write("/dpkg/status", Self.packages(installed, more: "Status: install ok installed"))
         let suites = [
             "noble-security": ["hidden": "1.1", "fixed": "1.1", "containerd": "2.2.1"],

@@ -20,7 +20,7 @@ struct PlanScene: Sendable {
         case "cluster-create": ["version": "1.31.14"]
         case "control-plane-rebuild": ["backup": CannedRestore.id]
         case "objects-restore": ["namespace": "shop", "backup": CannedRestore.id]
-        case "control-plane-settings": ["file": "settings.yaml"]
+        case "control-plane-settings": ["file": "everything.yaml"]
         case "master-replace": ["host": lastMaster]
         case "node-remove": ["host": lastMaster]
         default: ShippedRunbookCase.inputs(of: runbook, member: secondMember)
@@ -96,6 +96,8 @@ struct PlanScene: Sendable {
             arguments.dropFirst(4).map { $0.hasSuffix("/shop") ? "absent" : #"found {"items":[]}"# }.asText + "end\n"
         case "\(Script.rememberedNode)": Self.remembered(host)
         case "\(Script.kubeletFlags)": Fixtures.answer(KubeletFlags.name, "debian-12-worker").text
+        case "\(Script.containerdPackage)": Fixtures.answer(ContainerdPackage.name, "debian-12-worker").text
+        case "\(Script.validateConfiguration)": "[objection]\n[end]\n"
         case "\(Script.runtimeClients)": "[clients]\nctr\n[end]\n"
         case "\(Script.pkiState)": certificates(of: host)
         case "\(Script.certificateIssuer)": issuer(host)
@@ -148,7 +150,8 @@ struct PlanScene: Sendable {
 
     private static func manifests(at paths: [String]) -> [String: String] {
         paths.reduce(into: [:]) { texts, path in
-            texts[path] = Fixtures.bytes("shell" + path).map { String(decoding: $0, as: UTF8.self) }
+            let recorded = path == "/var/lib/kubelet/config.yaml" ? "kubeadm/1.33.4/config.yaml" : "shell" + path
+            texts[path] = Fixtures.bytes(recorded).map { String(decoding: $0, as: UTF8.self) }
         }
     }
 
@@ -188,7 +191,13 @@ struct PlanSceneFiles: RunbookFiles, SettingsFiles {
             "/srv/ops/no-anonymous.yaml": "anonymous-auth: false",
             "/srv/ops/issuer.yaml": "service-account-issuer: 'https://id.example'",
         ]
-        let text = "format: 1\napiServer:\n  flags: { \(flags[path] ?? "profiling: false") }\n"
+        let others = [
+            "/srv/ops/everything.yaml": "kubelet: { set: { maxPods: 250 } }\nkubeProxy: { set: { mode: nftables } }",
+            "/srv/ops/as-it-is.yaml": "kubelet: { set: { maxPods: 200 } }\nkubeProxy: { set: { mode: ipvs } }",
+            "/srv/ops/threshold.yaml": "kubelet: { set: { evictionHard: { memory.available: 1Gi } } }",
+            "/srv/ops/iptables.yaml": "kubeProxy: { remove: [mode] }",
+        ]
+        let text = "format: 1\napiServer:\n  flags: { \(flags[path] ?? "profiling: false") }\n\(others[path] ?? "")\n"
         return try SettingsLoader.load(Array(text.utf8), path: path)
     }
 }

@@ -112,7 +112,7 @@ struct ShippedInputTests {
         #expect(
             Set(free) == [
                 "acceptLoss", "confirm", "folder", "ignore", "ignorePreflightErrors", "names", "namespace", "objects",
-                "poweredOff", "programs", "skipPhases", "then",
+                "poweredOff", "programs", "skipPhases", "then", "version",
             ]
         )
     }

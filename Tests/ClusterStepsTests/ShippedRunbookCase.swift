@@ -23,7 +23,7 @@ struct ShippedRunbookCase: Hashable, CustomTestStringConvertible {
         "ca-rotate", "ca-rotate-finish", "certificates-install", "certificates-recover", "certificates-request",
         "cluster-create", "control-plane-rebuild", "etcd-upgrade", "objects-restore",
         "control-plane-settings", "encryption-rotate", "failover-drill", "host-maintenance", "master-replace",
-        "node-join", "node-remove", "upgrade-rehearsal", "upgrade-rollback",
+        "node-join", "node-remove", "runtime-upgrade", "upgrade-rehearsal", "upgrade-rollback",
     ]
 
     /// A runbook that needs another member of etcd, or goes from one to the next, is only for three masters.
@@ -50,6 +50,7 @@ struct ShippedRunbookCase: Hashable, CustomTestStringConvertible {
         case "preflight": ["fix": "true"]
         case "etcd-restore", "upgrade-rollback": ["backup": CannedRestore.id, "confirm": confirm]
         case "etcd-upgrade": ["version": "3.5.30"]
+        case "runtime-upgrade": ["version": "2.1", "skipReleases": "true"]
         case "restore-rehearsal": ["backup": CannedRestore.id]
         case "rolling-upgrade", "upgrade-rehearsal": ["version": UpgradeScene.wanted]
         default: [:]

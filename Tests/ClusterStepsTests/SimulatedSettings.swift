@@ -26,6 +26,9 @@ enum SimulatedSettings {
         case "\(Script.fileDigests)": "[digests]\n" + arguments.map { "1234567 \($0)" }.asText + "[end]\n"
         case "\(Script.configMapText)" where arguments.contains("kubelet-config"):
             (usual["/var/lib/kubelet/config.yaml"] ?? "") + "\nend\n"
+        case "\(Script.configMapText)" where arguments.contains("config.conf"):
+            "apiVersion: kubeproxy.config.k8s.io/v1alpha1\nkind: KubeProxyConfiguration\nmode: ipvs\nend\n"
+        case "\(Script.configMapText)" where arguments.contains(KubeProxyWayBack.name): "\nend\n"
         case "\(Script.configMapText)": configuration + "\nend\n"
         default: nil
         }

@@ -13,7 +13,7 @@ extension LabSuite {
             "register-schedulable": "/etc/default/kubelet", "cloud-config": "20-cloud.conf", "static-pod": "hostPath",
             "EtcdLearnerMode": "kubeadm-config", "cloud-provider": "apiServer.remove",
             "coordination.k8s.io/v1alpha1": "apiServer.flags.runtime-config", "leasecandidates": "delete them",
-            "AppArmor": "kubelet-config", "KubeProxyDrainingTerminatingNodes": "configmap kube-proxy",
+            "AppArmor": "kubelet.remove", "KubeProxyDrainingTerminatingNodes": "kubeProxy.remove",
             "MinDomainsInPodTopologySpread": "scheduler.flags.feature-gates",
             "roles.policy.example": "delete its configuration",
         ]

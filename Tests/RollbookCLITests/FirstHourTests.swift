@@ -63,7 +63,8 @@ final class FirstHourTests {
     @Test("a runbook may be called by a word of its name", arguments: ["upgrade", "backup", "prefligt", "nonsense"])
     func runbooks(name: String) throws {
         let guess = [
-            "upgrade": "etcd-upgrade' or 'rolling-upgrade' or 'upgrade-rehearsal' or 'upgrade-rollback",
+            "upgrade":
+                "etcd-upgrade' or 'rolling-upgrade' or 'runtime-upgrade' or 'upgrade-rehearsal' or 'upgrade-rollback",
             "backup": "nightly-backup", "prefligt": "preflight",
         ][name]
         let refusal = #expect(throws: OperatorMessage.self) {

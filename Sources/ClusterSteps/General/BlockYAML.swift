@@ -80,6 +80,14 @@ package struct BlockYAML {
         if let (line, _) = find([key]) { lines[line] = "\(key): \(value)" } else { lines.append("\(key): \(value)") }
     }
 
+    /// Gives the key at a path a value of one line, in place of all that was below it; nil takes the key out.
+    mutating func replace(_ path: [String], with value: String?) throws {
+        if value != nil, find(path) == nil { try create(path) }
+        guard let key = path.last, let (line, body) = find(path) else { return }
+        let indent = String(repeating: " ", count: Self.indent(lines[line]))
+        lines.replaceSubrange(line..<body.upperBound, with: value.map { ["\(indent)\(key): \($0)"] } ?? [])
+    }
+
     private mutating func create(_ path: [String]) throws {
         guard let key = path.last else { return }
         if let (line, _) = find(path) {

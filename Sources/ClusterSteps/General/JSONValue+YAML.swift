@@ -23,7 +23,8 @@ extension JSONValue {
     }
 
     /// The value below a path of keys.
-    func value(at path: String...) -> JSONValue? { path.reduce(self) { $0?.objectValue?[$1] } }
+    func value(at path: [String]) -> JSONValue? { path.reduce(self) { $0?.objectValue?[$1] } }
+    func value(at path: String...) -> JSONValue? { value(at: path) }
 }
 
 /// Makes values of events, with aliases and merge keys written out as Kubernetes does.

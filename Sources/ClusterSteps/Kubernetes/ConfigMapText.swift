@@ -14,6 +14,9 @@ struct ConfigMapText: ChangingFact {
     static func kubeadm(_ api: KubernetesAPI) -> Self {
         Self(api: api, map: "kubeadm-config", key: "ClusterConfiguration")
     }
+    /// What kubeadm writes every kubelet's configuration from, at every upgrade and join.
+    static func kubelet(_ api: KubernetesAPI) -> Self { Self(api: api, map: "kubelet-config", key: "kubelet") }
+    static func kubeProxy(_ api: KubernetesAPI) -> Self { Self(api: api, map: "kube-proxy", key: "config.conf") }
     /// The address and the authority that joining nodes are given.
     static func clusterInfo(_ api: KubernetesAPI) -> Self {
         Self(api: api, namespace: "kube-public", map: "cluster-info", key: "kubeconfig")

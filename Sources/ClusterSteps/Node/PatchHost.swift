@@ -12,7 +12,7 @@ struct PendingPatches: ChangingFact {
         let packages: [String]
         /// What else reboots this host.
         let actors: [String]
-        /// Container runtimes of another major version, as `NAME VERSION`.
+        /// Container runtimes that are too far ahead to be a patch, as `NAME VERSION`.
         let withheld: [String]
         /// Whether a repository says which of its updates are for security.
         let hasSecuritySource: Bool
@@ -43,7 +43,10 @@ struct PatchHost: RepeatableStep {
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let pending = try await facts.read(PendingPatches(), on: target.name)
-        var remarks = pending.withheld.map { "\($0) is a new major version, and is not installed" }
+        var remarks = pending.withheld.map { offer in
+            let runbook = offer.hasPrefix("containerd") ? ": runtime-upgrade does that" : ""
+            return "\(offer) is more than a patch, and is not installed\(runbook)"
+        }
         if !pending.hasSecuritySource {
             remarks.append("none of its repositories marks security updates, so it may lack some")
         }

@@ -1,12 +1,19 @@
 # Defines `patches [OPTION…]`, which reads the repositories and prints `NAME VERSION` of each wanted update.
 #
-# A repository that cannot be read is an error: old lists would call a host patched that is not. A new major version of the container
-# runtime is no patch: it may not understand its configuration. It is printed as `NAME VERSION withheld`.
+# A new major version of the container runtime is no patch: it may not understand its configuration. Nor is a containerd that skips
+# a minor, which its makers do not support. Both are printed as `NAME VERSION withheld`.
 . Packages/package-manager.sh
+. Packages/update-lists.sh
 export LC_ALL=C
 runtimes='containerd([.]io)?|runc|crun|cri-o'
 is_runtime() { printf '%s\n' "$1" | grep -Eqx "$runtimes"; }
 major() { printf '%s\n' "${1#*:}" | sed 's/[^0-9].*//'; }
+minor() { printf '%s\n' "${1#*.}" | sed 's/[^0-9].*//'; }
+# NAME INSTALLED_VERSION OFFERED_VERSION
+is_too_far() {
+    [ "$(major "$2")" = "$(major "$3")" ] || return 0
+    case $1 in containerd*) [ "$(minor "$3")" -gt "$(($(minor "$2") + 1))" ] ;; *) return 1 ;; esac
+}
 version_of() { if [ "$pm" = apt-get ]; then dpkg-query -W -f '${Version}' "$1"; else rpm -q --qf '%{VERSION}' "$1"; fi; }
 # NAME INSTALLED_VERSION OPTION…: an ordinary update that came after a security update hides where that came from.
 has_security_update() (
@@ -20,8 +27,7 @@ has_security_update() (
 patches() {
     case $pm in
     apt-get)
-        said=$(apt-get "$@" -qq -o APT::Update::Error-Mode=any update 2>&1) ||
-            fail "apt-get update: $(printf '%s\n' "$said" | grep -m 1 '^E:')"
+        update_lists "$@"
         all=$(apt-get "$@" -s --with-new-pkgs upgrade) || exit 1
         all=$(printf '%s\n' "$all" | sed -En 's/^Inst ([^ ]+) \[([^]]+)\] \(([^ ]+) /\1 \2 \3 /p' |
             while read -r name installed version origins; do
@@ -45,7 +51,7 @@ patches() {
     printf '%s\n' "$all" | sort -u | while read -r name version; do
         case $name in '' | kubeadm | kubelet | kubectl) continue ;; esac
         if is_held "$name"; then continue; fi
-        if is_runtime "$name" && [ "$(major "$version")" != "$(major "$(version_of "$name")")" ]; then
+        if is_runtime "$name" && is_too_far "$name" "$(version_of "$name")" "$version"; then
             echo "$name $version withheld"
         else
             echo "$name $version"

@@ -1,12 +1,8 @@
 # Read-only: the fact `host.patches`, parsed by PendingPatches. The lists are read into a folder that is removed again.
 . Node/patch-list.sh
-work=$(mktemp -d -p /var/tmp) && chmod 755 "$work" || exit 1
-trap 'rm -rf "$work"' EXIT
+. Packages/private-lists.sh
 echo '[packages]'
 if [ "$pm" = apt-get ]; then
-    cp -a /var/lib/apt/lists/. "$work"
-    mkdir -p "$work/partial"
-    set -- -o "Dir::State::lists=$work" -o "Dir::Cache::pkgcache=$work/cache" -o Dir::Cache::srcpkgcache=
     patches "$@"
     echo '[security]'
     if apt-cache "$@" policy | grep -qi '[-/]security'; then echo yes; else echo no; fi

@@ -185,7 +185,7 @@ struct CheckVersions: PreflightCheck {
                 verdict.failures.append(
                     (
                         "\(finding), which Kubernetes 1.\(minor) refuses",
-                        "upgrade containerd to \(SkewRules.nextContainerd) or later"
+                        SkewRules.wayToNextContainerd
                     )
                 )
             } else {

@@ -66,8 +66,8 @@ struct NodeRules {
                 "cgroup",
                 on: host,
                 "Kubernetes 1.\(cgroupRule) refuses cgroup v1",
-                next: "\(system.wayToCgroupV2); or set failCgroupV1: false in the ConfigMap kubelet-config, "
-                    + "and --set ignorePreflightErrors=SystemVerification"
+                next: "\(system.wayToCgroupV2); or put failCgroupV1: false under kubelet.set in a settings file, "
+                    + "\(UsedSettings.apply), and --set ignorePreflightErrors=SystemVerification"
             )
         }
     }
@@ -83,7 +83,7 @@ struct NodeRules {
                 "containerd",
                 on: host,
                 text,
-                next: "upgrade containerd to \(SkewRules.nextContainerd.release) or later"
+                next: SkewRules.wayToNextContainerd
             )
         } else if readiness.destination.minor >= KubernetesRelease.firstWarningOfContainerd {
             readiness.remark("later on, \(text)")

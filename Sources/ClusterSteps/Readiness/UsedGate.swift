@@ -5,13 +5,14 @@ import RunEngine
 struct UsedGate: Hashable {
     enum Place: Hashable {
         case controlPlane(ControlPlaneSettings.Component)
-        case configMap(String)
+        /// In its ConfigMap.
+        case configuration(ConfigurationChange.Program)
         case file(String, HostName)
         case kubeletPatch(HostName)
 
         var host: HostName? {
             switch self {
-            case .controlPlane, .configMap: nil
+            case .controlPlane, .configuration: nil
             case .file(_, let host), .kubeletPatch(let host): host
             }
         }
@@ -27,18 +28,8 @@ struct UsedGate: Hashable {
         var reader: String {
             switch self {
             case .controlPlane(let component): component.program
-            case .configMap("kube-proxy"): "kube-proxy"
-            case .configMap, .file, .kubeletPatch: "the kubelet"
-            }
-        }
-
-        var remedy: String {
-            switch self {
-            case .controlPlane(let component):
-                "take it out of \(component.rawValue).flags.feature-gates in a settings file, and \(UsedSettings.apply)"
-            case .configMap(let name): "take it out of featureGates: kubectl -n kube-system edit configmap \(name)"
-            case .file(let path, _): "take it out of --feature-gates in \(path)"
-            case .kubeletPatch: "take it out of featureGates in kubeadm's patch of the kubelet"
+            case .configuration(.kubeProxy): "kube-proxy"
+            case .configuration, .file, .kubeletPatch: "the kubelet"
             }
         }
     }
@@ -50,6 +41,17 @@ struct UsedGate: Hashable {
     let since: KubernetesVersion
 
     var flag: String { "--feature-gates=\(name)=\(value)" }
+
+    var remedy: String {
+        switch place {
+        case .controlPlane(let component):
+            "take it out of \(component.rawValue).flags.feature-gates in a settings file, and \(UsedSettings.apply)"
+        case .configuration(let program):
+            "put featureGates.\(name) under \(program.rawValue).remove in a settings file, and \(UsedSettings.apply)"
+        case .file(let path, _): "take it out of --feature-gates in \(path)"
+        case .kubeletPatch: "take it out of featureGates in kubeadm's patch of the kubelet"
+        }
+    }
 
     /// Reads `A=true,kube:B=false`.
     static func all(inFlag text: String, at place: Place, since version: KubernetesVersion) -> [UsedGate] {

@@ -18,13 +18,13 @@ struct UsedSettings {
     var registry: String { BlockYAML(configuration)["imageRepository"] ?? "registry.k8s.io" }
 
     init(_ api: KubernetesAPI, _ facts: any FactReader) async throws {
-        func settings(in map: String, _ key: String) async throws -> ComponentSettings? {
-            let text = try await ConfigMapText(api: api, map: map, key: key).read(facts)
+        func settings(in map: ConfigMapText) async throws -> ComponentSettings? {
+            let text = try await map.read(facts)
             return text.isEmpty ? nil : try ComponentSettings(kubelet: text)
         }
         configuration = try await ConfigMapText.kubeadm(api).read(facts)
-        sharedKubelet = try await settings(in: "kubelet-config", "kubelet")
-        proxy = try await settings(in: "kube-proxy", "config.conf")
+        sharedKubelet = try await settings(in: .kubelet(api))
+        proxy = try await settings(in: .kubeProxy(api))
     }
 
     /// Returns the version of the oldest control plane; nil if all are at the destination.
@@ -47,11 +47,12 @@ struct UsedSettings {
     /// Adds the gates of the ConfigMaps, for programs that are of this version now.
     mutating func noteSharedGates(oldestKubelet: KubernetesVersion?) {
         let users = [
-            ("kubelet-config", sharedKubelet, oldestKubelet), ("kube-proxy", proxy, behind.map(\.version).min()),
+            (ConfigurationChange.Program.kubelet, sharedKubelet, oldestKubelet),
+            (.kubeProxy, proxy, behind.map(\.version).min()),
         ]
-        for case (let map, let settings?, let version?) in users {
+        for case (let program, let settings?, let version?) in users {
             gates += UsedGate.settings(in: settings).sorted(by: <).map {
-                UsedGate(name: $0, value: $1, place: .configMap(map), since: version)
+                UsedGate(name: $0, value: $1, place: .configuration(program), since: version)
             }
         }
     }
@@ -81,7 +82,7 @@ struct UsedSettings {
 
     /// A kubelet that waits for a later hop gets the shared configuration all the same, and must start with it after a reboot.
     func judgeForWaitingKubelets(_ facts: any FactReader, _ readiness: inout Readiness) async {
-        let shared = gates.filter { $0.place == .configMap("kubelet-config") }
+        let shared = gates.filter { $0.place == .configuration(.kubelet) }
         guard !shared.isEmpty, let oldest = behind.min(by: { $0.version < $1.version }) else { return }
         let image = "\(registry)/kube-apiserver:\(oldest.version.tag)"
         let question = ProgramObjections(image: image, program: "kube-apiserver", flags: shared.map(\.flag))
@@ -91,7 +92,7 @@ struct UsedSettings {
             readiness.refuse(
                 gate.name,
                 "a kubelet of \(oldest.version.release) that waits for the last hop would not start again: \(said)",
-                next: "until the last hop, \(gate.place.remedy)"
+                next: "until the last hop, \(gate.remedy)"
             )
         }
     }
@@ -156,7 +157,7 @@ struct UsedSettings {
         } else {
             return
         }
-        readiness.refuse(gate.name, on: gate.place.host, text, next: gate.place.remedy)
+        readiness.refuse(gate.name, on: gate.place.host, text, next: gate.remedy)
     }
 
     private func judgeKubeadmGates(since version: KubernetesVersion, _ readiness: inout Readiness) {

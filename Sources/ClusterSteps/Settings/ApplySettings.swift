@@ -6,6 +6,19 @@ package protocol SettingsFiles: Sendable {
     func settings(at path: String) throws -> ControlPlaneSettings
 }
 
+extension ControlPlaneSettings {
+    /// Reads the file that a step's parameter `file` names.
+    static func named(
+        in parameters: [String: JSONValue],
+        at location: SourceLocation,
+        _ views: StepServices
+    ) throws -> Self {
+        let name = parameters["file"]?.stringValue ?? ""
+        let path = try views.get((any RunbookFiles).self).path(of: name, namedIn: location)
+        return try views.get((any SettingsFiles).self).settings(at: path)
+    }
+}
+
 /// `controlplane.settings`: gives a master's components the wanted flags, volumes and files, or leaves them as they were.
 struct ApplySettings: RepeatableStep {
     static let kind = "controlplane.settings"
@@ -28,13 +41,13 @@ struct ApplySettings: RepeatableStep {
         at location: SourceLocation,
         _ views: StepServices
     ) throws -> [String: JSONValue] {
-        let name = parameters["file"]?.stringValue ?? ""
-        let path = try views.get((any RunbookFiles).self).path(of: name, namedIn: location)
-        let settings = try views.get((any SettingsFiles).self).settings(at: path)
+        let settings = try ControlPlaneSettings.named(in: parameters, at: location, views)
         return parameters.merging(["settings": try JSONValue(encoding: settings)]) { $1 }
     }
 
     private var parts: [ControlPlaneSettings.Part] { settings?.parts ?? [] }
+
+    var asksForNothing: Bool { parts.isEmpty }
 
     private func files(_ paths: ClusterPaths) -> FileTexts {
         FileTexts(parts.flatMap { [$0.component.manifest(in: paths)] + $0.files.keys.sorted() })

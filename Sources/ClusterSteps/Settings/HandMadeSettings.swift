@@ -78,7 +78,7 @@ struct HandMadeSettings {
         guard !configuration.isEmpty else { throw OperatorMessage.refusal("there is no ConfigMap kubeadm-config") }
         self.configuration = configuration
         let kubelet =
-            withKubelets ? try await ConfigMapText(api: api, map: "kubelet-config", key: "kubelet").read(facts) : ""
+            withKubelets ? try await ConfigMapText.kubelet(api).read(facts) : ""
         let recorded = kubelet.isEmpty ? nil : try ComponentSettings(kubelet: kubelet)
 
         @Sendable func compare(_ host: Host) async throws -> Comparison {

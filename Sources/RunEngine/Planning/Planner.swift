@@ -261,20 +261,21 @@ package struct Planner: Sendable {
             throw OperatorMessage(.usage, at: "--without", "the inventory has no host \(name)")
         }
         allowed.subtract(without)
-        var used: [String: Int] = [:]
-        return try stages.enumerated().map { index, stage in
-            try StageDraft(
+        var drafts: [StageDraft] = []
+        for stage in stages {
+            let draft = try StageDraft(
                 stage,
-                index: index,
+                index: drafts.count,
                 cluster: cluster,
                 registry: registry,
                 inputs: inputs.seen(by: stage),
                 views: views,
                 allowed: allowed,
                 without: without,
-                skipped: skipped,
-                used: &used
+                skipped: skipped
             )
+            if !draft.asksForNothing { drafts.append(draft) }
         }
+        return drafts
     }
 }

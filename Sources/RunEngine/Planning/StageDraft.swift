@@ -24,8 +24,7 @@ struct StageDraft {
         views: StepServices,
         allowed: Set<HostName>,
         without: [HostName],
-        skipped: Set<String>,
-        used: inout [String: Int]
+        skipped: Set<String>
     ) throws {
         let selected = try Self.select(stage, inputs, in: cluster)
         hosts = selected.hosts.filter { allowed.contains($0.name) }
@@ -47,6 +46,7 @@ struct StageDraft {
         }
 
         var drafts: [StepDraft] = []
+        var used: [String: Int] = [:]
         for target in targets {
             for call in stage.steps where !skipped.contains(call.kind) && isFor(target.name, call) {
                 let parameters = try registry.stepType(call.kind).completed(
@@ -84,6 +84,12 @@ struct StageDraft {
             stage.gates.filter { gate in gate.onlyOn == nil || targets.contains { isFor($0.name, gate) } }
         )
         requireFacts = require.flatMap { $0.gate.facts(in: cluster) }.filter { !without.contains($0.host) }
+    }
+
+    /// Steps that are only there for the sake of others, such as a drain, do not count.
+    var asksForNothing: Bool {
+        let own = steps.map(\.step).filter { $0.traits.purpose == nil }
+        return !own.isEmpty && own.allSatisfy(\.asksForNothing)
     }
 
     /// Has hosts that a step wants to be last take their turn after the others, where they take turns.

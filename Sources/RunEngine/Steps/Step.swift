@@ -13,6 +13,10 @@ package protocol Step: RunbookKind {
     var traits: StepTraits { get }
     /// What of its host the step is about, such as `file /etc/hosts`; by default nothing that other steps change.
     var subjects: [StepSubject] { get }
+    /// Whether its parameters alone leave it nothing to do, as with a file that has no section for it.
+    ///
+    /// A stage of only such steps is left out of the plan with its gates, so its hosts need not even be up.
+    var asksForNothing: Bool { get }
 
     /// The parameters with what is taken from the controller once, when the plan is made; `location` is the step's in its runbook.
     ///
@@ -45,6 +49,7 @@ extension Step {
     package static var reversal: Reversal { .nothingToUndo }
     package var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal) }
     package var subjects: [StepSubject] { [] }
+    package var asksForNothing: Bool { false }
     package static func completed(
         _ parameters: [String: JSONValue],
         at location: SourceLocation,

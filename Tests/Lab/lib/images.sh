@@ -63,10 +63,10 @@ proxy_image() { # VERSION
     local name extensions
     extensions=$(chroot "$root" find /usr/lib -path '*/xtables/*.so')
     # shellcheck disable=SC2086 # one word per file
-    add_libraries /usr/sbin/{xtables-nft-multi,conntrack} $extensions
+    add_libraries /usr/sbin/{xtables-nft-multi,nft,conntrack} $extensions
     # shellcheck disable=SC2086 # the same
     add_files $extensions /etc/protocols
-    install -D -m 0755 -t "$tree/usr/bin" "$root"/usr/sbin/{xtables-nft-multi,conntrack}
+    install -D -m 0755 -t "$tree/usr/bin" "$root"/usr/sbin/{xtables-nft-multi,nft,conntrack}
     for name in {iptables,ip6tables}{,-save,-restore}; do ln -s xtables-nft-multi "$tree/usr/bin/$name"; done
     kubernetes_image kube-proxy "$1"
 }

@@ -102,11 +102,11 @@ bootstrap_root() { # TARGET
 
 # A private apt root, so that the machine's own apt state is neither used nor changed.
 # apt checks the suite's signature and the hashes.
-unpack_debian_packages() { # SUITE DIRECTORY PACKAGE…
+download_debian_packages() { # SUITE DIRECTORY PACKAGE…
     local apt=$LAB_CACHE/apt option=()
     rm -rf "$apt"
     mkdir -p "$apt"/etc/apt/{sources.list.d,preferences.d,apt.conf.d,trusted.gpg.d} \
-        "$apt"/var/lib/{dpkg,apt/lists/partial} "$apt/var/cache/apt/archives/partial" "$apt/debs"
+        "$apt"/var/lib/{dpkg,apt/lists/partial} "$apt/var/cache/apt/archives/partial" "$2"
     : >"$apt/var/lib/dpkg/status"
     printf 'deb [signed-by=%s] %s %s main\n' "$(apt_source keyring)" "$(apt_source uri)" "$1" \
         >"$apt/etc/apt/sources.list"
@@ -114,13 +114,17 @@ unpack_debian_packages() { # SUITE DIRECTORY PACKAGE…
         -o APT::Update::Error-Mode=any -o Acquire::AllowInsecureRepositories=false -o APT::Get::AllowUnauthenticated=false)
     {
         with_deadline apt-get "${option[@]}" update &&
-            (cd "$apt/debs" && with_deadline apt-get "${option[@]}" download "${@:3}")
+            (cd "$2" && with_deadline apt-get "${option[@]}" download "${@:3}")
     } >>"$LAB_CACHE/build.log" 2>&1 ||
         fail "packages of Debian's suite $1 could not be fetched: $(tail -n1 "$LAB_CACHE/build.log")" \
             "$LAB_CACHE/build.log" "check this machine's apt mirror, then repeat the command"
-    mkdir "$2"
-    for deb in "$apt"/debs/*.deb; do dpkg-deb -x "$deb" "$2"; done
     rm -rf "$apt"
+}
+
+unpack_debian_packages() { # SUITE DIRECTORY PACKAGE…
+    local deb
+    download_debian_packages "$@"
+    for deb in "$2"/*.deb; do dpkg-deb -x "$deb" "$2" && rm "$deb"; done
 }
 
 customise_root() { # TARGET

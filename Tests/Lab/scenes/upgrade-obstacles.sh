@@ -8,7 +8,6 @@ add_gate() {
     kubectl -n kube-system get configmap "$1" -o yaml |
         sed "s/^    kind: $2\$/&\n    featureGates:\n      $3: true/" | kubectl replace -f -
 }
-remove_gates() { kubectl -n kube-system get configmap "$1" -o yaml | sed '/^    featureGates:/,+1d' | kubectl replace -f -; }
 
 case $(hostname)-$1 in
 worker1-make) sed -i 's/$/ --register-schedulable=true/' /etc/default/kubelet ;;
@@ -62,7 +61,7 @@ webhooks:
 OBJECTS
     ;;
 master1-undo)
-    for name in kubelet-config kube-proxy kubeadm-config; do remove_gates "$name"; done
+    kubectl -n kube-system get configmap kubeadm-config -o yaml | sed '/^    featureGates:/,+1d' | kubectl replace -f -
     kubectl delete validatingwebhookconfiguration roles
     kubectl delete leasecandidates.v1alpha1.coordination.k8s.io --all --all-namespaces
     ;;

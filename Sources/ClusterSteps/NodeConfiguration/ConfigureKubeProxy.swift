@@ -1,0 +1,144 @@
+import ClusterModel
+import RunEngine
+
+/// `kubeProxy.settings`: changes keys of kube-proxy's ConfigMap, and restarts its pods: one first, then a fifth at a time.
+///
+/// If one of them fails, the ConfigMap and all pods go back. kubeadm keeps that ConfigMap's settings at an upgrade.
+struct ConfigureKubeProxy: RepeatableStep {
+    static let kind = "kubeProxy.settings"
+    static let summary =
+        "Apply kube-proxy's section of a settings file, node by node, and roll back if it does not work"
+    static let stepClass = StepClass.idempotent
+    static let reversal = Reversal.irreversible(
+        reason: "only settings that fail are rolled back; for others, run control-plane-settings with the old values"
+    )
+
+    @Parameter("the file of settings on the controller") var file: String
+    @Parameter("how long a pod of kube-proxy may take to start, and to serve") var timeout = Duration.minutes(1)
+    /// Filled in when the plan is made.
+    var change: ConfigurationChange?
+
+    var asksForNothing: Bool { change == nil }
+
+    static func completed(
+        _ parameters: [String: JSONValue],
+        at location: SourceLocation,
+        _ views: StepServices
+    ) throws -> [String: JSONValue] {
+        try ConfigurationChange.completing(parameters, for: .kubeProxy, at: location, views)
+    }
+
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        guard let change else { return .noop("the file has no settings for kube-proxy") }
+        let api = try await KubernetesAPI.chosen(facts)
+        let old = try await ConfigMapText.kubeProxy(api).read(facts)
+        guard !old.isEmpty else {
+            throw OperatorMessage.refusal(
+                "there is no ConfigMap kube-proxy",
+                next: "take kubeProxy out of the settings file"
+            )
+        }
+        let new = try change.applied(to: old)
+        let isUnfinished = try await !KubeProxyWayBack(api: api).before.read(facts).isEmpty
+        guard new != old || isUnfinished else { return .noop("kube-proxy has these settings") }
+        try await change.requireKnownKeys(on: api.master.name, facts)
+        let edit =
+            new == old
+            ? PlannedChange("finish the change of kube-proxy that was cut off")
+            : PlannedChange("change the ConfigMap kube-proxy", diff: try change.diff(from: old))
+        let restart = "restart kube-proxy on one node, then on a fifth at a time; roll all back if one does not serve"
+        return .change([edit, PlannedChange(restart)] + (try Self.remarks(from: old, to: new)))
+    }
+
+    /// Source: `platformCleanup` of kube-proxy.
+    private static func remarks(from old: String, to new: String) throws -> [PlannedChange] {
+        func mode(_ text: String) throws -> String {
+            let named = try JSONValue(yaml: text).value(at: "mode")?.stringValue ?? ""
+            return named.isEmpty ? "iptables" : named
+        }
+        let modes = [try mode(old), try mode(new)]
+        guard modes[0] != modes[1] else { return [] }
+        guard modes.contains("nftables") else {
+            return [PlannedChange("the rules of \(modes[0]) stay on a node until you reboot it")]
+        }
+        return [
+            PlannedChange(
+                "on each node, Services get no new connections for some seconds, while its rules are replaced"
+            )
+        ]
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote {
+        guard let change else { return StepNote() }
+        let api = try await KubernetesAPI.chosen(context.freshFacts())
+        let nodes = try await KubeProxyNodes(api, context)
+        var restart = KubeProxyRestart(api: api, timeout: timeout, context: context)
+
+        // Only what works before the change has to work after it. What an earlier attempt has restarted is not excused.
+        let touched = try await restartedSinceTheChange(api, context)
+        let unserved = try await restart.unserved(among: nodes.hosts, within: .seconds(20))
+        restart.witnesses = nodes.hosts.filter { !unserved.contains($0.key) || touched.contains($0.key) }
+
+        let old = try await ConfigMapText.kubeProxy(api).read(context.freshFacts())
+        try await KubeProxyWayBack(api: api).keep(old, beforeWriting: change.applied(to: old), context)
+        try await ConfigMapText.kubeProxy(api).update(in: context) { try change.applied(to: $0) }
+
+        var restarted: [String] = []
+        for batch in nodes.batches(of: nodes.names) {
+            restarted += batch
+            if let problem = try await restart.problem(replacingOn: batch) {
+                throw try await rollBack(restarted, among: nodes, restart, after: problem)
+            }
+        }
+        try await KubeProxyWayBack(api: api).remove(context)
+
+        var remarks: [String] = []
+        if !nodes.skipped.isEmpty {
+            remarks.append("on \(nodes.skipped.listed), kube-proxy gets the settings when it next starts")
+        }
+        if case let untried = nodes.names.filter({ restart.witnesses[$0] == nil }), !untried.isEmpty {
+            remarks.append("kube-proxy runs on \(untried.listed), but no Service could be tried from there")
+        }
+        return StepNote(remarks.isEmpty ? nil : remarks.joined(separator: "; "))
+    }
+
+    /// The nodes whose kube-proxy may have the unproven configuration, also through a restart of its own.
+    private func restartedSinceTheChange(_ api: KubernetesAPI, _ context: StepContext) async throws -> [String] {
+        guard let moment = try await KubeProxyWayBack(api: api).beginning(context) else { return [] }
+        return try await KubeProxyPod.all(api, context).filter { $0.mayHaveRead(changeOf: moment) }.map(\.node)
+    }
+
+    /// The batch that failed comes first: its nodes may be without Services.
+    private func rollBack(
+        _ restarted: [String],
+        among nodes: KubeProxyNodes,
+        _ restart: KubeProxyRestart,
+        after problem: String
+    ) async throws -> OperatorMessage {
+        let (api, context) = (restart.api, restart.context)
+        let wayBack = KubeProxyWayBack(api: api)
+        let old = try await wayBack.before.read(context.freshFacts())
+        guard !old.isEmpty else {
+            return OperatorMessage(
+                .stepFailed,
+                "\(problem); and the way back, the ConfigMap \(KubeProxyWayBack.name), is gone",
+                next: "rollbook abandon \(context.run), and run it again with the old values"
+            )
+        }
+        try await ConfigMapText.kubeProxy(api).update(in: context) { _ in old }
+        let others = try await restartedSinceTheChange(api, context).filter(nodes.names.contains)
+        var remaining: [String] = []
+        for batch in nodes.batches(of: (restarted.reversed() + others).uniqued) {
+            if let problem = try await restart.problem(replacingOn: batch) { remaining.append(problem) }
+        }
+        try await wayBack.remove(context)
+        let state = "kube-proxy has its old configuration again"
+        return OperatorMessage(
+            .stepFailed,
+            problem,
+            state: remaining.isEmpty ? "\(state), on all nodes" : "\(state), but \(remaining.joined(separator: "; "))",
+            next: remaining.isEmpty
+                ? "rollbook abandon \(context.run), fix the file, and run it again" : "rollbook health"
+        )
+    }
+}

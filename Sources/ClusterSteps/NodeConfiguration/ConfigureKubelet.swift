@@ -1,0 +1,115 @@
+import ClusterModel
+import RunEngine
+
+/// `kubelet.settings`: changes keys of a drained node's kubelet configuration, or leaves them as they were.
+///
+/// A kubelet admits its pods anew when it starts, and ends those that no longer fit; so the node has to be drained.
+struct ConfigureKubelet: RepeatableStep {
+    static let kind = "kubelet.settings"
+    static let summary =
+        "Apply the kubelet's section of a settings file to a drained node, and roll back if it does not work"
+    static let stepClass = StepClass.guarded
+    static let reversal = Reversal.irreversible(
+        reason: "only settings that fail are rolled back; for others, run control-plane-settings with the old values"
+    )
+    var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true) }
+
+    private static let configuration = "/var/lib/kubelet/config.yaml"
+    /// It exists from a change until that is proven or taken back.
+    private static let earlier = "/var/lib/rollbook-host/kubelet-settings/before.yaml"
+    private static let files = FileTexts([configuration, earlier])
+
+    @Parameter("the file of settings on the controller") var file: String
+    @Parameter("how long a kubelet may take to start a pod, and to report to the API") var timeout = Duration.minutes(1)
+    /// Filled in when the plan is made.
+    var change: ConfigurationChange?
+
+    var asksForNothing: Bool { change == nil }
+
+    static func completed(
+        _ parameters: [String: JSONValue],
+        at location: SourceLocation,
+        _ views: StepServices
+    ) throws -> [String: JSONValue] {
+        try ConfigurationChange.completing(parameters, for: .kubelet, at: location, views)
+    }
+
+    func facts(on target: StepTarget) -> [FactRequest] {
+        [FactRequest(Self.files, on: target.name)] + (change?.factsOfCheck(on: target.name) ?? [])
+    }
+
+    private func configuration(in files: [String: String]) throws -> String {
+        guard let text = files[Self.configuration] else {
+            throw OperatorMessage.refusal("there is no \(Self.configuration)", next: "rollbook plan node-join")
+        }
+        return text
+    }
+
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        guard let change else { return .noop("the file has no settings for kubelets") }
+        let files = try await facts.read(Self.files, on: target.name)
+        let old = try configuration(in: files)
+        let new = try change.applied(to: old)
+        guard new != old || files[Self.earlier] != nil else { return .noop("its kubelet has these settings") }
+        try await change.requireKnownKeys(on: target.name, facts)
+        let edit =
+            new == old
+            ? PlannedChange("prove the change of \(Self.configuration) that was cut off")
+            : PlannedChange("change \(Self.configuration)", diff: try change.diff(from: old))
+        return .change(
+            [edit] + (try Self.lostThresholds(from: old, to: new))
+                + [PlannedChange("restart the kubelet, and start a test pod; roll back if that fails")]
+        )
+    }
+
+    /// A kubelet that is given one threshold has none of its defaults.
+    ///
+    /// Source: kubernetes.io "Node-pressure Eviction", "Hard eviction thresholds".
+    private static func lostThresholds(from old: String, to new: String) throws -> [PlannedChange] {
+        let (before, after) = (try JSONValue(yaml: old), try JSONValue(yaml: new))
+        guard before.value(at: "evictionHard")?.objectValue == nil,
+            after.value(at: "mergeDefaultEvictionSettings") != .string("true"),
+            let given = after.value(at: "evictionHard")?.objectValue
+        else { return [] }
+        let defaults = [
+            "memory.available", "nodefs.available", "nodefs.inodesFree", "imagefs.available", "imagefs.inodesFree",
+        ]
+        let lost = defaults.filter { given[$0] == nil }
+        return lost.isEmpty ? [] : [PlannedChange("this turns off the kubelet's default eviction for \(lost.listed)")]
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote {
+        guard let change else { return StepNote() }
+        let files = try await context.freshFacts().read(Self.files, on: context.target.name)
+        var proof = KubeletProof(of: try context.target.requiredHost)
+        // Once the file may have changed, nothing that is wrong can be put down to the time before.
+        if files[Self.earlier] == nil { try await proof.excuseWhatIsWrongAlready(context) }
+
+        let command = RemoteCommand(
+            Script.changeKubelet,
+            [try change.applied(to: configuration(in: files)), String(timeout.components.seconds)]
+        )
+        let outcome = try await context.guardedOutcome(command, deadline: timeout * 2 + .minutes(5)) {
+            $0.isEmpty ? nil : $0
+        }
+        guard outcome.exitCode == 0 else { throw failure(outcome, context) }
+        if let problem = try await proof.problem(within: timeout, context) {
+            let undo = RemoteCommand(Script.changeKubeletUndo, [problem])
+            throw failure(try await context.guardedOutcome(undo, part: "back", deadline: .minutes(5)), context)
+        }
+        try await context.output(of: RemoteCommand(Script.changeKubeletEnd))
+        return StepNote(await proof.overridden(change, context))
+    }
+
+    private func failure(_ outcome: OperationOutcome, _ context: StepContext) -> OperatorMessage {
+        let wentBack = outcome.exitCode == 3
+        return OperatorMessage(
+            .stepFailed,
+            outcome.reason,
+            state: wentBack ? "It runs with its old configuration again, and is still drained" : "It is still drained",
+            next: wentBack
+                ? "rollbook abandon \(context.run), fix the file, and run it again"
+                : Diagnosis.journal(of: "kubelet", on: context.target.name)
+        )
+    }
+}

@@ -1,0 +1,43 @@
+import ClusterModel
+import RunEngine
+
+/// One pod of the DaemonSet `kube-proxy`.
+struct KubeProxyPod: Hashable {
+    let name: String
+    let node: String
+    let isLeaving: Bool
+    let restarts: Int
+    /// When its container started, in RFC 3339; empty unless it runs.
+    let started: String
+
+    static func all(_ api: KubernetesAPI, _ context: StepContext) async throws -> [KubeProxyPod] {
+        let status = #".status.containerStatuses[?(@.name=="kube-proxy")]"#
+        let columns = [
+            ".metadata.name", ".spec.nodeName", ".metadata.deletionTimestamp", "\(status).restartCount",
+            "\(status).state.running.startedAt",
+        ]
+        let row = columns.map { "{\($0)}" }.joined(separator: "|")
+        let question = [
+            "get", "pods", "--selector=k8s-app=kube-proxy", "-o", #"jsonpath={range .items[*]}\#(row){"\n"}{end}"#,
+        ]
+        return try await api.kubectl(["-n", "kube-system"] + question, in: context).lines.map(KubeProxyPod.init(row:))
+    }
+
+    init(row: String) throws {
+        let columns = row.split(separator: "|", omittingEmptySubsequences: false).map(String.init)
+        guard columns.count == 5 else { throw IncompleteAnswer(section: "pods") }
+        (name, node, isLeaving) = (columns[0], columns[1], !columns[2].isEmpty)
+        (restarts, started) = (Int(columns[3]) ?? 0, columns[4])
+    }
+
+    /// kube-proxy reads its configuration only when it starts.
+    func mayHaveRead(changeOf moment: String) -> Bool { started.isEmpty || started >= moment }
+
+    /// The last error in its log, or else the last line.
+    func lastWords(_ api: KubernetesAPI, _ context: StepContext) async -> String? {
+        let question = ["-n", "kube-system", "logs", name, "--container=kube-proxy", "--tail=50"]
+        guard let log = try? await api.kubectl(question, in: context).lines else { return nil }
+        let line = log.last { $0.contains(/^[EF][0-9]{4}\s/) } ?? log.last
+        return line.map { String($0.replacing(/^[^\]]*\]\s/, with: "").prefix(400)) }
+    }
+}

@@ -1,0 +1,77 @@
+import ClusterModel
+import RunEngine
+
+/// Replaces kube-proxy's pods on some nodes, and proves the new ones.
+///
+/// kube-proxy has no readiness probe, so the DaemonSet's own rollout would go on over pods that crash.
+struct KubeProxyRestart {
+    /// How long a new pod has to live; one that cannot use its mode ends within a second or two.
+    private static let watched = Duration.seconds(10)
+
+    let api: KubernetesAPI
+    let timeout: Duration
+    let context: StepContext
+    /// By the name of its node, every host that has to reach a Service afterwards.
+    var witnesses: [String: Host] = [:]
+
+    /// Nil if all went well.
+    func problem(replacingOn nodes: [String]) async throws -> String? {
+        let old = try await KubeProxyPod.all(api, context).filter { nodes.contains($0.node) }.map(\.name)
+        if !old.isEmpty {
+            let deletion = ["-n", "kube-system", "delete", "pods", "--wait=false", "--ignore-not-found"]
+            try await api.kubectl(deletion + old, in: context)
+        }
+        if let problem = try await problem(ofSuccessorsOf: old, on: nodes) { return problem }
+
+        let hosts = witnesses.filter { nodes.contains($0.key) }
+        guard let node = try await unserved(among: hosts, within: timeout).first else { return nil }
+        let pod = try await KubeProxyPod.all(api, context).first { $0.node == node }
+        let reason = await pod?.lastWords(api, context)
+        return "\(node) is not seen to reach a new Service\(reason.map { ": \($0)" } ?? "")"
+    }
+
+    private func problem(ofSuccessorsOf old: [String], on nodes: [String]) async throws -> String? {
+        var steady: (pods: Set<KubeProxyPod>, since: Duration)?
+        let found: Awaited<KubeProxyPod?> = try await context.watch(within: timeout + Self.watched, every: .seconds(2))
+        {
+            let pods = try await KubeProxyPod.all(api, context).filter {
+                nodes.contains($0.node) && !old.contains($0.name) && !$0.isLeaving
+            }
+            // One restart is forgiven: the container may have met its predecessor's port.
+            if let crashed = pods.first(where: { $0.restarts > 1 }) { return .done(crashed) }
+            if let node = nodes.first(where: { node in !pods.contains { $0.node == node && !$0.started.isEmpty } }) {
+                steady = nil
+                return .notYet("kube-proxy does not run on \(node)", next: "")
+            }
+            let since = steady.flatMap { $0.pods == Set(pods) ? $0.since : nil } ?? context.time.uptime
+            steady = (Set(pods), since)
+            guard context.time.uptime - since < Self.watched else { return .done(nil) }
+            return .notYet("kube-proxy has only just started on \(nodes.prefix(3).listed)", next: "")
+        }
+        switch found {
+        case .notYet(let obstacle): return obstacle.text
+        case .done(nil): return nil
+        case .done(let crashed?):
+            return "kube-proxy ends on \(crashed.node): \(await crashed.lastWords(api, context) ?? "its log is empty")"
+        }
+    }
+
+    /// The nodes among some that do not reach a Service which is made now.
+    func unserved(among hosts: [String: Host], within patience: Duration) async throws -> [String] {
+        guard !hosts.isEmpty else { return [] }
+        let address = try await api.output(of: api.command(Script.testService), in: context)
+        let probe = ServiceProbe(EssentialServices.Address(host: address, port: 443))
+        var left = hosts
+        try await context.linger(upTo: patience) {
+            let facts = await context.freshFacts(readingAhead: left.values.map { FactRequest(probe, on: $0.name) })
+            for (node, host) in left {
+                if case .seen(let answer) = await facts.look(at: probe, on: host.name), answer.reachesService == true {
+                    left[node] = nil
+                }
+            }
+            return left.isEmpty ? nil : "trying a new Service from \(left.keys.sorted().prefix(3).listed)"
+        }
+        _ = try await api.output(of: api.command(Script.testService, with: ["end"]), in: context)
+        return left.keys.sorted()
+    }
+}

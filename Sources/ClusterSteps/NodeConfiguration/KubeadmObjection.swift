@@ -1,0 +1,45 @@
+import ClusterModel
+import RunEngine
+
+/// What a node's kubeadm says against the keys of a change; empty for nothing.
+///
+/// The kubelet and kube-proxy only log a key that they do not know, and start without it.
+struct KubeadmObjection: ChangingFact {
+    static let name = "kubeadm.objection"
+
+    let command: RemoteCommand
+
+    init(to document: String) { command = RemoteCommand(Script.validateConfiguration, [document]) }
+
+    func parse(_ answer: ProbeBatch.Answer) throws -> String {
+        try SectionedOutput(succeeded: answer).line("objection")
+    }
+}
+
+extension ConfigurationChange {
+    /// The keys that are set, as a configuration of their own: what is wrong with those that are there already is not this change's.
+    private var document: String {
+        get throws {
+            let heading =
+                switch program {
+                case .kubelet: "apiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\n"
+                case .kubeProxy: "apiVersion: kubeproxy.config.k8s.io/v1alpha1\nkind: KubeProxyConfiguration\n"
+                }
+            return try applied(to: heading)
+        }
+    }
+
+    func factsOfCheck(on host: HostName) -> [FactRequest] {
+        (try? [FactRequest(KubeadmObjection(to: document), on: host)]) ?? []
+    }
+
+    func requireKnownKeys(on host: HostName, _ facts: any FactReader) async throws {
+        let objection = try await facts.read(KubeadmObjection(to: document), on: host)
+        guard !objection.isEmpty else { return }
+        throw OperatorMessage.refusal(
+            "kubeadm refuses \(program.rawValue).set: \(objection)",
+            next:
+                "correct it in the settings file; kubernetes.io/docs/reference/config-api has the keys and their types"
+        )
+    }
+}

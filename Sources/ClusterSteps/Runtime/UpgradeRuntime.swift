@@ -1,0 +1,85 @@
+import ClusterModel
+import RunEngine
+
+/// `runtime.upgrade`: installs the containerd that `runtime.prepare` has fetched, on a drained node.
+///
+/// The node proves it, and goes back, without the controller. Its configuration file stays as it is: containerd migrates that at
+/// every start, and the old containerd could not read a migrated one.
+struct UpgradeRuntime: RepeatableStep {
+    static let kind = "runtime.upgrade"
+    static let summary = "Upgrade containerd on a drained node, and go back if it does not run pods"
+    static let stepClass = StepClass.guarded
+    static let reversal = Reversal.irreversible(
+        reason: "a node goes back to its old containerd only when the new one fails"
+    )
+    var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true) }
+
+    @Parameter(RuntimeWork.help) var version: String
+    @Parameter("how long the node's pods may take to run again") var timeout = Duration.minutes(3)
+
+    static func completed(
+        _ parameters: [String: JSONValue],
+        at location: SourceLocation,
+        _ views: StepServices
+    ) throws -> [String: JSONValue] {
+        _ = try RuntimeWork.wanted(Self(parameters: parameters).version)
+        return parameters
+    }
+
+    func facts(on target: StepTarget) -> [FactRequest] { RuntimeWork.facts(on: target.name) }
+
+    /// A patch that comes out during a long run does not make the plan stale: the node gets what was fetched and compared.
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        let work: String
+        switch try await RuntimeWork(toward: version, on: target.name, UnboundFacts(facts)) {
+        case .none(let decision): return decision
+        case .unfinished: work = "finish the upgrade to containerd \(version) that was cut off"
+        case .route(let route, let found):
+            work = "install containerd \(route.stops), in place of \(found.installed?.description ?? "")"
+        }
+        return .change([
+            PlannedChange("stop the kubelet and the pods that a drain leaves; \(work)"),
+            PlannedChange("keep its configuration, and its limit of open files"),
+            PlannedChange("start the pods again, and a test pod; go back to the old containerd if that fails"),
+        ])
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote {
+        let command = RemoteCommand(Script.switchRuntime, [version, String(timeout.components.seconds)])
+        let outcome = try await context.guardedOutcome(command, deadline: PackageManager.patience * 2 + timeout * 5) {
+            $0.isEmpty ? nil : $0
+        }
+        guard outcome.exitCode == 0 else { throw failure(outcome, context) }
+
+        let runtime = try await context.freshFacts().read(ContainerRuntime(), on: context.target.name)
+        let running = runtime.sockets.first { $0.kind == .containerd }?.version
+        guard let running, try RuntimeWork.wanted(version).admits(running) else {
+            throw OperatorMessage(
+                .stepFailed,
+                "it runs containerd \(running?.description ?? "of an unknown version"), not \(version)",
+                next: "rollbook abandon \(context.run), and plan again"
+            )
+        }
+        return StepNote()
+    }
+
+    private func failure(_ outcome: OperationOutcome, _ context: StepContext) -> OperatorMessage {
+        let log = Diagnosis.journal(of: "containerd", on: context.target.name)
+        let (unchanged, wentBack) = (2, 3)
+        guard [unchanged, wentBack].contains(outcome.exitCode) else {
+            return OperatorMessage(
+                .stepFailed,
+                outcome.reason,
+                state: "It is out of service, and its old packages are in /var/lib/rollbook-host/runtime/old",
+                next: "\(log); then rollbook resume \(context.run)"
+            )
+        }
+        return OperatorMessage(
+            .stepFailed,
+            outcome.reason,
+            state: "It has its old containerd, and is still drained",
+            next:
+                "fix the cause and rollbook resume \(context.run), or return it to service with rollbook abandon \(context.run)"
+        )
+    }
+}

@@ -1,0 +1,11 @@
+# Read-only: what systemd starts as containerd. Defines `program`, `config`, `package` (empty unless dpkg has installed the
+# program), and `store_of_runtime`, where an upgrade keeps its route and the way back.
+store_of_runtime="/var/lib/rollbook-host/runtime"
+started=$(systemctl show --property=ExecStart --value containerd 2>/dev/null)
+program=$(printf '%s\n' "$started" | sed -n 's/^{ path=\([^ ]*\).*/\1/p')
+config=$(printf '%s\n' "$started" | sed -En 's/.* (--?config|-c)[ =]([^ ]+).*/\2/p')
+config=${config:-"/etc/containerd/config.toml"}
+package=
+if [ -n "$program" ]; then
+    package=$(dpkg-query --search "$program" "$(readlink -f "$program")" 2>/dev/null | sed -n 's/^\([^ :]*\): .*/\1/p' | head -n 1)
+fi

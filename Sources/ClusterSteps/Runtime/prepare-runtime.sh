@@ -1,0 +1,40 @@
+# $1 the wanted version, then the versions on the way. Downloads them, and prints the node's configuration as the installed and
+# the last containerd read it. Nothing is installed.
+# shellcheck disable=SC2086 # lists are split into words on purpose
+. Packages/package-manager.sh
+. Packages/update-lists.sh
+. Runtime/containerd-unit.sh
+wanted=$1
+shift
+[ ! -e "$store_of_runtime/switching" ] || fail 'a switch of containerd has begun on it meanwhile'
+rm -rf "$store_of_runtime"
+(umask 077; mkdir -p "$store_of_runtime/unpacked") && cd "$store_of_runtime/unpacked" || fail "$store_of_runtime cannot be made"
+trap 'rm -rf "$store_of_runtime/unpacked"' EXIT
+
+update_lists
+for version; do
+    request=$package=$(exact "$package" "$version")
+    said=$(apt-get -qq -y -o DPkg::Lock::Timeout=300 -o APT::Install-Recommends=0 --no-remove --allow-change-held-packages \
+        --download-only install "$request" 2>&1) ||
+        fail "$request cannot be had: $(printf '%s\n' "$said" | grep -E '^E:|Depends:|Breaks:|Conflicts:' | tr -s ' \n' ' ')"
+done
+apt-get -qq -o APT::Sandbox::User=root download "$request" >/dev/null && dpkg-deb --extract ./*.deb . || exit 1
+new=$PWD$(readlink -f "$program")
+[ -x "$new" ] || fail "$request has no $program"
+
+# SECTION COMMAND…: a line of the configuration stands behind a colon, because it may itself be a heading in brackets.
+show() {
+    echo "[$1]"
+    shift
+    timeout 20 "$@" >shown 2>said || fail "$("$1" --version | cut -d' ' -f1,3) cannot read $config: $(tail -n 1 said)"
+    sed 's/^/: /' shown
+}
+show defaults "$program" config default
+# containerd 1.x runs without the file, but does not dump without it.
+if [ -e "$config" ]; then show old "$program" --config "$config" config dump; else show old "$program" config default; fi
+show new "$new" --config "$config" config dump
+echo '[others]'
+apt-get -s -o APT::Install-Recommends=0 --allow-change-held-packages install "$request" |
+    awk -v own="$package" '$1 == "Inst" && $2 != own { print $2 }'
+printf '%s\n' "$wanted" "$@" | replace "$store_of_runtime/route" || exit 1
+echo '[end]'

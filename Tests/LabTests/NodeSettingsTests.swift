@@ -27,7 +27,10 @@ extension LabSuite {
                 ),
                 ("kubelet: { set: { maxPods: 1 } }", 5, "reclaim resources"),
                 ("kubeProxy: { set: { mode: ipvs } }", 5, "kube-proxy ends on worker1"),
-                ("kubeProxy: { set: { clientConnection: { kubeconfig: /dev/null } } }", 5, "worker1"),
+                (
+                    "kubeProxy: { set: { clientConnection: { qps: 0.001, burst: 1 } } }", 5,
+                    "worker1 is not seen to reach"
+                ),
             ]
         )
         func takenBack(settings: String, code: Int, reason: String) async throws {

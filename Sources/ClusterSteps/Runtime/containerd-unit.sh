@@ -1,5 +1,6 @@
 # Read-only: what systemd starts as containerd. Defines `program`, `config`, `package` (empty unless dpkg has installed the
 # program), and `store_of_runtime`, where an upgrade keeps its route and the way back.
+# shellcheck disable=SC2034 # the including script uses them
 store_of_runtime="/var/lib/rollbook-host/runtime"
 started=$(systemctl show --property=ExecStart --value containerd 2>/dev/null)
 program=$(printf '%s\n' "$started" | sed -n 's/^{ path=\([^ ]*\).*/\1/p')

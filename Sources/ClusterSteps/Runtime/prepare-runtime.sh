@@ -1,6 +1,6 @@
 # $1 the wanted version, then the versions on the way. Downloads them, and prints the node's configuration as the installed and
 # the last containerd read it. Nothing is installed.
-# shellcheck disable=SC2086 # lists are split into words on purpose
+# shellcheck disable=SC2119 # the lists are the host's own
 . Packages/package-manager.sh
 . Packages/update-lists.sh
 . Runtime/containerd-unit.sh

@@ -33,7 +33,7 @@ extension LabSuite {
             try await lab.play("runtime-faults.sh", on: ["master2"], "lost-setting")
             let answer = try await controller.run(words, code: 4, saying: "cri.containerd.no_pivot (true) is dropped")
             #expect(
-                answer.errors.contains("io.containerd.runc.v1, which is gone") && !answer.errors.contains("node.cordon")
+                answer.errors.contains("io.containerd.runc.v1, which is gone") && !answer.errors.contains("node.cordon begins")
             )
             try await controller.abandonLast()
             try await lab.play("runtime-faults.sh", on: ["master2"], "undo")

@@ -1,6 +1,7 @@
 format: 1
 kubelet:
   set:
+    failCgroupV1: false
     maxPods: 90
     imageMinimumGCAge: 5m
     logging: { verbosity: 1 }

@@ -28,7 +28,7 @@ extension LabSuite {
                 ("kubelet: { set: { maxPods: 1 } }", 5, "reclaim resources"),
                 ("kubeProxy: { set: { mode: ipvs } }", 5, "kube-proxy ends on worker1"),
                 (
-                    "kubeProxy: { set: { clientConnection: { qps: 0.001, burst: 1 } } }", 5,
+                    "kubeProxy: { set: { mode: nftables, nftables: { minSyncPeriod: 1h, syncPeriod: 1h } } }", 5,
                     "worker1 is not seen to reach"
                 ),
             ]

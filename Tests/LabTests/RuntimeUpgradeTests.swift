@@ -33,7 +33,8 @@ extension LabSuite {
             try await lab.play("runtime-faults.sh", on: ["master2"], "lost-setting")
             let answer = try await controller.run(words, code: 4, saying: "cri.containerd.no_pivot (true) is dropped")
             #expect(
-                answer.errors.contains("io.containerd.runc.v1, which is gone") && !answer.errors.contains("node.cordon begins")
+                answer.errors.contains("io.containerd.runc.v1, which is gone")
+                    && !answer.errors.contains("node.cordon begins")
             )
             try await controller.abandonLast()
             try await lab.play("runtime-faults.sh", on: ["master2"], "undo")
@@ -41,7 +42,10 @@ extension LabSuite {
 
         @Test(
             "a node goes back to a containerd that no repository has, and later nodes are not touched",
-            arguments: [("no-start", "does not serve the kubelet"), ("no-pod", "a test pod does not run")]
+            arguments: [
+                ("no-start", "does not serve the kubelet"), ("no-pod", "a test pod does not run"),
+                ("crashing", "do not stay up: kube-system/kube-proxy"),
+            ]
         )
         func takenBack(fault: String, reason: String) async throws {
             let (controller, words) = (try Controller(), try await offered().words)

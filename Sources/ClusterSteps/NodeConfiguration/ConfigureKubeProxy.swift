@@ -79,6 +79,15 @@ struct ConfigureKubeProxy: RepeatableStep {
         let unserved = try await restart.unserved(among: nodes.hosts, within: .seconds(20))
         restart.witnesses = nodes.hosts.filter { !unserved.contains($0.key) || touched.contains($0.key) }
 
+        if let lost = touched.first(where: nodes.notReady.contains) {
+            throw try await rollBack(
+                [],
+                among: nodes,
+                restart,
+                after: "\(lost) is not Ready, and may have the new settings"
+            )
+        }
+
         let old = try await ConfigMapText.kubeProxy(api).read(context.freshFacts())
         try await KubeProxyWayBack(api: api).keep(old, beforeWriting: change.applied(to: old), context)
         try await ConfigMapText.kubeProxy(api).update(in: context) { try change.applied(to: $0) }
@@ -126,8 +135,9 @@ struct ConfigureKubeProxy: RepeatableStep {
             )
         }
         try await ConfigMapText.kubeProxy(api).update(in: context) { _ in old }
-        let others = try await restartedSinceTheChange(api, context).filter(nodes.names.contains)
-        var remaining: [String] = []
+        let touched = try await restartedSinceTheChange(api, context)
+        let others = touched.filter(nodes.names.contains)
+        var remaining = touched.filter(nodes.skipped.contains).map { "on \($0) it gets that only when it next starts" }
         for batch in nodes.batches(of: (restarted.reversed() + others).uniqued) {
             if let problem = try await restart.problem(replacingOn: batch) { remaining.append(problem) }
         }

@@ -92,13 +92,16 @@ struct ConfigureKubelet: RepeatableStep {
         let outcome = try await context.guardedOutcome(command, deadline: timeout * 2 + .minutes(5)) {
             $0.isEmpty ? nil : $0
         }
-        guard outcome.exitCode == 0 else { throw failure(outcome, context) }
+        let isUntested = outcome.exitCode == 4
+        guard outcome.exitCode == 0 || isUntested else { throw failure(outcome, context) }
         if let problem = try await proof.problem(within: timeout, context) {
             let undo = RemoteCommand(Script.changeKubeletUndo, [problem])
             throw failure(try await context.guardedOutcome(undo, part: "back", deadline: .minutes(5)), context)
         }
         try await context.output(of: RemoteCommand(Script.changeKubeletEnd))
-        return StepNote(await proof.overridden(change, context))
+        let untested = "\(context.target.name): it started no test pod before the change, so none was tried after it"
+        let remarks = [isUntested ? untested : nil, await proof.overridden(change, context)].compactMap(\.self)
+        return StepNote(remarks.isEmpty ? nil : remarks.joined(separator: "; "))
     }
 
     private func failure(_ outcome: OperationOutcome, _ context: StepContext) -> OperatorMessage {

@@ -9,6 +9,7 @@ struct KubeProxyNodes {
     let hosts: [String: Host]
     /// Left out of the run, or not Ready: there the old pod would never end.
     let skipped: [String]
+    let notReady: Set<String>
 
     init(_ api: KubernetesAPI, _ context: StepContext) async throws {
         let seen = try await context.freshFacts().read(ClusterNodes(api), on: api.master.name)
@@ -24,6 +25,7 @@ struct KubeProxyNodes {
         func rank(_ name: String) -> Int { known[name].map { $0.has(.master) ? 2 : 0 } ?? 1 }
         names = taken.sorted { (rank($0), $0) < (rank($1), $1) }
         hosts = known.filter { taken.contains($0.key) }
+        notReady = all.subtracting(ready)
         skipped = all.subtracting(taken).sorted()
         guard !names.isEmpty else {
             throw OperatorMessage.refusal(

@@ -33,11 +33,11 @@ struct KubeProxyPod: Hashable {
     /// kube-proxy reads its configuration only when it starts.
     func mayHaveRead(changeOf moment: String) -> Bool { started.isEmpty || started >= moment }
 
-    /// The last error in its log, or else the last line.
-    func lastWords(_ api: KubernetesAPI, _ context: StepContext) async -> String? {
+    /// The last error in its log.
+    func lastError(_ api: KubernetesAPI, _ context: StepContext) async -> String? {
         let question = ["-n", "kube-system", "logs", name, "--container=kube-proxy", "--tail=50"]
         guard let log = try? await api.kubectl(question, in: context).lines else { return nil }
-        let line = log.last { $0.contains(/^[EF][0-9]{4}\s/) } ?? log.last
+        let line = log.last { $0.contains(/^([EF][0-9]{4}\s|Error:|panic:)/) }
         return line.map { String($0.replacing(/^[^\]]*\]\s/, with: "").prefix(400)) }
     }
 }

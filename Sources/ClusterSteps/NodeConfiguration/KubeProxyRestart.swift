@@ -26,7 +26,7 @@ struct KubeProxyRestart {
         let hosts = witnesses.filter { nodes.contains($0.key) }
         guard let node = try await unserved(among: hosts, within: timeout).first else { return nil }
         let pod = try await KubeProxyPod.all(api, context).first { $0.node == node }
-        let reason = await pod?.lastWords(api, context)
+        let reason = await pod?.lastError(api, context)
         return "\(node) is not seen to reach a new Service\(reason.map { ": \($0)" } ?? "")"
     }
 
@@ -52,7 +52,8 @@ struct KubeProxyRestart {
         case .notYet(let obstacle): return obstacle.text
         case .done(nil): return nil
         case .done(let crashed?):
-            return "kube-proxy ends on \(crashed.node): \(await crashed.lastWords(api, context) ?? "its log is empty")"
+            return
+                "kube-proxy ends on \(crashed.node): \(await crashed.lastError(api, context) ?? "its log has no error")"
         }
     }
 

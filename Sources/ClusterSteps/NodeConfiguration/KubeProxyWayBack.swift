@@ -20,7 +20,8 @@ struct KubeProxyWayBack {
 
     /// That of an attempt that was cut off stays, unless an upgrade or an operator has written the configuration since.
     func keep(_ current: String, beforeWriting new: String, _ context: StepContext) async throws {
-        if try await wanted.read(context.freshFacts()) == current {
+        let facts = context.freshFacts()
+        if try await [before.read(facts), wanted.read(facts)].contains(current) {
             return try await wanted.update(in: context) { _ in new }
         }
         try await remove(context)

@@ -1,4 +1,6 @@
 # Gives a drained node's kubelet the configuration $1, and its old one again if it does not start a pod within $2 seconds.
+#
+# Exits with 4 if the kubelet stays up, but started no test pod before the change either.
 . NodeConfiguration/kubelet-configuration.sh
 # The copy of an attempt that was cut off is the way back, unless an upgrade or an operator has written the file since.
 is_cut_off() { [ -e "$unproven/before.yaml" ] && cmp -s "$config" "$unproven/wanted.yaml"; }
@@ -17,6 +19,6 @@ printf '%s' "$1" | replace "$unproven/wanted.yaml" || exit 1
 start=$(date +%s)
 echo 'restarting the kubelet'
 restart_with "$unproven/wanted.yaml" || go_back "the kubelet does not stay up: $(kubelet_complaint "$start")"
-[ -e "$unproven/image" ] || exit 0
+[ -e "$unproven/image" ] || exit 4
 echo 'starting a test pod'
 runs_test_pod "$(cat "$unproven/image")" IfNotPresent "$2" || go_back "a test pod does not run: $(kubelet_complaint "$start")"

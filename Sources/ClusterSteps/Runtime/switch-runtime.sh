@@ -51,9 +51,15 @@ start_runtime() {
     reason="containerd $(installed "$package") does not serve the kubelet${said:+: $said}"
     return 1
 }
-runs_what_ran() {
-    missing=$(sed 1d "$old/worked" | grep -vxF "$(names_of $(running_containers))")
+# IDS…
+are_all_that_ran() {
+    missing=$(sed 1d "$old/worked" | grep -vxF "$(names_of "$@")")
     [ -z "$missing" ] || { sleep 1; return 1; }
+}
+# A container that crashes after each start runs too, for a moment.
+runs_what_ran() {
+    earlier=$(running_containers)
+    are_all_that_ran $earlier && sleep 15 && are_all_that_ran $(running_containers | grep -xF "$earlier")
 }
 start_pods() {
     since=$(date +%s)
@@ -63,7 +69,7 @@ start_pods() {
     elif ! runs_test_pod "$image" "$policy" "$patience"; then
         reason="a test pod does not run with containerd $(installed "$package"): $(kubelet_complaint "$since")"
     elif ! within "$patience" runs_what_ran; then
-        reason="with containerd $(installed "$package") these containers do not run: $(printf '%s' "$missing" | tr '\n' ' ')"
+        reason="with containerd $(installed "$package") these containers do not stay up: $(printf '%s' "$missing" | tr '\n' ' ')"
     else
         return 0
     fi

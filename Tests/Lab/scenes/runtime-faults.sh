@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# On a node: what works with containerd 1.x and not with 2.x. $1 is lost-setting, no-start, no-pod, reboot or undo.
+# On a node: what works with containerd 1.x and not with 2.x. $1 is lost-setting, no-start, no-pod, crashing, reboot or undo.
 config=/etc/containerd/config.toml
 drop_in=/etc/systemd/system/containerd.service.d/only-old.conf
 case $1 in
@@ -21,6 +21,14 @@ no-pod)
     cat >/usr/local/sbin/runc <<'SCRIPT'
 #!/bin/sh
 if grep -qs rollbook-test config.json && containerd --version | grep -q ' 2[.]'; then exit 1; fi
+exec /usr/sbin/runc "$@"
+SCRIPT
+    chmod +x /usr/local/sbin/runc
+    ;;
+crashing)
+    cat >/usr/local/sbin/runc <<'SCRIPT'
+#!/bin/sh
+(sleep 5 && containerd --version | grep -q ' 2[.]' && pkill -KILL -x kube-proxy) >/dev/null 2>&1 &
 exec /usr/sbin/runc "$@"
 SCRIPT
     chmod +x /usr/local/sbin/runc

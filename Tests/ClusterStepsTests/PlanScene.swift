@@ -195,6 +195,7 @@ struct PlanSceneFiles: RunbookFiles, SettingsFiles {
             "/srv/ops/everything.yaml": "kubelet: { set: { maxPods: 250 } }\nkubeProxy: { set: { mode: nftables } }",
             "/srv/ops/as-it-is.yaml": "kubelet: { set: { maxPods: 200 } }\nkubeProxy: { set: { mode: ipvs } }",
             "/srv/ops/threshold.yaml": "kubelet: { set: { evictionHard: { memory.available: 1Gi } } }",
+            "/srv/ops/policy.yaml": "kubelet: { set: { cpuManagerPolicy: static } }",
             "/srv/ops/iptables.yaml": "kubeProxy: { remove: [mode] }",
         ]
         let text = "format: 1\napiServer:\n  flags: { \(flags[path] ?? "profiling: false") }\n\(others[path] ?? "")\n"

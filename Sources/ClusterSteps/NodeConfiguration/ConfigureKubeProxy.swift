@@ -47,7 +47,8 @@ struct ConfigureKubeProxy: RepeatableStep {
             ? PlannedChange("finish the change of kube-proxy that was cut off")
             : PlannedChange("change the ConfigMap kube-proxy", diff: try change.diff(from: old))
         let restart = "restart kube-proxy on one node, then on a fifth at a time; roll all back if one does not serve"
-        return .change([edit, PlannedChange(restart)] + (try Self.remarks(from: old, to: new)))
+        let own = "create and delete, in kube-system: the Service rollbook-test, the ConfigMap \(KubeProxyWayBack.name)"
+        return .change([edit, PlannedChange(restart), PlannedChange(own)] + (try Self.remarks(from: old, to: new)))
     }
 
     /// Source: `platformCleanup` of kube-proxy.

@@ -57,7 +57,7 @@ struct ConfigureKubelet: RepeatableStep {
             ? PlannedChange("prove the change of \(Self.configuration) that was cut off")
             : PlannedChange("change \(Self.configuration)", diff: try change.diff(from: old))
         return .change(
-            [edit] + (try Self.lostThresholds(from: old, to: new))
+            [edit] + (try Self.lostThresholds(from: old, to: new)) + (try Self.removedCheckpoints(from: old, to: new))
                 + [PlannedChange("restart the kubelet, and start a test pod; roll back if that fails")]
         )
     }
@@ -76,6 +76,14 @@ struct ConfigureKubelet: RepeatableStep {
         ]
         let lost = defaults.filter { given[$0] == nil }
         return lost.isEmpty ? [] : [PlannedChange("this turns off the kubelet's default eviction for \(lost.listed)")]
+    }
+
+    /// What `restart_with` of the script removes.
+    private static func removedCheckpoints(from old: String, to new: String) throws -> [PlannedChange] {
+        let (before, after) = (try JSONValue(yaml: old), try JSONValue(yaml: new))
+        return ["cpu", "memory"]
+            .filter { before.value(at: "\($0)ManagerPolicy") != after.value(at: "\($0)ManagerPolicy") }
+            .map { PlannedChange("delete /var/lib/kubelet/\($0)_manager_state, the checkpoint of the old policy") }
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {

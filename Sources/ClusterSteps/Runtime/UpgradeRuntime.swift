@@ -39,7 +39,9 @@ struct UpgradeRuntime: RepeatableStep {
         }
         return .change([
             PlannedChange("stop the kubelet and the pods that a drain leaves; \(work)"),
-            PlannedChange("keep its configuration, and its limit of open files"),
+            PlannedChange(
+                "keep its configuration; if the new unit has another limit of open files, keep the old in a drop-in"
+            ),
             PlannedChange("start the pods again, and a test pod; go back to the old containerd if that fails"),
         ])
     }

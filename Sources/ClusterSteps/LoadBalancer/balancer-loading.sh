@@ -11,9 +11,11 @@ servers() {
     [ "$program" = haproxy ] || return 0
     ask 'show servers state' 2>/dev/null | awk '
         function has_bit(mask, bit) { return int(mask / bit) % 2 }
-        BEGIN { stopped = 0; running = 2; forced_maintenance = 1; forced_drain = 8 }
+        BEGIN { stopped = 0; running = 2; forced_maintenance = 1; forced_drain = 8; has_check = 2; last_without_result = 2 }
         $1 + 0 && NF > 18 {
             health = $6 == running ? "up" : $6 == stopped ? "down" : "changing"
+            # After a reload, a server counts as running until its first check.
+            if (health == "up" && has_bit($14, has_check) && $11 <= last_without_result) health = "changing"
             hold = $7 == 0 ? "ready" : "other"
             if (has_bit($7, forced_drain)) hold = "drain"
             if (has_bit($7, forced_maintenance)) hold = "maint"

@@ -41,10 +41,11 @@ seconds_to_take_over() {
         $1 == "vrrp_startup_delay" { delay = $2 + 0 }
         END { seconds = 4 + delay + 4 * interval; printf "%d\n", (seconds < 90 ? seconds : 90) }'
 }
+had_server_up() { printf '%s\n' "$before" | grep -q '^[^ ]* [^ ]* up '; }
 # Long enough for a silent peer or a failing check to show. A proxy that served no one cannot get worse.
 seconds_to_watch() {
     if [ "$joins_holder" = yes ]; then seconds_to_take_over
-    elif [ "$answered" = yes ] || [ -n "$before" ] || [ "$program" = keepalived ]; then echo 6
+    elif [ "$answered" = yes ] || had_server_up || [ "$program" = keepalived ]; then echo 6
     else echo 0; fi
 }
 # A connection may have reached a drained API server in the moment after the reload. Short requests are over by now.

@@ -63,6 +63,11 @@ loadBalancers:
   - name: lb2
     address: 10.1.1.12
 
+# Ports of the VIP that lead to an ingress controller on the workers.
+# ingress:
+#   - { port: 80, nodePort: 30080, check: /healthz }
+#   - { port: 443, nodePort: 30443 }
+
 # etcd:                             # only with 'topology: external'
 #   - { name: etcd1, address: 10.1.1.31 }
 #   - { name: etcd2, address: 10.1.1.32 }

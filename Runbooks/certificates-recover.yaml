@@ -33,11 +33,17 @@ stages:
     steps:
       - uses: certificates.recover-authorities
 
+  - name: External etcd
+    on: etcd:!masters
+    steps:
+      - uses: certificates.recover-etcd
+
   # The kubelet comes first, because it restarts the others.
   - name: Control plane
     on: masters
     steps:
       - { uses: kubelet.recover, with: { folder: "${inputs.folder}" } }
+      - uses: certificates.recover-etcd-client
       - { uses: certificates.recover, with: { names: "${inputs.names}", folder: "${inputs.folder}" } }
 
   - name: Workers

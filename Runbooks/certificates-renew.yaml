@@ -39,13 +39,21 @@ stages:
       - etcd.quorum
       - ca.settled
 
+  - name: Certificates of an external etcd
+    on: etcd:!masters
+    serial: 1
+    steps:
+      - { uses: certificates.renew-etcd, with: { within: "${inputs.within}", names: "${inputs.names}" } }
+    gate: [etcd.quorum]
+
   - name: Certificates
     on: masters
     takeOut: [api, etcd]
     steps:
       - { uses: certificates.renew, with: { within: "${inputs.within}", names: "${inputs.names}" } }
+      - { uses: certificates.etcd-client, with: { within: "${inputs.within}", names: "${inputs.names}" } }
 
   - name: Certificates of other hosts
-    on: all:!masters
+    on: all:!masters:!etcd
     steps:
       - uses: certificates.review

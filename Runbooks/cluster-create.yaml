@@ -37,6 +37,26 @@ inputs:
     type: file
     default: ""
     summary: a file with keys of the KubeletConfiguration
+  settings:
+    type: file
+    default: ""
+    summary: a file of settings, as for control-plane-settings
+  dnsDomain:
+    type: dnsName
+    default: cluster.local
+    summary: the domain of the names of Services
+  names:
+    type: strings
+    default: []
+    summary: more names and addresses for the API's certificate
+  encryptSecrets:
+    type: boolean
+    default: true
+    summary: "false: make no key, and store Secrets as they are unless the settings say otherwise"
+  auditLog:
+    type: boolean
+    default: true
+    summary: "false: no audit log but what the settings describe"
   skipPhases:
     type: strings
     default: []
@@ -46,8 +66,8 @@ inputs:
     default: []
     summary: kubeadm's own checks that may fail
 stages:
-  - name: Prepare the nodes
-    on: masters:workers
+  - name: Prepare the hosts
+    on: masters:workers:etcd
     steps:
       - uses: node.prepare
         with:
@@ -59,13 +79,40 @@ stages:
           endpoint: "${inputs.endpoint}"
           network: "${inputs.network}"
 
+  - name: Settings
+    on: masters
+    steps:
+      - uses: cluster.prepare-settings
+        with:
+          version: "${inputs.version}"
+          registry: "${inputs.registry}"
+          file: "${inputs.settings}"
+          kubelet: "${inputs.kubelet}"
+          auditLog: "${inputs.auditLog}"
+          etcdImageTag: "${inputs.etcdImageTag}"
+          ignorePreflightErrors: "${inputs.ignorePreflightErrors}"
+
   - name: Load balancers
     on: loadBalancers
     serial: 1
     steps:
       - uses: loadBalancer.install
       - uses: loadBalancer.configure-proxy
+      - uses: loadBalancer.configure-ingress
       - uses: loadBalancer.configure-vip
+
+  # The first member makes the authority, and the others get it from there.
+  - name: External etcd
+    on: etcd:!masters
+    serial: 1
+    steps:
+      - uses: etcd.create
+        with:
+          version: "${inputs.version}"
+          registry: "${inputs.registry}"
+          etcdImageTag: "${inputs.etcdImageTag}"
+          file: "${inputs.settings}"
+          kubelet: "${inputs.kubelet}"
 
   - name: First master
     on: masters[0]
@@ -78,6 +125,11 @@ stages:
           corednsImageTag: "${inputs.corednsImageTag}"
           endpoint: "${inputs.endpoint}"
           kubelet: "${inputs.kubelet}"
+          file: "${inputs.settings}"
+          dnsDomain: "${inputs.dnsDomain}"
+          names: "${inputs.names}"
+          encryptSecrets: "${inputs.encryptSecrets}"
+          auditLog: "${inputs.auditLog}"
           skipPhases: "${inputs.skipPhases}"
           ignorePreflightErrors: "${inputs.ignorePreflightErrors}"
       - { uses: network.apply, with: { manifest: "${inputs.network}" } }
@@ -94,9 +146,10 @@ stages:
     steps:
       - { uses: node.join, with: { creating: true, ignorePreflightErrors: "${inputs.ignorePreflightErrors}" } }
 
-  - name: Pod network
+  - name: Pod network, Services and DNS
     on: controller
     steps:
+      - uses: dns.spread
       - uses: network.prove
 
   - name: Everything is ready

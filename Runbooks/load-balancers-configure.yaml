@@ -1,4 +1,4 @@
-# Configures the API's part of HAProxy or nginx, and of keepalived, from the inventory. Everything else in their files stays. The standby
+# Configures the API's part of HAProxy or nginx, the ingress and keepalived from the inventory. Everything else in their files stays. The standby
 # comes first, so a harmful change is rolled back before a client has seen it.
 format: 1
 runbook: load-balancers-configure
@@ -55,6 +55,12 @@ stages:
     steps:
       - { uses: loadBalancer.configure-vip, with: { template: "${inputs.keepalived}", overwrite: "${inputs.overwrite}" } }
     gate: [loadBalancer.vip-held]
+
+  - name: Ingress
+    on: loadBalancers
+    serial: 1
+    steps:
+      - { uses: loadBalancer.configure-ingress, with: { overwrite: "${inputs.overwrite}" } }
 
   - name: Metrics
     when: "${inputs.metrics}"

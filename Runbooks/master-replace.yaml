@@ -54,6 +54,7 @@ stages:
     serial: 1
     steps:
       - { uses: loadBalancer.configure-proxy, with: { serversOnly: true, replaced: "${inputs.host}" } }
+      - { uses: loadBalancer.configure-ingress, with: { serversOnly: true } }
 
   - name: What clients noticed
     purpose: preparation

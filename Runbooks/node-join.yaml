@@ -59,6 +59,7 @@ stages:
     serial: 1
     steps:
       - { uses: loadBalancer.configure-proxy, with: { serversOnly: true } }
+      - { uses: loadBalancer.configure-ingress, with: { serversOnly: true } }
 
   - name: What clients noticed
     purpose: preparation

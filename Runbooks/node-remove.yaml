@@ -76,6 +76,7 @@ stages:
     serial: 1
     steps:
       - { uses: loadBalancer.configure-proxy, with: { serversOnly: true, leaving: "${inputs.host}" } }
+      - { uses: loadBalancer.configure-ingress, with: { serversOnly: true, leaving: "${inputs.host}" } }
 
   - name: What clients noticed
     purpose: preparation

@@ -83,7 +83,7 @@ package struct Cluster: Sendable, Hashable, Codable {
     private enum CodingKeys: String, CodingKey {
         case id, topology, vip, apiPort
         case balancerPort = "loadBalancerPort"
-        case networks, paths, backup, preflight, drills, timeZone, hosts
+        case networks, paths, backup, preflight, drills, timeZone, ingress, hosts
     }
 
     package let id: ClusterID
@@ -102,6 +102,8 @@ package struct Cluster: Sendable, Hashable, Codable {
     package var drills: DrillPolicy?
     /// Of maintenance windows, such as `Asia/Seoul`; nil for UTC.
     package var timeZone: String?
+    /// Nil for none.
+    package var ingress: [IngressPort]?
     package private(set) var hosts: [Host]
 
     package init(

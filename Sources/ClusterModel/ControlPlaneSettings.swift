@@ -53,4 +53,10 @@ package struct ControlPlaneSettings: Codable, Sendable, Hashable {
         self.parts = parts
         self.changes = changes.isEmpty ? nil : changes
     }
+
+    package func part(_ component: Component) -> Part? { parts.first { $0.component == component } }
+
+    package func change(of program: ConfigurationChange.Program) -> ConfigurationChange? {
+        changes?.first { $0.program == program }
+    }
 }

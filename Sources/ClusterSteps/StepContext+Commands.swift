@@ -47,8 +47,12 @@ extension StepTarget {
     var otherMasters: [Host] { present(cluster.hosts(in: .master)).filter { $0.name != name } }
 }
 
+extension Host {
+    var isNode: Bool { has(.master) || has(.worker) }
+}
+
 extension Cluster {
-    var nodes: [Host] { hosts.filter { $0.has(.master) || $0.has(.worker) } }
+    var nodes: [Host] { hosts.filter(\.isNode) }
 }
 
 extension OperatorMessage {

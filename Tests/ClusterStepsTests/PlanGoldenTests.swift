@@ -31,9 +31,9 @@ struct PlanGoldenTests {
             )
         ).cluster
         for (name, text) in ShippedRunbooks.all.sorted(by: { $0.key < $1.key }) {
-            var trial = EngineTrial(cluster, registry: .shipped)
-            trial.library = ShippedRunbookCase.library
             let scene = PlanScene(runbook: name, cluster: cluster)
+            var trial = EngineTrial(scene.cluster, registry: .shipped)
+            trial.library = ShippedRunbookCase.library
             scene.set(trial)
             let runbook = try RunbookLoader.load(text, path: "\(name).yaml", catalogue: StepRegistry.shipped)
             var views = StepServices()

@@ -10,6 +10,13 @@ struct PlanScene: Sendable {
     let runbook: String
     let cluster: Cluster
 
+    init(runbook: String, cluster: Cluster) {
+        self.runbook = runbook
+        self.cluster =
+            ["etcd-ca-rotate", "etcd-endpoints", "etcd-host-replace"].contains(runbook)
+            ? cluster.withExternalEtcd : cluster
+    }
+
     private var lastMaster: String { cluster.hosts(in: .master).last?.name.text ?? "" }
     private var lastWorker: String { cluster.hosts(in: .worker).last?.name.text ?? "" }
     private var secondMember: String { cluster.etcdHosts.dropFirst().first?.name.text ?? "" }
@@ -21,6 +28,7 @@ struct PlanScene: Sendable {
         case "control-plane-rebuild": ["backup": CannedRestore.id]
         case "objects-restore": ["namespace": "shop", "backup": CannedRestore.id]
         case "control-plane-settings": ["file": "everything.yaml"]
+        case "etcd-host-replace": ["host": secondMember]
         case "master-replace": ["host": lastMaster]
         case "node-remove": ["host": lastMaster]
         default: ShippedRunbookCase.inputs(of: runbook, member: secondMember)
@@ -31,6 +39,7 @@ struct PlanScene: Sendable {
         switch runbook {
         case "cluster-create": true
         case "control-plane-rebuild": host.has(.master)
+        case "etcd-host-replace": host.name.text == secondMember
         case "master-replace": host.name.text == lastMaster
         case "node-join": host.name.text == lastWorker
         default: false
@@ -57,7 +66,7 @@ struct PlanScene: Sendable {
                     return ShippedHosts.balancerFiles(&simulated, script, arguments)
                         ?? (host.has(.etcd) ? etcd.answer(name, script, arguments) : nil)
                 }
-                return host.has(.master) ? etcd.answer(name, script, arguments) : nil
+                return host.has(.master) || host.has(.etcd) ? etcd.answer(name, script, arguments) : nil
             }
         }
         if runbook == "etcd-member-remove" { trial.hosts[secondMember].isUp = false }
@@ -65,6 +74,11 @@ struct PlanScene: Sendable {
 
     /// Where a host differs from one that is in order.
     private func differences(on host: Host) -> [RemoteCommand: String] {
+        if isBare(host) {
+            let recorded = Fixtures.planned(HostAddresses.name, about: host, in: cluster).text
+            let own = recorded.replacing(/[0-9]+(\.[0-9]+){3}\//, with: "\(host.clusterAddress)/")
+            if host.has(.master) || host.has(.etcd) { return [HostAddresses(cluster.paths).command: own] }
+        }
         switch runbook {
         case "ca-rotate-finish": return [RotationState(cluster.paths).command: "[phase]\nissue\n[end]\n"]
         case "certificates-recover":
@@ -72,10 +86,6 @@ struct PlanScene: Sendable {
             return [
                 HostClock().command: recorded.replacing(/\[clock\]\n\d+/, with: "[clock]\n\(TestTime().now.seconds)")
             ]
-        case "control-plane-rebuild" where host.has(.master):
-            let recorded = Fixtures.planned(HostAddresses.name, about: host, in: cluster).text
-            let own = recorded.replacing(/[0-9]+(\.[0-9]+){3}\//, with: "\(host.clusterAddress)/")
-            return [HostAddresses(cluster.paths).command: own]
         case "encryption-rotate":
             let file = ["/etc/kubernetes/enc/encryption.yaml": Self.encryption]
             return [EncryptionConfiguration.fact(cluster.paths).command: FileTexts.packed(file)]
@@ -98,6 +108,14 @@ struct PlanScene: Sendable {
         case "\(Script.kubeletFlags)": Fixtures.answer(KubeletFlags.name, "debian-12-worker").text
         case "\(Script.containerdPackage)": Fixtures.answer(ContainerdPackage.name, "debian-12-worker").text
         case "\(Script.validateConfiguration)": "[objection]\n[end]\n"
+        case "\(Script.containerdSetup)": "[configured]\nno\n[containerd]\n[end]\n"
+        case "\(Script.vipBeforeCreation)": Fixtures.answer(VIPBeforeCreation.name, "debian-12-worker").text
+        case "\(Script.endpointAddress)" where isBare(host): ""
+        case "\(Script.fileDigests)" where isBare(host): "[digests]\n[end]\n"
+        case "\(Script.etcdInstallation)" where isBare(host) && host.role == .etcd:
+            Fixtures.answer(EtcdInstallation.name, "nothing-installed").text
+        case "\(Script.packFiles)" where cluster.topology == .external:
+            FileTexts.packed(Self.manifests(at: arguments).mapValues { ofExternalEtcd($0, on: host) })
         case "\(Script.runtimeClients)": "[clients]\nctr\n[end]\n"
         case "\(Script.pkiState)": certificates(of: host)
         case "\(Script.certificateIssuer)": issuer(host)
@@ -110,6 +128,12 @@ struct PlanScene: Sendable {
         case "\(Script.balancerFiles)" where runbook != "load-balancers-configure": balancerFiles(arguments)
         default: SimulatedSettings.answer(script, arguments, isMaster: host.has(.master))
         }
+    }
+
+    /// A recorded manifest, with the host's own address in etcd's.
+    private func ofExternalEtcd(_ manifest: String, on host: Host) -> String {
+        guard host.role == .etcd else { return manifest }
+        return manifest.replacing(/\/\/(?!127)[0-9.]+:23/, with: "//\(host.clusterAddress):23")
     }
 
     /// The node had 1.30.9 before its last upgrade.
@@ -125,7 +149,8 @@ struct PlanScene: Sendable {
     /// For `certificates-recover`, everything ended in 2025.
     private func certificates(of host: Host) -> String {
         let end = runbook == "certificates-recover" ? 1_750_000_000 : 2_000_000_000
-        let names = host.has(.master) ? ["ca", "apiserver", "admin.conf", "kubelet"] : ["ca", "kubelet"]
+        var names = host.has(.master) ? ["ca", "apiserver", "admin.conf", "kubelet"] : ["ca", "kubelet"]
+        if host.role == .etcd { names = ["etcd/ca"] }
         let rows = names.map { "\($0) ca sound 1700000000 \(end) /etc/kubernetes/pki/\($0).crt" }
         let vip = cluster.vip ?? ""
         return "[certificates]\n\(rows.asText)[intermediate]\n[node]\n\(host.name)\n[names]\n\(vip)\n"
@@ -200,5 +225,20 @@ struct PlanSceneFiles: RunbookFiles, SettingsFiles {
         ]
         let text = "format: 1\napiServer:\n  flags: { \(flags[path] ?? "profiling: false") }\n\(others[path] ?? "")\n"
         return try SettingsLoader.load(Array(text.utf8), path: path)
+    }
+}
+
+extension Cluster {
+    /// The same with three more hosts for etcd, at 10.0.4.1 and on.
+    var withExternalEtcd: Cluster {
+        guard topology == .stacked else { return self }
+        let members = (1...3).compactMap { number in
+            HostName("etcd\(number)").map { name in
+                var ssh = hosts[0].ssh
+                ssh.address = "10.0.4.\(number)"
+                return Host(name: name, role: .etcd, ssh: ssh)
+            }
+        }
+        return Cluster(id: id, topology: .external, vip: vip, networks: networks, hosts: hosts + members)
     }
 }

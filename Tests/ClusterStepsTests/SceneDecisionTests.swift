@@ -12,6 +12,7 @@ struct SceneDecisionTests {
     /// One case of `Fixtures/decisions/KIND.json`; the README there explains the keys.
     private struct Case: Decodable {
         let scene: String?
+        let cluster: String?
         let on: String?
         let with: [String: JSONValue]?
         let answers: [String: [String: String]]?
@@ -26,10 +27,12 @@ struct SceneDecisionTests {
 
     static let kinds = Fixtures.names(in: "decisions").map { String($0.dropLast(".json".count)) }
 
-    private static let cluster: Cluster = {
+    private static func cluster(of item: Case) -> Cluster {
         let sample = Cluster.sample(masters: 3, workers: 2, loadBalancers: 2)
-        return Cluster(id: sample.id, vip: "10.0.3.100", hosts: sample.hosts)
-    }()
+        var cluster = Cluster(id: sample.id, vip: "10.0.3.100", hosts: sample.hosts)
+        if item.cluster == "ingress" { cluster.ingress = [IngressPort(port: 80, nodePort: 30080)] }
+        return item.cluster == "external" ? cluster.withExternalEtcd : cluster
+    }
 
     @Test("the folder has its cases")
     func folderIsFound() { #expect(Self.kinds.count >= 38) }
@@ -46,8 +49,8 @@ struct SceneDecisionTests {
     }
 
     private func trial(for item: Case) throws -> EngineTrial {
-        let trial = EngineTrial(Self.cluster, registry: .shipped)
-        PlanScene(runbook: item.scene ?? "", cluster: Self.cluster).set(trial)
+        let trial = EngineTrial(Self.cluster(of: item), registry: .shipped)
+        PlanScene(runbook: item.scene ?? "", cluster: trial.cluster).set(trial)
         for (hosts, facts) in item.answers ?? [:] {
             for (fact, text) in facts { try answer(fact, with: text, on: hosts, trial) }
         }
@@ -57,7 +60,7 @@ struct SceneDecisionTests {
         for (hosts, texts) in item.files ?? [:] {
             try answer(FileTexts.name, with: FileTexts.packed(texts), on: hosts, trial)
         }
-        for balancer in Self.cluster.hosts(in: .loadBalancer).map(\.name.text) {
+        for balancer in trial.cluster.hosts(in: .loadBalancer).map(\.name.text) {
             let others = trial.hosts[balancer].responder
             trial.hosts[balancer].responder = { host, script, arguments in
                 guard script == "\(Script.balancerFiles)", let text = item.configuration?[arguments[0]] else {
@@ -72,8 +75,8 @@ struct SceneDecisionTests {
 
     /// Whatever arguments the fact's script gets.
     private func answer(_ fact: String, with text: String, on selector: String, _ trial: EngineTrial) throws {
-        for host in try HostSelector(selector).hosts(in: Self.cluster) {
-            let facts = StepCatalogue.facts(about: host, in: Self.cluster).filter { type(of: $0).name == fact }
+        for host in try HostSelector(selector).hosts(in: trial.cluster) {
+            let facts = StepCatalogue.facts(about: host, in: trial.cluster).filter { type(of: $0).name == fact }
             let scripts = facts.map(\.command.script)
             try #require(!scripts.isEmpty, "there is no fact \(fact)")
             let name = host.name.text
@@ -85,10 +88,10 @@ struct SceneDecisionTests {
 
     private func decision(on kind: String, _ item: Case, _ trial: EngineTrial) async throws -> (String, String) {
         var views = StepServices()
-        var backup = try CannedRestore(of: Self.cluster.id)
-        backup.archives = CannedContents(cluster: Self.cluster).archives
+        var backup = try CannedRestore(of: trial.cluster.id)
+        backup.archives = CannedContents(cluster: trial.cluster).archives
         views.add(backup as any RestoreOutlook)
-        views.add(CannedContents(cluster: Self.cluster) as any BackupContents)
+        views.add(CannedContents(cluster: trial.cluster) as any BackupContents)
         views.add(PlanSceneFiles() as any RunbookFiles)
         views.add(PlanSceneFiles() as any SettingsFiles)
         views.add(trial.time as any TimeSource)

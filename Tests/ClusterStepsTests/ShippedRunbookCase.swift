@@ -21,7 +21,9 @@ struct ShippedRunbookCase: Hashable, CustomTestStringConvertible {
     /// crash matrix; LabTests runs them on real hosts.
     static let unsimulated: Set = [
         "ca-rotate", "ca-rotate-finish", "certificates-install", "certificates-recover", "certificates-request",
-        "cluster-create", "control-plane-rebuild", "etcd-upgrade", "objects-restore",
+        "cluster-create", "control-plane-rebuild", "etcd-ca-rotate", "etcd-endpoints", "etcd-host-replace",
+        "etcd-upgrade",
+        "objects-restore",
         "control-plane-settings", "encryption-rotate", "failover-drill", "host-maintenance", "master-replace",
         "node-join", "node-remove", "runtime-upgrade", "upgrade-rehearsal", "upgrade-rollback",
     ]
@@ -45,6 +47,7 @@ struct ShippedRunbookCase: Hashable, CustomTestStringConvertible {
         // The recorded ones are good for a year.
         case "certificates-renew": ["within": "370d"]
         case "etcd-member-remove", "etcd-save-member": ["member": member]
+        case "etcd-host-replace": ["host": member]
         case "etcd-member-replace": ["member": member, "reason": "bad-disk"]
         case "load-balancers-configure": ["overwrite": "true"]
         case "preflight": ["fix": "true"]

@@ -23,7 +23,7 @@ struct ReplayTests {
     func facts() throws {
         let root = Self.folder.deletingLastPathComponent()
         let fuzzed = try String(
-            contentsOf: root.appending(path: "Sources/ClusterSteps/StepCatalogue.swift"),
+            contentsOf: root.appending(path: "Sources/ClusterSteps/StepCatalogue+Facts.swift"),
             encoding: .utf8
         )
         let steps = root.appending(path: "Sources/ClusterSteps")

@@ -4,28 +4,12 @@ import Testing
 extension LabSuite {
     @Suite("advise")
     struct AdviseTests {
-        private struct Told: Decodable {
-            struct Rule: Decodable {
-                let name: String
-                let status: String
-                let read: String
-            }
-            let rules: [Rule]
-        }
-
-        /// What was read for each rule that is not met; the lab's version may be out of support, and its machine small.
-        private func remarks(_ controller: Controller) async throws -> [String: String] {
-            let rules = try await controller.rollbook("advise", "--format", "json").decode(Told.self).rules
-            let others = rules.filter { $0.status != "met" && !["support", "master-size"].contains($0.name) }
-            return Dictionary(uniqueKeysWithValues: others.map { ($0.name, "\($0.status): \($0.read)") })
-        }
-
         @Test("it measures what is unwise, and an inventory can silence it")
         func remarked() async throws {
             let (lab, controller) = (Lab.here, try Controller())
-            #expect(try await remarks(controller) == [:])
+            #expect(try await controller.remarks() == [:])
             try await lab.play("unwise.sh", on: ["master1", "worker2"])
-            let found = try await remarks(controller)
+            let found = try await controller.remarks()
             #expect(
                 found.keys.sorted() == [
                     "anonymous-access", "kubelet-read-only-port", "master-workloads", "network-policies",
@@ -44,5 +28,23 @@ extension LabSuite {
             #expect(answer.code == 13 && answer.output.contains("have the role view (by open)"), "\(answer)")
             #expect(answer.output.contains("silenced\n  upgrade-room  we scale up first"), "\(answer)")
         }
+    }
+}
+
+extension Controller {
+    private struct Told: Decodable {
+        struct Rule: Decodable {
+            let name: String
+            let status: String
+            let read: String
+        }
+        let rules: [Rule]
+    }
+
+    /// What was read for each rule that is not met; the lab's version may be out of support, and its machine small.
+    func remarks() async throws -> [String: String] {
+        let rules = try await rollbook("advise", "--format", "json").decode(Told.self).rules
+        let others = rules.filter { $0.status != "met" && !["support", "master-size"].contains($0.name) }
+        return Dictionary(uniqueKeysWithValues: others.map { ($0.name, "\($0.status): \($0.read)") })
     }
 }

@@ -3,11 +3,10 @@ import TestSupport
 import Testing
 
 extension LabSuite {
-    @Suite("creating, joining, patching and removing nodes")
+    @Suite("joining, patching and removing nodes")
     struct NodeTests {
         private let lab = Lab.here
-        /// The lab's hosts cannot read their kernel's configuration.
-        private let lenient = "ignorePreflightErrors=SystemVerification"
+        private let lenient = NewCluster.lenient
         private let all = UpgradeDrill.nodes + ["lb1", "lb2"]
 
         private func expectWhole() async throws {
@@ -16,22 +15,11 @@ extension LabSuite {
             #expect(members.count == 3 && members.allSatisfy { $0.contains(", started,") && $0.hasSuffix("false") })
         }
 
-        private func creation(_ controller: Controller) throws -> [String] {
-            try controller.write("localStorageCapacityIsolation: false\n", to: "kubelet.yaml")
-            return [
-                "cluster-create", "version=\(Lab.version)", "network=\(lab.scene("network.yaml"))", lenient,
-                "kubelet=kubelet.yaml",
-                "repository=http://packages.lab/core:/stable:/v\(Lab.minor())/deb/",
-                // kube-proxy needs a configuration of its own inside containers, and CoreDNS needs kube-proxy.
-                "skipPhases=addon/coredns,addon/kube-proxy",
-            ] + Lab.imageTags
-        }
-
         @Test("a running cluster is never created again, and a living master is not replaced")
         func refused() async throws {
             try await lab.heal()
             let controller = try Controller()
-            try await controller.run(creation(controller), code: 4, saying: "traces of a cluster")
+            try await controller.run(NewCluster.creation(), code: 4, saying: "traces of a cluster")
             try await controller.run(["master-replace", "old=master2"], code: 4, saying: "is still a node")
             try await controller.run(
                 ["node-remove", "host=worker1", "dead=true"],
@@ -170,19 +158,6 @@ extension LabSuite {
             try await controller.run(["node-join", lenient], saying: "the API is at")
             #expect(try await lab.kubectl("-n kube-system get daemonset kube-proxy -o yaml").contains("restartedAt"))
             try await expectWhole()
-        }
-
-        @Test(
-            "bare hosts become a cluster in one command, however often it is killed",
-            arguments: [0, 50]
-        )
-        func created(kills: Int) async throws {
-            try await lab.run(["reinstall"] + all)
-            let controller = try Controller()
-            try await controller.run(creation(controller), kills: kills, saying: "backup proven")
-            try await expectWhole()
-            #expect(try await lab.kubectl("get secrets -A -o name") == "")
-            #expect(try await controller.bash("grep -rE 'PRIVATE KEY|key-data' \(controller.state)/runs").code == 1)
         }
     }
 }

@@ -47,6 +47,7 @@ struct DocumentationTests {
         let sections = [
             InventorySchema.cluster, InventorySchema.ssh, InventorySchema.paths, InventorySchema.backup,
             InventorySchema.notify, InventorySchema.webhook, InventorySchema.command, InventorySchema.ping,
+            InventorySchema.ingress,
         ]
         let hosts = InventorySchema.host + [InventorySchema.hostKeyAlias] + InventorySchema.copy
         let known =

@@ -65,12 +65,17 @@ private func describe(_ cluster: Cluster) -> [String] {
             let keep = copy.retention.map { "last \($0.last) monthly \($0.monthly)" } ?? "never removes"
             return ["copy \(copy.name) \(copy.location) config \(copy.rcloneConfig ?? "-") \(keep)"]
                 + (copy.ssh.map { [describe(Host(name: copy.name, role: .worker, ssh: $0))] } ?? [])
-        } + cluster.hosts.map(describe)
+        } + cluster.hosts.map(describe) + (cluster.ingress ?? []).map(describe)
 }
 
 private func describeTimes(_ cluster: Cluster) -> [String] {
     let drills = cluster.drills.map { "drills \($0.budget) kept \($0.keptBudget) limit \($0.limit)" }
     return [drills, cluster.timeZone.map { "time zone \($0)" }].compactMap(\.self)
+}
+
+private func describe(_ entry: IngressPort) -> String {
+    "ingress \(entry.port) to \(entry.nodePort) check \(entry.check ?? "-") at \(entry.checkPort ?? entry.nodePort)"
+        + " proxy \(entry.proxyProtocol)"
 }
 
 private func describe(_ policy: NotifyPolicy) -> [String] {

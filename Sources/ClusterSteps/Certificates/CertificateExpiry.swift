@@ -1,7 +1,7 @@
 package import ClusterModel
 import RunEngine
 
-/// The certificate of the masters that ends first, authorities included.
+/// The certificate of the masters and etcd hosts that ends first, authorities included.
 package struct CertificateExpiry: Codable, Sendable, Hashable {
     package let host: HostName
     package let path: String
@@ -28,6 +28,7 @@ package struct CertificateExpiry: Codable, Sendable, Hashable {
             let chains = (found.others ?? []).filter { !CheckCertificates.isDispensable($0) }
             return (found.certificates + chains).filter {
                 $0.place != .served && !$0.path.hasPrefix("/var/lib/kubelet/")
+                    && (host.has(.master) || $0.path.hasPrefix("\(paths.pki)/etcd/"))
             }.compactMap {
                 certificate in
                 certificate.notAfter.map {

@@ -27,12 +27,26 @@ extension CheckCertificates {
                 files.contains { $0.path == "\(paths.pki)/\(leaf.authority).crt" }
             }
             let isLate = files.contains { ($0.notAfter ?? value.now) <= value.now }
+            if let remedy = ofExternalEtcd(files, isLate: isLate) { return remedy }
             if hasAuthority { return isLate ? Self.recover : "rollbook run ca-rotate" }
             if managed.contains(where: { !value.authorities.contains($0.authority) }) {
                 return "rollbook run certificates-request --set folder=requests"
             }
             if !managed.isEmpty { return isLate ? Self.recover : "rollbook run certificates-renew" }
             return files.first.map { ofOther($0.path, isLate: isLate) } ?? certificates.first.map(ofServed)
+        }
+
+        /// Nil unless all of them belong to an etcd that runs apart from the API servers.
+        private func ofExternalEtcd(_ files: [HostCertificates.Certificate], isLate: Bool) -> String? {
+            func has(_ name: String) -> Bool { value.certificates.contains { $0.path == "\(paths.pki)/\(name).crt" } }
+            let isStacked = has("apiserver") && has("etcd/server")
+            let authority = "\(paths.pki)/etcd/ca.crt"
+            let ofEtcd =
+                KubeadmCertificate.all(in: paths).filter { $0.authority == "etcd/ca" }.map(\.path) + [authority]
+            guard !isStacked, !files.isEmpty, files.allSatisfy({ ofEtcd.contains($0.path) }) else { return nil }
+            let runbook = files.contains { $0.path == authority } ? "etcd-ca-rotate" : "certificates-renew"
+            let command = isLate && runbook != "etcd-ca-rotate" ? Self.recover : "rollbook run \(runbook)"
+            return "\(command), if Rollbook has created this etcd; else get new ones from their issuer"
         }
 
         private func ofServed(_ certificate: HostCertificates.Certificate) -> String {

@@ -10,6 +10,8 @@ struct KubeadmCertificate: Hashable {
     let authority: String
     let path: String
 
+    static let ofEtcdMember = ["etcd-server", "etcd-peer", "etcd-healthcheck-client"]
+
     /// The kubelet's client certificate, which it renews alone unless the CA is external.
     static func kubelet(in paths: ClusterPaths) -> KubeadmCertificate {
         KubeadmCertificate(name: "kubelet", authority: "ca", path: "\(paths.kubernetes)/kubelet.conf")

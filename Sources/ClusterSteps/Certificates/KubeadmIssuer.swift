@@ -67,8 +67,18 @@ struct KubeadmIssuer {
 
     /// A new kubeconfig; it passes through the controller's memory only.
     func kubeconfig(user: String, group: String, hours: Int? = nil, _ context: StepContext) async throws -> String {
-        let arguments = [configuration(), user, group, "\(hours ?? terms.leafHours)h"]
-        return try await context.output(of: cluster.paths.command(Script.issueKubeconfig, arguments), on: master)
+        let command = kubeconfigCommand(
+            user: user,
+            groups: [group],
+            lifetime: .seconds((hours ?? terms.leafHours) * 3600)
+        )
+        return try await context.output(of: command, on: master)
+    }
+
+    func kubeconfigCommand(user: String, groups: [String], lifetime: Duration) -> RemoteCommand {
+        let named = configuration() + "\nclusterName: \"\(cluster.id)\""
+        let arguments = [named, user, groups.joined(separator: ","), "\(lifetime.components.seconds)s"]
+        return cluster.paths.command(Script.issueKubeconfig, arguments)
     }
 }
 

@@ -9,13 +9,19 @@ struct RenewalOutlook {
     private let found: HostCertificates.Value
     private let paths: ClusterPaths
     private let limit: Duration
-    /// Files that kubeadm renews on this host.
-    private let managed: Set<String>
     /// Those that are wanted and there, with the first end first.
     private let wanted: [(managed: KubeadmCertificate, certificate: HostCertificates.Certificate)]
 
+    /// `withEtcdClient` also counts the certificate for an external etcd, which this host's kubeadm leaves alone.
+    ///
     /// - Throws: when kubeadm has no certificate of one of these names.
-    init(_ found: HostCertificates.Value, _ paths: ClusterPaths, names: [String], limit: Duration) throws {
+    init(
+        _ found: HostCertificates.Value,
+        _ paths: ClusterPaths,
+        names: [String],
+        limit: Duration,
+        withEtcdClient: Bool = false
+    ) throws {
         let all = KubeadmCertificate.all(in: paths)
         if let unknown = names.first(where: { name in !all.contains { $0.name == name } }) {
             throw OperatorMessage(
@@ -26,12 +32,11 @@ struct RenewalOutlook {
         }
         // With etcd on hosts of its own its authority is none of kubeadm's.
         let runsEtcd = found.certificates.contains { $0.path == "\(paths.pki)/etcd/server.crt" }
-        managed = Set(all.filter { runsEtcd || $0.authority != "etcd/ca" }.map(\.path))
+        let managed = Set(all.filter { runsEtcd || withEtcdClient || $0.authority != "etcd/ca" }.map(\.path))
         self.found = found
         self.paths = paths
         self.limit = limit
-        wanted = found.certificates.filter { [managed] in $0.place != .served && managed.contains($0.path) }.compactMap
-        {
+        wanted = found.certificates.filter { $0.place != .served && managed.contains($0.path) }.compactMap {
             certificate in
             all.first { $0.path == certificate.path && (names.isEmpty || names.contains($0.name)) }
                 .map { ($0, certificate) }
@@ -106,10 +111,14 @@ struct RenewalOutlook {
         return nil
     }
 
-    /// What health says of a master's certificates, with the command that renews them; nil while all are good for 30 days.
-    static func finding(_ found: HostCertificates.Value, _ paths: ClusterPaths) -> String? {
+    /// What health says of a host's certificates, with the command that renews them; nil while all are good for 30 days.
+    static func finding(_ found: HostCertificates.Value, _ paths: ClusterPaths, isMaster: Bool = true) -> String? {
         let limit = Duration.seconds(CheckCertificates.warnBelow)
-        guard let outlook = try? RenewalOutlook(found, paths, names: [], limit: limit), outlook.isDue else {
+        // kubeadm's guide leaves a certificate for API servers on every host of an external etcd, where nothing uses it.
+        let names = isMaster ? [] : KubeadmCertificate.ofEtcdMember
+        guard let outlook = try? RenewalOutlook(found, paths, names: names, limit: limit, withEtcdClient: true),
+            outlook.isDue
+        else {
             return nil
         }
         let due = outlook.wanted.map(\.certificate).filter { ($0.notAfter ?? found.now) <= found.now }
@@ -119,8 +128,10 @@ struct RenewalOutlook {
 
     /// Certificates that kubeadm does not renew and that need somebody, with the command that helps; nil for none.
     var others: String? {
+        // A step of its own renews the one for an external etcd, or says why it cannot.
+        let known = Set(KubeadmCertificate.all(in: paths).map(\.path))
         let troubled = found.certificates.filter { certificate in
-            certificate.place != .served && !managed.contains(certificate.path)
+            certificate.place != .served && !known.contains(certificate.path)
                 && CheckCertificates.trouble(with: certificate, at: found.now) != nil
         }
         guard !troubled.isEmpty else { return nil }

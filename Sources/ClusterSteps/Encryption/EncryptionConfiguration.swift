@@ -1,4 +1,5 @@
 import ClusterModel
+import FoundationEssentials
 import RunEngine
 
 /// An API server's EncryptionConfiguration; it holds keys, so it never goes into a plan or a journal.
@@ -17,6 +18,19 @@ struct EncryptionConfiguration {
 
     /// A run names its key after itself.
     static func keyName(of run: RunID) -> String { "rollbook-\(run)" }
+
+    /// For a new cluster; `identity` lets it read what is restored from a cluster without encryption.
+    static func forSecrets(at path: String, madeBy run: RunID) throws -> Self {
+        let lines = [
+            "apiVersion: apiserver.config.k8s.io/v1", "kind: EncryptionConfiguration", "resources:",
+            "  - resources: [secrets]", "    providers:", "      - identity: {}",
+        ]
+        var configuration = Self(path: path, text: lines.asText)
+        try configuration.write(with: configuration.provider(named: keyName(of: run), secret: newSecret()))
+        return configuration
+    }
+
+    static func newSecret() -> String { Data((0..<32).map { _ in UInt8.random(in: 0...255) }).base64EncodedString() }
 
     static func fact(_ paths: ClusterPaths) -> FileTexts {
         FileTexts(command: RemoteCommand(Script.encryptionFile, [paths.kubernetes]), isReliedOn: false)

@@ -1,6 +1,5 @@
 import ClusterModel
 import RunEngine
-import FoundationEssentials
 
 /// `encryption.rotate`: takes an API server through one phase of a change of the key that encrypts Secrets in etcd.
 struct RotateEncryptionKey: RepeatableStep {
@@ -70,12 +69,7 @@ struct RotateEncryptionKey: RepeatableStep {
             }
             shared = shared ?? found
         }
-        let provider =
-            try shared
-            ?? own.provider(
-                named: name,
-                secret: Data((0..<32).map { _ in UInt8.random(in: 0...255) }).base64EncodedString()
-            )
+        let provider = try shared ?? own.provider(named: name, secret: EncryptionConfiguration.newSecret())
         switch phase {
         case .read: try own.read(with: [provider])
         case .write: try own.write(with: provider)

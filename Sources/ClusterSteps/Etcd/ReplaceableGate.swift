@@ -81,7 +81,8 @@ struct ReplaceableGate: Gate {
         guard cluster.topology == .stacked else {
             return (
                 "there is neither a manifest nor a unit of etcd on its host",
-                "set up etcd there as on the other hosts (unit, environment file, certificates) and leave it stopped; then this again"
+                "rollbook run etcd-host-replace --set host=\(host.name), if Rollbook has created this etcd. Else set up etcd "
+                    + "there as on the other hosts (unit, environment file, certificates) and leave it stopped; then this again"
             )
         }
         return (

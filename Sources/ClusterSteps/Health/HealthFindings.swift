@@ -27,7 +27,9 @@ struct HealthFindings {
                 let finding = HealthFinding(.down, .apiServer, on: host, "API server: \(problem)", next: next)
                 all.append(finding.explained(by: .etcd, .etcdLeader, .runtime, .kubelet).explained(by: lost))
             }
-            if let certificates = seen.certificates, let what = RenewalOutlook.finding(certificates, cluster.paths) {
+            if let certificates = seen.certificates,
+                let what = RenewalOutlook.finding(certificates, cluster.paths, isMaster: seen.host.has(.master))
+            {
                 let next = "rollbook plan preflight --only certificates"
                 all.append(HealthFinding(.wrong, .certificates, on: host, what, next: next))
             }
@@ -44,8 +46,8 @@ struct HealthFindings {
     }
 
     private mutating func judge(_ status: EtcdStatus.Value, on host: HostName, lost: [HealthFinding.Suspect]) {
-        let log =
-            cluster.topology == .stacked ? Diagnosis.log(of: "etcd", on: host) : Diagnosis.journal(of: "etcd", on: host)
+        let ofUnit = cluster.topology == .stacked ? "" : "; for a unit: journalctl -e -u etcd"
+        let log = Diagnosis.log(of: "etcd", on: host) + ofUnit
         let problem = status.problem ?? status.errors.first
         if status.couldNotLook == true {
             all.append(.unseen(on: host, "etcd: \(status.problem ?? "no reason is known")"))

@@ -39,11 +39,13 @@ package struct HostObservation: Sendable, Hashable {
             if runsEtcd(host, in: cluster) {
                 wanted.append(FactRequest(EtcdStatus(pki: cluster.paths.pki), on: host.name))
             }
-            if host.has(.master) {
-                wanted.append(FactRequest(APIServerReadiness(of: host, in: cluster), on: host.name))
+            if host.has(.master) || runsEtcd(host, in: cluster) {
                 wanted.append(
                     FactRequest(HostCertificates(paths: cluster.paths, address: host.clusterAddress), on: host.name)
                 )
+            }
+            if host.has(.master) {
+                wanted.append(FactRequest(APIServerReadiness(of: host, in: cluster), on: host.name))
                 if cluster.vip != nil {
                     wanted.append(FactRequest(VIPReadiness(from: host, in: cluster), on: host.name))
                 }
@@ -73,10 +75,12 @@ package struct HostObservation: Sendable, Hashable {
         if Self.runsEtcd(host, in: cluster) {
             etcd = EtcdStatus.Value(await facts.look(at: EtcdStatus(pki: cluster.paths.pki), on: host.name))
         }
-        if host.has(.master) {
-            api = await read(APIServerReadiness(of: host, in: cluster), of: .api, facts)
+        if host.has(.master) || Self.runsEtcd(host, in: cluster) {
             let fact = HostCertificates(paths: cluster.paths, address: host.clusterAddress)
             certificates = await read(fact, of: .certificates, facts)
+        }
+        if host.has(.master) {
+            api = await read(APIServerReadiness(of: host, in: cluster), of: .api, facts)
             // What keeps it from its own API server keeps it from the VIP, too.
             if cluster.vip != nil, api != nil {
                 vip = await read(VIPReadiness(from: host, in: cluster), of: .vip, facts)

@@ -8,8 +8,10 @@ struct ServiceProbe: ChangingFact {
     let command: RemoteCommand
 
     /// `service` is the address and port of the Service `kubernetes`; nil to ask the name server only.
-    init(_ service: EssentialServices.Address?) {
-        command = RemoteCommand(Script.serviceProbe, [service?.host ?? "", service.map { "\($0.port)" } ?? ""])
+    ///
+    /// Another `script` may include the fact's own, to ask from elsewhere on the node.
+    init(_ service: EssentialServices.Address?, script: StaticString = Script.serviceProbe) {
+        command = RemoteCommand(script, [service?.host ?? "", service.map { "\($0.port)" } ?? ""])
     }
 
     struct Value: Codable, Sendable, Hashable {

@@ -2,7 +2,8 @@
 #
 # Few nodes have dig, so bash opens the sockets. Without bash, nothing is tried.
 # shellcheck disable=SC2016 # expanded by bash
-in_bash() { timeout 1 env -u BASH_ENV bash --norc -c "$@" 2>/dev/null; }
+# `network_of` may name a process from whose network they are opened.
+in_bash() { timeout 1 ${network_of:+nsenter -t "$network_of" -n} env -u BASH_ENV bash --norc -c "$@" 2>/dev/null; }
 
 # A pod that is just going away may still get a try, so there are three.
 connects() {

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// The configuration files of HAProxy, nginx or keepalived, in which Rollbook manages one block for each cluster.
+/// The configuration files of HAProxy, nginx or keepalived, in which Rollbook manages each cluster's blocks.
 ///
 /// A line that no edit names keeps its bytes, its end included.
 package struct BalancerFiles {

@@ -6,6 +6,8 @@ import RunEngine
 /// The host checks the new files with the program, reloads it, watches it, and rolls back, all in one operation: a controller that dies
 /// cannot leave file and process apart.
 protocol BalancerStep: RepeatableStep {
+    /// Whether an earlier step of its run may change the same files, so that the plan cannot rely on them.
+    static var followsChangeOfProxy: Bool { get }
     func program(in state: LoadBalancerState.Value) -> LoadBalancerState.Program
     func edit(_ files: BalancerFiles, _ facts: any FactReader, on target: StepTarget) async throws -> BalancerEdit
     /// Shows that the change does its work, beyond doing no harm.
@@ -32,6 +34,7 @@ struct BalancerEdit {
 extension BalancerStep {
     static var stepClass: StepClass { .guarded }
     static var reversal: Reversal { .undoable }
+    static var followsChangeOfProxy: Bool { false }
 
     func facts(on target: StepTarget) -> [FactRequest] {
         [
@@ -68,7 +71,8 @@ extension BalancerStep {
 
     /// Refuses to create a file that is there: the program does not read it, and what it holds was never seen.
     private func wantedFiles(_ facts: any FactReader, on target: StepTarget) async throws -> BalancerEdit {
-        let wanted = try await edit(files(of: target.name, facts), facts, on: target)
+        let live = try await files(of: target.name, facts, isReliedOn: !Self.followsChangeOfProxy)
+        let wanted = try await edit(live, facts, on: target)
         let created = wanted.files.created
         guard !created.isEmpty else { return wanted }
         let found = try await facts.read(FileTexts(created, isReliedOn: false), on: target.name)
@@ -80,6 +84,10 @@ extension BalancerStep {
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        try await decideOnFiles(facts, on: target)
+    }
+
+    func decideOnFiles(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let state = try await facts.balancer(on: target.name)
         let program = program(in: state)
         if program == .keepalived, facts.cluster.vip == nil { return .noop("the inventory has no VIP") }
@@ -99,8 +107,10 @@ extension BalancerStep {
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
-        let wanted = try await wantedFiles(context.facts, on: context.target)
-        try await context.stage(wanted.files.edited)
+        // An operation that was sent has its files, and may be putting them in place just now.
+        if !context.isAttaching {
+            try await context.stage(wantedFiles(context.facts, on: context.target).files.edited)
+        }
         let said = try await reload("new", context)
         try await prove(context)
         return StepNote(said.lines.last.map { "\(context.target.name): \($0)" })

@@ -8,6 +8,7 @@ import RunEngine
 struct ConfigureMetrics: BalancerStep {
     static let kind = "loadBalancer.configure-metrics"
     static let summary = "Add or remove HAProxy's exporter and its read-only statistics page, with automatic rollback"
+    static let followsChangeOfProxy = true
 
     enum Wish: String, ParameterValue, CaseIterable { case add, remove }
 

@@ -39,7 +39,7 @@ package struct HostAddresses: Fact {
             places(wanted).contains { $0.link == "lo" } ? "; it has it on lo as well, as for direct routing" : ""
         }
 
-        private func places(_ wanted: IPAddress) -> [Address] {
+        func places(_ wanted: IPAddress) -> [Address] {
             addresses.filter { IPAddress(String($0.prefix.prefix { $0 != "/" })) == wanted }
         }
     }

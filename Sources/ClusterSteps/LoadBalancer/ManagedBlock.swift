@@ -6,7 +6,15 @@ import RunEngine
 /// The first mark names the cluster, because clusters share load balancers. It also has a digest of the lines, so a change
 /// by hand is found without any record elsewhere.
 struct ManagedBlock: Hashable {
-    static let begin = "# BEGIN rollbook: Kubernetes API"
+    /// What a block is about; a cluster has at most one of each in a program's files.
+    enum Subject: String, CaseIterable {
+        case api = "Kubernetes API"
+        case ingress
+
+        var mark: String { ManagedBlock.begin + rawValue }
+    }
+
+    static let begin = "# BEGIN rollbook: "
     static let end = "# END rollbook"
 
     /// With its marks.
@@ -14,11 +22,13 @@ struct ManagedBlock: Hashable {
 
     init(lines: [String]) { self.lines = lines }
 
-    init(_ body: [String], of cluster: ClusterID) {
-        lines = ["\(Self.begin) of \(cluster) \(Self.digest(of: body))"] + body + [Self.end]
+    init(_ body: [String], about subject: Subject, of cluster: ClusterID) {
+        lines = ["\(subject.mark) of \(cluster) \(Self.digest(of: body))"] + body + [Self.end]
     }
 
     var body: [String] { Array(lines.dropFirst().dropLast()) }
+
+    var subject: Subject? { Subject.allCases.first { lines.first?.hasPrefix($0.mark) == true } }
 
     /// The cluster's id; nil in blocks of releases that wrote none.
     var cluster: String? { mark.count > 1 && mark[0] == "of" ? mark[1] : nil }
@@ -26,7 +36,7 @@ struct ManagedBlock: Hashable {
     var isChangedByHand: Bool { mark.last != Self.digest(of: body) }
 
     /// The words of the first mark behind its fixed beginning.
-    private var mark: [String] { String((lines.first ?? "").dropFirst(Self.begin.count)).words }
+    private var mark: [String] { String((lines.first ?? "").dropFirst(subject?.mark.count ?? 0)).words }
 
     private static func digest(of body: [String]) -> String { String(Array(body.asText.utf8).sha256.prefix(12)) }
 }
@@ -34,10 +44,12 @@ struct ManagedBlock: Hashable {
 /// Tells one cluster's block from those of others.
 struct BlockOwner {
     let cluster: ClusterID
+    var subject = ManagedBlock.Subject.api
     /// Whether these lines show that they are this cluster's: by its masters, or by its VIP.
     let recognises: ([String]) -> Bool
 
     func owns(_ block: ManagedBlock) -> Bool {
+        guard block.subject == subject else { return false }
         guard let named = block.cluster else { return recognises(block.body) }
         return named == cluster.text
     }
@@ -49,6 +61,9 @@ extension BalancerFiles {
 
     var isChangedByHand: Bool { managed.map { block(at: $0).isChangedByHand } ?? false }
 
+    /// False where the owner's block has nothing of the cluster but its id.
+    var hasRecognisedBlock: Bool { managed.map { owner?.recognises(block(at: $0).body) == true } ?? true }
+
     /// Writes the owner's block: where it is, or else in place of the first of `spans`, and removes the others.
     mutating func manage(_ body: [String], replacing spans: [Span]) {
         guard let owner else { return }
@@ -56,7 +71,7 @@ extension BalancerFiles {
         if let managed, block(at: managed).body == body, !isChangedByHand { return }
         let places = managed.map { [$0] } ?? spans
         for (index, span) in places.enumerated().sorted(by: { $0.1.range.lowerBound > $1.1.range.lowerBound }) {
-            self[span] = index == 0 ? ManagedBlock(body, of: owner.cluster).lines : []
+            self[span] = index == 0 ? ManagedBlock(body, about: owner.subject, of: owner.cluster).lines : []
         }
     }
 
@@ -74,7 +89,7 @@ extension BalancerFiles {
 
     /// Refuses to replace a block that only has this cluster's id, which a copied inventory has too.
     func requireRecognisedBlock(lacking what: String) throws {
-        guard let owner, let managed, !owner.recognises(block(at: managed).body) else { return }
+        guard let owner, let managed, !hasRecognisedBlock else { return }
         throw OperatorMessage.refusal(
             "Rollbook's block in \(managed.path) is marked '\(owner.cluster)', but \(what)",
             next:
@@ -87,10 +102,12 @@ extension BalancerFiles {
         guard isChangedByHand, let managed else { return }
         let changed = wanted.changes.flatMap(\.diff).filter { !$0.hasPrefix(" ") && !$0.contains(ManagedBlock.begin) }
         guard !changed.isEmpty else { return }
+        let place =
+            owner?.subject == .api ? "keep the change in a template of your own" : "move the change out of the block"
         let lost = changed.map { $0.words.joined(separator: " ") }.joined(separator: " | ")
         throw OperatorMessage.refusal(
             "Rollbook's block in \(managed.path) was changed by hand; a run would do this: \(lost)",
-            next: "keep the change in a template of your own, or drop it with --set overwrite=true"
+            next: "\(place), or drop it with --set overwrite=true"
         )
     }
 

@@ -95,8 +95,10 @@ struct JoinNode: RepeatableStep {
         issuer.endpoint =
             known["controlPlaneEndpoint"].map { $0.contains(":") ? $0 : $0.withPort(context.cluster.apiPort) }
             ?? api.master.clusterAddress.withPort(context.cluster.apiPort)
+        let runtime = try await NewRuntime(on: host.name, context.facts).endpoint
         return [
-            "config.yaml": KubeadmDocuments(host: host, cluster: context.cluster, version: version).join,
+            "config.yaml": KubeadmDocuments(host: host, cluster: context.cluster, version: version, runtime: runtime)
+                .join,
             // The rights of a bootstrap token, without one that stays in the cluster.
             "bootstrap.conf": try await issuer.kubeconfig(
                 user: String("system:bootstrap:\(host.name)".prefix(64)),

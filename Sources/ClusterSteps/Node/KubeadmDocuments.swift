@@ -9,6 +9,10 @@ struct KubeadmDocuments {
     let host: Host
     let cluster: Cluster
     let version: KubernetesVersion
+    /// Where the container runtime listens.
+    let runtime: String
+    /// False to keep kubeadm's own checks from pulling.
+    var pullsImages = true
 
     private var apiVersion: String { version.kubeadmFormat }
     private var localEndpoint: String {
@@ -20,36 +24,21 @@ struct KubeadmDocuments {
         let address =
             version.minor >= 31
             ? "[{ name: node-ip, value: \"\(host.clusterAddress)\" }]" : "{ node-ip: \"\(host.clusterAddress)\" }"
-        return "nodeRegistration: { name: \"\(host.name)\", kubeletExtraArgs: \(address) }"
+        let policy = pullsImages ? "" : ", imagePullPolicy: Never"
+        return
+            "nodeRegistration: { name: \"\(host.name)\", criSocket: \"\(runtime)\", kubeletExtraArgs: \(address)\(policy) }"
     }
 
-    /// `kubelet` has further keys of the KubeletConfiguration.
-    func initial(endpoint: String, images: KubeadmImages, cgroupDriver: String, kubelet: String) -> String {
-        var own = BlockYAML(kubelet.lines.filter { $0 != "---" })
+    /// The InitConfiguration, without patches.
+    var initial: [String] { [apiVersion, "kind: InitConfiguration", localEndpoint, registration] }
+
+    /// A KubeletConfiguration with the keys of an operator's file, which may be empty.
+    static func kubelet(with keys: String, cgroupDriver: String) -> BlockYAML {
+        var own = BlockYAML(keys.lines.filter { $0 != "---" })
         own.set("apiVersion", to: "kubelet.config.k8s.io/v1beta1")
         own.set("kind", to: "KubeletConfiguration")
         own.set("cgroupDriver", to: cgroupDriver)
-        let etcd = ["dataDir: \(BlockYAML.quoted(cluster.paths.etcdData))"] + images.etcd.fields
-        return """
-            \(apiVersion)
-            kind: InitConfiguration
-            \(localEndpoint)
-            \(([registration] + cluster.paths.patchesForKubeadm).joined(separator: "\n"))
-            ---
-            \(apiVersion)
-            kind: ClusterConfiguration
-            clusterName: "\(cluster.id)"
-            kubernetesVersion: \(version.tag)
-            controlPlaneEndpoint: "\(endpoint.withPort(cluster.loadBalancerPort))"
-            imageRepository: \(BlockYAML.quoted(images.registry))
-            certificatesDir: \(BlockYAML.quoted(cluster.paths.pki))
-            apiServer: { certSANs: ["\(cluster.vip ?? endpoint)"] }
-            etcd: { local: { \(etcd.listed) } }
-            dns: { \(images.dns.fields.listed) }
-            networking: { podSubnet: "\(cluster.podRange)", serviceSubnet: "\(cluster.networks.services ?? "10.96.0.0/12")" }
-            ---
-            \(own.text)
-            """
+        return own
     }
 
     var join: String {
@@ -67,12 +56,22 @@ extension Cluster {
     static let defaultPodRange = "10.244.0.0/16"
 
     var podRange: String { networks.pods ?? Self.defaultPodRange }
+    var serviceRange: String { networks.services ?? "10.96.0.0/12" }
 
-    /// The name of a new cluster's API: the given one, or one below the domain that is reserved for private use.
+    /// Below the domain that is reserved for private use.
+    var defaultEndpoint: String { "api.\(id).internal" }
+
+    /// Where clients come to the API: the VIP, else the load balancers, else the masters.
+    var frontAddresses: [String] {
+        let balancers = hosts(in: .loadBalancer)
+        return vip.map { [$0] } ?? (balancers.isEmpty ? hosts(in: .master) : balancers).map(\.clusterAddress)
+    }
+
+    /// The name of a new cluster's API.
     func endpoint(_ given: String) throws -> String {
         guard given.isEmpty || isSafeName(given) else {
             throw OperatorMessage(.usage, at: "endpoint", "'\(given)' is not a valid DNS name")
         }
-        return given.isEmpty ? "api.\(id).internal" : given
+        return given.isEmpty ? defaultEndpoint : given
     }
 }

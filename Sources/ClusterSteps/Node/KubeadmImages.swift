@@ -57,6 +57,22 @@ struct KubeadmImages {
         """
     }
 
+    /// The section `etcd` of a ClusterConfiguration, for a member that kubeadm sets up.
+    func localEtcd(in paths: ClusterPaths) -> [String] {
+        ["etcd:", "  local:"] + (["dataDir: \(BlockYAML.quoted(paths.etcdData))"] + etcd.fields).map { "    " + $0 }
+    }
+
+    /// A ClusterConfiguration for the phases of `kubeadm init` that need no more of a cluster than a member of etcd.
+    func forLocalEtcd(in cluster: Cluster) -> String {
+        let lines = [
+            version.kubeadmFormat, "kind: ClusterConfiguration", "kubernetesVersion: \(version.tag)",
+            "imageRepository: \(BlockYAML.quoted(registry))", "certificatesDir: \(BlockYAML.quoted(cluster.paths.pki))",
+            // kubeadm's default does not suit IPv6.
+            "networking: { serviceSubnet: \"\(cluster.serviceRange)\" }",
+        ]
+        return (lines + localEtcd(in: cluster.paths)).asText
+    }
+
     /// Refuses parameters that cannot be the tag of an image, before any host is asked.
     static func requireTags(in parameters: [String: JSONValue]) throws {
         for name in ["etcdImageTag", "corednsImageTag"] {

@@ -5,6 +5,9 @@ import RunEngine
 struct NodeTraces: ChangingFact {
     static let name = "node.traces"
 
+    static let adviceForEtcdHost =
+        "check the inventory. etcd-member-replace repairs a member; Docs/Creation.md says how to start a failed creation again"
+
     let command: RemoteCommand
 
     init(_ paths: ClusterPaths) { command = paths.command(Script.nodeTraces, [paths.etcdData]) }
@@ -22,13 +25,19 @@ struct NodeTraces: ChangingFact {
             files.first { file in ["/k3s", "/rke2", "/k0s", "/microk8s"].contains(where: file.hasSuffix) }
         }
 
+        /// Whether all it has is the kubelet that a run has set up for an external etcd.
+        var isUnusedEtcdHost: Bool {
+            let ofKubelet = ["/kubelet/config.yaml", "/20-rollbook-etcd.conf"]
+            return !run.isEmpty && files.allSatisfy { ofKubelet.contains(where: $0.hasSuffix) }
+        }
+
         /// Refuses a host with traces that `own` did not make.
-        func requireBare(besides own: RunID? = nil) throws {
+        func requireBare(besides own: RunID? = nil, next: String? = nil) throws {
             guard !files.isEmpty, run != own?.text else { return }
             throw OperatorMessage.refusal(
                 "it has traces of a cluster: \(files.prefix(3).listed)",
-                next:
-                    "check the inventory. node-join adds hosts to a running cluster; node-remove cleans up after a join that failed"
+                next: next
+                    ?? "check the inventory. node-join adds hosts to a running cluster; node-remove cleans up after a join that failed"
             )
         }
     }

@@ -42,33 +42,99 @@ struct PrepareNode: RepeatableStep {
 
     func facts(on target: StepTarget) -> [FactRequest] {
         [FactRequest(NodeTraces(target.cluster.paths), on: target.name)]
-            + (Self.checks + Self.fixes).flatMap { $0.init().facts(on: target) }
+            + NewRuntime.facts(on: target.name)
+            + (Self.checks + Self.fixes + [CheckFirewall.self]).flatMap { $0.init().facts(on: target) }
     }
 
-    private func wanted(_ facts: any FactReader) async throws -> (images: KubeadmImages, endpoint: String) {
+    /// What the host gets.
+    private struct Setup {
+        let images: KubeadmImages
+        let endpoint: EndpointEntry
+        /// That of the cluster's kubelets; nil for a rebuilt master and an etcd host, whose kubelets have their own.
+        let cgroupDriver: String?
+    }
+
+    private func setup(of host: Host, _ facts: any FactReader) async throws -> Setup {
+        let cluster = facts.cluster
+        let images: KubeadmImages
+        let name: String
+        var driver = NewRuntime.usualDriver
         if let version {
-            let images = KubeadmImages(
-                version: version,
-                registry: registry,
-                etcdTag: etcdImageTag,
-                dnsTag: corednsImageTag
-            )
-            return (images, isRebuild == true ? endpoint : try facts.cluster.endpoint(endpoint))
+            images = KubeadmImages(version: version, registry: registry, etcdTag: etcdImageTag, dnsTag: corednsImageTag)
+            name = isRebuild == true ? endpoint : try cluster.endpoint(endpoint)
+            if isRebuild != true, let first = cluster.hosts(in: .master).first {
+                driver = try await NewRuntime(on: first.name, facts).driver
+            }
+        } else {
+            let api = try await KubernetesAPI.chosen(facts)
+            let known = BlockYAML(try await ConfigMapText.kubeadm(api).read(facts))
+            images = try KubeadmImages(known, registry: registry)
+            name = (known["controlPlaneEndpoint"] ?? "").hostOfURL
+            driver = BlockYAML(try await ConfigMapText.kubelet(api).read(facts))["cgroupDriver"] ?? driver
         }
-        let known = BlockYAML(try await ConfigMapText.kubeadm(.chosen(facts)).read(facts))
-        let endpoint = (known["controlPlaneEndpoint"] ?? "").hostOfURL
-        return (try KubeadmImages(known, registry: registry), endpoint)
+        let entry = try await EndpointEntry(
+            for: host.isNode ? name : "",
+            on: host.name,
+            isInUse: version == nil || isRebuild == true,
+            facts
+        )
+        return Setup(images: images, endpoint: entry, cgroupDriver: host.isNode && isRebuild != true ? driver : nil)
+    }
+
+    /// Which of kubeadm's images the host runs. A rebuilt master, and an etcd host of a running cluster, go by manifests instead.
+    private func ownImages(of host: Host, in cluster: Cluster) -> [String] {
+        if isRebuild == true { return ["pause"] }
+        guard host.isNode else { return version == nil ? ["pause"] : ["pause", "etcd"] }
+        let ofNodes = ["pause", "kube-proxy", "coredns"]
+        guard host.has(.master) else { return ofNodes }
+        return ofNodes + ["kube-apiserver", "kube-controller-manager", "kube-scheduler"]
+            + (cluster.topology == .stacked ? ["etcd"] : [])
+    }
+
+    private func furtherImages(of host: Host) -> [String] { host.isNode ? images ?? [] : [] }
+
+    /// etcd listens at that address. If another machine has it, the member that is listed there may be alive.
+    private func requireOwnAddress(of host: Host, _ facts: any FactReader) async throws {
+        guard facts.cluster.etcdHosts.contains(host), let address = IPAddress(host.clusterAddress) else { return }
+        let own = try await facts.read(HostAddresses(facts.cluster.paths), on: host.name)
+        guard own.isKnown, own.places(address).isEmpty else { return }
+        throw OperatorMessage.refusal(
+            "its etcd would listen at \(address), which is not an address of this host",
+            next: "correct its clusterAddress in the inventory"
+        )
+    }
+
+    /// A join would fail minutes later, when `kubeadm init` cannot be undone.
+    private func requireOpenFirewall(on host: Host, _ facts: any FactReader) async throws {
+        guard facts.cluster.policy(of: CheckFirewall.name).severity == .fail else { return }
+        let state = try await UnboundFacts(facts).read(HostSecurity(of: host), on: host.name)
+        let closed = state.firewalls.flatMap { CheckFirewall.closed(by: $0, state, on: host, in: facts.cluster) }
+        guard !closed.isEmpty else { return }
+        throw OperatorMessage.refusal(
+            closed.map(\.text).joined(separator: "; "),
+            next: closed.map(\.next).joined(separator: "; ")
+        )
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let host = try target.requiredHost
-        if try await facts.isNode(host, creating: version != nil) { return .noop("it is a node already") }
+        if !host.isNode {
+            let traces = try await facts.traces(on: host.name)
+            if version == nil, traces.isUnusedEtcdHost {
+                try await requireOwnAddress(of: host, facts)
+                return .noop("an earlier run has prepared it")
+            }
+            try traces.requireBare(next: NodeTraces.adviceForEtcdHost)
+        } else if try await facts.isNode(host, creating: version != nil) {
+            return .noop("it is a node already")
+        }
         guard IPAddress(host.clusterAddress) != nil else {
             throw OperatorMessage.refusal(
                 "kubeadm needs its IP address",
                 next: "set its clusterAddress in the inventory"
             )
         }
+        try await requireOwnAddress(of: host, facts)
         try await facts.requireRuntimeClient(on: host.name)
         var changes: [PlannedChange] = []
         for check in try Self.checks.map({ $0.init() })
@@ -80,18 +146,26 @@ struct PrepareNode: RepeatableStep {
             default: break
             }
         }
-        let wanted = try await wanted(facts).images
+        try await requireOpenFirewall(on: host, facts)
+        let setup = try await setup(of: host, facts)
+        let wanted = setup.images
+        let runtime = try await NewRuntime(on: host.name, facts)
+        try runtime.requireOneThatServes()
+        if let driver = setup.cgroupDriver { try runtime.requireFit(for: wanted.version, driver: driver) }
+        if version == nil, host.isNode {
+            try await runtime.requireOne(like: NewRuntime(on: KubernetesAPI.chosen(facts).master.name, facts))
+        }
         let address = ConfigureRepository.address(repository, minor: wanted.version.minor)
         if address.contains("/v\(wanted.version.release)/") {
             try await facts.require(wanted.version, in: address, on: host.name)
         }
         let own = host.has(.master) ? ["\(wanted.registry)/kube-apiserver:\(wanted.version.tag)"] : []
-        try await facts.require(images: own + (images ?? []), on: host.name)
+        try await facts.require(images: own + furtherImages(of: host), on: host.name)
         return .change(
-            changes + [
+            changes + [setup.endpoint.change].compactMap(\.self) + [
                 PlannedChange(
                     "install and hold Kubernetes \(wanted.version), set up containerd unless a runtime is set up, pull images from \(wanted.registry)",
-                    diff: (images ?? []).map { "  and \($0)" }
+                    diff: furtherImages(of: host).map { "  and \($0)" }
                 )
             ]
         )
@@ -100,7 +174,7 @@ struct PrepareNode: RepeatableStep {
     func perform(_ context: StepContext) async throws -> StepNote {
         let host = try context.target.requiredHost
         let cluster = context.cluster
-        let wanted = try await wanted(context.facts)
+        let wanted = try await setup(of: host, context.facts)
         try await context.facts.traces(on: host.name).requireBare()
         try await context.guarded(
             RemoteCommand(Script.installPrograms, ["curl", "gpg", "openssl", "ping"]),
@@ -115,13 +189,24 @@ struct PrepareNode: RepeatableStep {
             try await context.output(of: fix, deadline: .minutes(5))
         }
         try await installPackages(wanted.images.version, context)
+        if !wanted.endpoint.name.isEmpty {
+            let entry = [wanted.endpoint.name, wanted.endpoint.address ?? ""]
+            try await context.output(of: RemoteCommand(Script.endpointEntry, entry))
+        }
         context.progress("sets up the runtime, and pulls images")
-        let address = cluster.vip ?? (cluster.hosts(in: .loadBalancer) + cluster.hosts(in: .master))[0].clusterAddress
         let arguments = [
-            wanted.images.configuration, isRebuild == true ? "rebuilt" : host.role.rawValue,
-            IPAddress(wanted.endpoint) == nil ? wanted.endpoint : "", address,
+            wanted.images.configuration, ownImages(of: host, in: cluster).joined(separator: "|"),
+            wanted.cgroupDriver ?? NewRuntime.usualDriver,
         ]
-        try await context.guarded(RemoteCommand(Script.prepareNode, arguments + (images ?? [])), deadline: .minutes(30))
+        try await context.guarded(
+            RemoteCommand(Script.prepareNode, arguments + furtherImages(of: host)),
+            deadline: .minutes(30)
+        )
+        // A containerd that was not installed when the plan was made could not be asked then.
+        if let driver = wanted.cgroupDriver {
+            try await NewRuntime(on: host.name, context.freshFacts())
+                .requireFit(for: wanted.images.version, driver: driver)
+        }
         return StepNote()
     }
 

@@ -4,6 +4,7 @@ echo '[files]'
 {
     node_files "$2"
     printf '%s\n' "$1/ca.crt" "$1/ca.key" "$3/member" /var/lib/kubelet/config.yaml \
+        /etc/systemd/system/kubelet.service.d/20-rollbook-etcd.conf \
         /var/lib/rancher/k3s /var/lib/rancher/rke2 /var/lib/k0s /var/snap/microk8s
 } | while IFS= read -r file; do
     [ ! -e "$file" ] || echo "$file"

@@ -1,27 +1,23 @@
 # Sets up a new node's container runtime, and pulls its images. Source: kubernetes.io "Container runtimes".
 #
-# $1 a ClusterConfiguration, $2 role or `rebuilt`, $3 the API's name, $4 its address, then more images.
+# $1 a ClusterConfiguration, $2 which of its images, as `pause|etcd`, $3 the cgroup driver, then more images.
 . General/file-writing.sh
 . Packages/package-manager.sh
 . Node/runtime-client.sh
-config=/etc/containerd/config.toml
+. Node/containerd-as-packaged.sh
+is_systemd=false
+[ "$3" != systemd ] || is_systemd=true
 
 install_programs() {
 . Packages/install-programs.sh
 }
 has_another_runtime() { [ -S /run/crio/crio.sock ] || [ -S /run/cri-dockerd.sock ]; }
-# Packages of containerd come with CRI turned off, or without systemd's cgroups. What an operator has changed stays.
-is_as_packaged() {
-    [ -s "$config" ] || return 0
-    grep -q '^disabled_plugins.*"cri"' "$config" && return 0
-    grep -qs "^ $config $(md5sum <"$config" | cut -d' ' -f1)" /var/lib/dpkg/status
-}
 configure_containerd() {
     [ ! -e "$config" ] || copy_file "$config" "$config.before-rollbook" || exit 1
     pause=$(printf '%s\n' "$images" | grep /pause:)
     containerd config default | sed -E \
         -e '/SystemdCgroup/d' \
-        -e 's/^( *)\[.*runc[.]options\]/&\n\1  SystemdCgroup = true/' \
+        -e "s/^( *)\[.*runc[.]options\]/&\n\1  SystemdCgroup = $is_systemd/" \
         -e "s|^( *sandbox(_image)? = ).*|\1\"$pause\"|" | replace "$config" 644 || exit 1
     systemctl restart containerd || exit 1
 }
@@ -33,13 +29,8 @@ set_up_containerd() {
 }
 
 images=$(printf '%s\n' "$1" | kubeadm config images list --config /dev/stdin) || exit 1
-case $2 in
-master) ;;
-rebuilt) images=$(printf '%s\n' "$images" | grep /pause:) ;;
-*) images=$(printf '%s\n' "$images" | grep -E '/(pause|kube-proxy|coredns):') ;;
-esac
-[ -z "$3" ] || getent hosts "$3" >/dev/null || printf '\n%s %s\n' "$4" "$3" >>/etc/hosts
-shift 4
+images=$(printf '%s\n' "$images" | grep -E "/($2):")
+shift 3
 # dnf's repository file excludes them instead.
 [ "$pm" = dnf ] || hold kubeadm kubelet kubectl || fail 'the packages cannot be held'
 has_another_runtime || set_up_containerd

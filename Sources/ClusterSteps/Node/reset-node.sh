@@ -87,6 +87,7 @@ if [ "$is_unit" = yes ] || [ -e "$2/manifests/etcd.yaml" ]; then
 fi
 delete_files "$1" "$2"
 [ "$5" = all ] || exit 0
+[ ! -e "$2/enc/encryption.yaml" ] || echo "the keys for Secrets stay in $2/enc: delete them before the host is given away"
 delete_cni_files
 rm -rf --one-file-system /var/lib/rollbook-host/node-claim /var/lib/rollbook-host/certificates
 delete_network

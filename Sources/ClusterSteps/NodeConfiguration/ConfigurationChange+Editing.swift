@@ -10,7 +10,7 @@ extension ConfigurationChange {
         _ views: StepServices
     ) throws -> [String: JSONValue] {
         let settings = try ControlPlaneSettings.named(in: parameters, at: location, views)
-        guard let change = settings.changes?.first(where: { $0.program == program }) else { return parameters }
+        guard let change = settings.change(of: program) else { return parameters }
         return parameters.merging(["change": try JSONValue(encoding: change)]) { $1 }
     }
 
@@ -58,6 +58,14 @@ extension ConfigurationChange {
 
 extension ConfigurationChange.Program {
     var subject: String { self == .kubelet ? "the kubelet" : "kube-proxy" }
+
+    /// A configuration that sets nothing.
+    var emptyConfiguration: String {
+        switch self {
+        case .kubelet: "apiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\n"
+        case .kubeProxy: "apiVersion: kubeproxy.config.k8s.io/v1alpha1\nkind: KubeProxyConfiguration\n"
+        }
+    }
 }
 
 extension ConfigurationChange.Entry {

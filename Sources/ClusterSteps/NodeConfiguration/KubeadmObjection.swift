@@ -18,16 +18,7 @@ struct KubeadmObjection: ChangingFact {
 
 extension ConfigurationChange {
     /// The keys that are set, as a configuration of their own: what is wrong with those that are there already is not this change's.
-    private var document: String {
-        get throws {
-            let heading =
-                switch program {
-                case .kubelet: "apiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\n"
-                case .kubeProxy: "apiVersion: kubeproxy.config.k8s.io/v1alpha1\nkind: KubeProxyConfiguration\n"
-                }
-            return try applied(to: heading)
-        }
-    }
+    var document: String { get throws { try applied(to: program.emptyConfiguration) } }
 
     func factsOfCheck(on host: HostName) -> [FactRequest] {
         (try? [FactRequest(KubeadmObjection(to: document), on: host)]) ?? []

@@ -24,24 +24,14 @@ struct CheckFirewall: PreflightCheck {
         let callers = Self.callers(of: host, in: facts.cluster)
         let needed = Self.list(callers.map(\.port))
         for firewall in state.firewalls {
-            let closed = callers.compactMap { port, addresses in
-                let kept = addresses.filter { address in
-                    firewall.zone(of: address, through: state.interface).map { !$0.admits(port, from: address) } ?? true
-                }
-                return kept.isEmpty ? nil : (port: port, addresses: kept)
-            }
+            let closed = Self.closed(by: firewall, state, on: host, in: facts.cluster)
             let program = firewall.program.rawValue
             if callers.isEmpty {
                 fine.append("\(program) is on; no other host needs a port of this one")
             } else if closed.isEmpty {
                 fine.append("\(program) lets the cluster's hosts in at \(needed)")
             }
-            for (ports, addresses) in Self.grouped(closed) {
-                remarks.append(
-                    "\(program) does not let \(Self.list(ports)) in from \(Self.named(addresses, in: facts.cluster)):"
-                        + " \(state.opening(ports, for: addresses))"
-                )
-            }
+            remarks += closed.map { "\($0.text): \($0.next)" }
         }
         if state.firewalls.isEmpty, !state.dropping.isEmpty, !callers.isEmpty {
             let program = state.dropping == [HostSecurity.Value.iptables] ? "iptables" : "nftables"
@@ -60,6 +50,27 @@ struct CheckFirewall: PreflightCheck {
         if let mode = state.selinux { fine.append("SELinux is \(mode)") }
         if state.isAppArmorOn { fine.append("AppArmor is on") }
         return .ok(fine.isEmpty ? "no firewall, SELinux or AppArmor" : fine.joined(separator: "; "))
+    }
+
+    /// The ports at which a firewall keeps other hosts of the cluster out, with the commands that open them.
+    static func closed(
+        by firewall: HostFirewall,
+        _ state: HostSecurity.Value,
+        on host: Host,
+        in cluster: Cluster
+    ) -> [Obstacle] {
+        let closed = callers(of: host, in: cluster).compactMap { port, addresses in
+            let kept = addresses.filter { address in
+                firewall.zone(of: address, through: state.interface).map { !$0.admits(port, from: address) } ?? true
+            }
+            return kept.isEmpty ? nil : (port: port, addresses: kept)
+        }
+        return grouped(closed).map { ports, addresses in
+            Obstacle(
+                "\(firewall.program.rawValue) does not let \(list(ports)) in from \(named(addresses, in: cluster))",
+                next: state.opening(ports, for: addresses)
+            )
+        }
     }
 
     /// The TCP ports of a host that other hosts dial, and from where: the plans of what each has to reach (`DialPlan`), turned round.

@@ -30,28 +30,16 @@ struct CheckRuntime: PreflightCheck {
             return state.hasKubelet ? .fail(finding, remedy: remedy) : .warn("\(finding), and no kubelet is here yet")
         case .one(let socket): used = socket
         }
-        if used.lacksCRI == true {
-            return .fail(
-                "containerd runs at \(used.path), but its CRI plugin is disabled or did not load",
-                remedy: "look at disabled_plugins in /etc/containerd/config.toml, and at journalctl -u containerd"
-            )
-        }
-        if let complaint = used.complaint {
-            let isDisabled = complaint.contains("unknown service runtime.v1")
-            return .fail(
-                "\(used.kind.displayName) does not answer at \(used.path): \(complaint)",
-                remedy: isDisabled
-                    ? "remove \"cri\" from disabled_plugins in /etc/containerd/config.toml && systemctl restart containerd"
-                    : "systemctl status \(used.kind.unit); journalctl -u \(used.kind.unit) -n 50"
-            )
-        }
+        if let problem = Self.problem(of: used) { return .fail(problem.text, remedy: problem.next) }
         if state.unitStates[used.kind.unit]?.isActive == false, !used.wasAsked {
             return .fail(
                 "\(used.path) is there, but \(used.kind.unit) does not run",
                 remedy: "systemctl enable --now \(used.kind.unit)"
             )
         }
-        if let driver = used.driver, state.hasKubelet, driver != state.kubeletDriver, !Self.asks(state, used) {
+        if let driver = used.driver, state.hasKubelet, driver != state.kubeletDriver,
+            !Self.isAsked(used.kind, used.version, byKubeletOf: state.kubelet?.minor ?? 0)
+        {
             return .fail(
                 "cgroup drivers differ: the kubelet's is \(state.kubeletDriver), that of \(used.kind.displayName) is \(driver)",
                 remedy: Self.remedy(used.kind, state.kubeletDriver)
@@ -70,6 +58,24 @@ struct CheckRuntime: PreflightCheck {
         let said = "\(used.kind.displayName)\(version) at \(used.path)\(driver)"
         return used.wasAsked
             ? .ok("\(said), answers") : .warn("\(said): its socket is there; without crictl it cannot be asked")
+    }
+
+    /// Why a runtime that listens serves no kubelet; nil if it does.
+    static func problem(of used: ContainerRuntime.Socket) -> Obstacle? {
+        if used.lacksCRI == true {
+            return Obstacle(
+                "containerd runs at \(used.path), but its CRI plugin is disabled or did not load",
+                next: "look at disabled_plugins in /etc/containerd/config.toml, and at journalctl -u containerd"
+            )
+        }
+        guard let complaint = used.complaint else { return nil }
+        let isDisabled = complaint.contains("unknown service runtime.v1")
+        return Obstacle(
+            "\(used.kind.displayName) does not answer at \(used.path): \(complaint)",
+            next: isDisabled
+                ? "remove \"cri\" from disabled_plugins in /etc/containerd/config.toml && systemctl restart containerd"
+                : "systemctl status \(used.kind.unit); journalctl -u \(used.kind.unit) -n 50"
+        )
     }
 
     private enum Choice {
@@ -101,16 +107,17 @@ struct CheckRuntime: PreflightCheck {
         )
     }
 
-    private static func asks(_ state: ContainerRuntime.Value, _ used: ContainerRuntime.Socket) -> Bool {
-        guard let kubelet = state.kubelet, kubelet.minor >= firstThatAsks else { return false }
-        switch used.kind {
-        case .containerd: return used.version.map { $0 >= containerdTells } ?? false
-        case .crio: return used.version.map { $0 >= ProgramVersion(1, 28, 0) } ?? false
+    /// Whether the kubelet takes its cgroup driver from this runtime.
+    static func isAsked(_ kind: ContainerRuntime.Kind, _ version: ProgramVersion?, byKubeletOf minor: Int) -> Bool {
+        guard minor >= firstThatAsks else { return false }
+        switch kind {
+        case .containerd: return version.map { $0 >= containerdTells } ?? false
+        case .crio: return version.map { $0 >= ProgramVersion(1, 28, 0) } ?? false
         case .dockerd: return false
         }
     }
 
-    private static func remedy(_ kind: ContainerRuntime.Kind, _ wanted: String) -> String {
+    static func remedy(_ kind: ContainerRuntime.Kind, _ wanted: String) -> String {
         switch kind {
         case .containerd:
             "set SystemdCgroup = \(wanted == "systemd") of runtimes.runc.options in /etc/containerd/config.toml"

@@ -131,7 +131,7 @@ struct ContainerRuntime: Fact {
     }
 
     /// The driver of the runtime that containers get when nothing else is asked for; containerd's own default is cgroupfs.
-    private static func containerdDriver(_ lines: [String]) -> String? {
+    static func containerdDriver(_ lines: [String]) -> String? {
         // A line of the configuration stands behind a colon: it may itself be a heading in brackets.
         guard lines.count > 1 else { return nil }
         let standard = lines.first { $0.contains("default_runtime_name") }.map(quoted) ?? "runc"

@@ -15,7 +15,7 @@ if [ "$#" != 0 ] && ! ask "$@" >/dev/null; then
     number=0
     for flag; do
         said=$(ask "$flag") || [ "$?" = 124 ] ||
-            echo "$number $(printf '%s\n' "$said" | grep -E '^(Error: |[EF][0-9]{4} )' | head -n 1 | cut -c1-300)"
+            echo "$number $(printf '%s\n' "$said" | grep -E '^(Error: |flag provided |invalid |[EF][0-9]{4} )' | head -n 1 | cut -c1-300)"
         number=$((number + 1))
     done
 fi

@@ -17,6 +17,17 @@ extension ControlPlaneSettings {
         let path = try views.get((any RunbookFiles).self).path(of: name, namedIn: location)
         return try views.get((any SettingsFiles).self).settings(at: path)
     }
+
+    /// The parameters of a step with the contents of its `file` as `settings`, if it names one.
+    static func completing(
+        _ parameters: [String: JSONValue],
+        at location: SourceLocation,
+        _ views: StepServices
+    ) throws -> [String: JSONValue] {
+        guard parameters["file"]?.stringValue?.isEmpty == false else { return parameters }
+        let settings = try named(in: parameters, at: location, views)
+        return parameters.merging(["settings": try JSONValue(encoding: settings)]) { $1 }
+    }
 }
 
 /// `controlplane.settings`: gives a master's components the wanted flags, volumes and files, or leaves them as they were.

@@ -26,8 +26,7 @@ struct RecordSettings: RepeatableStep {
                 next: "--set file=FILE, or --set adopt=true"
             )
         }
-        guard !step.file.isEmpty else { return parameters }
-        return try ApplySettings.completed(parameters, at: location, views)
+        return try ControlPlaneSettings.completing(parameters, at: location, views)
     }
 
     /// Nil unless they are to be adopted.

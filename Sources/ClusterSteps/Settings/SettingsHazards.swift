@@ -21,15 +21,18 @@ struct SettingsHazards {
         }
     }
 
+    static func refusesAnonymous(_ flags: [String: [String]]) -> Bool {
+        ["false", "f", "0"].contains(flags["anonymous-auth"]?.last?.lowercased())
+    }
+
+    static let unansweredProbes = OperatorMessage.refusal(
+        "with --anonymous-auth=false the kubelet's probes get 401, and it would kill the API server again and again",
+        next: "use authentication-config, with anonymous access for /livez and /readyz only (from 1.32 on)"
+    )
+
     func requireProbesAnswered() throws {
-        func refusesAnonymous(_ server: ComponentSettings) -> Bool {
-            ["false", "f", "0"].contains(server.flags["anonymous-auth"]?.last?.lowercased())
-        }
-        guard refusesAnonymous(new), !refusesAnonymous(old), new.liveness != nil else { return }
-        throw OperatorMessage.refusal(
-            "with --anonymous-auth=false the kubelet's probes get 401, and it would kill the API server again and again",
-            next: "use authentication-config, with anonymous access for /livez and /readyz only (from 1.32 on)"
-        )
+        guard Self.refusesAnonymous(new.flags), !Self.refusesAnonymous(old.flags), new.liveness != nil else { return }
+        throw Self.unansweredProbes
     }
 
     /// An API server without its keys may start all the same, and then cannot read Secrets.

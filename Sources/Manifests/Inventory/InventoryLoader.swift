@@ -41,6 +41,7 @@ package enum InventoryLoader {
         var (backup, copies) = BackupReader(log: log, paths: paths).read(top, notify: &notify)
         let preflight = readChecks(top, known: context.checks)
         let drills = top.section("drills").map(readDrills)
+        let ingress = IngressReader(shape: shape, groups: groups).read(top)
         let silences = top.section("silence").map(readSilences) ?? Silences()
         top.finish()
 
@@ -64,7 +65,7 @@ package enum InventoryLoader {
             preflight: preflight,
             hosts: hosts
         )
-        (cluster.drills, cluster.timeZone) = (drills, shape.timeZone)
+        (cluster.drills, cluster.timeZone, cluster.ingress) = (drills, shape.timeZone, ingress)
         return (cluster, notify, silences)
     }
 

@@ -12,6 +12,7 @@ enum InventorySchema {
             SchemaField("workers", .list(.mapping(host)), "Worker nodes."),
             SchemaField("loadBalancers", .list(listedHost), "Hosts in front of the API servers, which hold the VIP."),
             SchemaField("etcd", .list(listedHost), "All etcd members, if etcd does not run on exactly the masters."),
+            SchemaField("ingress", .list(.mapping(ingress)), "Ports of the load balancers that lead to the workers."),
             SchemaField("paths", .mapping(paths), "Where files are on the hosts."),
             SchemaField("backup", .mapping(backup), "What the nightly backup saves and keeps."),
             SchemaField("notify", .mapping(notify), "Where to send notifications about runs."),
@@ -26,6 +27,14 @@ enum InventorySchema {
     }
 
     static let silence = Silences.names.map { SchemaField($0, .text, "Why this is as it should be.") }
+
+    static let ingress = [
+        SchemaField("port", port, required: true, "The port that clients use, on the VIP."),
+        SchemaField("nodePort", port, required: true, "The port of the workers that it leads to."),
+        SchemaField("check", .text, "The path that the health check asks for over HTTP; without it, it only connects."),
+        SchemaField("checkPort", port, "Where the health check goes, by default nodePort."),
+        SchemaField("proxyProtocol", .boolean, "Whether to tell the client's address by the PROXY protocol."),
+    ]
 
     static let drills = [
         SchemaField("budget", .duration, "The longest gap for new connections that passes, by default 5s."),

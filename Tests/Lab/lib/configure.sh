@@ -14,7 +14,7 @@ prepare_host() { # NAME
     identify "$name" "$root"
     install_tree common "$name" "$root"
     enable_units "$root" lab-network ssh
-    case ${LAB_ROLE[$name]} in master | worker) ;; *) remove_packages "$root" ;; esac
+    runs_containers "$name" || remove_packages "$root"
     case ${LAB_ROLE[$name]} in
     master)
         prepare_node "$name" "$root"
@@ -25,7 +25,7 @@ prepare_host() { # NAME
         install_tree worker "$name" "$root"
         enable_units "$root" nftables
         ;;
-    etcd) prepare_etcd "$name" "$root" ;;
+    etcd) if runs_containers "$name"; then prepare_node "$name" "$root"; else prepare_etcd "$name" "$root"; fi ;;
     loadbalancer)
         install_tree loadbalancer "$name" "$root"
         enable_units "$root" haproxy keepalived

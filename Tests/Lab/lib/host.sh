@@ -3,6 +3,9 @@
 
 host_dir() { printf '%s/%s\n' "$LAB_RUNTIME" "$1"; }
 
+# Nodes do, and an etcd host that was reinstalled with --bare.
+runs_containers() { [[ ${LAB_ROLE[$1]} == master || ${LAB_ROLE[$1]} == worker || -e $(host_dir "$1")/bare ]]; }
+
 mount_host() { # NAME
     local dir lower
     dir=$(host_dir "$1")
@@ -72,7 +75,7 @@ start_host() { # NAME
     dir=$(host_dir "$name")
     # An overlay cannot be the upper layer of another, and etcd's data must not live on one: it is a directory of this machine.
     [[ ${LAB_ROLE[$name]} != master && ${LAB_ROLE[$name]} != etcd ]] || options+=(--bind="$dir/etcd:/var/lib/etcd")
-    if [[ ${LAB_ROLE[$name]} == master || ${LAB_ROLE[$name]} == worker ]]; then # containers inside the container
+    if runs_containers "$name"; then # containers inside the container
         options+=(--capability=all --bind=/dev/kmsg)
         for part in containerd kubelet; do mkdir -p "$dir/$part" && options+=(--bind="$dir/$part:/var/lib/$part"); done
         export SYSTEMD_SECCOMP=0 SYSTEMD_NSPAWN_API_VFS_WRITABLE=1

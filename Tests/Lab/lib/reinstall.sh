@@ -1,13 +1,16 @@
 # shellcheck shell=bash
-# `lab reinstall HOST…`: the host loses its power and its disk, and boots bare, with its old SSH host keys.
+# `lab reinstall [--bare] HOST…`: the host loses its power and its disk, and boots bare, with its old SSH host keys.
 #
 # It keeps what a host inside a container needs to run containers: containerd with the lab's configuration, and routes to the other
 # nodes' pods. A node also has the key of the lab's package mirror, which plain HTTP could not deliver.
+# An etcd host gets its unit and its certificates again; with --bare, it becomes as bare as a node.
 
 command_reinstall() {
-    local name
+    local name is_bare=no
+    if [[ ${1-} == --bare ]]; then is_bare=yes && shift; fi
     for name; do known_host "$name"; done
     take_lock
+    for name; do [[ $is_bare == no || ${LAB_ROLE[$name]} != etcd ]] || : >"$(host_dir "$name")/bare"; done
     on_hosts wipe_host "$@"
     start_hosts
     wait_for_ssh
@@ -22,11 +25,10 @@ wipe_host() { # NAME
     rm -rf --one-file-system "$dir"/{upper,work,etcd,containerd,kubelet}
     prepare_host "$1"
     mv "$dir"/ssh_host_* "$root/etc/ssh/"
-    [[ ${LAB_ROLE[$1]} != etcd ]] || return 0
     if [[ ${LAB_ROLE[$1]} == loadbalancer ]]; then
         rm -r "$root"/etc/haproxy/conf.d/* "$root"/etc/keepalived/*
-        return
     fi
+    runs_containers "$1" || return 0
     rm -rf "$root"/etc/kubernetes/{pki,enc,audit} "$root"/etc/cni/net.d/* "$root"/etc/{sysctl.d,modules-load.d}/k8s.conf \
         "$root/etc/systemd/system/multi-user.target.wants/kubelet.service"
     remove_packages "$root"

@@ -20,6 +20,10 @@ spec:
             - sh
             - -c
             - |
+              case $ADDRESS in
+              *:*) pods=fd00:1:0:${ADDRESS##*:}::/64 everywhere=::/0 ;;
+              *) pods=10.244.${ADDRESS##*.}.0/24 everywhere=0.0.0.0/0 ;;
+              esac
               echo '{"cniVersion": "0.4.0", "name": "lab", "plugins": [{"type": "bridge", "bridge": "cni0", "isGateway": true, "ipam": {
-                "type": "host-local", "ranges": [[{"subnet": "10.244.'"${ADDRESS##*.}"'.0/24"}]], "routes": [{"dst": "0.0.0.0/0"}]}}]}' >/cni/new
+                "type": "host-local", "ranges": [[{"subnet": "'$pods'"}]], "routes": [{"dst": "'$everywhere'"}]}}]}' >/cni/new
               mv /cni/new /cni/10-lab.conflist; exec sleep 2147483647

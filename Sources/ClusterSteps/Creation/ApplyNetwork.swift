@@ -10,6 +10,10 @@ struct ApplyNetwork: RepeatableStep {
     @Parameter("the file on the controller") var manifest: String
     /// Filled in when the plan is made; the text is not, for a rendered chart may hold Secrets.
     var sha256: String?
+    /// True for flannel's manifest as it is released; else nil.
+    var hasFlannelRange: Bool?
+
+    private static func flannelSetting(_ range: String) -> String { #""Network": "\#(range)""# }
 
     static func completed(
         _ parameters: [String: JSONValue],
@@ -22,11 +26,21 @@ struct ApplyNetwork: RepeatableStep {
         guard bytes.firstRange(of: "apiVersion".utf8) != nil else {
             throw OperatorMessage(.invalidInput, at: path, "it is not a Kubernetes manifest")
         }
-        return ["manifest": .string(path), "sha256": .string(bytes.sha256)]
+        var completed: [String: JSONValue] = ["manifest": .string(path), "sha256": .string(bytes.sha256)]
+        if bytes.firstRange(of: flannelSetting(Cluster.defaultPodRange).utf8) != nil {
+            completed["hasFlannelRange"] = .bool(true)
+        }
+        return completed
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        .change([
+        if hasFlannelRange == true, facts.cluster.podRange.contains(":") {
+            throw OperatorMessage.refusal(
+                "\(manifest) sets flannel up for IPv4, and the pods are to have IPv6",
+                next: "replace its Network with EnableIPv4: false, EnableIPv6: true and IPv6Network"
+            )
+        }
+        return .change([
             PlannedChange(
                 "apply \(manifest), for pods in \(facts.cluster.podRange)",
                 commands: ["kubectl apply --server-side"]
@@ -45,8 +59,8 @@ struct ApplyNetwork: RepeatableStep {
             )
         }
         let text = String(decoding: bytes, as: UTF8.self).replacing(
-            #""Network": "\#(Cluster.defaultPodRange)""#,
-            with: #""Network": "\#(context.cluster.podRange)""#
+            Self.flannelSetting(Cluster.defaultPodRange),
+            with: Self.flannelSetting(context.cluster.podRange)
         )
         let api = KubernetesAPI(on: try context.target.requiredHost, in: context.cluster)
         // Objects of a kind that the same file defines are accepted only at the second try.

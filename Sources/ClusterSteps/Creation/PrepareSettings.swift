@@ -1,0 +1,163 @@
+import ClusterModel
+import RunEngine
+
+/// `cluster.prepare-settings`: has kubeadm and the programs judge a new cluster's masters and settings, and gives a master the files that they name.
+///
+/// It comes before anything that leaves traces of a cluster, so that a run with a mistyped flag can simply be started again.
+struct PrepareSettings: RepeatableStep {
+    static let kind = "cluster.prepare-settings"
+    static let summary = "Check the settings of a new cluster with its own programs, and write their files"
+    static let stepClass = StepClass.idempotent
+
+    @Parameter("of Kubernetes") var version: KubernetesVersion
+    @Parameter("where images come from") var registry = "registry.k8s.io"
+    @Parameter("the tag of etcd's image, if not kubeadm's default") var etcdImageTag = ""
+    @Parameter("kubeadm's own checks that may fail") var ignorePreflightErrors: [String] = []
+    @Parameter("the file of settings on the controller") var file = ""
+    @Parameter("a file of the controller with keys of the KubeletConfiguration") var kubelet = ""
+    @Parameter("true: add what the settings lack for an audit log") var auditLog = false
+    /// Filled in when the plan is made.
+    var settings: ControlPlaneSettings?
+    var kubeletText: String?
+
+    static func completed(
+        _ parameters: [String: JSONValue],
+        at location: SourceLocation,
+        _ views: StepServices
+    ) throws -> [String: JSONValue] {
+        let parameters = try views.embedding(["kubelet"], in: parameters, at: location)
+        return try ControlPlaneSettings.completing(parameters, at: location, views)
+    }
+
+    /// The key is left to `cluster.init`.
+    private func first(in cluster: Cluster) -> FirstSettings {
+        FirstSettings(settings, auditLog: auditLog, encryptSecrets: false, in: cluster)
+    }
+
+    private func live(
+        _ wanted: FirstSettings,
+        on host: HostName,
+        _ facts: any FactReader
+    ) async throws -> [String:
+        String]
+    {
+        try await facts.read(FileTexts(wanted.files.keys.sorted(), isReliedOn: false), on: host)
+    }
+
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        try await facts.traces(on: target.name).requireBare()
+        let wanted = first(in: facts.cluster)
+        let expected = try wanted.expectedFiles()
+        let found = try await facts.read(FileDigests(expected), on: target.name)
+        if let missing = expected.first(where: { found[$0] == nil }) {
+            throw OperatorMessage.refusal(
+                "a flag names \(missing), which it does not have",
+                next: "put its text under 'files' in the settings file, or put it on every master"
+            )
+        }
+        let live = try await live(wanted, on: target.name, facts)
+        var changes = ApplySettings.changes(from: live, to: wanted.files, in: facts.cluster.paths)
+        if target.isFirst, settings != nil || kubeletText != nil {
+            changes.insert(PlannedChange("have the programs of \(version) check the flags and keys"), at: 0)
+        }
+        return .change(
+            [PlannedChange("have kubeadm check the host", commands: ["kubeadm init phase preflight"])] + changes
+        )
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote {
+        // The same paths on a running master hold that cluster's settings.
+        try await context.facts.traces(on: context.target.name).requireBare()
+        try await requirePreflight(context)
+        let wanted = first(in: context.cluster)
+        let unchecked = context.target.isFirst ? try await requireAccepted(context) : []
+        let live = try await live(wanted, on: context.target.name, context.facts)
+        let changed = wanted.files.filter { live[$0.key] != $0.value }
+        if !changed.isEmpty {
+            try await context.stage(changed)
+            try await context.output(of: RemoteCommand(Script.putStagedFiles, [context.changeName]))
+        }
+        return StepNote(unchecked.isEmpty ? nil : "the flags of \(unchecked.listed) could not be checked beforehand")
+    }
+
+    private func refusal(
+        _ event: String,
+        remedy: String = "correct the file",
+        _ context: StepContext
+    ) -> OperatorMessage {
+        OperatorMessage(
+            .refused,
+            event,
+            state: "No cluster was created",
+            next: "rollbook abandon \(context.run), \(remedy), and run it again"
+        )
+    }
+
+    private func requirePreflight(_ context: StepContext) async throws {
+        let (host, cluster) = (try context.target.requiredHost, context.cluster)
+        let runtime = try await NewRuntime(on: host.name, context.facts).endpoint
+        let own = KubeadmDocuments(host: host, cluster: cluster, version: version, runtime: runtime, pullsImages: false)
+        let shared = KubeadmImages(version: version, registry: registry, etcdTag: "", dnsTag: "").forLocalEtcd(
+            in: cluster
+        )
+        var ignored = ignorePreflightErrors
+        // The configuration describes an etcd on this host.
+        if cluster.topology == .external, !ignored.contains("all") {
+            ignored += ["Port-2379", "Port-2380", "DirAvailable-" + cluster.paths.etcdData.replacing("/", with: "-")]
+        }
+        let arguments = [own.initial.asText + "---\n" + shared, ignored.joined(separator: ",")]
+        let objection = try await context.output(of: RemoteCommand(Script.kubeadmPreflight, arguments)).words
+        guard !objection.isEmpty else { return }
+        throw refusal(
+            "kubeadm refuses this host: \(objection.joined(separator: " "))",
+            remedy: "fix that or add --set ignorePreflightErrors=NAME",
+            context
+        )
+    }
+
+    /// The image of a component, and a host that has it.
+    private func image(
+        of component: ControlPlaneSettings.Component,
+        _ context: StepContext
+    ) async throws -> (
+        name: String, host: HostName
+    ) {
+        guard component == .etcd, let member = context.cluster.etcdHosts.first else {
+            return ("\(registry)/\(component.program):\(version.tag)", context.target.name)
+        }
+        let images = KubeadmImages(version: version, registry: registry, etcdTag: etcdImageTag, dnsTag: "")
+        let said = try await context.output(of: RemoteCommand(Script.etcdImage, [images.configuration]))
+        return (said.words.joined(), member.name)
+    }
+
+    /// Returns the programs that could not be asked.
+    private func requireAccepted(_ context: StepContext) async throws -> [String] {
+        let (facts, host) = (context.facts, context.target.name)
+        var documents = try (settings?.changes ?? []).map { try $0.document }
+        if let kubeletText {
+            documents.append(KubeadmDocuments.kubelet(with: kubeletText, cgroupDriver: NewRuntime.usualDriver).text)
+        }
+        for document in documents {
+            let objection = try await facts.read(KubeadmObjection(to: document), on: host)
+            guard objection.isEmpty else { throw refusal("kubeadm refuses the settings: \(objection)", context) }
+        }
+
+        var unchecked: [String] = []
+        for part in settings?.parts ?? [] {
+            let program = part.component.program
+            let flags = part.allFlags.sorted { $0.key < $1.key }.flatMap { name, values in
+                values.map { "--\(name)=\($0)" }
+            }
+            let image = try await image(of: part.component, context)
+            let question = ProgramObjections(image: image.name, program: program, flags: flags)
+            guard let objections = try await facts.read(question, on: image.host) else {
+                unchecked.append(program)
+                continue
+            }
+            if let (flag, reason) = objections.min(by: { $0.key < $1.key }) {
+                throw refusal("\(image.name) does not start with \(flag): \(reason)", context)
+            }
+        }
+        return unchecked
+    }
+}

@@ -1,0 +1,66 @@
+import ClusterModel
+import RunEngine
+
+/// Who answers at the VIP, seen from the first master of a cluster that does not exist yet.
+struct VIPBeforeCreation: ChangingFact {
+    static let name = "vip.before-creation"
+
+    let command: RemoteCommand
+
+    init(_ vip: String, in cluster: Cluster) {
+        let port = cluster.loadBalancerPort
+        command = RemoteCommand(
+            Script.vipBeforeCreation,
+            [vip, "\(port)", vip.withPort(port), cluster.paths.kubernetes]
+        )
+    }
+
+    struct Value: Codable, Sendable, Hashable {
+        enum Answer: String, Codable { case free, host, api }
+
+        let answer: Answer
+        /// Whether this host has kube-vip or keepalived to carry a VIP itself.
+        let hasCarrier: Bool
+    }
+
+    func parse(_ answer: ProbeBatch.Answer) throws -> Value {
+        let output = try SectionedOutput(complete: answer)
+        guard let found = Value.Answer(rawValue: try output.line("taken")) else {
+            throw IncompleteAnswer(section: "taken")
+        }
+        return Value(answer: found, hasCarrier: !(try output.lines("carrier").isEmpty))
+    }
+
+    /// Refuses a VIP that is in use, or that nothing would carry.
+    static func requireUsable(_ facts: any FactReader, on target: StepTarget) async throws {
+        let cluster = facts.cluster
+        guard let vip = cluster.vip, let address = IPAddress(vip) else { return }
+        let seen = try await facts.read(Self(vip, in: cluster), on: target.name)
+        let another = "set a cluster.vip that is free"
+        guard seen.answer != .api else {
+            throw OperatorMessage.refusal("an API server answers at the VIP \(vip) already", next: another)
+        }
+
+        let balancers = cluster.hosts(in: .loadBalancer)
+        if balancers.isEmpty {
+            // What answers is a load balancer outside of the inventory.
+            guard seen.answer == .free, !seen.hasCarrier else { return }
+            throw OperatorMessage.refusal(
+                "nothing would carry the VIP \(vip): the inventory has no load balancers, and nothing answers there",
+                next:
+                    "list loadBalancers, which may be the masters. For one outside of the inventory that does not answer "
+                    + "yet, take cluster.vip out, and name it: --set endpoint=NAME"
+            )
+        }
+        // One that is left out may be the holder.
+        guard seen.answer == .host, target.present(balancers) == balancers else { return }
+        for balancer in balancers {
+            let own = try await facts.read(HostAddresses(cluster.paths), on: balancer.name)
+            if !own.isKnown || !own.places(address).isEmpty { return }
+        }
+        throw OperatorMessage.refusal(
+            "the VIP \(vip) answers already, and no load balancer of the inventory holds it",
+            next: another
+        )
+    }
+}

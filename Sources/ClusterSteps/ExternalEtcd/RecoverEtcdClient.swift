@@ -1,0 +1,44 @@
+import ClusterModel
+import RunEngine
+
+/// `certificates.recover-etcd-client`: replaces an API server's expired or unreadable certificate for an external etcd; needs no API.
+struct RecoverEtcdClient: RepeatableStep {
+    static let kind = "certificates.recover-etcd-client"
+    static let summary =
+        "Replace an API server's expired or unreadable certificate for an external etcd, without the API"
+    static let stepClass = StepClass.guarded
+
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        guard facts.cluster.topology == .external else { return .noop("its etcd is its own") }
+        let etcd = ExternalEtcd(facts.cluster)
+        let end = try await etcd.endOfClientCertificate(on: target.requiredHost, facts)
+        if let end, end > (try facts.now) { return .noop("its certificate for etcd is valid") }
+        guard (try? await etcd.manifestOfClient(facts, on: target.name)) != nil else {
+            return .noop("its API server does not use \(etcd.clientCertificate)")
+        }
+        let finding = "apiserver-etcd-client " + (end.map { "expired on \($0.date)" } ?? "cannot be read")
+        // The master's other certificates are recovered all the same.
+        do {
+            let signer = try await ExternalEtcd.signer(facts, for: target)
+            return .change([PlannedChange("\(finding): have \(signer.name) issue it again; restart the API server")])
+        } catch let why as OperatorMessage {
+            return .warning("\(finding): \(why.event)", next: why.next)
+        }
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote {
+        let etcd = ExternalEtcd(context.cluster)
+        var files = try await etcd.clientFiles(from: ExternalEtcd.signer(context.facts, for: context.target), context)
+        files[etcd.authority] = nil
+        // Half of a pair that an earlier attempt has staged would not fit the new one.
+        if !context.isAttaching { try await context.discardOldFiles() }
+        try await context.stage(files)
+        try await context.guarded(
+            RemoteCommand(Script.putStagedFiles, [context.changeName]),
+            part: "files",
+            deadline: .minutes(1)
+        )
+        try await context.guarded(context.cluster.paths.command(Script.restartApiServer), deadline: .minutes(5))
+        return StepNote()
+    }
+}

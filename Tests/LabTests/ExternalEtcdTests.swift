@@ -1,0 +1,154 @@
+import Foundation
+import TestSupport
+import Testing
+
+extension LabSuite {
+    @Suite("an external etcd that Rollbook creates", .enabled(if: Lab.topology == .external))
+    struct ExternalEtcdTests {
+        private let lab = Lab.here
+        private let masters = ["master1", "master2", "master3"]
+
+        private func create(_ new: NewCluster, kills: Int = 0) async throws {
+            try await new.makeHostsBare()
+            let words = NewCluster.creation() + ["dnsDomain=corp.example"]
+            try await new.controller.run(words, kills: kills, saying: "backup proven")
+        }
+
+        /// The one that an earlier test has made, or else a new one.
+        private func cluster() async throws -> NewCluster {
+            let new = try NewCluster()
+            if try await lab.shell("etcd1", "ls /etc/kubernetes/pki/etcd").contains("ca.key") { return new }
+            try await create(new)
+            return new
+        }
+
+        private func digests(of files: String, on hosts: [String]) async throws -> Set<String> {
+            var all: Set<String> = []
+            for host in hosts {
+                let lines = try await lab.shell(host, "cd /etc/kubernetes/pki; sha256sum \(files)")
+                all.formUnion(lines.split(separator: "\n").map(String.init))
+            }
+            return all
+        }
+
+        private func leafKeys() async throws -> Set<String> {
+            try await digests(of: "etcd/server.key etcd/peer.key etcd/healthcheck-client.key", on: NewCluster.members)
+                .union(digests(of: "apiserver-etcd-client.key", on: masters))
+        }
+
+        @Test("bare hosts become a cluster that is of use at once, and after a blackout")
+        func created() async throws {
+            let new = try NewCluster()
+            try await new.controller.run(NewCluster.creation(), code: 4, saying: "traces of an etcd")
+            try await create(new, kills: 15)
+            try await new.expectOfUse()
+            #expect(try await new.storedSecret().hasPrefix("k8s:enc:secretbox:"))
+            let servers = (41...43).map { "https://\(new.net).\($0):2379" }.joined(separator: ",")
+            for master in masters {
+                try await lab.shell(
+                    master,
+                    """
+                    cd /etc/kubernetes; test ! -e manifests/etcd.yaml; test ! -e pki/etcd/ca.key
+                    grep -F -e --etcd-servers=\(servers) manifests/kube-apiserver.yaml
+                    grep -x 'clusterDomain: corp.example' /var/lib/kubelet/config.yaml
+                    """
+                )
+            }
+            // Neither port lets a client in that has no certificate.
+            for port in [2379, 2380] {
+                let request = "curl -sk --noproxy '*' -m 5 https://\(new.net).41:\(port)/version"
+                // curl's codes for a connection that ends in the handshake, or while it sends or receives.
+                let answer = try await new.controller.bash(request)
+                #expect([16, 35, 55, 56].contains(answer.code) && answer.output.isEmpty, "\(answer)")
+            }
+            try await new.expectToSurviveBlackout()
+        }
+
+        @Test("its certificates are renewed, and clients notice nothing")
+        func renewed() async throws {
+            let controller = try await cluster().controller
+            try await controller.expectIdle("certificates-renew")
+            let before = try await leafKeys()
+            let names = "names=etcd-server,etcd-peer,etcd-healthcheck-client,apiserver-etcd-client"
+            try await Clients.undisturbed(by: "renewing an external etcd") {
+                try await controller.run(["certificates-renew", "within=400d", names])
+            }
+            #expect(try await leafKeys().isDisjoint(with: before))
+            try await controller.waitUntilWell()
+        }
+
+        @Test("after its certificates have expired, one command brings the cluster back")
+        func recovered() async throws {
+            let controller = try await cluster().controller
+            let key = try await lab.shell("etcd1", "cat /etc/kubernetes/pki/etcd/ca.key")
+            try await lab.play("expire-external-etcd.sh", on: NewCluster.members + masters, key)
+            _ = try await controller.health(until: "the expiry shows") { "\($0)".contains("certificates-recover") }
+            try await controller.run(["certificates-recover"])
+            try await controller.waitUntilWell()
+        }
+
+        @Test("its authority is replaced, however often the run is killed, and the old one opens nothing")
+        func rotated() async throws {
+            let new = try await cluster()
+            let hosts = NewCluster.members + masters
+            let (authority, keys) = (try await digests(of: "etcd/ca.crt", on: hosts), try await leafKeys())
+            try await lab.shell("etcd1", "cp /etc/kubernetes/pki/etcd/healthcheck-client.* /run/")
+            let request = "curl -sk --cert /run/healthcheck-client.crt --key /run/healthcheck-client.key"
+            let withOldKey = "for n in 41 42 43; do \(request) https://\(new.net).$n:2379/version || :; done"
+            #expect(try await lab.shell("etcd1", withOldKey).ranges(of: "etcdserver").count == 3)
+            try await Clients.undisturbed(by: "etcd-ca-rotate") {
+                try await new.controller.run(["etcd-ca-rotate"], kills: 5)
+            }
+            let now = try await digests(of: "etcd/ca.crt", on: hosts)
+            #expect(now.count == 1 && now != authority)
+            #expect(try await leafKeys().isDisjoint(with: keys))
+            #expect(try await lab.shell("etcd1", withOldKey) == "")
+            for member in NewCluster.members { try await lab.shell(member, "test ! -e /etc/kubernetes/pki/rotation") }
+            try await new.controller.waitUntilWell()
+        }
+
+        @Test("a reinstalled host takes its member's place, also at another address; a living one is refused")
+        func replaced() async throws {
+            let new = try await cluster()
+            let controller = new.controller
+            try await controller.run(["etcd-host-replace", "host=etcd2"], code: 4, saying: "traces of a cluster")
+            try await lab.run("reinstall", "--bare", "etcd1")
+            try await controller.health(until: "a leader is back") { !"\($0)".contains("no leader") }
+            try await Clients.undisturbed(by: "etcd-host-replace") {
+                try await controller.run(["etcd-host-replace", "host=etcd1"], kills: 3)
+            }
+            try await controller.waitUntilWell()
+
+            try await lab.run("reinstall", "--bare", "etcd3")
+            try await controller.run(["etcd-member-remove", "host=etcd3"])
+            // The new address comes first, as on a new host: members check where their peers connect from.
+            let (old, moved) = ("\(new.net).43", "\(new.net).44")
+            try await lab.shell(
+                "etcd3",
+                """
+                ip address flush dev host0 scope global; ip address add \(moved)/24 dev host0; ip address add \(old)/24 dev host0
+                ip route replace default via \(new.net).1
+                """
+            )
+            try new.editInventory { $0.replacing("address: \(old)", with: "address: \(old), clusterAddress: \(moved)") }
+            try await controller.run(["etcd-host-replace", "host=etcd3"])
+            // As if that run had been abandoned before the last master.
+            let manifest = "/etc/kubernetes/manifests/kube-apiserver.yaml"
+            try await lab.shell(
+                "master3",
+                "sed s/\(moved)/\(old)/ \(manifest) >/run/old; cp /run/old \(manifest); sleep 45"
+            )
+            try await controller.waitUntilWell()
+            try await controller.run(["etcd-endpoints"])
+            #expect(try await lab.kubectl("-n kube-system get configmap kubeadm-config -o yaml").contains(moved))
+            for master in masters {
+                let flag = try await lab.shell(
+                    master,
+                    "grep etcd-servers /etc/kubernetes/manifests/kube-apiserver.yaml"
+                )
+                #expect(flag.contains(moved) && !flag.contains(old))
+            }
+            try await controller.waitUntilWell()
+        }
+    }
+}

@@ -13,10 +13,6 @@ stages:
       - controlplane.alike
       - etcd.healthy
 
-  - name: Backup before any change
-    purpose: preparation
-    include: nightly-backup
-
   - name: New authority
     on: etcd
     serial: 1
@@ -59,5 +55,6 @@ stages:
     steps:
       - { uses: ca.rotate-etcd, with: { phase: clear } }
 
+  # A run has one backup. No phase touches etcd's data, and earlier backups have keys that open nothing any more.
   - name: Backup with the new authority
     include: nightly-backup

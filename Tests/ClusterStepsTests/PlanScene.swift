@@ -108,7 +108,6 @@ struct PlanScene: Sendable {
         case "\(Script.kubeletFlags)": Fixtures.answer(KubeletFlags.name, "debian-12-worker").text
         case "\(Script.containerdPackage)": Fixtures.answer(ContainerdPackage.name, "debian-12-worker").text
         case "\(Script.validateConfiguration)": "[objection]\n[end]\n"
-        case "\(Script.containerdSetup)": "[configured]\nno\n[containerd]\n[end]\n"
         case "\(Script.vipBeforeCreation)": Fixtures.answer(VIPBeforeCreation.name, "debian-12-worker").text
         case "\(Script.endpointAddress)" where isBare(host): ""
         case "\(Script.fileDigests)" where isBare(host): "[digests]\n[end]\n"

@@ -117,6 +117,8 @@ extension LabSuite {
             try await Clients.undisturbed(by: "etcd-host-replace") {
                 try await controller.run(["etcd-host-replace", "host=etcd1"], kills: 3)
             }
+            // The run's own backup lacks that member.
+            _ = try await controller.backup()
             try await controller.waitUntilWell()
 
             try await lab.run("reinstall", "--bare", "etcd3")

@@ -37,7 +37,7 @@ enum NewMember {
         return own.text
     }
 
-    /// Without `source`, the host makes the authority. The caller has found it bare.
+    /// For a host that the caller has found bare; without `source`, it makes the authority.
     static func setUp(kubelet: BlockYAML, authorityFrom source: Host?, _ context: StepContext) async throws {
         let (host, paths) = (try context.target.requiredHost, context.cluster.paths)
         try await context.claim("\(context.attempt)")

@@ -81,7 +81,9 @@ struct PrepareNode: RepeatableStep {
         return Setup(images: images, endpoint: entry, cgroupDriver: host.isNode && isRebuild != true ? driver : nil)
     }
 
-    /// Which of kubeadm's images the host runs. A rebuilt master, and an etcd host of a running cluster, go by manifests instead.
+    /// Which of kubeadm's images the host runs.
+    ///
+    /// A rebuilt master, and an etcd host of a running cluster, go by manifests instead.
     private func ownImages(of host: Host, in cluster: Cluster) -> [String] {
         if isRebuild == true { return ["pause"] }
         guard host.isNode else { return version == nil ? ["pause"] : ["pause", "etcd"] }
@@ -93,7 +95,7 @@ struct PrepareNode: RepeatableStep {
 
     private func furtherImages(of host: Host) -> [String] { host.isNode ? images ?? [] : [] }
 
-    /// etcd listens at that address. If another machine has it, the member that is listed there may be alive.
+    /// etcd listens at that address; and if another machine has it, the member that is listed there may be alive.
     private func requireOwnAddress(of host: Host, _ facts: any FactReader) async throws {
         guard facts.cluster.etcdHosts.contains(host), let address = IPAddress(host.clusterAddress) else { return }
         let own = try await facts.read(HostAddresses(facts.cluster.paths), on: host.name)

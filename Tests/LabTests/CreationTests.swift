@@ -39,8 +39,8 @@ extension LabSuite {
                 saying: "not defined: -quota-bytes"
             )
             try await controller.abandonLast()
-            let strict = NewCluster.creation().filter { $0 != NewCluster.lenient }
-            try await controller.run(strict, code: 4, saying: "[ERROR SystemVerification]")
+            try await lab.shell("master2", "touch /var/lib/etcd/forgotten")
+            try await controller.run(NewCluster.creation(), code: 4, saying: "[ERROR DirAvailable--var-lib-etcd]")
             try await controller.abandonLast()
             // The kills are to meet the preparation of hosts too.
             try await lab.run("reinstall", "master2", "worker1")

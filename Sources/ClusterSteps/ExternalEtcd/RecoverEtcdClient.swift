@@ -13,15 +13,14 @@ struct RecoverEtcdClient: RepeatableStep {
         let etcd = ExternalEtcd(facts.cluster)
         let end = try await etcd.endOfClientCertificate(on: target.requiredHost, facts)
         if let end, end > (try facts.now) { return .noop("its certificate for etcd is valid") }
-        guard (try? await etcd.manifestOfClient(facts, on: target.name)) != nil else {
-            return .noop("its API server does not use \(etcd.clientCertificate)")
-        }
         let finding = "apiserver-etcd-client " + (end.map { "expired on \($0.date)" } ?? "cannot be read")
         // The master's other certificates are recovered all the same.
         do {
+            _ = try await etcd.manifestOfClient(facts, on: target.name)
             let signer = try await ExternalEtcd.signer(facts, for: target)
             return .change([PlannedChange("\(finding): have \(signer.name) issue it again; restart the API server")])
-        } catch let why as OperatorMessage {
+        } catch let failure as any OperatorMessageConvertible {
+            let why = failure.operatorMessage
             return .warning("\(finding): \(why.event)", next: why.next)
         }
     }

@@ -80,7 +80,8 @@ struct InstallEtcd: RepeatableStep {
         let (peer, manifest, _) = try await files(facts, for: target)
         return .change([
             PlannedChange(
-                "copy etcd's authority and the kubelet's settings from \(peer.name), and issue the member's certificates"
+                "copy etcd's authority and the kubelet's settings from \(peer.name), and issue the member's certificates",
+                diff: try Self.sharedFiles(of: manifest).map { "  and copy \($0)" }
             ),
             PlannedChange("create \(Self.parked), from \(peer.name)'s", diff: manifest.lines.map { "+ \($0)" }),
         ])
@@ -92,7 +93,7 @@ struct InstallEtcd: RepeatableStep {
             throw OperatorMessage.refusal("the manifest of \(peer.name) names no image")
         }
         try await context.output(of: RemoteCommand(Script.pullImage, [image]), deadline: .minutes(15))
-        try await NewMember.requireBare(context.target.name, orUnused: true, context.facts)
+        try await NewMember.requireBare(context.target.name, besides: context.run, orUnused: true, context.facts)
         try await NewMember.setUp(kubelet: BlockYAML(kubelet), authorityFrom: peer, context)
         try await context.copy(Self.sharedFiles(of: manifest), from: peer)
         try await context.output(

@@ -27,8 +27,8 @@ struct NodeTraces: ChangingFact {
 
         /// Whether all it has is the kubelet that a run has set up for an external etcd.
         var isUnusedEtcdHost: Bool {
-            let ofKubelet = ["/kubelet/config.yaml", "/20-rollbook-etcd.conf"]
-            return !run.isEmpty && files.allSatisfy { ofKubelet.contains(where: $0.hasSuffix) }
+            let others = files.filter { !$0.hasSuffix("/kubelet/config.yaml") }
+            return !run.isEmpty && others.count == 1 && others[0].hasSuffix("/20-rollbook-etcd.conf")
         }
 
         /// Refuses a host with traces that `own` did not make.

@@ -14,6 +14,10 @@ prepare_host() { # NAME
     identify "$name" "$root"
     install_tree common "$name" "$root"
     enable_units "$root" lab-network ssh
+    if [[ -n $(kind_of "$name") ]]; then
+        prepare_kind "$name" "$root" "$(kind_of "$name")"
+        return
+    fi
     runs_containers "$name" || remove_packages "$root"
     case ${LAB_ROLE[$name]} in
     master)
@@ -38,13 +42,18 @@ prepare_host() { # NAME
 }
 
 prepare_node() { # NAME ROOT: what masters and workers have in common
-    local name=$1 root=$2 kernel
-    kernel=$(uname -r)
+    local name=$1 root=$2
     install_tree kubernetes "$name" "$root"
-    mkdir -p "$root/lib/modules/$kernel"
-    printf 'kernel/fs/overlayfs/overlay.ko\nkernel/net/bridge/br_netfilter.ko\n' >"$root/lib/modules/$kernel/modules.builtin"
+    describe_kernel "$root"
     : >"$root/etc/resolv.conf" # nobody answers: fail at once
     enable_units "$root" lab-containers containerd kubelet
+}
+
+describe_kernel() { # ROOT
+    local modules
+    modules=$1/lib/modules/$(uname -r)
+    mkdir -p "$modules"
+    printf 'kernel/fs/overlayfs/overlay.ko\nkernel/net/bridge/br_netfilter.ko\n' >"$modules/modules.builtin"
 }
 
 identify() { # NAME ROOT

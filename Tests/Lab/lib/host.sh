@@ -9,7 +9,7 @@ runs_containers() { [[ ${LAB_ROLE[$1]} == master || ${LAB_ROLE[$1]} == worker ||
 mount_host() { # NAME
     local dir lower
     dir=$(host_dir "$1")
-    lower=$(cat "$LAB_STATE/lower")
+    lower=$(cat "$dir/lower" 2>/dev/null || cat "$LAB_STATE/lower")
     mkdir -p "$dir"/{upper,work,root,etcd}
     chmod 0700 "$dir/etcd"
     mountpoint -q "$dir/root" && return 0

@@ -70,7 +70,7 @@ ensure_base() {
     base=$(base_path)
     [[ ! -d $base ]] || return 0
     building=$base.building
-    phase "debootstrap of the root (log: $LAB_CACHE/build.log)" bootstrap_root "$building"
+    phase "debootstrap of the root (log: $LAB_CACHE/build.log)" bootstrap_root "$building" "$(apt_source suite)"
     phase "lab user and services" customise_root "$building"
     sync -f "$building"
     mv -T "$building" "$base"
@@ -89,13 +89,13 @@ discard_old_roots() { # CURRENT: those of earlier versions that no host stands o
 # debootstrap mounts /proc and /sys in its target; in a mount and process namespace of its own nothing of that outlives it.
 in_namespace() { unshare --mount --pid --fork --kill-child --mount-proc --propagation private -- "$@"; }
 
-bootstrap_root() { # TARGET
+bootstrap_root() { # TARGET SUITE
     local include proxy=""
     include=$(root_packages | paste -sd,)
     eval "$(apt-config shell proxy Acquire::http::Proxy)"
     [[ -z $proxy ]] || export http_proxy=$proxy
     DPKG_FORCE=unsafe-io in_namespace debootstrap --variant=minbase --include="$include" --cache-dir="$LAB_CACHE/debs" \
-        --keyring="$(apt_source keyring)" "$(apt_source suite)" "$1" "$(apt_source uri)" \
+        --keyring="$(apt_source keyring)" "$2" "$1" "$(apt_source uri)" \
         >"$LAB_CACHE/build.log" 2>&1 </dev/null ||
         fail "debootstrap failed: $(tail -n1 "$LAB_CACHE/build.log")" "$LAB_CACHE/build.log" "lab up"
 }

@@ -3,7 +3,7 @@ import Journal
 
 /// What the steps planned so far are going to change, host by host: a step about the same is decided when its turn comes.
 struct PlannedSubjects {
-    private var changing: [HostName: [(subject: StepSubject, kind: String)]] = [:]
+    private var changing: [HostName: [(subject: StepSubject, kind: String, isPreparation: Bool)]] = [:]
     /// The kinds of the steps that have something to do for sure, on any host.
     private(set) var kinds: Set<String> = []
 
@@ -17,7 +17,9 @@ struct PlannedSubjects {
         if case .change = planned.decision { kinds.insert(planned.kind) }
         switch planned.decision {
         case .change where planned.stepClass == .read, .unknown where planned.stepClass == .read: break
-        case .change, .unknown: changing[planned.host, default: []] += step.subjects.map { ($0, planned.kind) }
+        case .change, .unknown:
+            let isPreparation = step.traits.purpose == .preparation
+            changing[planned.host, default: []] += step.subjects.map { ($0, planned.kind, isPreparation) }
         case .noop, .warning, .blocked: break
         }
         return planned
@@ -36,7 +38,9 @@ struct PlannedSubjects {
         case .blocked(let message) where message.code != .refused: return nil
         case .noop, .blocked:
             guard !subjects.isEmpty else { return nil }
-            return known ?? earlier.last { $0.subject == .anything || subjects.contains(.anything) }?.kind
+            // What is done only for this step's sake gives it nothing to do, or each would be the reason for the other.
+            let causes = earlier.filter { !($0.isPreparation && planned.decision.isNothingToDo) }
+            return known ?? causes.last { $0.subject == .anything || subjects.contains(.anything) }?.kind
         }
     }
 }

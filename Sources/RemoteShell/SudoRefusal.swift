@@ -11,7 +11,9 @@ enum SudoRefusal {
         }
         let rule = "add 'USER ALL=(root) NOPASSWD: ALL' to /etc/sudoers.d/rollbook for the login user, then visudo -c"
         if lower.contains("not found") { return "install sudo on the host, or log in as root" }
-        if lower.contains("not allowed to execute") || lower.contains("may not run") || lower.contains("sudoers") {
+        if lower.contains("try again") { return "put the login user's password into its becomePasswordFile" }
+        // The last is how sudo-rs says it.
+        if ["not allowed to execute", "may not run", "sudoers", "can't do that"].contains(where: lower.contains) {
             return "\(rule); rules for single commands do not suffice, /bin/sh is what is run"
         }
         return "\(rule), or set becomePasswordFile in the inventory"

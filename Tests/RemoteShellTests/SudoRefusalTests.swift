@@ -11,6 +11,9 @@ struct SudoRefusalTests {
             ("Sorry, user ops is not allowed to execute '/bin/sh -c x' as root on worker1.", "/bin/sh is what is run"),
             ("ops is not in the sudoers file.", "/bin/sh is what is run"),
             ("sudo: sorry, you must have a tty to run sudo", "!requiretty"),
+            ("sudo: interactive authentication is required", "becomePasswordFile"),
+            ("sudo: I'm sorry ops. I'm afraid I can't do that", "/bin/sh is what is run"),
+            ("sudo: Authentication failed, try again.", "user's password"),
             ("sh: 1: sudo: not found", "install sudo"),
         ]
     )

@@ -66,7 +66,9 @@ struct KeptProgramsTests {
 
     @Test("restore a backup and make a member's data on a controller without etcd, never as root")
     func restores() async throws {
-        try await keep(etcd: #"[ "$(id -u)" != 0 ] && exec /usr/bin/etcd "$@""#, isProved: true)
+        // Debian 13's etcd is later than the one that wrote the snapshot.
+        let asOld = #"[ "$1" != --version ] || exec echo etcd Version: 3.4.23; "#
+        try await keep(etcd: asOld + #"[ "$(id -u)" != 0 ] && exec /usr/bin/etcd "$@""#, isProved: true)
         let request = try await request(try controller(with: "bwrap"))
         let report = try await store.verify(id, request)
         #expect(report.reached == 3 && report.restore?.revision == 6, "\(report)")

@@ -8,6 +8,12 @@ import Testing
 /// Where tests look for etcd: Debian's packages.
 private let installed = ToolPath(["/usr/bin"])
 
+/// 3.4 in Debian 12, and 3.5 in Debian 13.
+private func versionOfDebiansEtcd() async throws -> ProgramVersion {
+    let said = try await ChildProcess(program: "/usr/bin/etcd", arguments: ["--version"]).run(time: TestTime())
+    return try #require(ProgramVersion(in: said.output))
+}
+
 @Suite(
     "Restore test, level 3, with a real etcd",
     .enabled(if: installed.find("etcd") != nil && installed.find("etcdctl") != nil)
@@ -128,7 +134,9 @@ struct RestoreTestTests {
         try await ClusterSupply.publish(id, in: store, snapshot: bytes)
         let report = try await verify(TrailerChecker())
         #expect(report.reached == 2 && report.findings.count == 1)
-        #expect(report.findings.summary.contains("does not restore with /usr/bin/etcdctl 3.4"))
+        let version = try await versionOfDebiansEtcd()
+        let program = version < ProgramVersion(3, 5, 0) ? "etcdctl" : "etcdutl"
+        #expect(report.findings.summary.contains("does not restore with /usr/bin/\(program) \(version.release)"))
         #expect(try store.catalogue().staging.isEmpty)
         #expect(try leftovers() == [])
     }
@@ -140,7 +148,8 @@ struct RestoreTestTests {
         let checker = try await publish(newer)
         let error = await #expect(throws: BackupError.self) { try await verify(checker) }
         #expect(error?.code == .refused)
-        #expect(error?.message.description.contains("version 3.6 or later in one folder; found: 3.4") == true)
+        let found = try await versionOfDebiansEtcd().release
+        #expect(error?.message.description.contains("version 3.6 or later in one folder; found: \(found)") == true)
         let none = await #expect(throws: BackupError.self) { try await verify(checker, tools: ToolPath(["/nowhere"])) }
         #expect(none?.message.description.contains("found: none") == true)
         #expect(try store.catalogue().staging.isEmpty)

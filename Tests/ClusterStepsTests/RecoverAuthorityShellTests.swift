@@ -28,7 +28,7 @@ struct RecoverAuthorityShellTests {
                 -addext basicConstraints=critical,CA:TRUE,pathlen:0 -addext subjectKeyIdentifier=hash
             openssl req -new -key apiserver.key -subj /CN=kube-apiserver -addext subjectAltName=IP:127.0.0.1 |
                 openssl x509 -req -copy_extensions copy -CA valid.crt -CAkey ca.key -out apiserver.crt
-            openssl x509 -in valid.crt -signkey ca.key -days -1 -out ca.crt
+            openssl x509 -in valid.crt -signkey ca.key -days 0 -out ca.crt; sleep 1
             """
         )
     }
@@ -85,7 +85,7 @@ struct RecoverAuthorityShellTests {
         try await shell(
             """
             cd "$1" && openssl req -x509 -key apiserver.key -subj /CN=root -out root.crt &&
-                openssl x509 -in valid.crt -CA root.crt -CAkey apiserver.key -days -1 -out ca.crt
+                openssl x509 -in valid.crt -CA root.crt -CAkey apiserver.key -days 0 -out ca.crt && sleep 1
             """
         )
         let answer = try await tree.run(fact.command)

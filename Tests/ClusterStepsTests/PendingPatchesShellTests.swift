@@ -45,6 +45,22 @@ struct PendingPatchesShellTests {
         #expect(found.hasSecuritySource)
     }
 
+    @Test("a reading that waits for a slow mirror gives signs of life, so that it does not count as failed")
+    func slowMirror() async throws {
+        let tree = try HostTree(try #require(HostName("worker1")))
+        defer { tree.remove() }
+        // The mirror answers after 45 of these seconds.
+        try tree.program("sleep", "echo >>@/seconds; exec /bin/sleep 0.01")
+        try tree.program(
+            "apt-get",
+            #"until [ "$(cat @/seconds 2>/dev/null | wc -l)" -ge 45 ]; do /bin/sleep 0.02; done"#
+        )
+        for program in ["apt-cache", "cp"] { try tree.program(program, "exit 0") }
+        let answer = try await tree.run(PendingPatches().command)
+        #expect(answer.errorOutput.starts(with: "  ".utf8))
+        #expect(try PendingPatches().parse(answer).packages == [])
+    }
+
     @Test(
         "updates after which the runtime does not serve have failed, though its unit restarts",
         arguments: [true, false]

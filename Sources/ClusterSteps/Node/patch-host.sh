@@ -9,6 +9,7 @@ names=$(printf '%s\n' "$names" | awk '$3 != "withheld" { print $1 }')
 had_runtime=no
 if runtime_answers; then had_runtime=yes; fi
 mkdir -p "$store" && : >"$store/installing"
+unset NEEDRESTART_SUSPEND
 case $pm in
 apt-get) NEEDRESTART_MODE=a apt-get -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confold -yq --no-remove --only-upgrade install $names ;;
 dnf) dnf -y upgrade $names ;;

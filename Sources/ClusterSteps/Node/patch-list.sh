@@ -39,7 +39,7 @@ patches() {
             done)
         ;;
     dnf)
-        query() { dnf "$@" -q repoquery --refresh --upgrades --latest-limit 1 --qf '%{name} %{evr}\n'; }
+        query() { dnf -q repoquery "$@" --refresh --upgrades --latest-limit 1 --qf '%{name} %{evr}\n'; }
         all=$(query "$@" --security) && more=$(query "$@") || exit 1
         all=$(
             printf '%s\n' "$all"

@@ -2,14 +2,12 @@
 . Node/patch-list.sh
 . Packages/private-lists.sh
 echo '[packages]'
+patches "$@"
+echo '[security]'
 if [ "$pm" = apt-get ]; then
-    patches "$@"
-    echo '[security]'
     if apt-cache "$@" policy | grep -qi '[-/]security'; then echo yes; else echo no; fi
 else
-    patches "--setopt=cachedir=$work"
-    echo '[security]'
-    if dnf "--setopt=cachedir=$work" -q updateinfo list --all --security 2>/dev/null | grep -q .; then echo yes; else echo no; fi
+    if dnf "$@" -q updateinfo list --all --security 2>/dev/null | grep -q .; then echo yes; else echo no; fi
 fi
 echo '[actors]'
 ! grep -qsx kured /proc/[0-9]*/comm || echo kured

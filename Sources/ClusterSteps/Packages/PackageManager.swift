@@ -113,6 +113,9 @@ enum PackageManager {
         let own = errorOutput.split(separator: "\n").last.map(String.init) ?? "the installation failed"
         if let holder = lines.compactMap(lockHolder).last { return "the package manager's lock stays taken: \(holder)" }
         guard own.hasPrefix("the package manager ended with") else { return own }
+        if lines.contains(where: { $0.contains("GPG check FAILED") || $0.contains("Signature verification failed") }) {
+            return "rpm lacks the key of the packages, and none is fetched over plain HTTP: rpm --import FILE"
+        }
         let errors = errorOutput.split(separator: "\n").filter {
             $0.hasPrefix("E: ") || $0.hasPrefix("Error") || $0.hasPrefix("dpkg: error")
         }

@@ -50,7 +50,8 @@ elif [ "$pm" = apt-get ]; then
 else
     if [ "$pm" = dnf ]; then file="/etc/yum.repos.d/kubernetes.repo"; else file="/etc/zypp/repos.d/kubernetes.repo"; fi
     { printf '[kubernetes]\nname=Kubernetes\nbaseurl=%s\nenabled=1\ngpgcheck=1\n' "$new"
-        printf 'gpgkey=%s/repodata/repomd.xml.key\n' "${new%/}"
+        # Without this line, the key has to be one that rpm has imported.
+        case $new in https:* | file:*) printf 'gpgkey=%s/repodata/repomd.xml.key\n' "${new%/}" ;; esac
         printf 'exclude=kubelet kubeadm kubectl cri-tools kubernetes-cni\n'; } | put "$file" || exit 1
 fi
 back() { put_back; refresh "$file" "$id" >/dev/null 2>&1; fail "$1"; }

@@ -13,9 +13,10 @@
 . General/file-writing.sh
 
 store="/var/lib/rollbook-host/packages"; DEBIAN_FRONTEND=noninteractive; ZYPP_LOCK_TIMEOUT=300
-export DEBIAN_FRONTEND ZYPP_LOCK_TIMEOUT
-all=--disableexcludes=all; source=; down=
-[ "$pm" != dnf ] || case $(timeout 3 dnf --version 2>/dev/null) in *dnf5*) all='--setopt=disable_excludes=*' ;; esac
+# After any installation, Ubuntu's needrestart restarts each service that has an old library, also on a host that is serving.
+NEEDRESTART_SUSPEND=1
+export DEBIAN_FRONTEND ZYPP_LOCK_TIMEOUT NEEDRESTART_SUSPEND
+source=; down=
 held() { for p in "$@"; do if is_held "$p"; then echo "$p"; fi; done; }
 hold() {
     case $pm in
@@ -56,8 +57,7 @@ restore() {
 offered() {
     case $pm in
     apt-get) apt-cache $source madison "$1" | awk -F'|' '{ gsub(/[ \t]/, "", $2); print $2 }' ;;
-    dnf) dnf -q $source --cacheonly "$all" list --showduplicates "$1" 2>/dev/null |
-        awk -v n="$1." 'index($1, n) == 1 { sub(/^[0-9]+:/, "", $2); print $2 }' ;;
+    dnf) dnf_versions "$1" $source --cacheonly 2>/dev/null ;;
     zypper) zypper -n --no-refresh $source se -s --match-exact "$1" 2>/dev/null | awk -F'|' '{ gsub(/ /, "") } $3 == "package" { print $4 }' ;;
     esac
 }

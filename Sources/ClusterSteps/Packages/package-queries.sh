@@ -1,6 +1,17 @@
 # Read-only: sets `pm` to the host's package manager, or to nothing. Defines `installed NAME`, which prints its version, and the tests
-# `is_known NAME`, `is_at NAME VERSION` and `is_held NAME`.
+# `is_known NAME`, `is_at NAME VERSION` and `is_held NAME`. For dnf: `is_dnf5`, and `all`, the option that lifts excludes.
+# shellcheck disable=SC2034 # the including script uses `all`
 pm=; for p in apt-get dnf zypper; do if command -v "$p" >/dev/null 2>&1; then pm=$p; break; fi; done
+is_dnf5() { case $(readlink -f "$(command -v dnf)") in */dnf5) ;; *) return 1 ;; esac; }
+all=--disableexcludes=all
+if [ "$pm" = dnf ] && is_dnf5; then all='--setopt=disable_excludes=*'; fi
+# NAME OPTION…: what dnf's repositories have of a package, whatever excludes and version locks say.
+dnf_versions() (
+    name=$1
+    shift
+    listed=$(dnf -q "$all" repoquery "$@" --qf '%{version}-%{release}\n' "$name") || exit 1
+    printf '%s\n' "$listed" | sed '/^$/d' | sort -rV
+)
 installed() {
     case $pm in
     apt-get) dpkg-query -W -f '${db:Status-Status} ${Version}\n' "$1" 2>/dev/null | sed -n 's/^installed //p' ;;

@@ -12,10 +12,10 @@ struct ContainerdPackage: Fact {
     }
 
     struct Value: Codable, Sendable, Hashable {
-        let usesApt: Bool
+        let manager: PackageTool?
         /// What systemd starts; empty where there is no such unit.
         let program: String
-        /// Empty unless dpkg has installed the program.
+        /// Empty unless dpkg or rpm has installed the program.
         let package: String
         let installed: ProgramVersion?
         /// The wanted version of a switch that has neither been proven nor taken back.
@@ -31,7 +31,7 @@ struct ContainerdPackage: Fact {
         let output = try SectionedOutput(succeeded: answer)
         let releases = try output.lines("offered").filter { !$0.contains(/[~-](alpha|beta|rc)/) }
         return Value(
-            usesApt: try output.line("manager") == "apt-get",
+            manager: PackageTool(rawValue: try output.line("manager")),
             program: try output.line("program"),
             package: try output.line("package"),
             installed: ProgramVersion(in: try output.line("installed")),

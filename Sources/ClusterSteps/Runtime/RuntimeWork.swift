@@ -49,6 +49,12 @@ enum RuntimeWork {
         let installed = try Self.installed(found)
         let offered = found.offered.map(\.version)
         if let destination = offered.filter(wanted.admits).max(), destination > installed {
+            guard found.manager != .dnf || offered.contains(installed) else {
+                throw OperatorMessage.refusal(
+                    "its repositories no longer have \(found.package) \(installed), which is the way back",
+                    next: "add one that has it, or install a patch that they have: host-maintenance does"
+                )
+            }
             self = .route(ContainerdRoute(from: installed, to: destination, offered: offered), found)
         } else if wanted.admits(installed) {
             self = .none(.noop("it has containerd \(installed)"))
@@ -56,9 +62,10 @@ enum RuntimeWork {
             self = .none(.warning("it has containerd \(installed), which is newer than \(wanted), and stays"))
         } else {
             let others = Set(offered.map(\.release)).sorted().listed
+            let listing = found.manager == .dnf ? "dnf list --showduplicates" : "apt-cache madison"
             throw OperatorMessage.refusal(
                 "its repositories have no \(found.package) \(wanted)\(others.isEmpty ? "" : ", only \(others)")",
-                next: "add one that has it; apt-cache madison \(found.package) lists what is offered"
+                next: "add one that has it; \(listing) \(found.package) lists what is offered"
             )
         }
     }
@@ -71,7 +78,9 @@ enum RuntimeWork {
                 next: "rollbook plan preflight --only runtime"
             )
         }
-        guard found.usesApt else { throw OperatorMessage.refusal("containerd is upgraded with apt only", next: byHand) }
+        guard found.manager == .apt || found.manager == .dnf else {
+            throw OperatorMessage.refusal("containerd is upgraded with apt or dnf only", next: byHand)
+        }
         guard let installed = found.installed else {
             throw OperatorMessage.refusal("\(found.program) is not from a package", next: byHand)
         }

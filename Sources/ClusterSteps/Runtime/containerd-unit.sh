@@ -1,4 +1,4 @@
-# Read-only: what systemd starts as containerd. Defines `program`, `config`, `package` (empty unless dpkg has installed the
+# Read-only: what systemd starts as containerd. Defines `program`, `config`, `package` (empty unless dpkg or rpm has installed the
 # program), and `store_of_runtime`, where an upgrade keeps its route and the way back.
 # shellcheck disable=SC2034 # the including script uses them
 store_of_runtime="/var/lib/rollbook-host/runtime"
@@ -9,4 +9,5 @@ config=${config:-"/etc/containerd/config.toml"}
 package=
 if [ -n "$program" ]; then
     package=$(dpkg-query --search "$program" "$(readlink -f "$program")" 2>/dev/null | sed -n 's/^\([^ :]*\): .*/\1/p' | head -n 1)
+    [ -n "$package" ] || package=$(rpm -qf --qf '%{NAME}\n' "$program" 2>/dev/null | grep -v ' ' | head -n 1)
 fi

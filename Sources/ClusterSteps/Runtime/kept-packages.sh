@@ -1,11 +1,13 @@
 # The way back to the packages that a host has now. Distributions take a package out of their repositories once it has a
-# successor, so it is packed again from the installed files.
+# successor, so a deb is packed again from the installed files. An rpm cannot be, and is downloaded: Docker keeps all of its own.
 #
-#   keep_package NAME FOLDER     writes FOLDER/NAME.deb
+#   keep_package NAME FOLDER     writes it into FOLDER
 #   install_kept FOLDER          installs those of them that the host no longer has in that version
 . Packages/package-manager.sh
+. Runtime/download-rpm.sh
 
-keep_package() (
+keep_package() { if [ "$pm" = dnf ]; then download_rpm "$1-$(installed "$1")" "$2" && sync "$2"/*.rpm; else pack_again "$@"; fi; }
+pack_again() (
     name=$1
     tree=$2/$name.tree
     rm -rf "$tree" && mkdir -p "$tree/DEBIAN" && chmod 755 "$tree" "$tree/DEBIAN" || exit 1
@@ -24,18 +26,26 @@ keep_package() (
     dpkg-deb -Znone --build "$tree" "$2/$name.deb" >/dev/null && sync "$2/$name.deb" && rm -rf "$tree"
 )
 
-# DEBS…: fails only while another program has the lock. What dpkg has made of them is looked at afterwards.
+# FILES…: fails only while another program has dpkg's lock; rpm waits for its own. What became of them is looked at afterwards.
 gets_its_turn() {
+    if [ "$pm" = dnf ]; then
+        said=$(rpm --upgrade --oldpackage --replacepkgs "$@" 2>&1)
+        return 0
+    fi
     said=$(LC_ALL=C dpkg --force-confold --install "$@" 2>&1) && return 0
     case $said in *locked*) return 1 ;; esac
 }
-is_installed_from() { [ "$(installed "$(dpkg-deb --field "$1" Package)")" = "$(dpkg-deb --field "$1" Version)" ]; }
+name_in() { if [ "$pm" = dnf ]; then rpm -qp --qf '%{NAME}' "$1"; else dpkg-deb --field "$1" Package; fi; }
+version_in() { if [ "$pm" = dnf ]; then rpm -qp --qf '%{VERSION}-%{RELEASE}' "$1"; else dpkg-deb --field "$1" Version; fi; }
+is_installed_from() { [ "$(installed "$(name_in "$1")")" = "$(version_in "$1")" ]; }
 install_kept() (
     folder=$1
+    ending=deb
+    [ "$pm" != dnf ] || ending=rpm
     set --
-    for kept in "$folder"/*.deb; do
+    for kept in "$folder"/*."$ending"; do
         is_installed_from "$kept" && continue
-        release "$(dpkg-deb --field "$kept" Package)"
+        release "$(name_in "$kept")"
         set -- "$@" "$kept"
     done
     [ $# = 0 ] || within 300 gets_its_turn "$@"

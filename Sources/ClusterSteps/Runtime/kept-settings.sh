@@ -4,6 +4,7 @@
 #   put_settings_back FOLDER    after an installation
 #   forget_limit FOLDER         after going back, when the old unit has the limit itself again
 . General/file-writing.sh
+. General/packaged-file.sh
 . Runtime/containerd-unit.sh
 limit_file="/etc/systemd/system/containerd.service.d/50-rollbook-open-files.conf"
 
@@ -16,14 +17,11 @@ keep_settings() {
     open_files | replace "$1/open-files" || return 1
     if [ -e "$config" ]; then replace "$1/config.toml" <"$config" || [ ! -s "$config" ]; else echo none | replace "$1/no-config"; fi
 }
-# dpkg replaces a file that is as it was packaged. One that is not has been edited by an operator, perhaps just now, and stays.
-is_from_package() {
-    [ -e "$config" ] && dpkg-query -W -f '${Conffiles}\n' "$package" | grep -qF " $config $(md5sum <"$config" | cut -d' ' -f1)"
-}
+# An installation replaces a file that is as it was packaged. One that is not has been edited by an operator, perhaps just now, and stays.
 put_settings_back() {
-    if is_from_package && [ -e "$1/no-config" ]; then
+    if is_packaged_file "$config" "$package" && [ -e "$1/no-config" ]; then
         rm -- "$config" || return 1
-    elif is_from_package && [ -e "$1/config.toml" ] && ! cmp -s "$1/config.toml" "$config"; then
+    elif is_packaged_file "$config" "$package" && [ -e "$1/config.toml" ] && ! cmp -s "$1/config.toml" "$config"; then
         replace "$config" <"$1/config.toml" || return 1
     fi
     systemctl daemon-reload || return 1

@@ -12,8 +12,6 @@
 wanted=$1
 patience=$2
 old=$store_of_runtime/old
-# needrestart would start the kubelet, and restart other services of the host.
-export NEEDRESTART_SUSPEND=1
 
 refuse() {
     printf '%s\n' "$1" >&2
@@ -37,6 +35,11 @@ keep_the_way_back() {
     keep_package "$package" "$old" || return 1
     if [ -n "$(installed runc)" ]; then keep_package runc "$old" || return 1; fi
     keep_settings "$old"
+}
+# INSTALLED WANTED: the first has the package's revision, and the second has none.
+is_before() {
+    if [ "$pm" = apt-get ]; then dpkg --compare-versions "$1" lt "$2"; return; fi
+    [ "$(printf '%s\n' "${1%-*}" "$2" | sort -V | tail -n 1)" != "${1%-*}" ]
 }
 # The mark goes first: while it is there, the way back must be whole.
 end_switch() { rm -f "$store_of_runtime/switching" && sync "$store_of_runtime" && rm -rf "$old"; }
@@ -110,10 +113,10 @@ echo 'stopping the kubelet and all pods'
 stop_node || go_back 'its pods cannot be stopped'
 finish_interrupted || go_back 'an installation that was cut off cannot be finished'
 for version in $route; do
-    if dpkg --compare-versions "$(installed "$package")" lt "$version"; then
+    if is_before "$(installed "$package")" "$version"; then
         echo "installing containerd $version"
         said=$( (install "$package=$version") 2>&1) ||
-            go_back "containerd $version cannot be installed: $(printf '%s\n' "$said" | grep -E '^(E|dpkg): |is not available' | tail -n 1)"
+            go_back "containerd $version cannot be installed: $(printf '%s\n' "$said" | grep -E '^(E|dpkg|Error): |^Failed |is not available' | tail -n 1)"
     fi
     start_runtime || go_back "$reason"
 done

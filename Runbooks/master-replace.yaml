@@ -15,6 +15,10 @@ inputs:
     type: strings
     default: []
     summary: kubeadm's own checks that may fail
+  repository:
+    type: url
+    default: ""
+    summary: a mirror of the Kubernetes packages, for hosts with another package manager than the masters
   acceptLoss:
     type: strings
     default: []
@@ -26,7 +30,7 @@ stages:
       - ca.settled
       - { uses: kubeadm.keeps-settings, with: { acceptLoss: "${inputs.acceptLoss}" } }
     steps:
-      - uses: node.prepare
+      - { uses: node.prepare, with: { repository: "${inputs.repository}" } }
 
   - name: Watch what clients notice
     purpose: preparation

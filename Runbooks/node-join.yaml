@@ -7,6 +7,10 @@ inputs:
     type: strings
     default: []
     summary: kubeadm's own checks that may fail
+  repository:
+    type: url
+    default: ""
+    summary: a mirror of the Kubernetes packages, for hosts with another package manager than the masters
   acceptLoss:
     type: strings
     default: []
@@ -30,7 +34,7 @@ stages:
   - name: Prepare the new hosts
     on: masters:workers
     steps:
-      - uses: node.prepare
+      - { uses: node.prepare, with: { repository: "${inputs.repository}" } }
 
   - name: Watch what clients notice
     purpose: preparation

@@ -81,6 +81,7 @@ extension StepCatalogue {
             PKIState(paths),
             PackageSources(),
             PackageState(),
+            PackagedSample(paths.keepalived),
             PendingPatches(),
             PortListeners(),
             ProgramObjections(

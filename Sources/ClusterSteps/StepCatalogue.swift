@@ -51,6 +51,7 @@ package enum StepCatalogue {
         MoveEtcdLeader.self,
         OfferVIP.self,
         OpenBackup.self,
+        OpenFirewall.self,
         OpenLoadBalancer.self,
         OpenRebuild.self,
         OpenRestore.self,

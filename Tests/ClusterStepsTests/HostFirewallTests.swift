@@ -47,7 +47,7 @@ struct HostFirewallTests {
         )
         let peer = try #require(IPAddress(address))
         let firewall = listing.firewall(default: "public")
-        return try #require(firewall.zone(of: peer, through: interface)).admits(port, from: peer)
+        return try #require(firewall.zone(of: peer, through: interface)).admits(.tcp(port), from: peer)
     }
 
     @Test(
@@ -121,7 +121,41 @@ struct HostFirewallTests {
     func ufw(lines: [String], port: Int, address: String, isOpen: Bool) throws {
         let peer = try #require(IPAddress(address))
         let firewall = try #require(HostFirewall.ufw(["running"] + lines, interface: "eth0"))
-        #expect(firewall.zone(of: peer, through: "eth0")?.admits(port, from: peer) == isOpen)
+        #expect(firewall.zone(of: peer, through: "eth0")?.admits(.tcp(port), from: peer) == isOpen)
+    }
+
+    @Test(
+        "a rule for one protocol lets no other in",
+        arguments: [
+            ("allow any any 224.0.0.18 any 0.0.0.0/0 in", [Traffic.vrrp]),
+            ("allow vrrp any 0.0.0.0/0 any 10.9.0.11 in", [.vrrp]),
+            ("allow udp 4789,8472 0.0.0.0/0 any 0.0.0.0/0 in", [.udp(8472)]),
+            ("allow any 8472 0.0.0.0/0 any 0.0.0.0/0 in", [.tcp(8472), .udp(8472)]),
+            ("allow tcp any 0.0.0.0/0 any 0.0.0.0/0 in", [.tcp(8472)]),
+            ("allow any any 224.0.0.251 any 0.0.0.0/0 in", []),
+            ("allow esp any 0.0.0.0/0 any 0.0.0.0/0 in", []),
+        ]
+    )
+    func protocols(line: String, admitted: [Traffic]) throws {
+        let peer = try #require(IPAddress("10.9.0.11"))
+        let firewall = try #require(HostFirewall.ufw(["running", line], interface: nil))
+        let all: [Traffic] = [.tcp(8472), .udp(8472), .vrrp]
+        #expect(all.filter { firewall.admits($0, from: peer, through: nil) } == admitted)
+    }
+
+    @Test("firewall-open lets in nobody but the cluster's hosts, its pods and the named clients, and etcd only its own")
+    func opened() throws {
+        let cluster = Cluster.sample(masters: 2, workers: 2, loadBalancers: 2)
+        let (pods, clients) = (try CIDR("10.244.0.0/16"), try CIDR("192.0.2.0/24"))
+        for host in cluster.hosts {
+            let needs = NeededTraffic(host: host, cluster: cluster).all(pods: [pods], clients: [clients])
+            let strangers = Set(needs.map(\.source).filter { cluster.named([$0.first]).isEmpty })
+            #expect(strangers == [host.isNode ? pods : clients])
+            let toEtcd = needs.filter { [2379, 2380].contains($0.traffic.port) }.map {
+                cluster.named([$0.source.first])
+            }
+            #expect(toEtcd.allSatisfy { $0.hasPrefix("master") } && toEtcd.isEmpty != host.has(.master))
+        }
     }
 
     @Test("only those count that have to get in, each at its ports")
@@ -129,7 +163,7 @@ struct HostFirewallTests {
         let cluster = Cluster.sample(masters: 2, workers: 1, loadBalancers: 1)
         func told(_ name: String) throws -> [String] {
             let host = try #require(cluster.hosts.first { $0.name.text == name })
-            return CheckFirewall.callers(of: host, in: cluster).map { port, addresses in
+            return DialPlan.callers(of: host, in: cluster).map { port, addresses in
                 "\(port): \(addresses.map(\.description).joined(separator: " "))"
             }
         }
@@ -207,7 +241,8 @@ struct HostFirewallTests {
         let stranger = try #require(IPAddress("10.9.0.13"))
         let zone = try #require(firewall.zone(of: master, through: value.interface))
         #expect(
-            zone.admits(6443, from: stranger) && zone.admits(10250, from: master) && !zone.admits(10250, from: stranger)
+            zone.admits(.tcp(6443), from: stranger) && zone.admits(.tcp(10250), from: master)
+                && !zone.admits(.tcp(10250), from: stranger)
         )
     }
 }

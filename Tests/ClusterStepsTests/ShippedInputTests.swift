@@ -111,7 +111,8 @@ struct ShippedInputTests {
         }
         #expect(
             Set(free) == [
-                "acceptLoss", "confirm", "folder", "ignore", "ignorePreflightErrors", "names", "namespace", "objects",
+                "acceptLoss", "clients", "confirm", "folder", "ignore", "ignorePreflightErrors", "names", "namespace",
+                "objects",
                 "poweredOff", "programs", "skipPhases", "then", "version",
             ]
         )

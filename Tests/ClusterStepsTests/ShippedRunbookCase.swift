@@ -24,7 +24,8 @@ struct ShippedRunbookCase: Hashable, CustomTestStringConvertible {
         "cluster-create", "control-plane-rebuild", "etcd-ca-rotate", "etcd-endpoints", "etcd-host-replace",
         "etcd-upgrade",
         "objects-restore",
-        "control-plane-settings", "encryption-rotate", "failover-drill", "host-maintenance", "master-replace",
+        "control-plane-settings", "encryption-rotate", "failover-drill", "firewall-open", "host-maintenance",
+        "master-replace",
         "node-join", "node-remove", "runtime-upgrade", "upgrade-rehearsal", "upgrade-rollback",
     ]
 

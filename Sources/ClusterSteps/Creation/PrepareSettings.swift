@@ -44,8 +44,21 @@ struct PrepareSettings: RepeatableStep {
         try await facts.read(FileTexts(wanted.files.keys.sorted(), isReliedOn: false), on: host)
     }
 
+    /// Of all hosts that get a kubelet: a worker's own join comes when the cluster exists already.
+    private func requireFitSystems(_ facts: any FactReader) async throws {
+        let own = KubeadmDocuments.kubelet(with: kubeletText ?? "", cgroupDriver: NewRuntime.usualDriver).text
+        let kubelet = BlockYAML(try settings?.change(of: .kubelet)?.applied(to: own) ?? own)
+        let rules = SystemRules(
+            skipsSystemChecks: SystemRules.skipsSystemChecks(ignoring: ignorePreflightErrors),
+            kubeletAllowsCgroupV1: kubelet["failCgroupV1"] == "false",
+            wayToAllow: "put failCgroupV1: false under kubelet.set in the settings file"
+        )
+        try await rules.require(of: facts.cluster.hosts.filter { $0.role != .loadBalancer }, for: version, facts)
+    }
+
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         try await facts.traces(on: target.name).requireBare()
+        if target.isFirst { try await requireFitSystems(facts) }
         let wanted = first(in: facts.cluster)
         let expected = try wanted.expectedFiles()
         let found = try await facts.read(FileDigests(expected), on: target.name)

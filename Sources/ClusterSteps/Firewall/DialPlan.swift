@@ -58,3 +58,37 @@ struct DialPlan: Sendable, Hashable {
         self.dials = dials
     }
 }
+
+extension DialPlan {
+    /// The hosts that may have the VIP.
+    static func holders(in cluster: Cluster) -> [Host] {
+        let balancers = cluster.hosts(in: .loadBalancer)
+        return balancers.isEmpty ? cluster.hosts(in: .master) : balancers
+    }
+
+    /// The TCP ports of a host that other hosts dial, and from where: their plans, turned round.
+    static func callers(of host: Host, in cluster: Cluster) -> [(port: Int, addresses: [IPAddress])] {
+        let mayHoldVIP = holders(in: cluster).contains(host)
+        var callers: [Int: [IPAddress]] = [:]
+        for other in cluster.hosts where other.name != host.name {
+            // Workers do not dial each other, and there may be thousands.
+            guard host.roles != [.worker] || other.roles != [.worker] else { continue }
+            guard let address = IPAddress(other.clusterAddress) else { continue }
+            let dials = DialPlan(of: other, in: cluster).dials
+            for dial in dials where dial.host == host.name || dial.host == nil && mayHoldVIP {
+                if callers[dial.port]?.last != address { callers[dial.port, default: []].append(address) }
+            }
+        }
+        return callers.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
+    }
+}
+
+extension Cluster {
+    /// The first of the hosts with these addresses, for a message.
+    func named(_ addresses: [IPAddress]) -> String {
+        let names = hosts.filter { IPAddress($0.clusterAddress).map(addresses.contains) ?? false }.map(
+            \.name.text
+        )
+        return names.prefix(3).joined(separator: ", ") + (names.count > 3 ? " and \(names.count - 3) more" : "")
+    }
+}

@@ -1,3 +1,5 @@
+import ClusterModel
+
 /// What firewalld prints of its zones, services, address sets and policies, read into rules.
 ///
 /// `firewall-cmd` prints a name at the start of a line, and what is known of it in indented lines below. Source: firewalld.richlanguage(5).
@@ -12,12 +14,16 @@ struct FirewalldListing {
 
     private let zones: [Item]
     private let policies: [Item]
+    private let forwarding: [Item]
     private let services: [String: Item]
     private let sets: [String: [String]]
 
     init(zones: [String], policies: [String], services: [String], sets: [String]) {
         self.zones = Self.items(zones)
         self.policies = Self.items(policies).filter { $0.words("egress-zones").contains("HOST") }
+        forwarding = Self.items(policies).filter {
+            $0.words("ingress-zones") == ["ANY"] && $0.words("egress-zones") == ["ANY"]
+        }
         self.services = Dictionary(Self.items(services).map { ($0.name, $0) }) { first, _ in first }
         self.sets = Dictionary(Self.items(sets).map { ($0.name, $0.words("entries")) }) { first, _ in first }
     }
@@ -55,8 +61,16 @@ struct FirewalldListing {
         }
         return HostFirewall(
             program: .firewalld,
-            zones: read.filter { $0.name != name } + read.filter { $0.name == name }
+            zones: read.filter { $0.name != name } + read.filter { $0.name == name },
+            forwarded: HostFirewall.common(forwardedRanges("source"), forwardedRanges("destination"))
         )
+    }
+
+    private func forwardedRanges(_ side: String) -> [String] {
+        forwarding.flatMap(\.richRules).compactMap { rule in
+            let match = rule.wholeMatch(of: /rule family="\w+" (\w+) address="([^"]+)" accept/)
+            return match.flatMap { $0.1 == side ? String($0.2) : nil }
+        }
     }
 
     /// `ipset:NAME` stands for what the set has.
@@ -64,20 +78,33 @@ struct FirewalldListing {
         words.flatMap { $0.hasPrefix("ipset:") ? sets[String($0.dropFirst(6))] ?? [] : [$0] }
     }
 
+    /// `6443/tcp`, `30000-32767/udp`.
     private static func ports(_ words: [String]) -> [HostFirewall.PortRange] {
-        words.filter { $0.hasSuffix("/tcp") }.compactMap { HostFirewall.PortRange($0.dropLast(4), separator: "-") }
+        words.compactMap { word in
+            let parts = word.split(separator: "/")
+            guard parts.count == 2, let transport = Traffic.Transport(named: parts[1]) else { return nil }
+            return HostFirewall.PortRange(parts[0], separator: "-", over: transport)
+        }
+    }
+
+    private static func protocols(_ words: [String]) -> [HostFirewall.PortRange] {
+        words.compactMap { Traffic.Transport(named: $0) }.map(HostFirewall.PortRange.init(all:))
+    }
+
+    private static func ports(of item: Item) -> [HostFirewall.PortRange] {
+        ports(item.words("ports")) + protocols(item.words("protocols"))
     }
 
     /// The ports of a service, and of those it includes.
     private func ports(ofService name: String, within outer: Set<String> = []) -> [HostFirewall.PortRange] {
         guard !outer.contains(name), let service = services[name] else { return [] }
-        return Self.ports(service.words("ports"))
+        return Self.ports(of: service)
             + service.words("includes").flatMap { ports(ofService: $0, within: outer.union([name])) }
     }
 
     /// In the order in which firewalld looks at them: by priority, and refusals first.
     private func rules(of item: Item) -> [HostFirewall.Rule] {
-        let open = Self.ports(item.words("ports")) + item.words("services").flatMap { ports(ofService: $0) }
+        let open = Self.ports(of: item) + item.words("services").flatMap { ports(ofService: $0) }
         var ranked = item.richRules.compactMap(rule)
         if !open.isEmpty { ranked.append((0, HostFirewall.Rule(accepts: true, ports: open, sources: []))) }
         return ranked.enumerated().sorted {
@@ -89,7 +116,7 @@ struct FirewalldListing {
 
     /// `rule family="ipv4" source address="10.0.0.0/24" port port="2379-2380" protocol="tcp" accept`.
     ///
-    /// Nil for what is about no TCP port, and for `NOT` and MAC addresses, whose senders are not known here.
+    /// Nil for what is about no traffic of a cluster, and for `NOT` and MAC addresses, whose senders are not known here.
     private func rule(_ text: String) -> (priority: Int, rule: HostFirewall.Rule)? {
         // Values in quotes may hold anything, a log's prefix the word accept.
         let pieces = text.split(separator: "\"", omittingEmptySubsequences: false).map(String.init)
@@ -109,9 +136,7 @@ struct FirewalldListing {
                 }
             }
         }
-        guard let action, values["source mac"] == nil, values["source invert"] == nil,
-            values["protocol value", default: "tcp"] == "tcp"
-        else { return nil }
+        guard let action, values["source mac"] == nil, values["source invert"] == nil else { return nil }
         let sources = addresses(
             [values["source address"], values["source ipset"].map { "ipset:\($0)" }].compactMap { $0 }
         )
@@ -121,12 +146,15 @@ struct FirewalldListing {
             ports = Self.ports(["\(port)/\(values["port protocol"] ?? "")"])
         } else if let service = values["service name"] {
             ports = self.ports(ofService: service)
+        } else if let name = values["protocol value"] {
+            ports = Self.protocols([name])
         } else if text.contains(" icmp-") || text.contains(" source-port ") || text.contains("forward-port ")
             || text.contains(" masquerade")
         {
             return nil
         }
-        guard !ports.isEmpty || values["port port"] == nil && values["service name"] == nil else { return nil }
+        let isAboutAll = ["port port", "service name", "protocol value"].allSatisfy { values[$0] == nil }
+        guard isAboutAll || !ports.isEmpty else { return nil }
         return (
             Int(values["rule priority"] ?? "0") ?? 0, HostFirewall.Rule(accepts: action, ports: ports, sources: sources)
         )
@@ -134,27 +162,64 @@ struct FirewalldListing {
 }
 
 extension HostFirewall {
+    /// Where VRRP is sent to. A rule for these is how ufw lets it in: only its newest releases know the protocol.
+    static let vrrpGroups = (v4: "224.0.0.18", v6: "ff02::12")
+
+    fileprivate static func common(_ sources: [String], _ destinations: [String]) -> [String]? {
+        let both = sources.filter(destinations.contains)
+        return both.isEmpty ? nil : both
+    }
+
     /// ufw's policy and the tuples of its user.rules, in their order: `allow tcp 6443 0.0.0.0/0 any 10.0.0.0/24 in`.
     ///
-    /// Rules for another interface than `interface` are left out (`in_eth1`), and so are those for forwarding.
-    static func ufw(_ lines: [String], interface: String?) -> HostFirewall? {
+    /// Rules for another interface than `interface` are left out (`in_eth1`), and so are refusals for another address than `own`.
+    static func ufw(_ lines: [String], interface: String?, own: IPAddress? = nil) -> HostFirewall? {
         guard lines.first == "running" else { return nil }
-        let rules = lines.dropFirst().compactMap { line -> Rule? in
-            let words = line.split(separator: " ").map(String.init)
-            guard words.count >= 6, ["tcp", "any"].contains(words[1]), !words[0].hasPrefix("route:") else { return nil }
+        let tuples = lines.dropFirst().map(\.words).filter { $0.count >= 6 }
+        let rules = tuples.filter { !$0[0].hasPrefix("route:") }.compactMap { words -> Rule? in
             // Rules of old versions have no direction, and are about what comes in.
             let direction = words.dropFirst(6).first { $0.hasPrefix("in") || $0.hasPrefix("out") } ?? "in"
             guard direction == "in" || direction == "in_\(interface ?? "")" else { return nil }
-            let ports =
-                words[2] == "any" ? [] : words[2].split(separator: ",").compactMap { PortRange($0, separator: ":") }
-            guard words[2] == "any" || !ports.isEmpty else { return nil }
             let accepts = words[0].hasPrefix("allow") || words[0].hasPrefix("limit")
-            return Rule(accepts: accepts, ports: ports, sources: [words[5]])
+            let isForOwn = own.map { own in words[3].hasSuffix("/0") || range(words[3])?.contains(own) == true } ?? true
+            // A rule that allows may be for the VIP.
+            guard accepts || isForOwn || isForVRRP(words[3]) else { return nil }
+            return ufwPorts(words[1], words[2], to: words[3]).map {
+                Rule(accepts: accepts, ports: $0, sources: [words[5]])
+            }
         }
         let accepts = lines.contains { $0.hasPrefix("DEFAULT_INPUT_POLICY=") && $0.contains("ACCEPT") }
+        let routes = tuples.filter { $0.starts(with: ["route:allow", "any", "any"]) }
         return HostFirewall(
             program: .ufw,
-            zones: [Zone(name: "ufw", sources: [], interfaces: [], accepts: accepts, rules: rules)]
+            zones: [Zone(name: "ufw", sources: [], interfaces: [], accepts: accepts, rules: rules)],
+            forwarded: common(
+                routes.filter { $0[3].hasSuffix("/0") }.map { $0[5] },
+                routes.filter { $0[5].hasSuffix("/0") }.map { $0[3] }
+            )
         )
+    }
+
+    private static func isMulticast(_ destination: String) -> Bool {
+        guard let address = range(destination)?.first else { return false }
+        return ["224.0.0.0/4", "ff00::/8"].contains { range($0)?.contains(address) == true }
+    }
+
+    private static func isForVRRP(_ destination: String) -> Bool {
+        let groups = [vrrpGroups.v4, vrrpGroups.v6].compactMap { IPAddress($0) }
+        return isMulticast(destination) && groups.contains { range(destination)?.contains($0) == true }
+    }
+
+    /// None for all; nil for a rule about no traffic of a cluster.
+    private static func ufwPorts(_ name: String, _ ports: String, to destination: String) -> [PortRange]? {
+        if isMulticast(destination) { return isForVRRP(destination) ? [PortRange(all: .vrrp)] : nil }
+        if name == "any", ports == "any" { return [] }
+        let transports = name == "any" ? [.tcp, .udp] : [Traffic.Transport(named: name)].compactMap(\.self)
+        let ranges = transports.flatMap { transport in
+            ports == "any"
+                ? [PortRange(all: transport)]
+                : ports.split(separator: ",").compactMap { PortRange($0, separator: ":", over: transport) }
+        }
+        return ranges.isEmpty ? nil : ranges
     }
 }

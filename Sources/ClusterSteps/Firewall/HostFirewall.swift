@@ -1,23 +1,34 @@
 import ClusterModel
 
-/// A firewall that runs on a host: who may connect to which TCP port, as far as its rules tell.
+/// A firewall that runs on a host: who may send to which port, as far as its rules tell.
 struct HostFirewall: Codable, Sendable, Hashable {
     enum Program: String, Codable, Sendable, Hashable { case firewalld, ufw }
 
-    /// TCP ports, both ends included.
+    /// Ports of one protocol, both ends included.
     struct PortRange: Codable, Sendable, Hashable {
         let first: Int
         let last: Int
+        /// nil for TCP.
+        private let other: Traffic.Transport?
 
         /// `6443`, or `30000-32767` with any separator.
-        init?(_ text: some StringProtocol, separator: Character) {
+        init?(_ text: some StringProtocol, separator: Character, over transport: Traffic.Transport) {
             let ends = text.split(separator: separator).map { Int($0) }
             guard let first = ends.first ?? nil, let last = ends.last ?? nil, ends.count <= 2 else { return nil }
             self.first = first
             self.last = last
+            other = transport == .tcp ? nil : transport
         }
 
-        func contains(_ port: Int) -> Bool { first <= port && port <= last }
+        /// All that comes over a protocol.
+        init(all transport: Traffic.Transport) {
+            (first, last) = (0, 65535)
+            other = transport == .tcp ? nil : transport
+        }
+
+        func contains(_ traffic: Traffic) -> Bool {
+            (other ?? .tcp) == traffic.transport && first <= traffic.port && traffic.port <= last
+        }
     }
 
     /// What becomes of connections; the first rule about one decides.
@@ -28,8 +39,8 @@ struct HostFirewall: Codable, Sendable, Hashable {
         /// Addresses and ranges as the firewall writes them; none for everybody.
         let sources: [String]
 
-        func isAbout(_ port: Int, from address: IPAddress) -> Bool {
-            (ports.isEmpty || ports.contains { $0.contains(port) })
+        func isAbout(_ traffic: Traffic, from address: IPAddress) -> Bool {
+            (ports.isEmpty || ports.contains { $0.contains(traffic) })
                 && (sources.isEmpty || sources.contains { HostFirewall.range($0)?.contains(address) ?? false })
         }
     }
@@ -43,14 +54,20 @@ struct HostFirewall: Codable, Sendable, Hashable {
         let accepts: Bool
         let rules: [Rule]
 
-        func admits(_ port: Int, from address: IPAddress) -> Bool {
-            rules.first { $0.isAbout(port, from: address) }?.accepts ?? accepts
+        func admits(_ traffic: Traffic, from address: IPAddress) -> Bool {
+            rules.first { $0.isAbout(traffic, from: address) }?.accepts ?? accepts
         }
     }
 
     let program: Program
     /// Those in use; the last is for what no other is for.
     let zones: [Zone]
+    /// The ranges that have a rule to forward from them, and one to forward to them; nil for none.
+    var forwarded: [String]?
+
+    func admits(_ traffic: Traffic, from address: IPAddress, through interface: String?) -> Bool {
+        zone(of: address, through: interface)?.admits(traffic, from: address) ?? false
+    }
 
     /// The zone of connections from an address: that of the address goes before that of the interface.
     func zone(of address: IPAddress, through interface: String?) -> Zone? {

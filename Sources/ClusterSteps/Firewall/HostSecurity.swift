@@ -24,6 +24,9 @@ struct HostSecurity: Fact {
         let isAppArmorOn: Bool
         let hasAppArmorParser: Bool
 
+        /// Now, or after the next boot.
+        var hasSELinux: Bool { selinux != nil || selinuxAtBoot == "enforcing" }
+
         /// The command that lets these addresses in at these ports, and no other address.
         func opening(_ ports: [Int], for addresses: [IPAddress]) -> String {
             let opening = FirewallOpening(ports: ports, addresses: addresses)
@@ -55,7 +58,7 @@ struct HostSecurity: Fact {
         let boot = try output.line("boot")
         let haproxy = try output.line("haproxy")
         let interface = try output.lines("interface").first
-        let ufw = HostFirewall.ufw(try output.lines("ufw"), interface: interface)
+        let ufw = HostFirewall.ufw(try output.lines("ufw"), interface: interface, own: IPAddress(address))
         let drops = try output.line("iptables") == "-P INPUT DROP"
         return Value(
             firewalls: [try Self.firewalld(output), ufw].compactMap { $0 },

@@ -30,7 +30,17 @@ struct ConfigureVRRP: BalancerStep {
         if let doubt = own.doubt, !overwrite {
             return try BalancerEdit(old, otherwise: .warning("keepalived is left alone: \(doubt)"))
         }
-        if own.instance == nil { try await requireNoForeignHolder(of: vip, facts, on: target) }
+        var meaning: [String] = []
+        if own.instance == nil {
+            try await requireNoForeignHolder(of: vip, facts, on: target)
+            try await FirewallRefusal(newcomer: host, facts: facts).require(\.advertisements, among: balancers)
+            let main = facts.cluster.paths.keepalived
+            // RHEL's has addresses and virtual servers of its own, and rules with which nothing reaches a VIP.
+            if !old.lines.isEmpty, try await UnboundFacts(facts).read(PackagedSample(main), on: host.name) {
+                own.discard(main)
+                meaning.append("\(main) is the sample of its package, and is replaced")
+            }
+        }
         var peers: [(host: Host, configuration: VRRPConfiguration)] = []
         for peer in balancers where peer.name != host.name {
             let theirs = try await self.files(of: peer.name, facts, isReliedOn: false)
@@ -58,6 +68,7 @@ struct ConfigureVRRP: BalancerStep {
             templateText,
             main: facts.cluster.paths.keepalived,
             proxy: try await facts.balancer(on: host.name).proxy.rawValue,
+            isConfined: try await UnboundFacts(facts).read(HostSecurity(of: host), on: host.name).hasSELinux,
             interface: try await facts.read(HostAddresses(facts.cluster.paths), on: host.name).addresses.first {
                 $0.isInNetwork(with: vip)
             }?.link,
@@ -71,7 +82,7 @@ struct ConfigureVRRP: BalancerStep {
                 next: "fix it in a template: --set keepalived=FILE"
             )
         }
-        return try BalancerEdit(own.files, otherwise: .noop("its configuration is up to date"))
+        return try BalancerEdit(own.files, saying: meaning, otherwise: .noop("its configuration is up to date"))
     }
 
     /// Refuses a VIP at which an API server answers although no load balancer has it, as with a copied inventory.

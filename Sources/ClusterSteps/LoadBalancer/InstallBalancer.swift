@@ -17,10 +17,26 @@ struct InstallBalancer: RepeatableStep {
         }
     }
 
+    /// SELinux lets HAProxy use the ports of web servers only. Source: rhcs.te of Fedora's selinux-policy.
+    private func needsSELinuxSwitch(_ facts: any FactReader, on target: StepTarget) async throws -> Bool {
+        guard try needed(await facts.balancer(on: target.name), target).contains(.haproxy) else { return false }
+        let security = try await UnboundFacts(facts).read(HostSecurity(of: target.requiredHost), on: target.name)
+        return security.haproxyMayConnect == false
+    }
+
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let state = try await facts.balancer(on: target.name)
         let missing = try needed(state, target).filter { state[$0]?.isInstalled != true }.map(\.rawValue)
-        return missing.isEmpty ? .noop("nothing is missing") : .change([PlannedChange("install \(missing.listed)")])
+        var changes = missing.isEmpty ? [] : [PlannedChange("install \(missing.listed)")]
+        if try await needsSELinuxSwitch(facts, on: target) {
+            changes.append(
+                PlannedChange(
+                    "have SELinux let HAProxy use the API's port",
+                    commands: ["setsebool -P haproxy_connect_any 1"]
+                )
+            )
+        }
+        return changes.isEmpty ? .noop("nothing is missing") : .change(changes)
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
@@ -29,6 +45,9 @@ struct InstallBalancer: RepeatableStep {
             RemoteCommand(Script.installPrograms, programs + ["curl"]),
             deadline: PackageManager.patience
         )
+        if try await needsSELinuxSwitch(context.facts, on: context.target) {
+            try await context.output(of: RemoteCommand(Script.letHaproxyConnect), deadline: .minutes(5))
+        }
         return StepNote()
     }
 }

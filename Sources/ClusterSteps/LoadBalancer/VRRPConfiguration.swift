@@ -17,7 +17,7 @@ package struct VRRPConfiguration {
     /// Without a weight, a failed check always releases the VIP (keepalived 2599); two failures, so that a restart does not move it.
     private static let template = """
         vrrp_script {{check}} {
-            script "/bin/systemctl is-active --quiet {{proxy}}"
+            script "{{proxyRuns}}"
             user root
             interval 1
             fall 2
@@ -31,6 +31,14 @@ package struct VRRPConfiguration {
             }
         }
         """
+
+    /// SELinux lets keepalived look at processes, and not run systemctl. A proxy in a container is no child of systemd.
+    ///
+    /// systemctl has no path: keepalived 2.3 takes one through the link /bin for insecure, and older hosts have none in /usr/bin.
+    /// Source: keepalived.te of Fedora's selinux-policy, for RHEL 9 and 10.
+    private static func check(of proxy: String, isConfined: Bool) -> String {
+        isConfined ? "/usr/bin/pgrep --exact --parent 1 \(proxy)" : "systemctl is-active --quiet \(proxy)"
+    }
 
     /// With its password in place of the digest: it is only compared, in memory.
     var instance: KeepalivedConfiguration.Instance? { KeepalivedConfiguration(files.lines).instance(of: vip) }
@@ -60,6 +68,11 @@ package struct VRRPConfiguration {
         return inner.lines
     }
 
+    mutating func discard(_ main: String) {
+        let end = files.end(of: main)
+        files[BalancerFiles.Span(path: end.path, range: 0..<end.range.upperBound, words: [])] = []
+    }
+
     /// Replaces the instance, and the checks that only it uses, with a managed block.
     ///
     /// A new instance takes its settings from `peer`, or gets defaults; `rank` is the host's place among the load balancers.
@@ -67,6 +80,7 @@ package struct VRRPConfiguration {
         _ template: String?,
         main: String,
         proxy: String,
+        isConfined: Bool = false,
         interface: String?,
         rank: Int,
         peer: Self?
@@ -85,7 +99,11 @@ package struct VRRPConfiguration {
                 next: "add this host there, and give it a template: --set keepalived=FILE"
             )
         }
-        let own = ["state BACKUP", "nopreempt", "interface \(interface ?? "")", "priority \(priority)"]
+        var own = ["state BACKUP", "nopreempt", "interface \(interface ?? "")", "priority \(priority)"]
+        // In strict mode, the holder drops all packets to the VIP.
+        if files.lines.contains(where: { BalancerFiles.code($0).first == "vrrp_strict" }) {
+            own.append("strict_mode off")
+        }
         let routerID = 1 + (Int(Array(vip.utf8).sha256.prefix(4), radix: 16) ?? 0) % 255
         let shared =
             peer?.portableSettings?.filter { line in !own.contains { $0.words.first == line.words.first } }
@@ -98,7 +116,7 @@ package struct VRRPConfiguration {
             [
                 "instance": instance?.name ?? unused("kubernetes_api"), "check": unused("rollbook_proxy"),
                 "interface": interface ?? "", "priority": "\(priority)",
-                "proxy": proxy, "vip": vip,
+                "proxy": proxy, "proxyRuns": Self.check(of: proxy, isConfined: isConfined), "vip": vip,
                 "settings": (settings ?? own.map { "    " + $0 } + shared).joined(separator: "\n"),
             ]
         )

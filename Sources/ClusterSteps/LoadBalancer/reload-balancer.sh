@@ -3,6 +3,7 @@
 # $1 `new`, or `old` for an undo; $2 the VIP; $3 the API servers' port; $4 and $5 this host and the VIP as ADDRESS:PORT;
 # $6 the program; then its files. Exits with 4 when nothing was touched.
 # shellcheck disable=SC2034,SC2154 # shares variables with its libraries
+. General/packaged-file.sh
 . LoadBalancer/balancer-harm.sh
 version=$1
 vip=$2
@@ -13,6 +14,8 @@ program=$6
 shift 6
 
 switch_off() { systemctl disable -q --now "$program"; }
+# MAIN_FILE: keepalived's sample would add addresses of its own to the host.
+is_configured() { [ -s "$1" ] && { [ "$program" != keepalived ] || ! is_packaged_file "$1" keepalived; }; }
 # MAIN_FILE
 undo() {
     paths | while read -r path; do
@@ -20,7 +23,7 @@ undo() {
             fail "$path was changed since"
     done || exit 1
     put_old || exit 1
-    if [ -s "$1" ]; then load; else switch_off; fi
+    if is_configured "$1"; then load; else switch_off; fi
 }
 # HARM
 roll_back() {

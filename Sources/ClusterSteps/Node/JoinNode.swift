@@ -35,6 +35,7 @@ struct JoinNode: RepeatableStep {
                     next: "kubeadm join, by hand"
                 )
             }
+            try await requireFitSystem(of: host, membership.api, facts)
             if let obstacle = membership.obstacle(toJoining: host) {
                 return .blockedUntil(kind: ForgetNode.kind, obstacle)
             }
@@ -44,6 +45,17 @@ struct JoinNode: RepeatableStep {
         }
         let patches = try await KubeadmPatches(for: target, facts)?.change
         return .change([patches, PlannedChange(summary, commands: ["kubeadm join"])].compactMap(\.self))
+    }
+
+    private func requireFitSystem(of host: Host, _ api: KubernetesAPI, _ facts: any FactReader) async throws {
+        let known = BlockYAML(try await ConfigMapText.kubeadm(api).read(facts))
+        let kubelet = BlockYAML(try await ConfigMapText.kubelet(api).read(facts))
+        let rules = SystemRules(
+            skipsSystemChecks: SystemRules.skipsSystemChecks(ignoring: ignorePreflightErrors),
+            kubeletAllowsCgroupV1: kubelet["failCgroupV1"] == "false",
+            wayToAllow: "give the kubelets failCgroupV1: false with control-plane-settings"
+        )
+        try await rules.require(of: [host], for: KubeadmImages(known, registry: "").version, facts)
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {

@@ -73,9 +73,18 @@ struct NewRuntime {
         throw OperatorMessage.refusal(problem.text, next: problem.next)
     }
 
-    /// Refuses a runtime with which a kubelet of this version and cgroup driver would not run pods.
-    func requireFit(for version: KubernetesVersion, driver wanted: String) throws {
-        guard let kept, let own = kept.driver, own != wanted,
+    /// Refuses a runtime with which a kubelet of this version, and of this cgroup driver if it has to have one, would not run pods.
+    func requireFit(for version: KubernetesVersion, driver wanted: String?) throws {
+        let installed = containerd.version ?? state.sockets.first { $0.kind == .containerd }?.version
+        if chosen.isEmpty, let installed, installed < SkewRules.nextContainerd,
+            version.minor >= KubernetesRelease.firstRefusingContainerd
+        {
+            throw OperatorMessage.refusal(
+                "Kubernetes \(version.release) refuses containerd \(installed.release)",
+                next: "install containerd \(SkewRules.nextContainerd.release) or later on it"
+            )
+        }
+        guard let wanted, let kept, let own = kept.driver, own != wanted,
             !CheckRuntime.isAsked(kept.kind, kept.version, byKubeletOf: version.minor)
         else { return }
         throw OperatorMessage.refusal(

@@ -106,18 +106,6 @@ struct PrepareNode: RepeatableStep {
         )
     }
 
-    /// A join would fail minutes later, when `kubeadm init` cannot be undone.
-    private func requireOpenFirewall(on host: Host, _ facts: any FactReader) async throws {
-        guard facts.cluster.policy(of: CheckFirewall.name).severity == .fail else { return }
-        let state = try await UnboundFacts(facts).read(HostSecurity(of: host), on: host.name)
-        let closed = state.firewalls.flatMap { CheckFirewall.closed(by: $0, state, on: host, in: facts.cluster) }
-        guard !closed.isEmpty else { return }
-        throw OperatorMessage.refusal(
-            closed.map(\.text).joined(separator: "; "),
-            next: closed.map(\.next).joined(separator: "; ")
-        )
-    }
-
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let host = try target.requiredHost
         if !host.isNode {
@@ -148,12 +136,12 @@ struct PrepareNode: RepeatableStep {
             default: break
             }
         }
-        try await requireOpenFirewall(on: host, facts)
+        try await FirewallRefusal(newcomer: host, facts: facts).require(\.vital, among: facts.cluster.hosts)
         let setup = try await setup(of: host, facts)
         let wanted = setup.images
         let runtime = try await NewRuntime(on: host.name, facts)
         try runtime.requireOneThatServes()
-        if let driver = setup.cgroupDriver { try runtime.requireFit(for: wanted.version, driver: driver) }
+        try runtime.requireFit(for: wanted.version, driver: setup.cgroupDriver)
         if version == nil, host.isNode {
             try await runtime.requireOne(like: NewRuntime(on: KubernetesAPI.chosen(facts).master.name, facts))
         }
@@ -205,10 +193,8 @@ struct PrepareNode: RepeatableStep {
             deadline: .minutes(30)
         )
         // A containerd that was not installed when the plan was made could not be asked then.
-        if let driver = wanted.cgroupDriver {
-            try await NewRuntime(on: host.name, context.freshFacts())
-                .requireFit(for: wanted.images.version, driver: driver)
-        }
+        try await NewRuntime(on: host.name, context.freshFacts())
+            .requireFit(for: wanted.images.version, driver: wanted.cgroupDriver)
         return StepNote()
     }
 
@@ -219,8 +205,10 @@ struct PrepareNode: RepeatableStep {
             if url.isEmpty, version == nil {
                 let master = try await KubernetesAPI.chosen(context.facts).master
                 let known = try await context.facts.read(KubernetesRepository(for: wanted), on: master.name)
-                if known.manager == own.manager { url = known.entry(toward: wanted.minor)?.url ?? "" }
-                try await context.copy(["/etc/apt/keyrings/kubernetes-apt-keyring.gpg"], from: master)
+                if known.manager == own.manager {
+                    url = known.entry(toward: wanted.minor)?.url ?? ""
+                    try await context.copy(["/etc/apt/keyrings/kubernetes-apt-keyring.gpg"], from: master)
+                }
             }
             let arguments = [
                 context.run.text, "\(wanted.minor)", wanted.description,

@@ -6,7 +6,7 @@ import RunEngine
 /// Everything is reported, nothing is ever switched off. A host's own rules are only half of the way: what really gets through is
 /// found by dialling from host to host.
 struct CheckFirewall: PreflightCheck {
-    static let name = "firewall"
+    static let name = FirewallRefusal.check
     static let title = "Firewall and access control"
     static let summary = "firewalld, ufw, SELinux and AppArmor; never switched off"
 
@@ -21,7 +21,7 @@ struct CheckFirewall: PreflightCheck {
         let state = try await facts.read(HostSecurity(of: host), on: host.name)
         var remarks: [String] = []
         var fine: [String] = []
-        let callers = Self.callers(of: host, in: facts.cluster)
+        let callers = DialPlan.callers(of: host, in: facts.cluster)
         let needed = Self.list(callers.map(\.port))
         for firewall in state.firewalls {
             let closed = Self.closed(by: firewall, state, on: host, in: facts.cluster)
@@ -32,6 +32,7 @@ struct CheckFirewall: PreflightCheck {
                 fine.append("\(program) lets the cluster's hosts in at \(needed)")
             }
             remarks += closed.map { "\($0.text): \($0.next)" }
+            if !closed.isEmpty { remarks.append("or, for all hosts: rollbook run firewall-open") }
         }
         if state.firewalls.isEmpty, !state.dropping.isEmpty, !callers.isEmpty {
             let program = state.dropping == [HostSecurity.Value.iptables] ? "iptables" : "nftables"
@@ -53,40 +54,22 @@ struct CheckFirewall: PreflightCheck {
     }
 
     /// The ports at which a firewall keeps other hosts of the cluster out, with the commands that open them.
-    static func closed(
+    private static func closed(
         by firewall: HostFirewall,
         _ state: HostSecurity.Value,
         on host: Host,
         in cluster: Cluster
     ) -> [Obstacle] {
-        let closed = callers(of: host, in: cluster).compactMap { port, addresses in
-            let kept = addresses.filter { address in
-                firewall.zone(of: address, through: state.interface).map { !$0.admits(port, from: address) } ?? true
-            }
+        let closed = DialPlan.callers(of: host, in: cluster).compactMap { port, addresses in
+            let kept = addresses.filter { !firewall.admits(.tcp(port), from: $0, through: state.interface) }
             return kept.isEmpty ? nil : (port: port, addresses: kept)
         }
         return grouped(closed).map { ports, addresses in
             Obstacle(
-                "\(firewall.program.rawValue) does not let \(list(ports)) in from \(named(addresses, in: cluster))",
+                "\(firewall.program.rawValue) does not let \(list(ports)) in from \(cluster.named(addresses))",
                 next: state.opening(ports, for: addresses)
             )
         }
-    }
-
-    /// The TCP ports of a host that other hosts dial, and from where: the plans of what each has to reach (`DialPlan`), turned round.
-    static func callers(of host: Host, in cluster: Cluster) -> [(port: Int, addresses: [IPAddress])] {
-        let mayHoldVIP = DialPlan.holders(in: cluster).contains(host)
-        var callers: [Int: [IPAddress]] = [:]
-        for other in cluster.hosts where other.name != host.name {
-            // Workers do not dial each other, and there may be thousands.
-            guard host.roles != [.worker] || other.roles != [.worker] else { continue }
-            guard let address = IPAddress(other.clusterAddress) else { continue }
-            let dials = DialPlan(of: other, in: cluster).dials
-            for dial in dials where dial.host == host.name || dial.host == nil && mayHoldVIP {
-                if callers[dial.port]?.last != address { callers[dial.port, default: []].append(address) }
-            }
-        }
-        return callers.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
     }
 
     /// Ports for the same addresses together, and addresses of the two families apart: rules are about one.
@@ -103,13 +86,6 @@ struct CheckFirewall: PreflightCheck {
             }
         }
         return groups
-    }
-
-    private static func named(_ addresses: [IPAddress], in cluster: Cluster) -> String {
-        let names = cluster.hosts.filter { IPAddress($0.clusterAddress).map(addresses.contains) ?? false }.map(
-            \.name.text
-        )
-        return names.prefix(3).joined(separator: ", ") + (names.count > 3 ? " and \(names.count - 3) more" : "")
     }
 
     private static func list(_ ports: [Int]) -> String { ports.map { "\($0)/tcp" }.joined(separator: ", ") }

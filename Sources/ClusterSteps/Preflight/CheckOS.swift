@@ -14,6 +14,7 @@ struct CheckOS: PreflightCheck {
         KubernetesVersion?
 
     static let leastKernel = KernelVersion(major: 4, minor: 19)
+    static let refusingOldKernels = KubernetesRelease.refusingOldKernels.map { "1.\($0)" }.joined(separator: " and ")
     /// Source: kubernetes.io "About cgroup v2", requirements.
     static let leastKernelForCgroupV2 = KernelVersion(major: 5, minor: 8)
     /// `uname -m` of what Kubernetes publishes programs for; 32-bit ones ended with 1.27.
@@ -69,10 +70,10 @@ struct CheckOS: PreflightCheck {
         var remarks: [String] = []
         if kernel < Self.leastKernel {
             let finding = "kernel \(system.kernel) is older than \(Self.leastKernel)"
-            if let minor, minor >= KubernetesRelease.firstWithNewKernelsOnly {
+            if let minor, KubernetesRelease.refusingOldKernels.contains(minor) {
                 return .fail("\(finding), which \(version) refuses", remedy: "boot a newer kernel")
             }
-            remarks.append("\(finding): Kubernetes refuses it from 1.\(KubernetesRelease.firstWithNewKernelsOnly) on")
+            remarks.append("\(finding): kubeadm \(Self.refusingOldKernels) refuse it, and later ones warn")
         } else if system.cgroup == 2, kernel < Self.leastKernelForCgroupV2 {
             remarks.append("kernel \(system.kernel) is older than \(Self.leastKernelForCgroupV2), wanted for cgroup v2")
         }

@@ -122,14 +122,6 @@ struct CheckReachability: PreflightCheck {
     }
 }
 
-extension DialPlan {
-    /// The hosts that may have the VIP.
-    static func holders(in cluster: Cluster) -> [Host] {
-        let balancers = cluster.hosts(in: .loadBalancer)
-        return balancers.isEmpty ? cluster.hosts(in: .master) : balancers
-    }
-}
-
 /// What was found at many ports, told by port and reason.
 private struct Findings {
     struct Group {

@@ -38,9 +38,7 @@ struct CompatibleGate: Gate {
         var readiness = Readiness(for: hops[hops.count - 1])
         var settings = try await UsedSettings(api, facts)
 
-        let skipsSystemChecks = ignorePreflightErrors.contains {
-            ["all", "systemverification"].contains($0.lowercased())
-        }
+        let skipsSystemChecks = SystemRules.skipsSystemChecks(ignoring: ignorePreflightErrors)
         let rules = NodeRules(skipsSystemChecks: skipsSystemChecks, sharedKubelet: settings.sharedKubelet)
         for host in planned {
             guard let kubelet = nodes.node(of: host)?.version, kubelet < readiness.destination else { continue }

@@ -49,26 +49,19 @@ struct NodeRules {
         at kubelet: KubernetesVersion,
         _ readiness: inout Readiness
     ) {
-        let kernelRule = KubernetesRelease.firstWithNewKernelsOnly
-        let isOld = KernelVersion(release: system.kernel).map { $0 < CheckOS.leastKernel } ?? false
-        if isOld, readiness.reaches(kernelRule, from: kubelet), !skipsSystemChecks {
-            readiness.refuse(
-                "kernel",
-                on: host,
-                "kubeadm 1.\(kernelRule) refuses kernels older than \(CheckOS.leastKernel)",
-                next: "boot a newer kernel, or --set ignorePreflightErrors=SystemVerification"
-            )
+        let rules = SystemRules(
+            skipsSystemChecks: skipsSystemChecks,
+            kubeletAllowsCgroupV1: sharedKubelet?.fields["failCgroupV1"] == "false",
+            wayToAllow: "put failCgroupV1: false under kubelet.set in a settings file, \(UsedSettings.apply)"
+        )
+        let meetsKernelRule = KubernetesRelease.refusingOldKernels.contains { readiness.reaches($0, from: kubelet) }
+        if meetsKernelRule, let found = rules.kernel(of: system) {
+            readiness.refuse("kernel", on: host, found.text, next: found.next)
         }
-        let cgroupRule = KubernetesRelease.firstWithoutCgroupV1
-        let kubeletAllowsIt = system.kubeletAllowsCgroupV1 || sharedKubelet?.fields["failCgroupV1"] == "false"
-        if system.cgroup == 1, readiness.reaches(cgroupRule, from: kubelet), !(kubeletAllowsIt && skipsSystemChecks) {
-            readiness.refuse(
-                "cgroup",
-                on: host,
-                "Kubernetes 1.\(cgroupRule) refuses cgroup v1",
-                next: "\(system.wayToCgroupV2); or put failCgroupV1: false under kubelet.set in a settings file, "
-                    + "\(UsedSettings.apply), and --set ignorePreflightErrors=SystemVerification"
-            )
+        if readiness.reaches(KubernetesRelease.firstWithoutCgroupV1, from: kubelet),
+            let found = rules.cgroups(of: system)
+        {
+            readiness.refuse("cgroup", on: host, found.text, next: found.next)
         }
     }
 

@@ -1,0 +1,103 @@
+import ClusterModel
+import RunEngine
+
+/// `firewall.open`: has firewalld or ufw let in what the cluster needs, from its own hosts and pods, and forward for the pods.
+///
+/// It never switches a firewall on or off, and removes no rule.
+struct OpenFirewall: RepeatableStep {
+    static let kind = "firewall.open"
+    static let summary = "Have firewalld or ufw let in what the hosts of the cluster need of each other"
+    static let stepClass = StepClass.idempotent
+
+    @Parameter("addresses and ranges that may reach the API and the ingress") var clients: [String] = []
+
+    func facts(on target: StepTarget) -> [FactRequest] {
+        target.host.map { [FactRequest(HostSecurity(of: $0), on: $0.name)] } ?? []
+    }
+
+    /// Strictly, for `10.1.2.3/1` would let half of the internet in.
+    private func clientRanges() throws -> [CIDR] {
+        try clients.map { text in
+            if let address = IPAddress(text) { return CIDR(only: address) }
+            guard let range = try? CIDR(text) else {
+                throw OperatorMessage.refusal(
+                    "'\(text)' among the clients is neither an address nor the start of a range",
+                    next: "write it as 10.1.2.3 or 10.1.0.0/16"
+                )
+            }
+            return range
+        }
+    }
+
+    /// Those of the inventory, else those that kubeadm was given, else the one that a new cluster gets.
+    private func podRanges(_ facts: any FactReader) async throws -> [CIDR] {
+        if let named = facts.cluster.networks.pods { return [try CIDR(named)] }
+        for master in facts.cluster.hosts(in: .master) {
+            let traces = await UnboundFacts(facts).look(at: NodeTraces(facts.cluster.paths), on: master.name)
+            if case .seen(let found) = traces, found.files.isEmpty { continue }
+            let known = BlockYAML(try await ConfigMapText.kubeadm(KubernetesAPI.chosen(facts)).read(facts))
+            return (known["networking", "podSubnet"] ?? "").split(separator: ",").compactMap {
+                HostFirewall.range(String($0))
+            }
+        }
+        return [try CIDR(facts.cluster.podRange)]
+    }
+
+    /// The pod range gets a zone of firewalld, and so would that host and whoever else is in its network.
+    private func requireNoHost(in pods: [CIDR], of cluster: Cluster) throws {
+        for host in cluster.hosts {
+            let addresses = [host.ssh.address, host.clusterAddress].compactMap { IPAddress($0) }
+            guard let range = pods.first(where: { addresses.contains(where: $0.contains) }) else { continue }
+            throw OperatorMessage.refusal(
+                "\(host.name) has an address in the pod range \(range)",
+                next: "set cluster.networks.pods in the inventory"
+            )
+        }
+    }
+
+    /// For each firewall that runs.
+    private func missing(on host: Host, _ facts: any FactReader) async throws -> [FirewallRules] {
+        let clients = try clientRanges()
+        let state = try await facts.read(HostSecurity(of: host), on: host.name)
+        guard !state.firewalls.isEmpty else { return [] }
+        let pods = host.isNode ? try await podRanges(facts) : []
+        try requireNoHost(in: pods, of: facts.cluster)
+        let needs = NeededTraffic(host: host, cluster: facts.cluster).all(pods: pods, clients: clients)
+        // A running node forwards in whatever way its operator chose, and a reload could take the rules of its pods away.
+        let isBare = try await facts.traces(on: host.name).files.isEmpty
+        return state.firewalls.map {
+            FirewallRules($0, interface: state.interface, needs: needs, pods: pods, forwards: isBare)
+        }
+    }
+
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        let host = try target.requiredHost
+        let firewalls = try await missing(on: host, facts)
+        for firewall in firewalls { try firewall.requireNoDenial() }
+        let changes = firewalls.filter { !$0.isEmpty }.map(\.change)
+        guard changes.isEmpty else { return .change(changes) }
+        guard firewalls.isEmpty else { return .noop("its firewall lets in what is needed") }
+        let dropping = try await facts.read(HostSecurity(of: host), on: host.name).dropping
+        guard !dropping.isEmpty else { return .noop("neither firewalld nor ufw is on") }
+        return .warning(
+            "rules of its own drop what they do not let in (\(dropping.listed)), and are left alone",
+            next: "rollbook plan preflight --only reachability"
+        )
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote {
+        let host = try context.target.requiredHost
+        for command in try await missing(on: host, context.facts).flatMap(\.commands) {
+            try await context.output(of: command, deadline: .minutes(10))
+        }
+        let left = try await missing(on: host, context.freshFacts()).flatMap(\.description)
+        guard left.isEmpty else {
+            throw OperatorMessage(
+                .stepFailed,
+                "an earlier rule of its firewall still keeps out \(left.prefix(3).joined(separator: "; "))",
+                next: "on \(host.name): ufw status numbered, or firewall-cmd --list-all; take that rule out, and resume"
+            )
+        }
+        return StepNote()
+    }
+}

@@ -162,7 +162,9 @@ struct FirewalldListing {
 }
 
 extension HostFirewall {
-    /// Where VRRP is sent to. A rule for these is how ufw lets it in: only its newest releases know the protocol.
+    /// Where VRRP is sent to.
+    ///
+    /// A rule for these is how ufw lets it in: only its newest releases know the protocol.
     static let vrrpGroups = (v4: "224.0.0.18", v6: "ff02::12")
 
     fileprivate static func common(_ sources: [String], _ destinations: [String]) -> [String]? {

@@ -14,7 +14,9 @@ struct FirewallRules {
     private let interface: String?
     private let closed: [Need]
     private let unforwarded: [CIDR]
-    /// firewalld 2 asks no policy about a packet between two interfaces without a zone, as those of a CNI are. So the pods' range
+    /// firewalld 2 asks no policy about a packet between two interfaces without a zone, as those of a CNI are.
+    ///
+    /// So the pods' range
     /// becomes a source of the default zone, where its packets belong already, unless the operator has given them one.
     private let unbound: [CIDR]
 

@@ -80,7 +80,9 @@ extension CIDR {
 }
 
 extension HostFirewall {
-    /// Those that it keeps out, each once and in order. A range is judged by its two ends.
+    /// Those that it keeps out, each once and in order.
+    ///
+    /// A range is judged by its two ends.
     func closed(among needs: [NeededTraffic.Need], through interface: String?) -> [NeededTraffic.Need] {
         var seen = Set<NeededTraffic.Need>()
         return needs.filter { need in

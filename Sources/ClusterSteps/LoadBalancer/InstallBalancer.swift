@@ -17,7 +17,9 @@ struct InstallBalancer: RepeatableStep {
         }
     }
 
-    /// SELinux lets HAProxy use the ports of web servers only. Source: rhcs.te of Fedora's selinux-policy.
+    /// SELinux lets HAProxy use the ports of web servers only.
+    ///
+    /// Source: rhcs.te of Fedora's selinux-policy.
     private func needsSELinuxSwitch(_ facts: any FactReader, on target: StepTarget) async throws -> Bool {
         guard try needed(await facts.balancer(on: target.name), target).contains(.haproxy) else { return false }
         let security = try await UnboundFacts(facts).read(HostSecurity(of: target.requiredHost), on: target.name)

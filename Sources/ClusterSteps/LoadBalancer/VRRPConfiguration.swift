@@ -32,8 +32,9 @@ package struct VRRPConfiguration {
         }
         """
 
-    /// SELinux lets keepalived look at processes, and not run systemctl. A proxy in a container is no child of systemd.
+    /// SELinux lets keepalived look at processes, and not run systemctl.
     ///
+    /// A proxy in a container is no child of systemd.
     /// systemctl has no path: keepalived 2.3 takes one through the link /bin for insecure, and older hosts have none in /usr/bin.
     /// Source: keepalived.te of Fedora's selinux-policy, for RHEL 9 and 10.
     private static func check(of proxy: String, isConfined: Bool) -> String {

@@ -5,7 +5,7 @@ apt-get -qy install firewalld gpg-agent
 apt-get -qy -t unstable install dnf dnf-plugins-core dnf5 rpm createrepo-c runc
 
 # packages/make-rpms makes rpms of these; the libraries that they need stay.
-mkdir -p /usr/src/debs && cd /usr/src/debs
+mkdir -p /usr/src/debs && cd /usr/src/debs || exit 1
 apt-get -o APT::Sandbox::User=root download containerd/unstable
 apt-get -o APT::Sandbox::User=root download containerd haproxy keepalived
 dpkg --purge containerd haproxy keepalived

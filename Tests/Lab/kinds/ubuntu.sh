@@ -5,7 +5,7 @@ apt-get -qy install needrestart ufw cloud-init
 apt-get -qy -t unstable install sudo-rs rust-coreutils
 
 # These are not installed, but on offer.
-mkdir -p /srv/packages && cd /srv/packages
+mkdir -p /srv/packages && cd /srv/packages || exit 1
 apt-get -o APT::Sandbox::User=root download containerd haproxy keepalived
 dpkg --purge containerd haproxy keepalived
 for deb in *.deb; do

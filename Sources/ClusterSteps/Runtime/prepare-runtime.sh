@@ -31,9 +31,12 @@ fetch_rpms() {
     for name in "$package" runc; do
         [ -z "$(installed "$name")" ] || download_rpm "$name-$(installed "$name")" "$PWD/old" || exit 1
     done
+    # dnf 4 minds a version lock whatever is said of excludes. The switch takes the lock off.
+    unlocked=--disableplugin=versionlock
+    if is_dnf5; then unlocked=; fi
     for version; do
         request=$package-$(exact "$package" "$version")
-        said=$(dnf -q -y "$all" install --downloadonly "$request" 2>&1) ||
+        said=$(dnf -q -y "$all" $unlocked install --downloadonly "$request" 2>&1) ||
             fail "$request cannot be had: $(printf '%s\n' "$said" | tail -n 3 | tr -s ' \n' ' ')"
     done
     download_rpm "$request" "$PWD/new" && mv new/*.rpm new.rpm || exit 1

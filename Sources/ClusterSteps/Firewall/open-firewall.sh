@@ -28,7 +28,10 @@ bindings() {
 }
 # A new policy needs a reload. That drops every rule that is not permanent, and one of those may be what lets SSH in.
 create_policy() {
-    [ "$(all_rules)" = "$(all_rules --permanent)" ] ||
+    running=$(all_rules)
+    # Every zone has a target, and two listings that failed would be equal.
+    [ -n "$running" ] || fail 'firewalld does not list its rules: firewall-cmd --list-all-zones'
+    [ "$running" = "$(all_rules --permanent)" ] ||
         fail 'the rules that firewalld runs with are not its permanent ones: firewall-cmd --runtime-to-permanent, or --reload'
     firewall-cmd --permanent --info-policy="$place" >/dev/null 2>&1 || quietly firewall-cmd --permanent --new-policy="$place"
     quietly firewall-cmd --permanent --policy="$place" --add-ingress-zone=ANY

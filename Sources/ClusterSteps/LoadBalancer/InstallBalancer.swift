@@ -33,7 +33,7 @@ struct InstallBalancer: RepeatableStep {
         if try await needsSELinuxSwitch(facts, on: target) {
             changes.append(
                 PlannedChange(
-                    "have SELinux let HAProxy use the API's port",
+                    "have SELinux let HAProxy use any TCP port, also after a boot",
                     commands: ["setsebool -P haproxy_connect_any 1"]
                 )
             )

@@ -49,6 +49,13 @@ struct InstallBalancer: RepeatableStep {
         )
         if try await needsSELinuxSwitch(context.facts, on: context.target) {
             try await context.output(of: RemoteCommand(Script.letHaproxyConnect), deadline: .minutes(5))
+            guard try await !needsSELinuxSwitch(context.freshFacts(), on: context.target) else {
+                throw OperatorMessage(
+                    .stepFailed,
+                    "SELinux still has haproxy_connect_any off",
+                    next: "on \(context.target.name): setsebool -P haproxy_connect_any 1; then resume"
+                )
+            }
         }
         return StepNote()
     }

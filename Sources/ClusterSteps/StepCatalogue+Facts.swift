@@ -46,6 +46,7 @@ extension StepCatalogue {
             HostIdentity(),
             HostPrograms(paths: paths),
             HostSecurity(of: host),
+            FirewalldReload(),
             InotifyLimits(),
             InstalledPackage("etcd"),
             InstalledVersions(paths),

@@ -172,39 +172,27 @@ struct HostFirewallTests {
         #expect(try told("lb1") == ["6443: 10.0.1.1 10.0.1.2 10.0.2.1"])
     }
 
-    @Test("no command that is advised opens a port to everybody")
-    func advice() throws {
-        let opening = FirewallOpening(
-            ports: [2379, 2380],
-            addresses: ["10.9.0.11", "10.9.0.12"].compactMap { IPAddress($0) }
+    @Test(
+        "no command that is advised opens a port to everybody",
+        arguments: [
+            ("inet f i", "fd00::1", "nft insert rule inet f i ip6 saddr fd00::1 tcp dport 2379 accept"),
+            ("inet f i", "10.9.0.11", "nft insert rule inet f i ip saddr 10.9.0.11 tcp dport 2379 accept"),
+            ("iptables INPUT", "10.9.0.11", "iptables -I INPUT -p tcp -s 10.9.0.11 --dport 2379 -j ACCEPT"),
+        ]
+    )
+    func advice(chain: String, address: String, command: String) throws {
+        let host = HostSecurity.Value(
+            firewalls: [],
+            interface: "eth0",
+            dropping: [chain],
+            selinux: nil,
+            selinuxAtBoot: nil,
+            hasContainerPolicy: false,
+            haproxyMayConnect: nil,
+            isAppArmorOn: false,
+            hasAppArmorParser: false
         )
-        #expect(
-            opening.firewalld(zone: "public") == """
-                for a in 10.9.0.11 10.9.0.12; do for p in 2379 2380; do for o in '' --permanent; do firewall-cmd $o --zone=public \
-                --add-rich-rule="rule family=ipv4 source address=$a port port=$p protocol=tcp accept"; done; done; done
-                """
-        )
-        #expect(
-            opening.ufw
-                == "for a in 10.9.0.11 10.9.0.12; do ufw prepend allow proto tcp from $a to any port 2379,2380; done"
-        )
-        let one = FirewallOpening(ports: [10250], addresses: [IPAddress("fd00::1")].compactMap { $0 })
-        #expect(one.ufw == "ufw prepend allow proto tcp from fd00::1 to any port 10250")
-        #expect(
-            one.nftables(chain: "inet f i").hasPrefix(
-                "nft insert rule inet f i ip6 saddr fd00::1 tcp dport 10250 accept"
-            )
-        )
-        #expect(
-            opening.nftables(chain: "inet filter input").hasPrefix(
-                "nft insert rule inet filter input ip saddr { 10.9.0.11, 10.9.0.12 }"
-            )
-        )
-        #expect(
-            opening.iptables.hasPrefix(
-                "iptables -I INPUT -p tcp -s 10.9.0.11,10.9.0.12 -m multiport --dports 2379,2380 -j ACCEPT"
-            )
-        )
+        #expect(host.opening(2379, for: try #require(IPAddress(address)))?.hasPrefix(command) == true)
     }
 
     @Test("firewalld is asked for the services and address sets in use, also for those that services include")

@@ -192,13 +192,16 @@ extension HostFirewall {
         }
         let accepts = lines.contains { $0.hasPrefix("DEFAULT_INPUT_POLICY=") && $0.contains("ACCEPT") }
         let routes = tuples.filter { $0.starts(with: ["route:allow", "any", "any"]) }
+        let denials = tuples.filter { $0[0].hasPrefix("route:deny") || $0[0].hasPrefix("route:reject") }
+        let denied = denials.flatMap { [$0[3], $0[5]] }.filter { !$0.hasSuffix("/0") }
         return HostFirewall(
             program: .ufw,
             zones: [Zone(name: "ufw", sources: [], interfaces: [], accepts: accepts, rules: rules)],
             forwarded: common(
                 routes.filter { $0[3].hasSuffix("/0") }.map { $0[5] },
                 routes.filter { $0[5].hasSuffix("/0") }.map { $0[3] }
-            )
+            ),
+            deniedRoutes: denied.isEmpty ? nil : denied
         )
     }
 

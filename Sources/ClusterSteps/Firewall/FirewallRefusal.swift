@@ -7,6 +7,7 @@ import RunEngine
 struct FirewallRefusal {
     /// The check of `preflight` whose severity in the inventory also decides here.
     static let check = "firewall"
+    static let advice = "rollbook run firewall-open; its plan has the commands"
 
     let newcomer: Host
     let facts: any FactReader
@@ -45,7 +46,7 @@ struct FirewallRefusal {
     }
 
     private func refusal(_ event: String) -> OperatorMessage {
-        .refusal(event, next: "rollbook run firewall-open; its plan has the commands")
+        .refusal(event, next: Self.advice)
     }
 }
 

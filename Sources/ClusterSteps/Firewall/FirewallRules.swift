@@ -8,7 +8,7 @@ struct FirewallRules {
     /// Keeps a command short, however many nodes there are.
     private static let mostAtOnce = 100
     private static let interfacesOfPods = ["cni", "flannel", "cali", "tunl", "vxlan.calico", "cilium", "lxc"]
-    private static let policy = "kubernetes-pods"
+    static let policy = "kubernetes-pods"
 
     private let firewall: HostFirewall
     private let interface: String?
@@ -16,8 +16,8 @@ struct FirewallRules {
     private let unforwarded: [CIDR]
     /// firewalld 2 asks no policy about a packet between two interfaces without a zone, as those of a CNI are.
     ///
-    /// So the pods' range
-    /// becomes a source of the default zone, where its packets belong already, unless the operator has given them one.
+    /// So the pods' range becomes a source of the default zone, where its packets belong already, unless the operator has given
+    /// them one.
     private let unbound: [CIDR]
 
     init(_ firewall: HostFirewall, interface: String?, needs: [NeededTraffic.Need], pods: [CIDR], forwards: Bool) {
@@ -38,18 +38,27 @@ struct FirewallRules {
     }
 
     var isEmpty: Bool { closed.isEmpty && unforwarded.isEmpty }
+    var mayReload: Bool { firewall.program == .firewalld && !unforwarded.isEmpty }
 
     /// Refuses where a rule of ufw denies what is needed: a new rule would come after it, or take its place.
     func requireNoDenial() throws {
         guard firewall.program == .ufw else { return }
+        let deniedRoutes = (firewall.deniedRoutes ?? []).compactMap(HostFirewall.range)
+        if let range = unforwarded.first(where: deniedRoutes.contains) {
+            throw Self.denial(of: "forwarding for \(range)")
+        }
         let rules = firewall.zones.flatMap(\.rules)
         guard
             let denied = closed.first(where: { need in
                 rules.contains { !$0.accepts && $0.isAbout(need.traffic, from: need.source.first) }
             })
         else { return }
-        throw OperatorMessage.refusal(
-            "a rule of ufw denies \(denied.traffic) from \(denied.source.shortest)",
+        throw Self.denial(of: "\(denied.traffic) from \(denied.source.shortest)")
+    }
+
+    private static func denial(of what: String) -> OperatorMessage {
+        .refusal(
+            "a rule of ufw denies \(what)",
             next: "ufw status numbered; delete that rule, or put one before it that allows this"
         )
     }
@@ -64,10 +73,9 @@ struct FirewallRules {
     }
 
     var change: PlannedChange {
-        let reloads = firewall.program == .firewalld && !unforwarded.isEmpty
-        return PlannedChange(
+        PlannedChange(
             "have \(firewall.program.rawValue) let this in, now and after a boot"
-                + (reloads ? "; it is reloaded for the policy \(Self.policy)" : ""),
+                + (mayReload ? "; it is reloaded for the policy \(Self.policy)" : ""),
             diff: description.map { "+ \($0)" },
             commands: calls.flatMap(Self.shown)
         )

@@ -64,6 +64,8 @@ struct HostFirewall: Codable, Sendable, Hashable {
     let zones: [Zone]
     /// The ranges that have a rule to forward from them, and one to forward to them; nil for none.
     var forwarded: [String]?
+    /// The ranges that a rule of ufw refuses to forward from or to; nil for none.
+    var deniedRoutes: [String]?
 
     func admits(_ traffic: Traffic, from address: IPAddress, through interface: String?) -> Bool {
         zone(of: address, through: interface)?.admits(traffic, from: address) ?? false
@@ -82,54 +84,5 @@ struct HostFirewall: Codable, Sendable, Hashable {
         guard parts.count == 2 else { return CIDR(containing: address, prefixLength: address.family.width) }
         guard let length = Int(parts[1]) ?? IPAddress(parts[1]).map({ $0.value.nonzeroBitCount }) else { return nil }
         return CIDR(containing: address, prefixLength: length)
-    }
-}
-
-/// Commands that let some hosts, and no other address, in at some ports, now and after the next boot.
-struct FirewallOpening {
-    let ports: [Int]
-    /// All of one family.
-    let addresses: [IPAddress]
-
-    private var isIPv6: Bool { addresses.first?.family == .v6 }
-
-    /// A command for each value, in a loop where there are several.
-    private func each(_ values: [String], _ variable: String, _ command: (String) -> String) -> String {
-        if values.count == 1 { return command(values[0]) }
-        return "for \(variable) in \(values.joined(separator: " ")); do \(command("$" + variable)); done"
-    }
-
-    /// Now and for the next boot apart, never by `--reload`: that takes the rules of kube-proxy and of containers' networks away.
-    func firewalld(zone: String) -> String {
-        each(addresses.map(\.description), "a") { address in
-            each(ports.map(String.init), "p") { port in
-                each(["''", "--permanent"], "o") { option in
-                    "firewall-cmd \(option) --zone=\(zone) --add-rich-rule=\"rule family=\(isIPv6 ? "ipv6" : "ipv4")"
-                        + " source address=\(address) port port=\(port) protocol=tcp accept\""
-                }
-            }
-        }
-    }
-
-    /// Before all other rules, for the first one decides.
-    var ufw: String {
-        each(addresses.map(\.description), "a") { address in
-            "ufw prepend allow proto tcp from \(address) to any port \(ports.map(String.init).joined(separator: ","))"
-        }
-    }
-
-    /// `chain` as `inet filter input`.
-    func nftables(chain: String) -> String {
-        func list(_ values: [String]) -> String {
-            values.count == 1 ? values[0] : "{ \(values.joined(separator: ", ")) }"
-        }
-        return "nft insert rule \(chain) \(isIPv6 ? "ip6" : "ip") saddr \(list(addresses.map(\.description)))"
-            + " tcp dport \(list(ports.map(String.init))) accept, and the same in /etc/nftables.conf"
-    }
-
-    var iptables: String {
-        "\(isIPv6 ? "ip6tables" : "iptables") -I INPUT -p tcp -s \(addresses.map(\.description).joined(separator: ","))"
-            + " -m multiport --dports \(ports.map(String.init).joined(separator: ","))"
-            + " -j ACCEPT, and save it where it is restored from at boot"
     }
 }

@@ -27,15 +27,16 @@ struct HostSecurity: Fact {
         /// Now, or after the next boot.
         var hasSELinux: Bool { selinux != nil || selinuxAtBoot == "enforcing" }
 
-        /// The command that lets these addresses in at these ports, and no other address.
-        func opening(_ ports: [Int], for addresses: [IPAddress]) -> String {
-            let opening = FirewallOpening(ports: ports, addresses: addresses)
-            if let firewall = firewalls.first {
-                let zone = addresses.first.flatMap { firewall.zone(of: $0, through: interface) }
-                return firewall.program == .ufw ? opening.ufw : opening.firewalld(zone: zone?.name ?? "public")
+        /// The command that lets this address in at a port, for a host that drops with rules of its own.
+        func opening(_ port: Int, for address: IPAddress) -> String? {
+            guard let chain = dropping.first else { return nil }
+            let isIPv6 = address.family == .v6
+            guard chain != Self.iptables else {
+                return "\(isIPv6 ? "ip6tables" : "iptables") -I INPUT -p tcp -s \(address) --dport \(port) -j ACCEPT,"
+                    + " and save it where it is restored from at boot"
             }
-            let chain = dropping.first ?? "inet filter input"
-            return chain == Self.iptables ? opening.iptables : opening.nftables(chain: chain)
+            return "nft insert rule \(chain) \(isIPv6 ? "ip6" : "ip") saddr \(address) tcp dport \(port) accept,"
+                + " and the same in /etc/nftables.conf"
         }
 
         static let iptables = "iptables INPUT"

@@ -70,10 +70,17 @@ struct OpenFirewall: RepeatableStep {
         }
     }
 
+    /// Refuses where the new rules would cost one of the operator's.
+    private func requireHarmless(_ firewalls: [FirewallRules], on host: Host, _ facts: any FactReader) async throws {
+        for firewall in firewalls { try firewall.requireNoDenial() }
+        guard firewalls.contains(where: \.mayReload) else { return }
+        try await facts.read(FirewalldReload(), on: host.name).requireHarmless()
+    }
+
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let host = try target.requiredHost
         let firewalls = try await missing(on: host, facts)
-        for firewall in firewalls { try firewall.requireNoDenial() }
+        try await requireHarmless(firewalls, on: host, facts)
         let changes = firewalls.filter { !$0.isEmpty }.map(\.change)
         guard changes.isEmpty else { return .change(changes) }
         guard firewalls.isEmpty else { return .noop("its firewall lets in what is needed") }
@@ -87,7 +94,10 @@ struct OpenFirewall: RepeatableStep {
 
     func perform(_ context: StepContext) async throws -> StepNote {
         let host = try context.target.requiredHost
-        for command in try await missing(on: host, context.facts).flatMap(\.commands) {
+        let firewalls = try await missing(on: host, context.facts)
+        // Asked anew: a rule may have been added since the step decided.
+        try await requireHarmless(firewalls, on: host, context.freshFacts())
+        for command in firewalls.flatMap(\.commands) {
             try await context.output(of: command, deadline: .minutes(10))
         }
         let left = try await missing(on: host, context.freshFacts()).flatMap(\.description)

@@ -31,8 +31,8 @@ struct CheckFirewall: PreflightCheck {
             } else if closed.isEmpty {
                 fine.append("\(program) lets the cluster's hosts in at \(needed)")
             }
-            remarks += closed.map { "\($0.text): \($0.next)" }
-            if !closed.isEmpty { remarks.append("or, for all hosts: rollbook run firewall-open") }
+            remarks += closed
+            if !closed.isEmpty { remarks.append(FirewallRefusal.advice) }
         }
         if state.firewalls.isEmpty, !state.dropping.isEmpty, !callers.isEmpty {
             let program = state.dropping == [HostSecurity.Value.iptables] ? "iptables" : "nftables"
@@ -53,36 +53,30 @@ struct CheckFirewall: PreflightCheck {
         return .ok(fine.isEmpty ? "no firewall, SELinux or AppArmor" : fine.joined(separator: "; "))
     }
 
-    /// The ports at which a firewall keeps other hosts of the cluster out, with the commands that open them.
+    /// The ports at which a firewall keeps other hosts of the cluster out.
     private static func closed(
         by firewall: HostFirewall,
         _ state: HostSecurity.Value,
         on host: Host,
         in cluster: Cluster
-    ) -> [Obstacle] {
+    ) -> [String] {
         let closed = DialPlan.callers(of: host, in: cluster).compactMap { port, addresses in
             let kept = addresses.filter { !firewall.admits(.tcp(port), from: $0, through: state.interface) }
             return kept.isEmpty ? nil : (port: port, addresses: kept)
         }
         return grouped(closed).map { ports, addresses in
-            Obstacle(
-                "\(firewall.program.rawValue) does not let \(list(ports)) in from \(cluster.named(addresses))",
-                next: state.opening(ports, for: addresses)
-            )
+            "\(firewall.program.rawValue) does not let \(list(ports)) in from \(cluster.named(addresses))"
         }
     }
 
-    /// Ports for the same addresses together, and addresses of the two families apart: rules are about one.
+    /// Ports for the same addresses together.
     private static func grouped(_ closed: [(port: Int, addresses: [IPAddress])]) -> [([Int], [IPAddress])] {
         var groups: [(ports: [Int], addresses: [IPAddress])] = []
-        for (port, all) in closed {
-            for family in [IPAddress.Family.v4, .v6] {
-                let addresses = all.filter { $0.family == family }
-                if let index = groups.firstIndex(where: { $0.addresses == addresses }) {
-                    groups[index].ports.append(port)
-                } else if !addresses.isEmpty {
-                    groups.append(([port], addresses))
-                }
+        for (port, addresses) in closed {
+            if let index = groups.firstIndex(where: { $0.addresses == addresses }) {
+                groups[index].ports.append(port)
+            } else {
+                groups.append(([port], addresses))
             }
         }
         return groups

@@ -115,10 +115,15 @@ struct CheckReachability: PreflightCheck {
         guard case .seen(let security) = await facts.look(at: HostSecurity(of: target), on: name),
             let address = IPAddress(host.clusterAddress)
         else { return "on \(name): \(wish)" }
-        guard !security.firewalls.isEmpty || !security.dropping.isEmpty else {
+        let isKeptOut = security.firewalls.contains {
+            !$0.admits(.tcp(dial.port), from: address, through: security.interface)
+        }
+        if isKeptOut { return FirewallRefusal.advice }
+        // The chains that ufw drops with are not for rules by hand.
+        guard security.firewalls.isEmpty, let opening = security.opening(dial.port, for: address) else {
             return "on \(name): nft list ruleset, and \(wish); or in a firewall between them"
         }
-        return "on \(name): \(security.opening([dial.port], for: [address]))"
+        return "on \(name): \(opening)"
     }
 }
 

@@ -115,7 +115,7 @@ struct PlanScene: Sendable {
             Fixtures.answer(EtcdInstallation.name, "nothing-installed").text
         case "\(Script.packFiles)" where cluster.topology == .external:
             FileTexts.packed(Self.manifests(at: arguments).mapValues { ofExternalEtcd($0, on: host) })
-        case "\(Script.firewalldReload)": "[policy]\n[listed]\nboth\n[unsaved]\n[unloaded]\n[end]\n"
+        case "\(Script.firewalldReload)": Fixtures.answer(FirewalldReload.name, "all-saved").text
         case "\(Script.runtimeClients)": "[clients]\nctr\n[end]\n"
         case "\(Script.pkiState)": certificates(of: host)
         case "\(Script.certificateIssuer)": issuer(host)

@@ -191,17 +191,12 @@ extension HostFirewall {
             }
         }
         let accepts = lines.contains { $0.hasPrefix("DEFAULT_INPUT_POLICY=") && $0.contains("ACCEPT") }
-        let routes = tuples.filter { $0.starts(with: ["route:allow", "any", "any"]) }
-        let denials = tuples.filter { $0[0].hasPrefix("route:deny") || $0[0].hasPrefix("route:reject") }
-        let denied = denials.flatMap { [$0[3], $0[5]] }.filter { !$0.hasSuffix("/0") }
+        let routes = UFWRoutes(tuples)
         return HostFirewall(
             program: .ufw,
             zones: [Zone(name: "ufw", sources: [], interfaces: [], accepts: accepts, rules: rules)],
-            forwarded: common(
-                routes.filter { $0[3].hasSuffix("/0") }.map { $0[5] },
-                routes.filter { $0[5].hasSuffix("/0") }.map { $0[3] }
-            ),
-            deniedRoutes: denied.isEmpty ? nil : denied
+            forwarded: common(routes.allowedFrom, routes.allowedTo),
+            deniedRoutes: routes.denied.isEmpty ? nil : routes.denied
         )
     }
 
@@ -226,5 +221,37 @@ extension HostFirewall {
                 : ports.split(separator: ",").compactMap { PortRange($0, separator: ":", over: transport) }
         }
         return ranges.isEmpty ? nil : ranges
+    }
+}
+
+/// ufw's rules about all that is forwarded from or to a range.
+///
+/// Those for one port, interface or pair of ranges are left out: they stay in force before a new rule, as their author wants.
+private struct UFWRoutes {
+    private(set) var allowedFrom: [String] = []
+    private(set) var allowedTo: [String] = []
+    private(set) var denied: [String] = []
+
+    init(_ tuples: [[String]]) {
+        for words in tuples where words[0].hasPrefix("route:") {
+            let (destination, source) = (words[3], words[5])
+            let isForAllPorts = [words[1], words[2], words[4]].allSatisfy { $0 == "any" }
+            let namesInterface = words.dropFirst(6).contains { $0.hasPrefix("in_") || $0.hasPrefix("out_") }
+            let (isToAll, isFromAll) = (destination.hasSuffix("/0"), source.hasSuffix("/0"))
+            guard isForAllPorts, !namesInterface, isToAll || isFromAll else { continue }
+
+            let range = isToAll ? source : destination
+            if words[0].hasPrefix("route:deny") || words[0].hasPrefix("route:reject") {
+                denied.append(range)
+            } else if !isBehindDenial(range) {
+                if isToAll { allowedFrom.append(range) }
+                if isFromAll { allowedTo.append(range) }
+            }
+        }
+    }
+
+    private func isBehindDenial(_ text: String) -> Bool {
+        guard let range = HostFirewall.range(text) else { return false }
+        return denied.compactMap(HostFirewall.range).contains { $0.covers(range) }
     }
 }

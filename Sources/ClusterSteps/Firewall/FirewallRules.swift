@@ -31,7 +31,7 @@ struct FirewallRules {
         }
         let needsZone = forwards && firewall.program == .firewalld && !hasZoneForPods
         let unbound = pods.filter { range in
-            needsZone && !bound.contains { $0.contains(range.first) && $0.contains(range.last) }
+            needsZone && !bound.contains { $0.covers(range) }
         }
         self.unbound = unbound
         unforwarded = forwards ? pods.filter { !forwarded.contains($0) || unbound.contains($0) } : []
@@ -44,7 +44,7 @@ struct FirewallRules {
     func requireNoDenial() throws {
         guard firewall.program == .ufw else { return }
         let deniedRoutes = (firewall.deniedRoutes ?? []).compactMap(HostFirewall.range)
-        if let range = unforwarded.first(where: deniedRoutes.contains) {
+        if let range = unforwarded.first(where: { range in deniedRoutes.contains { $0.covers(range) } }) {
             throw Self.denial(of: "forwarding for \(range)")
         }
         let rules = firewall.zones.flatMap(\.rules)
@@ -74,8 +74,7 @@ struct FirewallRules {
 
     var change: PlannedChange {
         PlannedChange(
-            "have \(firewall.program.rawValue) let this in, now and after a boot"
-                + (mayReload ? "; it is reloaded for the policy \(Self.policy)" : ""),
+            "have \(firewall.program.rawValue) let this in, now and after a boot",
             diff: description.map { "+ \($0)" },
             commands: calls.flatMap(Self.shown)
         )

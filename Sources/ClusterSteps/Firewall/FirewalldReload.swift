@@ -14,6 +14,10 @@ struct FirewalldReload: ChangingFact {
         let unsaved: [String]
         /// Permanent rules that do not run.
         let unloaded: [String]
+        /// A reload empties iptables too, whoever wrote its rules.
+        let emptiesIptables: Bool
+        /// Rules of iptables beyond firewalld's direct ones; nil if firewalld keeps all its rules there, and they cannot be told apart.
+        let foreignRules: Int?
 
         /// Refuses a reload that would change any rule: one of them may decide whether SSH gets in.
         func requireHarmless() throws {
@@ -24,18 +28,27 @@ struct FirewalldReload: ChangingFact {
                     next: "firewall-cmd --list-all-zones"
                 )
             }
-            guard unsaved.isEmpty else {
+            let dropped = unsaved.isEmpty ? nil : "drop what is not permanent (\(Self.some(of: unsaved)))"
+            let loaded = unloaded.isEmpty ? nil : "switch on what is only permanent (\(Self.some(of: unloaded)))"
+            let differences = [dropped, loaded].compactMap(\.self)
+            guard differences.isEmpty else {
                 throw OperatorMessage.refusal(
-                    "firewalld needs a reload, which would drop what is not permanent: \(Self.some(of: unsaved))",
-                    next: "firewall-cmd --runtime-to-permanent to keep that, or --reload to drop it"
+                    "firewalld needs a reload, which would \(differences.joined(separator: ", and "))",
+                    next: "add or remove each with firewall-cmd, with or without --permanent, until both agree"
                 )
             }
-            guard unloaded.isEmpty else {
+            if emptiesIptables, let foreignRules, foreignRules > 0 {
                 throw OperatorMessage.refusal(
-                    "firewalld needs a reload, which would switch on what is only permanent: \(Self.some(of: unloaded))",
-                    next: "firewall-cmd --reload to have that, or --runtime-to-permanent to drop it"
+                    "firewalld needs a reload, which would delete rules of iptables that are not its own",
+                    next: "iptables-save shows them; if they may go, make the policy yourself, as Docs/Hosts.md says"
                 )
             }
+        }
+
+        var changes: [PlannedChange] {
+            guard !hasPolicy else { return [] }
+            let flush = emptiesIptables ? "; that empties iptables, where it puts only its own rules back" : ""
+            return [PlannedChange("reload firewalld for the policy \(FirewallRules.policy)" + flush)]
         }
 
         private static func some(of rules: [String]) -> String {
@@ -47,11 +60,20 @@ struct FirewalldReload: ChangingFact {
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         let output = try SectionedOutput(complete: answer)
+        // Source: may_skip_flush_direct_backends in firewalld's fw.py, which came with 2.0.
+        let major = Int(try output.line("version").prefix { $0 != "." }) ?? 0
+        let usesIptables = try output.line("backend") == "iptables"
+        let direct = try output.lines("direct")
+        guard let inIptables = Int(try output.line("iptables")) else { throw IncompleteAnswer(section: "iptables") }
+        // A chain is `FAMILY TABLE NAME`, and no rule; those for bridges are not in iptables.
+        let ownRules = direct.count { $0.words.count > 3 && $0.hasPrefix("ipv") }
         return Value(
             hasPolicy: try output.line("policy") == "running",
             isListed: try output.line("listed") == "both",
             unsaved: try output.lines("unsaved").sorted(),
-            unloaded: try output.lines("unloaded").sorted()
+            unloaded: try output.lines("unloaded").sorted(),
+            emptiesIptables: major < 2 || usesIptables || !direct.isEmpty,
+            foreignRules: usesIptables ? nil : max(0, inIptables - ownRules)
         )
     }
 }

@@ -75,6 +75,8 @@ struct NeededTraffic {
 extension CIDR {
     init(only address: IPAddress) { self.init(containing: address, prefixLength: address.family.width) }
 
+    func covers(_ other: CIDR) -> Bool { contains(other.first) && contains(other.last) }
+
     /// A single address without its length, as firewalls show it.
     var shortest: String { first == last ? first.description : description }
 }

@@ -6,6 +6,8 @@
 way=$1
 place=$2
 shift 2
+# Outlives an attempt that is cut off after the reload, and ends with a boot, as these bindings do.
+bound=/run/rollbook-firewalld-bindings
 
 quietly() { said=$("$@" 2>&1) || fail "$1: $(printf '%s\n' "$said" | tail -n 1)"; }
 # Prints `INTERFACE ZONE`. A reload keeps only what is permanent, and what NetworkManager has bound.
@@ -17,11 +19,15 @@ create_policy() {
     firewall-cmd --permanent --info-policy="$place" >/dev/null 2>&1 || quietly firewall-cmd --permanent --new-policy="$place"
     quietly firewall-cmd --permanent --policy="$place" --add-ingress-zone=ANY
     quietly firewall-cmd --permanent --policy="$place" --add-egress-zone=ANY
-    bound=$(bindings)
+    bindings >"$bound" || exit 1
     quietly firewall-cmd --reload
-    printf '%s\n' "$bound" | grep -vxF "$(bindings)" | while read -r interface zone; do
+}
+restore_bindings() {
+    [ -e "$bound" ] || return 0
+    grep -vxF "$(bindings)" "$bound" | while read -r interface zone; do
         quietly firewall-cmd --zone="$zone" --change-interface="$interface"
     done || exit 1
+    rm -f "$bound"
 }
 
 if [ "$way" = ufw ]; then
@@ -30,6 +36,7 @@ if [ "$way" = ufw ]; then
     exit 0
 fi
 if [ "$way" = policy ] && ! firewall-cmd --info-policy="$place" >/dev/null 2>&1; then create_policy; fi
+restore_bindings
 element=rich-rule
 [ "$way" != source ] || { way=zone && element=source; }
 for rule; do

@@ -70,18 +70,25 @@ struct OpenFirewall: RepeatableStep {
         }
     }
 
-    /// Refuses where the new rules would cost one of the operator's.
-    private func requireHarmless(_ firewalls: [FirewallRules], on host: Host, _ facts: any FactReader) async throws {
+    /// Refuses where the new rules would cost one of the operator's; returns the reload, if one is needed.
+    @discardableResult
+    private func requireHarmless(
+        _ firewalls: [FirewallRules],
+        on host: Host,
+        _ facts: any FactReader
+    ) async throws -> [PlannedChange] {
         for firewall in firewalls { try firewall.requireNoDenial() }
-        guard firewalls.contains(where: \.mayReload) else { return }
-        try await facts.read(FirewalldReload(), on: host.name).requireHarmless()
+        guard firewalls.contains(where: \.mayReload) else { return [] }
+        let reload = try await facts.read(FirewalldReload(), on: host.name)
+        try reload.requireHarmless()
+        return reload.changes
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let host = try target.requiredHost
         let firewalls = try await missing(on: host, facts)
-        try await requireHarmless(firewalls, on: host, facts)
-        let changes = firewalls.filter { !$0.isEmpty }.map(\.change)
+        let reload = try await requireHarmless(firewalls, on: host, facts)
+        let changes = reload + firewalls.filter { !$0.isEmpty }.map(\.change)
         guard changes.isEmpty else { return .change(changes) }
         guard firewalls.isEmpty else { return .noop("its firewall lets in what is needed") }
         let dropping = try await facts.read(HostSecurity(of: host), on: host.name).dropping

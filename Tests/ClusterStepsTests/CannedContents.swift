@@ -9,6 +9,8 @@ struct CannedContents: BackupContents {
     let cluster: Cluster
     /// A path that no archive has.
     var lacking = ""
+    /// Files of the masters, beside or in place of the usual ones.
+    var further: [String: String] = [:]
 
     private static let keys = """
         resources:
@@ -101,7 +103,9 @@ struct CannedContents: BackupContents {
             ("/var/lib/kubelet/pki/kubelet.key", "canary\n"), ("/usr/lib/systemd/system/kubelet.service", "[Unit]\n"),
             ("/etc/containerd/config.toml", "version = 2\n"), ("/srv/keys.yaml", Self.keys),
         ]
-        return Dictionary(uniqueKeysWithValues: pods + keys + others).filter { $0.key != lacking }
+        return Dictionary(uniqueKeysWithValues: pods + keys + others).merging(further) { $1 }.filter {
+            $0.key != lacking
+        }
     }
 
     var archives: [StoredArchive] {

@@ -26,6 +26,7 @@ struct RebuildTests {
         _ cluster: Cluster,
         _ inputs: [String: String] = [:],
         lacking: String = "",
+        further: [String: String] = [:],
         backup special: CannedRestore.Special = .nothing,
         change: (EngineTrial) -> Void = { _ in }
     ) async throws -> Plan {
@@ -33,7 +34,7 @@ struct RebuildTests {
         trial.library = ShippedRunbookCase.library
         PlanScene(runbook: "control-plane-rebuild", cluster: cluster).set(trial)
         change(trial)
-        let contents = CannedContents(cluster: Self.before, lacking: lacking)
+        let contents = CannedContents(cluster: Self.before, lacking: lacking, further: further)
         var backup = try CannedRestore(of: cluster.id, special.rawValue)
         backup.archives = contents.archives
         var views = StepServices()
@@ -95,6 +96,36 @@ struct RebuildTests {
     )
     func keys(path: String) async throws {
         #expect(refusal(try await plan(Self.before, lacking: path)).contains("it lacks \(path)"))
+    }
+
+    @Test("a master must have the file of name servers that its kubelet will ask for", arguments: [true, false])
+    func resolver(hasIt: Bool) async throws {
+        let path = "/run/systemd/resolve/resolv.conf"
+        let plan = try await plan(Self.before, further: ["/var/lib/kubelet/config.yaml": "resolvConf: \(path)\n"]) {
+            for master in ["master1", "master2", "master3"] {
+                let digest = hasIt || master != "master2" ? "c4 \(path)\n" : ""
+                $0.hosts[master].answers[FileDigests([path]).command] = CommandResult(
+                    text: "[digests]\n\(digest)[end]\n"
+                )
+            }
+        }
+        #expect(hasIt ? plan.obstacles == [] : refusal(plan).contains("install systemd-resolved on master2"))
+    }
+
+    @Test("a lost load balancer whose firewall keeps VRRP out is refused")
+    func advertisements() async throws {
+        let cluster = Cluster.sample(masters: 3, workers: 1, loadBalancers: 2)
+        let balancer = try #require(cluster.hosts(in: .loadBalancer).first)
+        let plan = try await plan(Cluster(id: cluster.id, vip: "10.0.3.100", hosts: cluster.hosts)) { trial in
+            var question = FileTexts(["/etc/haproxy/haproxy.cfg"], isReliedOn: false)
+            question.takesAnyBytes = true
+            trial.hosts["lb1"].answers[question.command] = CommandResult(text: FileTexts.packed([:]))
+            let ufw = Fixtures.answer(HostSecurity.name, "ufw-some").text
+            trial.hosts["lb1"].answers[HostSecurity(of: balancer).command] = CommandResult(
+                text: ufw.replacing("[nftables]", with: "allow tcp any 0.0.0.0/0 any 0.0.0.0/0 in\n[nftables]")
+            )
+        }
+        #expect(refusal(plan).contains("ufw does not let VRRP in"), "\(refusal(plan))")
     }
 
     @Test("workers must have the backup's CA", arguments: ["c4", "1f"])

@@ -143,7 +143,9 @@ struct PrepareNode: RepeatableStep {
         try runtime.requireOneThatServes()
         try runtime.requireFit(for: wanted.version, driver: setup.cgroupDriver)
         if version == nil, host.isNode {
-            try await runtime.requireOne(like: NewRuntime(on: KubernetesAPI.chosen(facts).master.name, facts))
+            let api = try await KubernetesAPI.chosen(facts)
+            try await runtime.requireOne(like: NewRuntime(on: api.master.name, facts))
+            try await KubeletResolver(in: ConfigMapText.kubelet(api).read(facts)).require(on: host.name, facts)
         }
         let address = ConfigureRepository.address(repository, minor: wanted.version.minor)
         if address.contains("/v\(wanted.version.release)/") {

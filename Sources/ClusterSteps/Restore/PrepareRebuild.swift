@@ -51,6 +51,8 @@ struct PrepareRebuild: RepeatableStep {
                 next: "give it the old master's runtime; Rollbook installs containerd only"
             )
         }
+        let resolver = KubeletResolver(in: old.files.text(of: "/var/lib/kubelet/config.yaml") ?? "")
+        if old.files.text(of: resolver.path) == nil { try await resolver.require(on: target.name, facts) }
         return try await preparation(plane, target).decide(facts, on: target)
     }
 

@@ -110,6 +110,11 @@ struct RebuildBalancer: RepeatableStep {
                 next: "rollbook run load-balancers-configure, before the rebuild"
             )
         }
+        if work.isLost {
+            let balancers = facts.cluster.hosts(in: .loadBalancer)
+            let firewalls = FirewallRefusal(newcomer: try target.requiredHost, facts: facts)
+            try await firewalls.require(\.advertisements, among: balancers)
+        }
         let gap =
             work.unlisted.isEmpty
             ? nil : "it does not list \(work.unlisted.map(\.text).listed): run load-balancers-configure afterwards"

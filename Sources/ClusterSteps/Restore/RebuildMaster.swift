@@ -15,10 +15,19 @@ struct RebuildMaster: RepeatableStep {
     @Parameter("the backup's id") var backup: String
     @Parameter("the age identity file on the controller, for an encrypted backup") var identity = ""
 
+    private func files(
+        for succession: LostControlPlane.Succession,
+        in plane: LostControlPlane,
+        _ facts: any FactReader
+    ) async throws -> RebuiltFiles {
+        let packages = try await UnboundFacts(facts).read(KubernetesPackages(), on: succession.host.name)
+        return RebuiltFiles(for: succession, in: plane, paths: facts.cluster.paths).adapted(to: packages.manager)
+    }
+
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let plane = try await LostControlPlane(backup: backup, identity: identity, facts, target)
         let succession = try plane.succession(of: target.name)
-        let files = RebuiltFiles(for: succession, in: plane, paths: facts.cluster.paths)
+        let files = try await files(for: succession, in: plane, facts)
         let moved = succession.isUnchanged ? "" : ", as \(succession.node) at \(succession.host.clusterAddress)"
         return .change([
             PlannedChange(
@@ -37,7 +46,7 @@ struct RebuildMaster: RepeatableStep {
         let paths = context.cluster.paths
         let plane = try await LostControlPlane(backup: backup, identity: identity, context.facts, context.target)
         let succession = try plane.succession(of: context.target.name)
-        let files = RebuiltFiles(for: succession, in: plane, paths: paths)
+        let files = try await files(for: succession, in: plane, context.facts)
         try await context.freshFacts().traces(on: context.target.name).requireBare(besides: context.run)
 
         try await context.claim("\(context.attempt)")

@@ -26,14 +26,16 @@ struct RebuiltFiles {
     private static let parked = "/var/lib/rollbook-host/parked"
     private static let pods = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"]
     private static let kubeletFlags = "/var/lib/kubelet/kubeadm-flags.env"
+    /// Where the kubelet's unit reads the operator's flags.
+    private static let extraFlags = (deb: "/etc/default/kubelet", rpm: "/etc/sysconfig/kubelet")
     /// A new Node has it from its first moment; `rebuild.nodes` then gives it the old one's taints in its place.
     private static let registrationTaint = "--register-with-taints=node-role.kubernetes.io/control-plane:NoSchedule"
     private static let runtimePlaces = [
         "/etc/containerd/", "/etc/crio/", "/etc/crictl.yaml", "/etc/systemd/system/containerd.service.d/",
     ]
     private static let ofKubelet = [
-        "/var/lib/kubelet/config.yaml", "/var/lib/kubelet/instance-config.yaml", kubeletFlags, "/etc/default/kubelet",
-        "/etc/sysconfig/kubelet",
+        "/var/lib/kubelet/config.yaml", "/var/lib/kubelet/instance-config.yaml", kubeletFlags, extraFlags.deb,
+        extraFlags.rpm,
     ]
 
     init(for succession: LostControlPlane.Succession, in plane: LostControlPlane, paths: ClusterPaths) {
@@ -88,6 +90,19 @@ struct RebuiltFiles {
                 others.append(file)
             }
         }
+    }
+
+    /// A master of another distribution also gets the operator's flags where its own kubelet reads them.
+    func adapted(to manager: PackageTool?) -> Self {
+        guard let manager else { return self }
+        let (deb, rpm) = Self.extraFlags
+        let (read, unread) = manager == .apt ? (deb, rpm) : (rpm, deb)
+        guard !own.contains(where: { $0.path == read }), let flags = own.first(where: { $0.path == unread }) else {
+            return self
+        }
+        var adapted = self
+        adapted.own.append(File(path: read, text: flags.text, mode: flags.mode))
+        return adapted
     }
 
     private static func peerPort(of master: LostControlPlane.Master) -> Int {

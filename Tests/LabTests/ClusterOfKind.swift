@@ -4,7 +4,7 @@ import Testing
 
 /// A cluster whose hosts are all of one kind, apart from lb1, which serves their packages.
 struct ClusterOfKind {
-    private static let hosts = UpgradeDrill.nodes + ["lb2"]
+    private static let hosts = UpgradeDrill.nodes + NewCluster.members + ["lb2"]
 
     private let lab = Lab.here
     private let new: NewCluster
@@ -26,14 +26,12 @@ struct ClusterOfKind {
     private var hasFirewalls: Bool { kind != "newer" }
     private var clients: String { "clients=\(new.net).1" }
 
-    private var creation: [String] {
-        NewCluster.creation().map { hasRPMs ? $0.replacing("/deb/", with: "/rpm/") : $0 }
-    }
+    private var creation: [String] { NewCluster.creation(packages: packages) }
+    private var packages: String { hasRPMs ? "rpm" : "deb" }
 
     func makeHostsBare() async throws {
         try await lab.run("reinstall", "lb1")
         try await lab.run(["reinstall", "--kind", kind] + Self.hosts)
-        try await lab.play("old-coredns.sh", on: ["master1"])
     }
 
     func installOldContainerd(on host: String) async throws {
@@ -49,13 +47,22 @@ struct ClusterOfKind {
                 "worker1",
                 "firewall-cmd --add-port=2222/tcp; firewall-cmd --zone=work --add-interface=host0"
             )
-            try await controller.run(["firewall-open", clients], code: 5, saying: "are not its permanent ones")
-            try await controller.abandonLast()
-            try await lab.shell("worker1", "firewall-cmd --remove-port=2222/tcp")
+            try await controller.run(["firewall-open", clients], code: 4, saying: "permanent (public ports: 2222/tcp)")
+            let forward = "forward-port=port=2222:proto=tcp:toport=22"
+            try await lab.shell("worker1", "firewall-cmd --remove-port=2222/tcp; firewall-cmd --add-\(forward)")
+            try await controller.run(["firewall-open", clients], code: 4, saying: "(public forward-ports: port=2222")
+            try await lab.shell("worker1", "firewall-cmd --remove-\(forward)")
             try await controller.run(["firewall-open", clients])
             #expect(try await lab.shell("worker1", "firewall-cmd --get-zone-of-interface=host0") == "work\n")
             try await lab.shell("worker1", "firewall-cmd --permanent --zone=work --change-interface=host0")
         } else {
+            try await lab.shell("worker1", "ufw route deny to 10.244.0.0/16")
+            try await controller.run(
+                ["firewall-open", clients],
+                code: 4,
+                saying: "denies forwarding for 10.244.0.0/16"
+            )
+            try await lab.shell("worker1", "ufw route delete deny to 10.244.0.0/16")
             try await controller.run(["firewall-open", clients])
         }
         try await controller.expectIdle("firewall-open", clients)
@@ -63,16 +70,34 @@ struct ClusterOfKind {
 
     /// The creation ends with a backup and its proof.
     func create() async throws {
+        try await lab.play("old-coredns.sh", on: ["master1"])
         try await controller.run(creation, saying: "backup proven")
         try await new.expectOfUse()
         try await new.expectIngress()
         try await controller.run(["preflight"])
         guard hasFirewalls else { return }
         // The controller is a client, and no host of the cluster.
-        for port in [2379, 6443, 10250] {
-            let dial = try await controller.bash("timeout 2 bash -c 'exec 3<>/dev/tcp/\(new.net).11/\(port)'")
-            #expect(dial.code != 0, "\(port) of master1 is open to strangers")
+        let (master, member) = ("\(new.net).11", "\(new.net).\(Lab.topology == .stacked ? 11 : 41)")
+        for place in ["\(member)/2379", "\(member)/2380", "\(master)/6443", "\(master)/10250"] {
+            let dial = try await controller.bash("timeout 2 bash -c 'exec 3<>/dev/tcp/\(place)'")
+            #expect(dial.code != 0, "\(place) is open to strangers")
         }
+    }
+
+    /// These hosts lose all that they had, and get the rules for their firewalls.
+    func reinstall(_ hosts: [String]) async throws {
+        try await lab.run(["reinstall", "--kind", kind] + hosts)
+        if hasFirewalls { try await controller.run(["firewall-open", clients]) }
+    }
+
+    /// All masters are reinstalled as this kind, and rebuilt from the newest backup.
+    func rebuildMasters() async throws {
+        try await controller.backup()
+        try await reinstall(UpgradeDrill.masters)
+        let version = try await lab.shell("worker1", "kubeadm version -o short")
+        let minor = version.dropFirst().split(separator: ".").prefix(2).joined(separator: ".")
+        let repository = "repository=http://packages.lab/core:/stable:/v\(minor)/\(packages)/"
+        try await controller.run(["control-plane-rebuild", "backup=latest", "confirm=lab", repository])
     }
 
     /// The host is removed, reinstalled as that kind, and joined.

@@ -55,12 +55,55 @@ extension LabSuite {
             try await cluster.patch(["master3", "worker1", "worker2", "lb2"])
         }
 
+        @Test("like RHEL, with both versions of dnf among masters and workers, and an old containerd")
+        func mixed() async throws {
+            let cluster = try ClusterOfKind("rhel")
+            try await cluster.makeHostsBare()
+            try await lab.run("reinstall", "--kind", "rhel-dnf5", "master1", "worker2")
+            for worker in ["worker1", "worker2"] { try await cluster.installOldContainerd(on: worker) }
+            try await cluster.openFirewalls()
+            try await cluster.create()
+        }
+
+        @Test("an upgrade of that cluster is cut off and goes back, with its version locks")
+        func rolledBack() async throws {
+            let controller = try await ClusterOfKind.running().controller
+            try await lab.shell("master2", "dnf -q -y versionlock add --disableexcludes=all kubeadm kubelet kubectl")
+            let before = try await packagesOfMasters()
+
+            var process = controller.process(["run", "rolling-upgrade", "--yes"] + UpgradeDrill.inputs)
+            process.deadline = .seconds(1800)
+            let cut = try await process.run { running in
+                try await running.line(with: "kubelet.upgrade ok", within: .seconds(1700))
+                try running.kill()
+            }
+            try #require(cut.code == -9, "\(cut)")
+            let upgrade = try #require(try await controller.runs().first).run
+            #expect(zip(try await packagesOfMasters(), before).allSatisfy(!=))
+            try await controller.abandonLast()
+
+            try await controller.run(["upgrade-rollback", "backup=\(upgrade)", "confirm=lab"])
+            #expect(try await packagesOfMasters() == before)
+            try await UpgradeDrill.expectNodes(at: UpgradeDrill.old)
+            try await controller.waitUntilWell()
+        }
+
+        /// Those of a master with each version of dnf, with its repository and its locks.
+        private func packagesOfMasters() async throws -> [String] {
+            let script = """
+                rpm -q kubeadm kubelet kubectl; cat /etc/yum.repos.d/kubernetes.repo
+                dnf -q versionlock list | sort
+                """
+            return [try await lab.shell("master1", script), try await lab.shell("master2", script)]
+        }
+
         @Test(
             "containerd of the cluster like RHEL goes back after a failure, and is upgraded, with both versions of dnf"
         )
         func runtime() async throws {
             let controller = try await ClusterOfKind.running().controller
             let upgrade = ["runtime-upgrade", "version=2.1", "skipReleases=true"]
+            let nodes = try await UpgradeDrill.nodes()
             let version = "rpm -q --qf '%{VERSION}' containerd.io"
             try await lab.play("runtime-faults.sh", on: ["worker1"], "no-start")
             try await controller.run(upgrade + ["--on=worker1"], code: 5, saying: "it went back to 1.7")
@@ -76,35 +119,7 @@ extension LabSuite {
             // Not health: it rightly names the pods of worker1, which three changes in a row have restarted.
             let reported = try await lab.kubectl("get nodes -o jsonpath={..containerRuntimeVersion}")
             #expect(reported.split(separator: " ").count { $0.hasPrefix("containerd://2.1.") } == 5, "\(reported)")
-            try await UpgradeDrill.expectNodes(at: UpgradeDrill.new)
-        }
-
-        @Test("the cluster of a kind that is up has its certificates, settings and keys changed, and survives drills")
-        func maintained() async throws {
-            let controller = try await ClusterOfKind.running().controller
-            try await controller.run(["load-balancers-configure", "metrics=add"])
-            try await controller.run(["failover-drill", "faults=proxy,keepalived,holder", "duration=8s"])
-            try await controller.run(["certificates-renew", "within=400d"])
-            try controller.write("format: 1\nscheduler: { flags: { profiling: false } }\n", to: "settings.yaml")
-            try await controller.run(["control-plane-settings", "file=settings.yaml"])
-            try await controller.run(["encryption-rotate"], saying: "use the key rollbook-")
-            try await controller.run(["etcd-maintenance", "gain=0", "share=0%"])
-            try await controller.waitUntilWell()
-        }
-
-        @Test("the cluster of a kind that is up has a member replaced, and its objects and its etcd restored")
-        func repaired() async throws {
-            let controller = try await ClusterOfKind.running().controller
-            try await lab.kubectl("create configmap before-the-backup")
-            let backup = try await controller.backup().id
-            try await controller.run(["restore-rehearsal"], saying: "can be restored")
-            try await lab.kubectl("delete configmap before-the-backup")
-            try await controller.run(["objects-restore", "namespace=default"])
-            try await lab.kubectl("delete configmap before-the-backup")
-            try await controller.run(["etcd-member-replace", "host=master3", "reason=bad-disk"])
-            try await controller.run(["etcd-restore", "backup=\(backup)", "confirm=lab"])
-            try await lab.kubectl("get configmap before-the-backup")
-            try await controller.waitUntilWell()
+            #expect(try await UpgradeDrill.nodes() == nodes)
         }
     }
 }

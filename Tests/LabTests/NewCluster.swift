@@ -24,10 +24,11 @@ struct NewCluster {
     }
 
     /// The runbook and its inputs.
-    static func creation(settings: String = Lab.here.scene("first-settings.yaml")) -> [String] {
+    static func creation(settings: String = Lab.here.scene("first-settings.yaml"), packages: String = "deb") -> [String]
+    {
         [
             "cluster-create", "version=\(Lab.version)", "network=\(Lab.here.scene("network.yaml"))", lenient,
-            "settings=\(settings)", "repository=http://packages.lab/core:/stable:/v\(Lab.minor())/deb/",
+            "settings=\(settings)", "repository=http://packages.lab/core:/stable:/v\(Lab.minor())/\(packages)/",
         ] + Lab.imageTags
     }
 

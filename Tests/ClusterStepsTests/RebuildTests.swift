@@ -112,6 +112,16 @@ struct RebuildTests {
         #expect(hasIt ? plan.obstacles == [] : refusal(plan).contains("install systemd-resolved on master2"))
     }
 
+    @Test(
+        "the plan says what becomes of a config.toml that an older containerd cannot read",
+        arguments: [("# mine\nversion = 3\n", true), ("version=2\n", false), ("[plugins.x]\n  version = 3\n", false)]
+    )
+    func containerd(text: String, isNewer: Bool) async throws {
+        let plan = try await plan(Self.before, further: ["/etc/containerd/config.toml": text])
+        #expect(plan.obstacles == [])
+        #expect(String(decoding: try plan.bytes(), as: UTF8.self).contains("config.toml.of-backup") == isNewer)
+    }
+
     @Test("a lost load balancer whose firewall keeps VRRP out is refused")
     func advertisements() async throws {
         let cluster = Cluster.sample(masters: 3, workers: 1, loadBalancers: 2)

@@ -94,6 +94,7 @@ extension LabSuite {
             try await lab.kubectl("create secret generic kept --from-literal=word=kept")
             try await lab.shell("master2", "echo KUBELET_EXTRA_ARGS=--max-pods=77 >/etc/sysconfig/kubelet")
             try await cluster.rebuildMasters()
+            try await lab.shell("master1", "grep -x 'version = 3' /etc/containerd/config.toml.of-backup")
             #expect(try await lab.kubectl("get node master2 -o jsonpath={.status.capacity.pods}") == "77")
             #expect(try await lab.kubectl("get secret kept -o jsonpath={.data.word}") == "a2VwdA==")
             #expect(try await lab.kubectl("get nodes").ranges(of: " Ready").count == 5)

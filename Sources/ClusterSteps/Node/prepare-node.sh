@@ -12,6 +12,7 @@ install_programs() {
 . Packages/install-programs.sh
 }
 has_another_runtime() { [ -S /run/crio/crio.sock ] || [ -S /run/cri-dockerd.sock ]; }
+does_not_start() { fail "containerd does not start with $config: journalctl -u containerd"; }
 configure_containerd() {
     [ ! -e "$config" ] || copy_file "$config" "$config.before-rollbook" || exit 1
     pause=$(printf '%s\n' "$images" | grep /pause:)
@@ -19,13 +20,13 @@ configure_containerd() {
         -e '/SystemdCgroup/d' \
         -e "s/^( *)\[.*runc[.]options\]/&\n\1  SystemdCgroup = $is_systemd/" \
         -e "s|^( *sandbox(_image)? = ).*|\1\"$pause\"|" | replace "$config" 644 || exit 1
-    systemctl restart containerd || exit 1
+    systemctl restart containerd || does_not_start
 }
 set_up_containerd() {
     (install_programs containerd) || exit 1
     if is_as_packaged; then configure_containerd; fi
     [ -e /etc/crictl.yaml ] || echo 'runtime-endpoint: unix:///run/containerd/containerd.sock' >/etc/crictl.yaml
-    systemctl enable -q --now containerd || exit 1
+    systemctl enable -q --now containerd || does_not_start
 }
 
 images=$(printf '%s\n' "$1" | kubeadm config images list --config /dev/stdin) || exit 1

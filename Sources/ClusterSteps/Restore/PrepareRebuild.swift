@@ -12,6 +12,8 @@ struct PrepareRebuild: RepeatableStep {
     @Parameter("the age identity file on the controller, for an encrypted backup") var identity = ""
     @Parameter("address of the package repository (default: the host's, or the official one)") var repository = ""
 
+    private static let otherRuntimes = ["crio.sock", "cri-dockerd.sock"]
+
     func facts(on target: StepTarget) -> [FactRequest] { (try? PrepareNode(parameters: [:]))?.facts(on: target) ?? [] }
 
     /// It pulls the images that the manifests name, and not kubeadm's defaults, which a registry need not have.
@@ -37,15 +39,28 @@ struct PrepareRebuild: RepeatableStep {
         return step
     }
 
+    private static func uses(_ socket: String, _ master: LostControlPlane.Master) -> Bool {
+        ["kubeadm-flags.env", "instance-config.yaml", "config.yaml"].contains {
+            master.files.text(of: "/var/lib/kubelet/\($0)")?.contains(socket) == true
+        }
+    }
+
+    private func files(_ plane: LostControlPlane, _ target: StepTarget) throws -> RebuiltFiles {
+        RebuiltFiles(for: try plane.succession(of: target.name), in: plane, paths: target.cluster.paths)
+    }
+
+    private func containerd(_ plane: LostControlPlane, _ target: StepTarget) throws -> RebuiltContainerd? {
+        let old = try plane.succession(of: target.name).old
+        guard !Self.otherRuntimes.contains(where: { Self.uses($0, old) }) else { return nil }
+        return RebuiltContainerd(among: try files(plane, target))
+    }
+
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let plane = try await LostControlPlane(backup: backup, identity: identity, facts, target)
         let old = try plane.succession(of: target.name).old
-        let settings = ["kubeadm-flags.env", "instance-config.yaml", "config.yaml"].compactMap {
-            old.files.text(of: "/var/lib/kubelet/\($0)")
-        }
         let sockets = try await UnboundFacts(facts).read(ContainerRuntime(), on: target.name).sockets.map(\.path)
-        for runtime in ["crio.sock", "cri-dockerd.sock"]
-        where settings.contains(where: { $0.contains(runtime) }) != sockets.contains(where: { $0.hasSuffix(runtime) }) {
+        for runtime in Self.otherRuntimes
+        where Self.uses(runtime, old) != sockets.contains(where: { $0.hasSuffix(runtime) }) {
             throw OperatorMessage.refusal(
                 "only one of \(old.host) and this host has the container runtime at \(runtime)",
                 next: "give it the old master's runtime; Rollbook installs containerd only"
@@ -53,21 +68,22 @@ struct PrepareRebuild: RepeatableStep {
         }
         let resolver = KubeletResolver(in: old.files.text(of: "/var/lib/kubelet/config.yaml") ?? "")
         if old.files.text(of: resolver.path) == nil { try await resolver.require(on: target.name, facts) }
-        return try await preparation(plane, target).decide(facts, on: target)
+        let decision = try await preparation(plane, target).decide(facts, on: target)
+        guard case .change(let changes) = decision, let containerd = try containerd(plane, target) else {
+            return decision
+        }
+        return .change(changes + [containerd.change])
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
         let plane = try await LostControlPlane(backup: backup, identity: identity, context.facts, context.target)
         try await context.facts.traces(on: context.target.name).requireBare()
-        let files = RebuiltFiles(
-            for: try plane.succession(of: context.target.name),
-            in: plane,
-            paths: context.cluster.paths
-        )
         try await context.output(
             of: RemoteCommand(Script.rebuildFiles, ["keep"]),
-            input: RebuiltFiles.packed(files.ofRuntime)
+            input: RebuiltFiles.packed(try files(plane, context.target).ofRuntime)
         )
-        return try await preparation(plane, context.target).perform(context)
+        let note = try await containerd(plane, context.target)?.setAsideIfUnreadable(context)
+        _ = try await preparation(plane, context.target).perform(context)
+        return note ?? StepNote()
     }
 }

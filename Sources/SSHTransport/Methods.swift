@@ -3,8 +3,8 @@ import CLibSSH2
 /// Which algorithms are offered, in which order.
 ///
 /// No SHA-1, group exchange only as the last resort (it costs 21 ms of CPU where curve25519 costs 1.3), and AES-GCM
-/// before ChaCha20, because libssh2's own ChaCha20 is slow. What the loaded library lacks is left out, so that 1.10 and
-/// 1.11 both serve.
+/// first: libssh2 1.11 is slowest with it, but Terrapin cannot touch it even where a server lacks strict key exchange.
+/// What the loaded library lacks is left out, so that 1.10 and 1.11 both serve.
 enum Methods {
     static let keyExchange = [
         "curve25519-sha256", "curve25519-sha256@libssh.org", "ecdh-sha2-nistp256", "ecdh-sha2-nistp384",

@@ -68,6 +68,18 @@ extension LabSuite {
             #expect(try await lab.kubectl("get nodes").ranges(of: " Ready").count == 5)
         }
 
+        @Test("a lost host of its external etcd is replaced", .enabled(if: Lab.topology == .external))
+        func etcdHostReplaced() async throws {
+            let cluster = try await ClusterOfKind.running()
+            let controller = cluster.controller
+            try await cluster.reinstall(["etcd1"])
+            try await controller.health(until: "a leader is back") { !"\($0)".contains("no leader") }
+            try await controller.run(["etcd-host-replace", "host=etcd1"])
+            // The run's own backup lacks that member.
+            try await controller.backup()
+            try await controller.waitUntilWell()
+        }
+
         @Test("a lost master is replaced")
         func replaced() async throws {
             let cluster = try await ClusterOfKind.running()

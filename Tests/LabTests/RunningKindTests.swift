@@ -34,11 +34,18 @@ extension LabSuite {
             try await controller.waitUntilWell()
         }
 
-        @Test("its Secrets get a new key, and its etcd is defragmented")
+        @Test("its Secrets get a new key")
         func rewritten() async throws {
             let controller = try await ClusterOfKind.running().controller
+            try await lab.kubectl("create secret generic rewritten --from-literal=word=kept")
             try await controller.run(["encryption-rotate"], saying: "use the key rollbook-")
-            let answer = try await controller.run(["etcd-maintenance", "gain=0", "share=0%"])
+            #expect(try await lab.kubectl("get secret rewritten -o jsonpath={.data.word}") == "a2VwdA==")
+        }
+
+        @Test("its etcd is defragmented")
+        func defragmented() async throws {
+            let controller = try await ClusterOfKind.running().controller
+            let answer = try await controller.run(["etcd-maintenance", "gain=0", "share=0"])
             #expect(answer.errors.ranges(of: "etcd.defragment ok").count == 3, "\(answer)")
             try await controller.waitUntilWell()
         }

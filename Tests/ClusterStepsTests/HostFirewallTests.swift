@@ -195,6 +195,22 @@ struct HostFirewallTests {
         #expect(host.opening(2379, for: try #require(IPAddress(address)))?.hasPrefix(command) == true)
     }
 
+    @Test("rules of iptables that could not be listed do not count as none")
+    func unlisted() async throws {
+        let tree = try HostTree(try #require(HostName("master1")))
+        defer { tree.remove() }
+        try tree.program("firewall-cmd", #"case $* in *--list-all-zones) printf 'public\n  target: default\n' ;; esac"#)
+        try tree.program("ip6tables-save", ":")
+        let fact = FirewalldReload()
+
+        try tree.program("iptables-save", "echo '-A INPUT -j DROP'")
+        #expect(try fact.parse(try await tree.run(fact.command)).foreignRules == 1)
+
+        try tree.program("iptables-save", "exit 1")
+        let answer = try await tree.run(fact.command)
+        #expect(throws: IncompleteAnswer.self) { try fact.parse(answer) }
+    }
+
     @Test("firewalld is asked for the services and address sets in use, also for those that services include")
     func asked() async throws {
         let tree = try HostTree(try #require(HostName("master1")))

@@ -1,6 +1,6 @@
 # Read-only: the fact `host.firewalld-reload`, parsed by FirewalldReload. $1 is the policy that a reload would be for.
 policy=$1
-# [--permanent]
+# [--permanent]: what firewalld hands to iptables as it is.
 direct_rules() { for kind in rules passthroughs chains; do firewall-cmd "$@" --direct "--get-all-$kind"; done | grep .; }
 # [--permanent]: all that a reload replaces, as lines of `ZONE FIELD VALUE`, but for that policy.
 all_rules() {
@@ -17,12 +17,19 @@ all_rules() {
         $1 ~ /^port=/ { print name, "forward-ports:", $1; next }
         { for (i = 2; i <= NF; i++) print name, $1, $i }'
 }
+iptables_rules() {
+    for program in iptables-save ip6tables-save; do
+        if command -v "$program" >/dev/null; then "$program" || return 1; fi
+    done
+}
 echo '[policy]'
 if firewall-cmd --info-policy="$policy" >/dev/null 2>&1; then echo running; fi
 echo '[version]'; firewall-cmd --version
 echo '[backend]'; sed -n 's/^FirewallBackend *= *//p' /etc/firewalld/firewalld.conf 2>/dev/null
 echo '[direct]'; direct_rules
-echo '[iptables]'; { iptables-save; ip6tables-save; } 2>/dev/null | grep -c '^-A'
+echo '[iptables]'
+# No number if they cannot be listed: that is not the same as having no rules.
+if saved=$(iptables_rules); then printf '%s\n' "$saved" | grep -c '^-A'; fi
 # Compared here, because an address set may have many thousands of entries. The zones of interfaces are put back after the reload.
 {
     all_rules | sed 's/^/r /'

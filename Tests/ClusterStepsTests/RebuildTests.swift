@@ -112,6 +112,17 @@ struct RebuildTests {
         #expect(hasIt ? plan.obstacles == [] : refusal(plan).contains("install systemd-resolved on master2"))
     }
 
+    @Test("the kubelet's extra flags are named by the plan, and win over its configuration")
+    func extraFlags() async throws {
+        let files = [
+            "/var/lib/kubelet/config.yaml": "resolvConf: /run/systemd/resolve/resolv.conf\n",
+            "/etc/sysconfig/kubelet": "KUBELET_EXTRA_ARGS=--resolv-conf=\n",
+        ]
+        let plan = try await plan(Self.before, further: files)
+        #expect(plan.obstacles == [])
+        #expect(String(decoding: try plan.bytes(), as: UTF8.self).contains("the host's own: /etc/sysconfig/kubelet"))
+    }
+
     @Test(
         "the plan says what becomes of a config.toml that an older containerd cannot read",
         arguments: [("# mine\nversion = 3\n", true), ("version=2\n", false), ("[plugins.x]\n  version = 3\n", false)]

@@ -11,6 +11,8 @@ struct KubeadmPatches {
     let folder: String
     /// Nil where the host has its own.
     let source: Host?
+    /// By path.
+    let texts: [String: String]
 
     /// More nodes than these are not asked.
     private static let mostPeers = 3
@@ -21,8 +23,10 @@ struct KubeadmPatches {
         self.folder = folder
         let host = try target.requiredHost
         let files = FileTexts([folder], isReliedOn: false)
-        guard try await facts.read(files, on: host.name).isEmpty else {
+        let own = try await facts.read(files, on: host.name)
+        guard own.isEmpty else {
             source = nil
+            texts = own
             return
         }
         var peers: [(host: Host, texts: [String: String])] = []
@@ -47,6 +51,7 @@ struct KubeadmPatches {
             throw OperatorMessage.refusal("it has no patches, and those of other nodes are each node's own", next: next)
         }
         source = first.host
+        texts = first.texts
     }
 
     var change: PlannedChange? { source.map { PlannedChange("copy kubeadm's patches in \(folder) from \($0.name)") } }

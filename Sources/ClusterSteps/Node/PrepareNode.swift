@@ -145,7 +145,7 @@ struct PrepareNode: RepeatableStep {
         if version == nil, host.isNode {
             let api = try await KubernetesAPI.chosen(facts)
             try await runtime.requireOne(like: NewRuntime(on: api.master.name, facts))
-            try await KubeletResolver(in: ConfigMapText.kubelet(api).read(facts)).require(on: host.name, facts)
+            try await KubeletResolver(joining: target, through: api, facts).require(on: host.name, facts)
         }
         let address = ConfigureRepository.address(repository, minor: wanted.version.minor)
         if address.contains("/v\(wanted.version.release)/") {

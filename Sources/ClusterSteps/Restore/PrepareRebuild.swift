@@ -66,7 +66,13 @@ struct PrepareRebuild: RepeatableStep {
                 next: "give it the old master's runtime; Rollbook installs containerd only"
             )
         }
-        let resolver = KubeletResolver(in: old.files.text(of: "/var/lib/kubelet/config.yaml") ?? "")
+        let withFlags = old.files.archive.entries.map(\.absolutePath).filter { path in
+            KubeletResolver.placesOfFlags.contains { path == $0 || path.hasPrefix($0 + "/") }
+        }
+        let resolver = KubeletResolver(
+            in: old.files.text(of: "/var/lib/kubelet/config.yaml") ?? "",
+            flags: withFlags.compactMap { old.files.text(of: $0) }
+        )
         if old.files.text(of: resolver.path) == nil { try await resolver.require(on: target.name, facts) }
         let decision = try await preparation(plane, target).decide(facts, on: target)
         guard case .change(let changes) = decision, let containerd = try containerd(plane, target) else {

@@ -32,7 +32,8 @@ struct RebuildMaster: RepeatableStep {
         return .change([
             PlannedChange(
                 "write \(files.own.count) files of \(succession.old.host)\(moved): CAs and keys, kubeconfigs, manifests, the kubelet's settings",
-                diff: (files.ofRuntime + files.others).map { "  and if the host has none: \($0.path)" }
+                diff: files.withExtraFlags.map { "  among them, in place of the host's own: \($0.path)" }
+                    + (files.ofRuntime + files.others).map { "  and if the host has none: \($0.path)" }
                     + files.leftOut.map { "- too large, so not written: \($0)" }
             ),
             PlannedChange(

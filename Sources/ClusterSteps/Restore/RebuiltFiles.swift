@@ -92,6 +92,9 @@ struct RebuiltFiles {
         }
     }
 
+    /// Those of `own` that an operator may have written on the new host as well.
+    var withExtraFlags: [File] { own.filter { [Self.extraFlags.deb, Self.extraFlags.rpm].contains($0.path) } }
+
     /// A master of another distribution also gets the operator's flags where its own kubelet reads them.
     func adapted(to manager: PackageTool?) -> Self {
         guard let manager else { return self }

@@ -17,7 +17,9 @@ struct OpenFirewall: RepeatableStep {
 
     /// Strictly, for `10.1.2.3/1` would let half of the internet in.
     private func clientRanges() throws -> [CIDR] {
-        try clients.map { text in
+        try clients.map { entry in
+            // Many write a space after the comma.
+            let text = String(entry.trimmingPrefix(while: \.isWhitespace))
             if let address = IPAddress(text) { return CIDR(only: address) }
             guard let range = try? CIDR(text) else {
                 throw OperatorMessage.refusal(

@@ -56,7 +56,8 @@ struct RunbooksShowCommand: ParsableCommand {
         if state.format == .json { return try JSONAnswer.print(json(of: runbook)) }
         var lines = ["\(runbook.name): \(runbook.summary)", "  from    \(entry.path ?? "built in")"]
         for input in runbook.inputs {
-            let need = input.isRequired ? "required" : "default \(input.defaultValue ?? "none")"
+            let value = input.defaultValue ?? ""
+            let need = input.isRequired ? "required" : "default \(value.isEmpty ? "none" : value)"
             lines.append("  input   \(input.name) (\(input.typeWord), \(need)) \(input.summary ?? "")")
         }
         for (index, stage) in runbook.stages.enumerated() {

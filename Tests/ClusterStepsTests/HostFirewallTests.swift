@@ -183,6 +183,7 @@ struct HostFirewallTests {
     func advice(chain: String, address: String, command: String) throws {
         let host = HostSecurity.Value(
             firewalls: [],
+            hasFailedFirewalld: nil,
             interface: "eth0",
             dropping: [chain],
             selinux: nil,

@@ -56,7 +56,7 @@ struct HostTree {
                     ("_pem=/var/lib/kubelet", "_pem=\(root)/var/lib/kubelet"),
                     (" /usr/lib/systemd", " \(root)/usr/lib/systemd"),
                     ("/proc/", root + "/proc/"), ("|/etc/", "|\(root)/etc/"), ("|/var/", "|\(root)/var/"),
-                    ("|/usr/", "|\(root)/usr/"),
+                    ("|/usr/", "|\(root)/usr/"), ("bound=/run/", "bound=\(root)/run/"),
                 ]
             ),
             become: .no

@@ -62,6 +62,7 @@ struct FirewalldReload: ChangingFact {
         let output = try SectionedOutput(complete: answer)
         // Source: may_skip_flush_direct_backends in firewalld's fw.py, which came with 2.0.
         let major = Int(try output.line("version").prefix { $0 != "." }) ?? 0
+        let maySpareIptables = try major >= 2 || output.lines("version").contains("spares iptables")
         let usesIptables = try output.line("backend") == "iptables"
         let direct = try output.lines("direct")
         guard let inIptables = Int(try output.line("iptables")) else { throw IncompleteAnswer(section: "iptables") }
@@ -72,7 +73,7 @@ struct FirewalldReload: ChangingFact {
             isListed: try output.line("listed") == "both",
             unsaved: try output.lines("unsaved").sorted(),
             unloaded: try output.lines("unloaded").sorted(),
-            emptiesIptables: major < 2 || usesIptables || !direct.isEmpty,
+            emptiesIptables: !maySpareIptables || usesIptables || !direct.isEmpty,
             foreignRules: usesIptables ? nil : max(0, inIptables - ownRules)
         )
     }

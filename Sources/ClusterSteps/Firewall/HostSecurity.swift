@@ -11,6 +11,8 @@ struct HostSecurity: Fact {
     struct Value: Codable, Sendable, Hashable {
         /// Those that are running.
         let firewalls: [HostFirewall]
+        /// True if firewalld could not load its rules, and else nil.
+        let hasFailedFirewalld: Bool?
         /// The interface with the address that other hosts of the cluster use.
         let interface: String?
         /// Chains of input that drop by default: nftables' as `family table chain`, and `iptables INPUT`.
@@ -63,6 +65,7 @@ struct HostSecurity: Fact {
         let drops = try output.line("iptables") == "-P INPUT DROP"
         return Value(
             firewalls: [try Self.firewalld(output), ufw].compactMap { $0 },
+            hasFailedFirewalld: try output.lines("firewalld").first == "failed" ? true : nil,
             interface: interface,
             dropping: Self.dropping(try output.lines("nftables")) + (drops ? [Value.iptables] : []),
             selinux: enforce.isEmpty ? nil : enforce == "1" ? "enforcing" : "permissive",

@@ -3,8 +3,9 @@
 echo '[interface]'; ip -o address show 2>/dev/null | awk -v a="$1" '{ sub("/.*", "", $4); if ($4 == a) print $2 }'
 echo '[firewalld]'
 default=
-if [ "$(firewall-cmd --state 2>/dev/null)" = running ]; then
-    echo running
+state=$(firewall-cmd --state 2>&1 | grep -xE 'running|failed')
+[ -z "$state" ] || echo "$state"
+if [ "$state" = running ]; then
     default=$(firewall-cmd --get-default-zone)
     zones=$(for zone in $(firewall-cmd --get-active-zones | awk '/^[^ ]/ { print $1 }') "$default"; do
         echo "$zone"; done | sort -u | while read -r zone; do firewall-cmd --zone="$zone" --list-all; done)

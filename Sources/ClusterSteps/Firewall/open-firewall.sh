@@ -8,6 +8,7 @@ place=$2
 shift 2
 # Outlives an attempt that is cut off after the reload, and ends with a boot, as these bindings do.
 bound=/run/rollbook-firewalld-bindings
+has_reloaded=no
 
 quietly() { said=$("$@" 2>&1) || fail "$1: $(printf '%s\n' "$said" | tail -n 1)"; }
 # Prints `INTERFACE ZONE`. A reload keeps only what is permanent, and what NetworkManager has bound.
@@ -21,10 +22,13 @@ create_policy() {
     quietly firewall-cmd --permanent --policy="$place" --add-egress-zone=ANY
     bindings >"$bound" || exit 1
     quietly firewall-cmd --reload
+    has_reloaded=yes
 }
 restore_bindings() {
     [ -e "$bound" ] || return 0
     grep -vxF "$(bindings)" "$bound" | while read -r interface zone; do
+        # If it has got another zone since an earlier attempt, that was an operator's choice.
+        if [ "$has_reloaded" = no ] && firewall-cmd --get-zone-of-interface="$interface" >/dev/null 2>&1; then continue; fi
         quietly firewall-cmd --zone="$zone" --change-interface="$interface"
     done || exit 1
     rm -f "$bound"

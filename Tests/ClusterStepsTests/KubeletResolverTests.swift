@@ -5,6 +5,9 @@ import Testing
 @Suite("Which file of name servers a kubelet will ask for")
 struct KubeletResolverTests {
     private static let configuration = "kind: KubeletConfiguration\nresolvConf: /of-cluster\n"
+    private static let none = KubeletUnitFlags(among: [:], manager: .apt)
+    private static let (deb, rpm) = ("/etc/default/kubelet", "/etc/sysconfig/kubelet")
+    private static let unit = "/etc/systemd/system/kubelet.service.d/20-own.conf"
 
     @Test(
         "a patch wins over the configuration",
@@ -20,7 +23,7 @@ struct KubeletResolverTests {
         ]
     )
     func patched(name: String, text: String, path: String) {
-        #expect(KubeletResolver(in: Self.configuration, patches: ["/srv/\(name)": text], flags: []).path == path)
+        #expect(KubeletResolver(in: Self.configuration, patches: ["/srv/\(name)": text], flags: Self.none).path == path)
     }
 
     @Test("of two patches the later one counts")
@@ -28,22 +31,25 @@ struct KubeletResolverTests {
         let patches = [
             "/p/kubeletconfiguration1.yaml": "resolvConf: /b", "/p/kubeletconfiguration0.yaml": "resolvConf: /a",
         ]
-        #expect(KubeletResolver(in: Self.configuration, patches: patches, flags: []).path == "/b")
+        #expect(KubeletResolver(in: Self.configuration, patches: patches, flags: Self.none).path == "/b")
     }
 
     @Test(
         "a flag wins over both, and what only the kubelet can tell is not guessed",
         arguments: [
-            (["KUBELET_EXTRA_ARGS=\"--resolv-conf=/own --v=2\""], "/own"),
-            (["Environment='ARGS=--resolv-conf /own'"], "/own"),
-            (["#KUBELET_EXTRA_ARGS=--resolv-conf=/own"], "/patched"),
-            (["A=--resolv-conf=/one", "B=--resolv-conf=/other"], ""),
-            (["ExecStart=kubelet --resolv-conf=/etc/$FILE"], ""),
-            (["A=--config-dir=/etc/kubelet.d"], ""),
+            ([deb: "KUBELET_EXTRA_ARGS=\"--fail-swap-on --resolv-conf=/own --v=2\""], "/own"),
+            ([unit: "Environment='ARGS=--resolv-conf /own'"], "/own"),
+            ([deb: "#KUBELET_EXTRA_ARGS=--resolv-conf=/own"], "/patched"),
+            ([rpm: "A=--resolv-conf=/own", unit + ".bak": "B=--resolv-conf=/own"], "/patched"),
+            ([rpm: "A=--resolv-conf=/own", unit: "EnvironmentFile=-" + rpm], "/own"),
+            ([deb: "A=--resolv-conf=/one", unit: "B=--resolv-conf=/other"], ""),
+            ([unit: "ExecStart=kubelet --resolv-conf=/etc/$FILE"], ""),
+            ([deb: "A=--config-dir=/etc/kubelet.d"], ""),
         ]
     )
-    func flagged(flags: [String], path: String) {
+    func flagged(files: [String: String], path: String) {
         let patches = ["/p/kubeletconfiguration.yaml": "resolvConf: /patched"]
+        let flags = KubeletUnitFlags(among: files, manager: .apt)
         #expect(KubeletResolver(in: Self.configuration, patches: patches, flags: flags).path == path)
     }
 }

@@ -112,15 +112,21 @@ struct RebuildTests {
         #expect(hasIt ? plan.obstacles == [] : refusal(plan).contains("install systemd-resolved on master2"))
     }
 
-    @Test("the kubelet's extra flags are named by the plan, and win over its configuration")
-    func extraFlags() async throws {
+    @Test(
+        "of two files of extra flags, the one that the lost master read counts, and the plan names them",
+        arguments: ["/etc/sysconfig/kubelet", "/etc/default/kubelet"]
+    )
+    func extraFlags(read: String) async throws {
         let files = [
-            "/var/lib/kubelet/config.yaml": "resolvConf: /run/systemd/resolve/resolv.conf\n",
-            "/etc/sysconfig/kubelet": "KUBELET_EXTRA_ARGS=--resolv-conf=\n",
+            "/usr/lib/systemd/system/kubelet.service.d/10-kubeadm.conf": "EnvironmentFile=-\(read)\n",
+            "/etc/default/kubelet": "KUBELET_EXTRA_ARGS=\n",
+            "/etc/sysconfig/kubelet": "KUBELET_EXTRA_ARGS=--resolv-conf=/own\n",
         ]
         let plan = try await plan(Self.before, further: files)
-        #expect(plan.obstacles == [])
-        #expect(String(decoding: try plan.bytes(), as: UTF8.self).contains("the host's own: /etc/sysconfig/kubelet"))
+        #expect(read == "/etc/default/kubelet" ? plan.obstacles == [] : refusal(plan).contains("resolvConf is /own"))
+        if plan.obstacles.isEmpty {
+            #expect(String(decoding: try plan.bytes(), as: UTF8.self).contains("the host's own: \(read)"))
+        }
     }
 
     @Test(

@@ -9,19 +9,8 @@ struct KubeletResolver {
     /// Empty if there is none, or if only kubeadm or the kubelet can tell which it is.
     let path: String
 
-    /// Files and folders that give the kubelet its flags.
-    static let placesOfFlags = [
-        "/var/lib/kubelet/kubeadm-flags.env", "/etc/default/kubelet", "/etc/sysconfig/kubelet",
-        "/etc/systemd/system/kubelet.service.d",
-    ]
-
-    /// A flag wins over kubeadm's patches, and those over the configuration.
-    ///
-    /// - Parameters:
-    ///   - configuration: the text of a KubeletConfiguration
-    ///   - patches: texts by path
-    ///   - flags: the texts of the files in `placesOfFlags`
-    init(in configuration: String, patches: [String: String] = [:], flags: [String]) {
+    /// A flag wins over kubeadm's patches, which are texts by path, and those over the configuration.
+    init(in configuration: String, patches: [String: String] = [:], flags: KubeletUnitFlags) {
         let named =
             Self.path(inFlags: flags) ?? Self.path(inPatches: patches) ?? BlockYAML(configuration)["resolvConf"] ?? ""
         path = named.hasPrefix("/") && !named.contains("$") ? named : ""
@@ -30,22 +19,22 @@ struct KubeletResolver {
     /// That of a host that is about to join.
     init(joining target: StepTarget, through api: KubernetesAPI, _ facts: any FactReader) async throws {
         let configuration = try await ConfigMapText.kubelet(api).read(facts)
-        var question = FileTexts(Self.placesOfFlags, isReliedOn: false)
-        question.takesAnyBytes = true
-        let flags = try await facts.read(question, on: target.name)
+        let flags = KubeletUnitFlags(
+            among: try await facts.read(KubeletUnitFlags.files, on: target.name),
+            manager: try await UnboundFacts(facts).read(KubernetesPackages(), on: target.name).manager
+        )
         do {
             let patches = try await KubeadmPatches(for: target, facts)?.texts ?? [:]
-            self.init(in: configuration, patches: patches, flags: Array(flags.values))
+            self.init(in: configuration, patches: patches, flags: flags)
         } catch is OperatorMessage {
             // It is `node.join` that needs the patches, and says why they cannot be had.
-            self.init(in: "", flags: Array(flags.values))
+            self.init(in: "", flags: flags)
         }
     }
 
-    private static func path(inFlags texts: [String]) -> String? {
-        let words = texts.flatMap(\.lines).filter(BlockYAML.isCode).asText
-        if words.contains("--config-dir") { return "" }
-        let values = Set(words.matches(of: /--resolv-conf[= ]["']?([^\s"']*)/).map { String($0.1) })
+    private static func path(inFlags flags: KubeletUnitFlags) -> String? {
+        let values = flags.values(of: "resolv-conf")
+        if values.isEmpty, !flags.values(of: "config-dir").isEmpty { return "" }
         return values.count > 1 ? "" : values.first
     }
 

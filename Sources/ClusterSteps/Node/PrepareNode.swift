@@ -19,6 +19,8 @@ struct PrepareNode: RepeatableStep {
     var images: [String]?
     /// Set by `rebuild.prepare`: `images` has those of the control plane, and an empty endpoint is an address.
     var isRebuild: Bool?
+    /// The cgroup driver of the rebuilt master's kubelet, for a containerd that has no configuration.
+    var rebuiltDriver: String?
 
     private static let checks: [any PreflightCheck.Type] = [
         CheckSudo.self, CheckOS.self, CheckHardware.self, CheckIdentity.self, CheckTime.self, CheckDisk.self,
@@ -188,7 +190,7 @@ struct PrepareNode: RepeatableStep {
         context.progress("sets up the runtime, and pulls images")
         let arguments = [
             wanted.images.configuration, ownImages(of: host, in: cluster).joined(separator: "|"),
-            wanted.cgroupDriver ?? NewRuntime.usualDriver,
+            wanted.cgroupDriver ?? rebuiltDriver ?? NewRuntime.usualDriver,
         ]
         try await context.guarded(
             RemoteCommand(Script.prepareNode, arguments + furtherImages(of: host)),

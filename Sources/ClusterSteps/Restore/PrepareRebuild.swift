@@ -31,12 +31,24 @@ struct PrepareRebuild: RepeatableStep {
             "endpoint": .string(IPAddress(plane.endpoint.hostOfURL) == nil ? plane.endpoint.hostOfURL : ""),
         ])
         step.isRebuild = true
+        step.rebuiltDriver = Self.cgroupDriver(of: old)
         step.images = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"].compactMap { pod in
             let manifest = old.files.text(of: "\(target.cluster.paths.kubernetes)/manifests/\(pod).yaml") ?? ""
             return (try? JSONValue(yaml: manifest))?.value(at: "spec", "containers")?.arrayValue?.first?["image"]?
                 .stringValue
         }
         return step
+    }
+
+    private static func kubeletConfiguration(of master: LostControlPlane.Master) -> String {
+        master.files.text(of: "/var/lib/kubelet/config.yaml") ?? ""
+    }
+
+    /// Old releases of kubeadm gave it as a flag, which wins.
+    static func cgroupDriver(of master: LostControlPlane.Master) -> String? {
+        let ofKubeadm = [KubeletUnitFlags.ofKubeadm: master.files.text(of: KubeletUnitFlags.ofKubeadm) ?? ""]
+        return KubeletUnitFlags(among: ofKubeadm, manager: nil).values(of: "cgroup-driver").first
+            ?? BlockYAML(kubeletConfiguration(of: master))["cgroupDriver"]
     }
 
     private static func uses(_ socket: String, _ master: LostControlPlane.Master) -> Bool {
@@ -66,13 +78,11 @@ struct PrepareRebuild: RepeatableStep {
                 next: "give it the old master's runtime; Rollbook installs containerd only"
             )
         }
-        let withFlags = old.files.archive.entries.map(\.absolutePath).filter { path in
-            KubeletResolver.placesOfFlags.contains { path == $0 || path.hasPrefix($0 + "/") }
-        }
-        let resolver = KubeletResolver(
-            in: old.files.text(of: "/var/lib/kubelet/config.yaml") ?? "",
-            flags: withFlags.compactMap { old.files.text(of: $0) }
+        let flags = try files(plane, target).kubeletFlags(
+            beside: try await facts.read(KubeletUnitFlags.files, on: target.name),
+            manager: try await UnboundFacts(facts).read(KubernetesPackages(), on: target.name).manager
         )
+        let resolver = KubeletResolver(in: Self.kubeletConfiguration(of: old), flags: flags)
         if old.files.text(of: resolver.path) == nil { try await resolver.require(on: target.name, facts) }
         let decision = try await preparation(plane, target).decide(facts, on: target)
         guard case .change(let changes) = decision, let containerd = try containerd(plane, target) else {

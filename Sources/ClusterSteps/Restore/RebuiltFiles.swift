@@ -21,25 +21,27 @@ struct RebuiltFiles {
     private(set) var others: [File] = []
     /// Paths of files that are too large to be brought back.
     private(set) var leftOut: [String] = []
+    /// The file of extra flags that the lost master's unit read, if its drop-ins tell.
+    private let readFlags: String?
 
     /// Where etcd's and the control plane's manifests wait until the data is in place.
     private static let parked = "/var/lib/rollbook-host/parked"
     private static let pods = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"]
-    private static let kubeletFlags = "/var/lib/kubelet/kubeadm-flags.env"
-    /// Where the kubelet's unit reads the operator's flags.
-    private static let extraFlags = (deb: "/etc/default/kubelet", rpm: "/etc/sysconfig/kubelet")
     /// A new Node has it from its first moment; `rebuild.nodes` then gives it the old one's taints in its place.
     private static let registrationTaint = "--register-with-taints=node-role.kubernetes.io/control-plane:NoSchedule"
     private static let runtimePlaces = [
         "/etc/containerd/", "/etc/crio/", "/etc/crictl.yaml", "/etc/systemd/system/containerd.service.d/",
     ]
     private static let ofKubelet = [
-        "/var/lib/kubelet/config.yaml", "/var/lib/kubelet/instance-config.yaml", kubeletFlags, extraFlags.deb,
-        extraFlags.rpm,
+        "/var/lib/kubelet/config.yaml", "/var/lib/kubelet/instance-config.yaml", KubeletUnitFlags.ofKubeadm,
+        KubeletUnitFlags.ofOperator.deb, KubeletUnitFlags.ofOperator.rpm,
     ]
 
     init(for succession: LostControlPlane.Succession, in plane: LostControlPlane, paths: ClusterPaths) {
         let old = succession.old
+        let dropIns = old.files.archive.entries.map(\.absolutePath).filter { $0.contains("/kubelet.service.d/") }
+        let named = KubeletUnitFlags.filesOfOperator(namedBy: dropIns.compactMap { old.files.text(of: $0) })
+        readFlags = named.count == 1 ? named.first : nil
         let addresses = plane.addresses.merging([old.address: succession.host.clusterAddress]) { $1 }
         let members = plane.successions.map {
             "\($0.node)=https://\($0.host.clusterAddress.withPort(Self.peerPort(of: $0.old)))"
@@ -74,9 +76,9 @@ struct RebuiltFiles {
                 file.text = Self.setting("initial-cluster", to: members.joined(separator: ","), in: file.text)
             }
             if Self.ofKubelet.contains(path), file.mode != nil {
-                file.text = Self.naming(succession.node, in: file.text, isKubeadms: path == Self.kubeletFlags)
+                file.text = Self.naming(succession.node, in: file.text, isKubeadms: path == KubeletUnitFlags.ofKubeadm)
             }
-            if path == Self.kubeletFlags, succession.node != old.node {
+            if path == KubeletUnitFlags.ofKubeadm, succession.node != old.node {
                 file.text = Self.adding(Self.registrationTaint, to: file.text)
             }
 
@@ -93,19 +95,29 @@ struct RebuiltFiles {
     }
 
     /// Those of `own` that an operator may have written on the new host as well.
-    var withExtraFlags: [File] { own.filter { [Self.extraFlags.deb, Self.extraFlags.rpm].contains($0.path) } }
+    var withExtraFlags: [File] {
+        own.filter { [KubeletUnitFlags.ofOperator.deb, KubeletUnitFlags.ofOperator.rpm].contains($0.path) }
+    }
 
     /// A master of another distribution also gets the operator's flags where its own kubelet reads them.
     func adapted(to manager: PackageTool?) -> Self {
         guard let manager else { return self }
-        let (deb, rpm) = Self.extraFlags
-        let (read, unread) = manager == .apt ? (deb, rpm) : (rpm, deb)
-        guard !own.contains(where: { $0.path == read }), let flags = own.first(where: { $0.path == unread }) else {
-            return self
-        }
+        let place = KubeletUnitFlags.fileOfOperator(for: manager)
+        // Some debs have left an empty file of the other kind, so a backup may have both.
+        let source = readFlags ?? (withExtraFlags.count == 1 ? withExtraFlags.first?.path : nil)
+        guard source != place, let flags = own.first(where: { $0.path == source }) else { return self }
         var adapted = self
-        adapted.own.append(File(path: read, text: flags.text, mode: flags.mode))
+        adapted.own.removeAll { $0.path == place }
+        adapted.own.append(File(path: place, text: flags.text, mode: flags.mode))
         return adapted
+    }
+
+    /// Those that the kubelet will have on a host where these files are present, by path.
+    func kubeletFlags(beside present: [String: String], manager: PackageTool?) -> KubeletUnitFlags {
+        var texts = present
+        for file in others where texts[file.path] == nil { texts[file.path] = file.text }
+        for file in adapted(to: manager).own { texts[file.path] = file.text }
+        return KubeletUnitFlags(among: texts, manager: manager)
     }
 
     private static func peerPort(of master: LostControlPlane.Master) -> Int {

@@ -12,28 +12,31 @@ struct FirewalldReloadShellTests {
     private func tree(firewalld answers: String) throws -> HostTree {
         let tree = try HostTree(try #require(HostName("master1")))
         try tree.program("firewall-cmd", "echo \"$*\" >>@/calls\ncase $* in\n\(answers)\nesac")
-        for program in ["iptables-save", "ip6tables-save", "nft"] { try tree.program(program, ":") }
+        for program in ["iptables-save", "ip6tables-save", "nft", "firewall-offline-cmd"] {
+            try tree.program(program, ":")
+        }
         return tree
     }
 
     @Test("a default zone and a service that were only written to their files would be switched on")
     func unloaded() async throws {
-        let tree = try tree(
-            firewalld: #"""
-                *--list-all-zones) printf 'public\n  target: default\n  services: ssh\n' ;;
-                --get-default-zone) echo public ;;
-                --info-service=ssh) printf 'ssh\n  ports: 22/tcp\n' ;;
-                --info-service=new) exit 1 ;;
-                *--info-service=*) printf 'ssh\n  ports: 2222/tcp\n' ;;
-                """#
-        )
+        let running = #"""
+            --list-all-zones) printf 'public\n  target: default\n  services: ssh\n' ;;
+            --get-default-zone) echo public ;;
+            --info-service=ssh) printf 'ssh\n  ports: 22/tcp\n' ;;
+            """#
+        let tree = try tree(firewalld: running + "\n--info-service=new) exit 1 ;;")
         defer { tree.remove() }
         let fact = FirewalldReload()
-        try tree.write("/etc/firewalld/services/new.xml", "")
+        for service in ["ssh", "new"] { try tree.write("/etc/firewalld/services/\(service).xml", "") }
+        let stored = "case $* in\n\(running)\n--info-service=new) echo new; echo ' ports: 1/tcp' ;;\nesac"
+        try tree.program("firewall-offline-cmd", stored)
         try fact.parse(try await tree.run(fact.command)).requireHarmless()
 
-        try tree.write("/etc/firewalld/services/ssh.xml", "")
-        try tree.write("/etc/firewalld/firewalld.conf", "#DefaultZone=home\nDefaultZone=drop\n")
+        try tree.program(
+            "firewall-offline-cmd",
+            stored.replacing("echo public", with: "echo drop").replacing("22/", with: "2222/")
+        )
         let found = try fact.parse(try await tree.run(fact.command))
         #expect(found.unloaded == ["default zone: drop", "ssh ports: 2222/tcp"])
         #expect(found.unsaved == ["default zone: public", "ssh ports: 22/tcp"])

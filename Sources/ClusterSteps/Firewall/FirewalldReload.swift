@@ -25,7 +25,7 @@ struct FirewalldReload: ChangingFact {
             guard isListed else {
                 throw OperatorMessage.refusal(
                     "firewalld does not list its rules",
-                    next: "firewall-cmd --list-all-zones"
+                    next: "firewall-cmd --list-all-zones; firewall-offline-cmd --check-config"
                 )
             }
             let dropped = unsaved.isEmpty ? nil : "drop what is not permanent (\(Self.some(of: unsaved)))"

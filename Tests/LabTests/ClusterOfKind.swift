@@ -52,6 +52,10 @@ struct ClusterOfKind {
             try await lab.shell("worker1", "firewall-cmd --remove-port=2222/tcp; firewall-cmd --add-\(forward)")
             try await controller.run(["firewall-open", clients], code: 4, saying: "(public forward-ports: port=2222")
             try await lab.shell("worker1", "firewall-cmd --remove-\(forward)")
+            let ssh = "firewalld/services/ssh.xml"
+            try await lab.shell("worker1", "sed s/22/2222/ /usr/lib/\(ssh) >/etc/\(ssh)")
+            try await controller.run(["firewall-open", clients], code: 4, saying: "(ssh ports: 2222/tcp)")
+            try await lab.shell("worker1", "rm /etc/\(ssh)")
             try await controller.run(["firewall-open", clients])
             #expect(try await lab.shell("worker1", "firewall-cmd --get-zone-of-interface=host0") == "work\n")
             try await lab.shell("worker1", "firewall-cmd --permanent --zone=work --change-interface=host0")
@@ -69,9 +73,10 @@ struct ClusterOfKind {
     }
 
     /// The creation ends with a backup and its proof.
-    func create() async throws {
+    func create(etcdTag: String = Lab.etcdTag) async throws {
         try await lab.play("old-coredns.sh", on: ["master1"])
-        try await controller.run(creation, saying: "backup proven")
+        let words = creation.map { $0.hasPrefix("etcdImageTag=") ? "etcdImageTag=\(etcdTag)" : $0 }
+        try await controller.run(words, saying: "backup proven")
         try await new.expectOfUse()
         try await new.expectIngress()
         try await controller.run(["preflight"])
@@ -88,6 +93,14 @@ struct ClusterOfKind {
     func reinstall(_ hosts: [String]) async throws {
         try await lab.run(["reinstall", "--kind", kind] + hosts)
         if hasFirewalls { try await controller.run(["firewall-open", clients]) }
+    }
+
+    func moveLastMember() async throws {
+        // Health asks for a complete one, and those of the runs below lack a member.
+        try await controller.backup()
+        try await reinstall(["etcd3"])
+        try await controller.health(until: "a leader is back") { !"\($0)".contains("no leader") }
+        try await new.moveLastMember { if hasFirewalls { try await controller.run(["firewall-open", clients]) } }
     }
 
     /// All masters are reinstalled as this kind, and rebuilt from the newest backup.

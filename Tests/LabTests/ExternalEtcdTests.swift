@@ -122,35 +122,7 @@ extension LabSuite {
             try await controller.waitUntilWell()
 
             try await lab.run("reinstall", "--bare", "etcd3")
-            try await controller.run(["etcd-member-remove", "host=etcd3"])
-            // The new address comes first, as on a new host: members check where their peers connect from.
-            let (old, moved) = ("\(new.net).43", "\(new.net).44")
-            try await lab.shell(
-                "etcd3",
-                """
-                ip address flush dev host0 scope global; ip address add \(moved)/24 dev host0; ip address add \(old)/24 dev host0
-                ip route replace default via \(new.net).1
-                """
-            )
-            try new.editInventory { $0.replacing("address: \(old)", with: "address: \(old), clusterAddress: \(moved)") }
-            try await controller.run(["etcd-host-replace", "host=etcd3"])
-            // As if that run had been abandoned before the last master.
-            let manifest = "/etc/kubernetes/manifests/kube-apiserver.yaml"
-            try await lab.shell(
-                "master3",
-                "sed s/\(moved)/\(old)/ \(manifest) >/run/old; cp /run/old \(manifest); sleep 45"
-            )
-            try await controller.waitUntilWell()
-            try await controller.run(["etcd-endpoints"])
-            #expect(try await lab.kubectl("-n kube-system get configmap kubeadm-config -o yaml").contains(moved))
-            for master in masters {
-                let flag = try await lab.shell(
-                    master,
-                    "grep etcd-servers /etc/kubernetes/manifests/kube-apiserver.yaml"
-                )
-                #expect(flag.contains(moved) && !flag.contains(old))
-            }
-            try await controller.waitUntilWell()
+            try await new.moveLastMember()
         }
     }
 }

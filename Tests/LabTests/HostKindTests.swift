@@ -18,6 +18,14 @@ extension LabSuite {
             try await cluster.patch(["master1", "worker2", "lb2"])
         }
 
+        @Test("like Ubuntu 26.04, with the oldest etcd at hand")
+        func oldEtcd() async throws {
+            let cluster = try ClusterOfKind("ubuntu")
+            try await cluster.makeHostsBare()
+            try await cluster.openFirewalls()
+            try await cluster.create(etcdTag: try #require(Lab.etcdVersions.first) + "-0")
+        }
+
         @Test("like Ubuntu 26.04: sudo-rs, coreutils in Rust, needrestart, ufw and cloud-init")
         func ubuntu() async throws {
             let cluster = try ClusterOfKind("ubuntu")

@@ -71,6 +71,40 @@ struct NewCluster {
         }
     }
 
+    /// etcd3, which was reinstalled, leaves etcd and comes back at another address; `whenMoved` runs once the inventory has that.
+    func moveLastMember(whenMoved: () async throws -> Void = {}) async throws {
+        try await controller.run(["etcd-member-remove", "host=etcd3"])
+        // The new address comes first, as on a new host: members check where their peers connect from.
+        let (old, moved) = ("\(net).43", "\(net).44")
+        try await lab.shell(
+            "etcd3",
+            """
+            ip address flush dev host0 scope global; ip address add \(moved)/24 dev host0; ip address add \(old)/24 dev host0
+            ip route replace default via \(net).1
+            """
+        )
+        try editInventory { $0.replacing("address: \(old)", with: "address: \(old), clusterAddress: \(moved)") }
+        try await whenMoved()
+        try await controller.run(["etcd-host-replace", "host=etcd3"])
+        // As if that run had been abandoned before the last master.
+        let manifest = "/etc/kubernetes/manifests/kube-apiserver.yaml"
+        try await lab.shell(
+            "master3",
+            "sed s/\(moved)/\(old)/ \(manifest) >/run/old; cp /run/old \(manifest); sleep 45"
+        )
+        try await controller.waitUntilWell()
+        try await controller.run(["etcd-endpoints"])
+        #expect(try await lab.kubectl("-n kube-system get configmap kubeadm-config -o yaml").contains(moved))
+        for master in UpgradeDrill.masters {
+            let flag = try await lab.shell(
+                master,
+                "grep etcd-servers /etc/kubernetes/manifests/kube-apiserver.yaml"
+            )
+            #expect(flag.contains(moved) && !flag.contains(old))
+        }
+        try await controller.waitUntilWell()
+    }
+
     /// All hosts lose their power at once, and the cluster comes back with its data and without help.
     func expectToSurviveBlackout() async throws {
         try await lab.kubectl("create configmap before-the-blackout")

@@ -71,6 +71,10 @@ extension LabSuite {
         )
         func external() async throws {
             try await lab.heal()
+            try await signOutside()
+        }
+
+        func signOutside() async throws {
             let controller = try Controller()
             func sign(_ options: String) async throws {
                 let answer = try await controller.bash(

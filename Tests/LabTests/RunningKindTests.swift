@@ -61,6 +61,9 @@ extension LabSuite {
             try await controller.expectIdle("certificates-recover")
         }
 
+        @Test("the certificates of a master are signed outside the cluster")
+        func signedOutside() async throws { try await RecoveryTests().signOutside() }
+
         @Test("its authorities are replaced")
         func rotated() async throws {
             let controller = try await ClusterOfKind.running().controller
@@ -85,6 +88,45 @@ extension LabSuite {
             // The run's own backup lacks that member.
             try await controller.backup()
             try await controller.waitUntilWell()
+        }
+
+        @Test("a member of its external etcd moves to another address", .enabled(if: Lab.topology == .external))
+        func etcdHostMoved() async throws { try await ClusterOfKind.running().moveLastMember() }
+
+        @Test("its etcd, which is the lab's old one, is upgraded")
+        func etcdUpgraded() async throws {
+            let controller = try await ClusterOfKind.running().controller
+            let newest = try #require(Lab.etcdVersions.last)
+            let running = "ctr -n k8s.io containers list | grep -c etcd:\(newest) || :"
+            for member in Lab.topology.members { #expect(try await lab.shell(member, running) == "0\n") }
+            try await controller.run(["etcd-upgrade", "version=\(newest)"])
+            for member in Lab.topology.members { #expect(try await lab.shell(member, running) != "0\n") }
+            try await controller.expectIdle("etcd-upgrade", "version=\(newest)")
+            try await controller.waitUntilWell()
+        }
+
+        @Test("one member is saved, and etcd is restored from it")
+        func saved() async throws {
+            let controller = try await ClusterOfKind.running().controller
+            try await lab.kubectl("create configmap on-the-member")
+            try await controller.run(["etcd-save-member", "host=\(Lab.topology.members[1])"])
+            let backup = try #require(try await controller.backups().backups.first).id
+            try await lab.kubectl("delete configmap on-the-member")
+            try await controller.run(["etcd-restore", "backup=\(backup)", "confirm=lab"])
+            try await lab.kubectl("delete configmap on-the-member")
+            try await controller.waitUntilWell()
+        }
+
+        @Test("its upgrade is rehearsed, and nothing is installed")
+        func rehearsed() async throws {
+            let controller = try await ClusterOfKind.running().controller
+            try await controller.run(
+                ["upgrade-rehearsal", "version=\(UpgradeDrill.new)", NewCluster.lenient],
+                saying: "rehearsed: kube-apiserver \(UpgradeDrill.new)"
+            )
+            for master in UpgradeDrill.masters {
+                #expect(try await lab.shell(master, "kubeadm version -o short") == "v\(UpgradeDrill.old)\n")
+            }
         }
 
         @Test("a lost master is replaced")
@@ -112,7 +154,10 @@ extension LabSuite {
             let cluster = try ClusterOfKind("ubuntu")
             try await lab.kubectl("create secret generic kept --from-literal=word=kept")
             try await lab.shell("master2", "echo KUBELET_EXTRA_ARGS=--max-pods=77 >/etc/sysconfig/kubelet")
+            let driver = "s/^cgroupDriver: .*/cgroupDriver: cgroupfs/"
+            try await lab.shell("master2", "sed -i '\(driver)' /var/lib/kubelet/config.yaml")
             try await cluster.rebuildMasters()
+            try await lab.shell("master2", "grep 'SystemdCgroup = false' /etc/containerd/config.toml")
             try await lab.shell("master1", "grep -x 'version = 3' /etc/containerd/config.toml.of-backup")
             #expect(try await lab.kubectl("get node master2 -o jsonpath={.status.capacity.pods}") == "77")
             #expect(try await lab.kubectl("get secret kept -o jsonpath={.data.word}") == "a2VwdA==")

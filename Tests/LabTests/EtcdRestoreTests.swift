@@ -27,15 +27,20 @@ extension LabSuite {
             "masterleases", "events", "leases", "pods", "endpointslices", "services/endpoints", "csinodes", "minions",
         ]
 
+        /// An API server first writes it five minutes after its start, which may be just after a test's backup.
+        private static let compactionMark = "compact_rev_key"
+
         /// What etcd holds, without what is another thing a moment later.
         private func keys(_ drill: EtcdDrill) async throws -> [String] {
             try await drill.etcdctl("get", "", "--prefix", "--keys-only").split(separator: "\n").map(String.init)
+                .filter { $0 != Self.compactionMark }
                 .filter { key in !Self.moving.contains { key.hasPrefix("/registry/\($0)/") } }
         }
 
         private func expectRestored(_ drill: EtcdDrill, to keys: [String]) async throws {
             try await drill.expectWhole()
-            #expect(try await self.keys(drill) == keys)
+            let found = try await self.keys(drill)
+            #expect(found == keys, "lost: \(Set(keys).subtracting(found)); new: \(Set(found).subtracting(keys))")
             for host in drill.topology.hosts {
                 let left = try await Lab.here.shell(
                     host,

@@ -18,6 +18,7 @@ struct FirewallRefusal {
         let facts = UnboundFacts(facts)
 
         let own = try await facts.read(HostSecurity(of: newcomer), on: newcomer.name)
+        if let failure = own.firewalldFailure(on: newcomer.name) { throw failure }
         let closed = own.closed(among: NeededTraffic(host: newcomer, cluster: cluster)[keyPath: needed])
         guard closed.isEmpty else {
             let programs = own.firewalls.map(\.program.rawValue).listed
@@ -30,6 +31,7 @@ struct FirewallRefusal {
             // A host that is down must not keep its replacement out.
             guard !needs.isEmpty, case .seen(let state) = await facts.look(at: HostSecurity(of: host), on: host.name)
             else { continue }
+            if let failure = state.firewalldFailure(on: host.name) { throw failure }
             let closed = state.closed(among: needs)
             guard closed.isEmpty else {
                 throw refusal("the firewall of \(host.name) does not let \(list(closed)) in from it")

@@ -29,6 +29,15 @@ struct HostSecurity: Fact {
         /// Now, or after the next boot.
         var hasSELinux: Bool { selinux != nil || selinuxAtBoot == "enforcing" }
 
+        /// It then runs with the rules of its package, which let in little but ssh.
+        func firewalldFailure(on host: HostName) -> OperatorMessage? {
+            guard hasFailedFirewalld == true else { return nil }
+            return .refusal(
+                "firewalld on \(host) has failed to load its rules",
+                next: "on \(host): journalctl -u firewalld; correct what it names, and firewall-cmd --reload"
+            )
+        }
+
         /// The command that lets this address in at a port, for a host that drops with rules of its own.
         func opening(_ port: Int, for address: IPAddress) -> String? {
             guard let chain = dropping.first else { return nil }

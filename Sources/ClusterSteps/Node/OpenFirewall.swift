@@ -61,12 +61,7 @@ struct OpenFirewall: RepeatableStep {
     private func missing(on host: Host, _ facts: any FactReader) async throws -> [FirewallRules] {
         let clients = try clientRanges()
         let state = try await facts.read(HostSecurity(of: host), on: host.name)
-        guard state.hasFailedFirewalld != true else {
-            throw OperatorMessage.refusal(
-                "firewalld has failed to load its rules",
-                next: "on \(host.name): journalctl -u firewalld; correct what it names, and firewall-cmd --reload"
-            )
-        }
+        if let failure = state.firewalldFailure(on: host.name) { throw failure }
         guard !state.firewalls.isEmpty else { return [] }
         let pods = host.isNode ? try await podRanges(facts) : []
         try requireNoHost(in: pods, of: facts.cluster)

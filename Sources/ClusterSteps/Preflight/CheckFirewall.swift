@@ -23,6 +23,8 @@ struct CheckFirewall: PreflightCheck {
         var fine: [String] = []
         let callers = DialPlan.callers(of: host, in: facts.cluster)
         let needed = Self.list(callers.map(\.port))
+        let failure = state.firewalldFailure(on: host.name)
+        if let failure { remarks += [failure.event, failure.next].compactMap(\.self) }
         for firewall in state.firewalls {
             let closed = Self.closed(by: firewall, state, on: host, in: facts.cluster)
             let program = firewall.program.rawValue
@@ -34,7 +36,7 @@ struct CheckFirewall: PreflightCheck {
             remarks += closed
             if !closed.isEmpty { remarks.append(FirewallRefusal.advice) }
         }
-        if state.firewalls.isEmpty, !state.dropping.isEmpty, !callers.isEmpty {
+        if state.firewalls.isEmpty, failure == nil, !state.dropping.isEmpty, !callers.isEmpty {
             let program = state.dropping == [HostSecurity.Value.iptables] ? "iptables" : "nftables"
             remarks.append(
                 "\(program) drops what its rules do not let in (\(state.dropping.joined(separator: ", ")));"

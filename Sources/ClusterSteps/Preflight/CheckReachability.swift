@@ -115,6 +115,7 @@ struct CheckReachability: PreflightCheck {
         guard case .seen(let security) = await facts.look(at: HostSecurity(of: target), on: name),
             let address = IPAddress(host.clusterAddress)
         else { return "on \(name): \(wish)" }
+        if let repair = security.firewalldFailure(on: name)?.next { return repair }
         let isKeptOut = security.firewalls.contains {
             !$0.admits(.tcp(dial.port), from: address, through: security.interface)
         }

@@ -42,6 +42,7 @@ struct ClusterOfKind {
         try await controller.run(creation, code: 4, saying: "rollbook run firewall-open")
         try await controller.run(["firewall-open", "clients=10.1.2.3/8"], code: 4, saying: "neither an address")
         if hasRPMs {
+            try await expectRefusalOfFailedFirewalld()
             // A reload would drop this rule, and the zone of the interface.
             try await lab.shell(
                 "worker1",
@@ -70,6 +71,15 @@ struct ClusterOfKind {
             try await controller.run(["firewall-open", clients])
         }
         try await controller.expectIdle("firewall-open", clients)
+    }
+
+    private func expectRefusalOfFailedFirewalld() async throws {
+        let zone = "/etc/firewalld/zones/broken.xml"
+        let event = "firewalld on master1 has failed to load its rules"
+        try await lab.shell("master1", "echo '<zone' >\(zone); systemctl restart firewalld || :")
+        try await controller.run(creation, code: 4, saying: event)
+        try await controller.run(["firewall-open", clients, "--on=master1"], code: 4, saying: event)
+        try await lab.shell("master1", "rm \(zone); firewall-cmd --reload")
     }
 
     /// The creation ends with a backup and its proof.
@@ -110,7 +120,10 @@ struct ClusterOfKind {
         let version = try await lab.shell("worker1", "kubeadm version -o short")
         let minor = version.dropFirst().split(separator: ".").prefix(2).joined(separator: ".")
         let repository = "repository=http://packages.lab/core:/stable:/v\(minor)/\(packages)/"
-        try await controller.run(["control-plane-rebuild", "backup=latest", "confirm=lab", repository])
+        let rebuild = ["control-plane-rebuild", "backup=latest", repository]
+        let mistyped = try await controller.run(rebuild + ["confirm=prod"], code: 4, saying: "--set confirm=lab")
+        #expect(!"\(mistyped)".contains("rollbook resume"), "\(mistyped)")
+        try await controller.run(rebuild + ["confirm=lab"])
     }
 
     /// The host is removed, reinstalled as that kind, and joined.

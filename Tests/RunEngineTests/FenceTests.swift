@@ -101,7 +101,8 @@ struct FenceTests {
         let fence = second.fence(plan, controller: "aaaa")
         var executor = second.executor(for: plan, on: try await second.ownedJournal(for: plan, fence))
         executor.fence = fence
-        #expect(try await executor.execute().result == .held)
+        let ending = try await executor.execute()
+        #expect(ending.result == .held && !ending.isUntouched)
         #expect(second.hosts["master1"].owner.contains(second.run.text))
     }
 

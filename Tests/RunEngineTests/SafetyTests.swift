@@ -17,6 +17,7 @@ struct SafetyTests {
         #expect(finished.ending.exitCode == .stale)
         #expect(finished.ending.problems.map(\.event) == [#"plan is stale: toy.value of master1 was "0", is "5""#])
         #expect(finished.phase("1.master1.toy.set") == .refused)
+        #expect(finished.ending.isUntouched)
         #expect(trial.hosts.sentOnlyReads)
     }
 

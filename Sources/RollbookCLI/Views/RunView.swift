@@ -73,7 +73,7 @@ struct RunView: Sendable {
             return
         }
         let details = facts.isEmpty ? "" : ": " + facts.joined(separator: ", ")
-        let advice = mayResume ? ". Next: \(next)" : ""
+        let advice = mayResume && !ending.mayNeedNewRun ? ". Next: \(next)" : ""
         Terminal.answer(
             "rollbook: \(plan.runbook) \(result) on \(plan.cluster.id) in \(time.text)\(details) (run \(run))\(advice)"
                 .escapedOnOneLine
@@ -92,4 +92,7 @@ struct RunTime {
 extension Executor.Ending {
     /// The word for it; a signal stops a run, all else that leaves something to do holds it.
     var spokenResult: String { result == .held && exitCode.rawValue > 128 ? "stopped" : result.rawValue }
+
+    /// Resuming cannot mend a wrong input or a stale plan. The refusal itself says what can.
+    var mayNeedNewRun: Bool { isUntouched && (exitCode == .refused || exitCode == .stale) }
 }

@@ -71,6 +71,8 @@ package struct Executor: Sendable {
         package let exitCode: ExitCode
         /// What went wrong, in inventory order within each stage.
         package let problems: [OperatorMessage]
+        /// No step that changes a host has begun, so a new run can take the place of this one.
+        package let isUntouched: Bool
     }
 
     /// Does what is left to do, and records the end.
@@ -278,7 +280,7 @@ package struct Executor: Sendable {
         try journal.append(
             .runEnd(RunEnd(result: result, exitCode: code, summary: .object(["problems": summary])))
         )
-        return Ending(result: result, exitCode: code, problems: problems)
+        return Ending(result: result, exitCode: code, problems: problems, isUntouched: !holdsHosts)
     }
 }
 

@@ -74,6 +74,14 @@ final class FirstHourTests {
         #expect(refusal?.event == "no such runbook\(hint)")
     }
 
+    @Test("an input that is empty by default is not shown as a required one")
+    func emptyDefault() throws {
+        let runbook = try RunbookSource(surroundings, registry: .shipped).find("control-plane-rebuild").runbook
+        let lines = RunbooksShowCommand.inputLines(of: runbook)
+        #expect(lines.contains { $0.contains("repository (url, default none)") }, "\(lines)")
+        #expect(lines.contains { $0.contains(" backup (") && $0.contains(", required)") }, "\(lines)")
+    }
+
     @Test("a runbook in place of a command leads to its plan")
     func runbookAsCommand() {
         let refusal = #expect(throws: OperatorMessage.self) { try RootCommand.checkName("preflight") }

@@ -55,11 +55,7 @@ struct RunbooksShowCommand: ParsableCommand {
         let runbook = entry.runbook
         if state.format == .json { return try JSONAnswer.print(json(of: runbook)) }
         var lines = ["\(runbook.name): \(runbook.summary)", "  from    \(entry.path ?? "built in")"]
-        for input in runbook.inputs {
-            let value = input.defaultValue ?? ""
-            let need = input.isRequired ? "required" : "default \(value.isEmpty ? "none" : value)"
-            lines.append("  input   \(input.name) (\(input.typeWord), \(need)) \(input.summary ?? "")")
-        }
+        lines += Self.inputLines(of: runbook)
         for (index, stage) in runbook.stages.enumerated() {
             lines.append("\(index + 1). \(stage.name)  on \(stage.selector)")
             if let include = stage.include { lines.append("   include \(include)") }
@@ -67,6 +63,14 @@ struct RunbooksShowCommand: ParsableCommand {
             lines += stage.gates.map { "   gate    \($0.kind)" }
         }
         Terminal.answer(lines.map(\.escapedForTerminal).joined(separator: "\n"))
+    }
+
+    static func inputLines(of runbook: Runbook) -> [String] {
+        runbook.inputs.map { input in
+            let value = input.defaultValue ?? ""
+            let need = input.isRequired ? "required" : "default \(value.isEmpty ? "none" : value)"
+            return "  input   \(input.name) (\(input.typeWord), \(need)) \(input.summary ?? "")"
+        }
     }
 
     private func json(of runbook: Runbook) -> JSONValue {

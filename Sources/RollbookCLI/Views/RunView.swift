@@ -93,6 +93,6 @@ extension Executor.Ending {
     /// The word for it; a signal stops a run, all else that leaves something to do holds it.
     var spokenResult: String { result == .held && exitCode.rawValue > 128 ? "stopped" : result.rawValue }
 
-    /// Resuming cannot mend a wrong input or a stale plan. The refusal itself says what can.
+    /// Resuming cannot mend a wrong input or a stale plan; the refusal itself says what can.
     var mayNeedNewRun: Bool { isUntouched && (exitCode == .refused || exitCode == .stale) }
 }

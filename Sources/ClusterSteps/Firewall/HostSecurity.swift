@@ -29,7 +29,7 @@ struct HostSecurity: Fact {
         /// Now, or after the next boot.
         var hasSELinux: Bool { selinux != nil || selinuxAtBoot == "enforcing" }
 
-        /// It then runs with the rules of its package, which let in little but ssh.
+        /// A failed firewalld is not off: it runs with the rules of its package, which let in little but ssh.
         func firewalldFailure(on host: HostName) -> OperatorMessage? {
             guard hasFailedFirewalld == true else { return nil }
             return .refusal(

@@ -73,7 +73,8 @@ struct ReferenceTests {
 
     @Test(
         "every step and gate of a recorded plan of that time can be made, with the same traits",
-        arguments: ["older-plans", "../../Releases/fc2b03d/plans", "../../Releases/be244c8/plans"].flatMap { folder in
+        arguments: (["older-plans"] + ["fc2b03d", "be244c8", "4d926d1"].map { "../../Releases/\($0)/plans" }).flatMap {
+            folder in
             Fixtures.names(in: folder).map { "\(folder)/\($0)" }
         }
     )

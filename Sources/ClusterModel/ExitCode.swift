@@ -70,10 +70,10 @@ package struct OperatorMessage: Error, Sendable, Hashable, Codable, CustomString
     package init(_ code: ExitCode, at place: String? = nil, _ event: String, state: String? = nil, next: String? = nil)
     {
         self.code = code
-        self.place = place
-        self.event = event
-        self.state = state
-        self.next = next
+        self.place = place?.withLoginsMasked
+        self.event = event.withLoginsMasked
+        self.state = state?.withLoginsMasked
+        self.next = next?.withLoginsMasked
     }
 
     /// The message as one line, such as `rollbook: failed: master2/kubelet.upgrade: …` with its state and the next command.

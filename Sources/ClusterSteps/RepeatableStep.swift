@@ -7,7 +7,7 @@ package struct StepNote: Codable, Sendable {
     /// More lines, for `show` and the page only.
     package var details: [String]?
 
-    init(_ note: String? = nil) { self.note = note }
+    init(_ note: String? = nil) { self.note = note?.withLoginsMasked }
 }
 
 /// A step that reaches the same end from wherever an earlier attempt was cut off, so that it needs no probe.

@@ -11,7 +11,7 @@ struct PageContentType: MustacheContentType {
     /// Makes the name known to templates, once.
     static let registration: Void = MustacheContentTypes.register(PageContentType(), named: name)
 
-    func escapeText(_ text: String) -> String { text.escapedForTerminal.escapedForPage }
+    func escapeText(_ text: String) -> String { text.withLoginsMasked.escapedForTerminal.escapedForPage }
 }
 
 extension String {

@@ -14,7 +14,7 @@ enum Terminal {
     static func lend(to view: LiveScreen?) { screen.withLock { $0 = view } }
 
     /// Prints one line of the answer; a failure to write it is lost, for text is for people.
-    static func answer(_ line: String) { _ = write(line.escapedForTerminal + "\n", to: 1) }
+    static func answer(_ line: String) { _ = write(line.withLoginsMasked.escapedForTerminal + "\n", to: 1) }
 
     /// Prints an answer that a machine reads: whatever could not be written is an error (exit 12).
     ///
@@ -42,6 +42,7 @@ enum Terminal {
     /// Prints one line of messages or progress; false when nobody reads any more.
     @discardableResult
     static func error(_ line: String) -> Bool {
+        let line = line.withLoginsMasked
         if let view = screen.withLock({ $0 }) {
             view.leave(line)
             return true

@@ -32,6 +32,10 @@ struct BundleContentTests {
             "x abcdef.hunter0123456789",
             "eyJhbGciOiJSUzI1NiJ9.hunter.x", #"k="-----BEGIN PRIVATE KEY-----\nhunter\n-----END PRIVATE KEY-----""#,
             "-----BEGIN RSA PRIVATE KEY-----\n12:00 F hunter==\n-----END RSA PRIVATE KEY-----",
+            #""ExecSync cmd from runtime service failed" cmd=["mysqladmin","ping","-phunter"]"#,
+            #"Liveness probe failed: command "redis-cli -a hunter ping" timed out"#,
+            "Exec lifecycle hook ([sh -c mysql -phunter]) for Container a failed",
+            "container &Container{Name:a,Command:[sh -c set -e\nmysql -phunter\n],} start failed",
             "key QUJDREVGR0hJSktMTU5PUFFSU1RVVldYhunter12=",
         ]
     )

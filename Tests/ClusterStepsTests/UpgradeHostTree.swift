@@ -122,6 +122,7 @@ struct UpgradeHostTree {
 
                 case "$*" in
                 *update*) [ -e "@/state/offers/$(minor)" ] || { echo "E: The repository '$(minor)' does not have a Release file." >&2; exit 100; }
+                    [ ! -e @/state/valid-key ] || grep -qFf @/state/valid-key "$(sed -n 's/.*signed-by=\\([^]]*\\).*/\\1/p' "$list")" || { echo 'E: The following signatures were invalid: EXPKEYSIG' >&2; exit 100; }
                     mkdir -p @/state/fetched; : >"@/state/fetched/$(minor)"; exit 0 ;;
                 esac
                 [ ! -e @/state/busy ] || { echo 'E: Could not get lock /var/lib/dpkg/lock-frontend. It is held by process 8486 (apt-get)' >&2; exit 100; }
@@ -140,7 +141,7 @@ struct UpgradeHostTree {
         try changing(
             "curl",
             "case \"$*\" in *healthz*) printf ok; exit ;; esac\n[ ! -e @/state/no-key ] || { echo 'curl: (22) 404' >&2; exit 22; }\n"
-                + "while [ \"$1\" != -o ]; do shift; done; echo '-----BEGIN PGP PUBLIC KEY BLOCK-----' >\"$2\""
+                + "while [ \"$1\" != -o ]; do shift; done; printf '%s\\n' '-----BEGIN PGP PUBLIC KEY BLOCK-----' \"$3\" >\"$2\""
         )
         try program("kubelet", "echo Kubernetes v$(cut -d- -f1 @/state/packages/kubelet)")
         try program("journalctl", "echo 'E1121 run.go:74] \"command failed\" err=\"unknown flag\"'")

@@ -11,18 +11,18 @@ import Testing
 struct UpgradePackagesShellTests {
     private static let list = "/etc/apt/sources.list.d/k8s-mirror.list"
 
-    @Test("the host's own mirror stays, only its minor changes, and the key is fetched again")
+    @Test("the host's own mirror stays, only its minor changes, and a key that works stays")
     func mirror() async throws {
         let host = try UpgradeHostTree()
         defer { host.remove() }
         let fact = KubernetesRepository()
         let before = try await host.read(fact)
-        #expect(before.entries.map(\.url) == ["https://mirror.example/kubernetes/v1.31/deb/"])
+        #expect(before.entries.map(\.url.description) == ["https://mirror.example/kubernetes/v1.31/deb/"])
         #expect(before.entries.map(\.minor) == [31])
         let old = host.text(Self.list)
         try await host.do(UpgradeHostTree.repository(32, "1.32.13"))
         #expect(host.text(Self.list) == old.replacing("v1.31", with: "v1.32"))
-        #expect(host.text("/keys/k.asc") == "-----BEGIN PGP PUBLIC KEY BLOCK-----\n")
+        #expect(host.text("/keys/k.asc") == "old key\n")
         let after = try await host.read(fact)
         #expect(after.offered.map(\.description) == ["1.32.12", "1.32.13"])
         try await host.do(UpgradeHostTree.undoRepository)
@@ -35,6 +35,7 @@ struct UpgradePackagesShellTests {
     func repositoryKilled() async throws {
         let first = try UpgradeHostTree()
         defer { first.remove() }
+        try first.tree.write("/state/valid-key", "v1.32")
         try first.countCalls()
         try await first.do(UpgradeHostTree.repository(32, "1.32.13"))
         let count = first.calls
@@ -43,6 +44,7 @@ struct UpgradePackagesShellTests {
             let host = try UpgradeHostTree()
             defer { host.remove() }
             let old = host.text(Self.list)
+            try host.tree.write("/state/valid-key", "v1.32")
             try host.countCalls(killAt: number)
             _ = try? await host.do(UpgradeHostTree.repository(32, "1.32.13"))
             try host.countCalls()
@@ -72,14 +74,41 @@ struct UpgradePackagesShellTests {
         #expect(host.text(Self.list) == old)
     }
 
-    @Test("a mirror without a key file keeps the key there is")
+    @Test("a key that apt refuses is renewed, from a later minor if need be, and the keyring's other keys stay")
+    func expiredKey() async throws {
+        let host = try UpgradeHostTree()
+        defer { host.remove() }
+        try host.tree.write("/state/valid-key", "v1.34")
+        try await host.do(UpgradeHostTree.repository(32, "1.32.13"))
+        let key = "-----BEGIN PGP PUBLIC KEY BLOCK-----\nhttps://mirror.example/kubernetes/v1.34/deb/Release.key\n"
+        #expect(host.text("/keys/k.asc") == key + "old key\n" && host.text(Self.list).contains("v1.32"))
+        try await host.do(UpgradeHostTree.undoRepository)
+        #expect(host.text("/keys/k.asc") == "old key\n")
+    }
+
+    @Test("another minor is read with a keyring of its own where the host's key has expired")
+    func borrowedKey() async throws {
+        let host = try UpgradeHostTree()
+        defer { host.remove() }
+        try host.tree.write("/state/valid-key", "v1.33")
+        try await host.do(RemoteCommand(Script.installFromMinor, ["32", "kubelet=1.32.13"]))
+        #expect(host.text("/state/packages/kubelet") == "1.32.13-1.1\n" && host.text("/keys/k.asc") == "old key\n")
+    }
+
+    @Test("a mirror without a key file needs none while the old key works; otherwise nothing is changed")
     func noKey() async throws {
         let host = try UpgradeHostTree()
         defer { host.remove() }
+        let old = host.text(Self.list)
         try host.tree.write("/state/no-key", "")
-        let said = try await host.do(UpgradeHostTree.repository(32, "1.32.13"))
-        #expect(said.contains("; @/keys/k.asc stays".replacing("@", with: host.root)))
+        try await host.do(UpgradeHostTree.repository(32, "1.32.13"))
         #expect(host.text("/keys/k.asc") == "old key\n" && host.text(Self.list).contains("v1.32"))
+        try host.tree.write("/state/valid-key", "v1.32")
+        let refused = await #expect(throws: UpgradeHostTree.Failed.self) {
+            try await host.do(UpgradeHostTree.repository(32, "1.32.13"))
+        }
+        #expect(refused?.text.contains("put a valid one at \(host.root)/keys/k.asc by hand") == true)
+        #expect(host.text("/keys/k.asc") == "old key\n" && host.text(Self.list) == old)
     }
 
     @Test("over plain HTTP no key comes: the one there is stays, and without one the repository is refused")
@@ -87,8 +116,13 @@ struct UpgradePackagesShellTests {
         let host = try UpgradeHostTree()
         defer { host.remove() }
         try host.tree.write(Self.list, host.text(Self.list).replacing("https:", with: "http:"))
-        let said = try await host.do(UpgradeHostTree.repository(32, "1.32.13"))
-        #expect(said.contains("plain HTTP is not trusted with a key; \(host.root)/keys/k.asc stays"))
+        try host.tree.write("/state/valid-key", "v1.32")
+        let expired = await #expect(throws: UpgradeHostTree.Failed.self) {
+            try await host.do(UpgradeHostTree.repository(32, "1.32.13"))
+        }
+        #expect(expired?.text.contains("plain HTTP is not trusted with a key") == true)
+        try host.tree.write("/state/valid-key", "old key")
+        try await host.do(UpgradeHostTree.repository(32, "1.32.13"))
         #expect(host.text("/keys/k.asc") == "old key\n" && host.text(Self.list).contains("v1.32"))
         try host.tree.write("/keys/k.asc", "")
         let old = host.text(Self.list)
@@ -153,7 +187,7 @@ struct UpgradePackagesShellTests {
             "#deb https://pkgs.k8s.io/core:/stable:/v1.31/deb/ /\ndeb https://apt.kubernetes.io/ kubernetes-xenial main\ndeb http://mirror.example/debian trixie main\n"
         )
         let found = try await host.read(KubernetesRepository()).entries
-        #expect(found.map(\.url) == ["https://pkgs.k8s.io/core:/stable:/v1.31/deb/"])
+        #expect(found.map(\.url.description) == ["https://pkgs.k8s.io/core:/stable:/v1.31/deb/"])
         #expect(found.first?.key == "/etc/apt/keyrings/k.gpg" && found.first?.minor == 31)
         let said = try await host.do(
             RemoteCommand(
@@ -170,10 +204,11 @@ struct UpgradePackagesShellTests {
     @Test("with several entries the newest that is not above the wanted one is changed")
     func choice() {
         func entry(_ minor: Int?) -> KubernetesRepository.Entry {
-            KubernetesRepository.Entry(file: "f", url: "u\(minor ?? 0)", minor: minor, key: nil, id: nil)
+            KubernetesRepository.Entry(file: "f", url: RepositoryURL("u\(minor ?? 0)"), minor: minor, key: nil, id: nil)
         }
         func chosen(_ minors: [Int?]) -> String? {
             KubernetesRepository.Value(manager: .apt, entries: minors.map(entry), offered: []).entry(toward: 32)?.url
+                .description
         }
         #expect(chosen([30, 31, 33]) == "u31")
         #expect(chosen([34, 33]) == "u33")

@@ -54,9 +54,13 @@ struct BundleItem: Sendable {
         if name.isEmpty { return nil }
     }
 
+    static func hasMoment(_ line: [UInt8]) -> Bool {
+        line.count > 20 && line[4] == UInt8(ascii: "-") && line[10] == UInt8(ascii: "T")
+    }
+
     /// The time at the beginning of a log's line, by its host's clock.
     static func moment(of line: [UInt8]) -> UTCMoment? {
-        guard line.count > 20, line[4] == UInt8(ascii: "-"), line[10] == UInt8(ascii: "T") else { return nil }
+        guard hasMoment(line) else { return nil }
         return UTCMoment(rfc3339: String(decoding: line.prefix(40).prefix { $0 != 0x20 }, as: UTF8.self))
     }
 

@@ -37,7 +37,8 @@ extension Redactor {
         let texts: [String]
         knowsFlags = Self.knownFiles.contains(item.name)
         switch item.kind {
-        case .state, .journal, .container, .events, .nginx: return item.lines.map { redacted($0) }
+        case .journal, .container, .events: return redactedLog(item)
+        case .state, .nginx: return item.lines.map { redacted($0) }
         case .document: texts = document(item.lines.map(\.text).asText)
         case .flags:
             texts = arguments(

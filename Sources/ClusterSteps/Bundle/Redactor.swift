@@ -27,12 +27,16 @@ struct Redactor {
     init(harmless: [String]) { self.harmless = Set(harmless) }
 
     /// The first pass: takes out what a name or its own shape shows to be a secret.
-    mutating func redacted(_ line: [UInt8]) -> [UInt8] {
+    mutating func redacted(_ line: [UInt8]) -> [UInt8] { redactedAndOpen(line).text }
+
+    /// The same, and whether the line ends inside something that a program has printed whole.
+    mutating func redactedAndOpen(_ line: [UInt8]) -> (text: [UInt8], endsInDump: Bool) {
         let scanner = SecretScanner(line)
         for place in scanner.found where learned.count < Self.mostLearnedFromLogs {
             learn(Array(line[place]), isCertain: false)
         }
-        return replacing(scanner.found + scanner.dumps + placeOfKey(in: line), in: line)
+        let text = replacing(scanner.found + scanner.dumps + placeOfKey(in: line), in: line)
+        return (text, scanner.dumps.last?.upperBound == line.count)
     }
 
     mutating func redacted(_ text: String) -> String { redacted(Array(text.utf8)).text }
@@ -85,7 +89,7 @@ struct Redactor {
             ? [start..<line.count] : []
     }
 
-    private mutating func replacing(_ places: [Range<Int>], in line: [UInt8]) -> [UInt8] {
+    mutating func replacing(_ places: [Range<Int>], in line: [UInt8]) -> [UInt8] {
         guard !places.isEmpty else { return line }
         var result: [UInt8] = []
         var done = 0

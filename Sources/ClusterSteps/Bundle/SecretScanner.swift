@@ -6,6 +6,7 @@ struct SecretScanner {
     private(set) var dumps: [Range<Int>] = []
 
     private static let blanks = ByteSet(" \t")
+    private static let beforeCommand = ByteSet(" (")
     private static let quoting = ByteSet("\"'\\")
     private static let bare = ByteSet(allBut: " \t\r\"'")
     private static let ofAuthority = ByteSet(allBut: " \t\"'")
@@ -26,7 +27,7 @@ struct SecretScanner {
 
     private mutating func look(at word: Range<Int>) {
         if word.count >= 20, SecretSigns.isToken(Array(line[word].trimmingDot)) { return found.append(word) }
-        if let dump = dump(after: word) { return dumps.append(dump) }
+        if let dump = dump(after: word) ?? command(after: word) { return dumps.append(dump) }
         let after = line.end(from: word.upperBound, while: Self.quoting)
         guard after < line.count, word.count >= 2 else { return }
         if line.has([0x3A, 0x2F, 0x2F], at: after) { return findUser(from: after + 3) }
@@ -64,6 +65,28 @@ struct SecretScanner {
             return line.has([0x3A, 0x7B], at: colon) || line.has([0x3A, 0x5B], at: colon) ? colon + 1..<line.count : nil
         default: return nil
         }
+    }
+
+    /// The kubelet and the runtimes quote the whole command of a probe or a hook that fails, and `-pSECRET` has no name.
+    private func command(after word: Range<Int>) -> Range<Int>? {
+        guard [3, 4, 7, 11].contains(word.count), case let name = Array(line[word]).text.lowercased(),
+            ["cmd", "command", "execcommand", "hook"].contains(name)
+        else { return nil }
+        let sign = line.end(from: word.upperBound, while: Self.quoting)
+        guard sign < line.count, "=: ".utf8.contains(line[sign]) else { return nil }
+        let start = line.end(from: sign + 1, while: Self.beforeCommand)
+        guard start < line.count else { return nil }
+        if line[start] == UInt8(ascii: "[") { return start..<line.count }
+        // `command "…" timed out`, `command timed out: "…" timed out after 1s`, `command '…' exited with 1`.
+        let opening = Array("timed out: ".utf8)
+        let from = line.has(opening, at: start) ? start + opening.count : start
+        guard name == "command", line[sign] == 0x20, from < line.count, Self.quoting.contains(line[from]) else {
+            return nil
+        }
+        let ends = [" timed out", " exited with"].compactMap {
+            line[from...].ranges(of: Array($0.utf8)).last?.lowerBound
+        }
+        return from..<(ends.max() ?? line.count)
     }
 
     /// `--password x`, `"--password", "x"`, `Bearer x`, `the password is x`.

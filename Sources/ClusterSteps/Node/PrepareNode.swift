@@ -149,8 +149,8 @@ struct PrepareNode: RepeatableStep {
             try await runtime.requireOne(like: NewRuntime(on: api.master.name, facts))
             try await KubeletResolver(joining: target, through: api, facts).require(on: host.name, facts)
         }
-        let address = ConfigureRepository.address(repository, minor: wanted.version.minor)
-        if address.contains("/v\(wanted.version.release)/") {
+        let address = RepositoryURL(repository).ofMinor(wanted.version.minor)
+        if address.isFolder(of: wanted.version) {
             try await facts.require(wanted.version, in: address, on: host.name)
         }
         let own = host.has(.master) ? ["\(wanted.registry)/kube-apiserver:\(wanted.version.tag)"] : []
@@ -205,18 +205,18 @@ struct PrepareNode: RepeatableStep {
     private func installPackages(_ wanted: KubernetesVersion, _ context: StepContext) async throws {
         let own = try await context.facts.read(KubernetesPackages(), on: context.target.name)
         if Self.packages.contains(where: { own.version(of: $0) != wanted }) {
-            var url = repository
-            if url.isEmpty, version == nil {
+            var url = RepositoryURL(repository)
+            if repository.isEmpty, version == nil {
                 let master = try await KubernetesAPI.chosen(context.facts).master
                 let known = try await context.facts.read(KubernetesRepository(for: wanted), on: master.name)
                 if known.manager == own.manager {
-                    url = known.entry(toward: wanted.minor)?.url ?? ""
+                    url = known.entry(toward: wanted.minor)?.url ?? url
                     try await context.copy(["/etc/apt/keyrings/kubernetes-apt-keyring.gpg"], from: master)
                 }
             }
             let arguments = [
                 context.run.text, "\(wanted.minor)", wanted.description,
-                ConfigureRepository.address(url, minor: wanted.minor),
+                url.ofMinor(wanted.minor).withLogin,
             ]
             try await context.guarded(
                 RemoteCommand(Script.configureRepository, arguments),

@@ -4,7 +4,7 @@ import RunEngine
 /// `package.repository`: has a host take Kubernetes' packages from the repository of the minor it is to be upgraded to.
 ///
 /// Every minor has a repository of its own. Where one is configured already only its minor changes, in whatever file it stands: the
-/// host's mirror stays its mirror. The key is fetched again (they expire), over https only. Only this repository's lists are read again. Source:
+/// host's mirror stays its mirror. A key is fetched only if apt refuses the host's own, and over https only. Only this repository's lists are read again. Source:
 /// kubernetes.io "Changing the Kubernetes package repository".
 struct ConfigureRepository: Step {
     static let kind = "package.repository"
@@ -31,13 +31,13 @@ struct ConfigureRepository: Step {
         guard let manager = found.manager else {
             return .blocked(OperatorMessage(.refused, "no supported package manager found (apt-get, dnf or zypper)"))
         }
-        if let given = given, !given.contains("://") {
+        if let given, !given.description.contains("://") {
             throw OperatorMessage(.usage, at: "url", "'\(given)' is not a valid address of a repository")
         }
         if isDone(found, version) { return .noop("kubeadm \(version) is available already") }
         let entry = found.entry(toward: version.minor)
         let new = address(of: entry, manager, version)
-        if manager != .apt, let key = entry?.key ?? (entry == nil ? new : nil), key.hasPrefix("http:") {
+        if manager != .apt, let key = entry?.key ?? (entry == nil ? new.description : nil), key.hasPrefix("http:") {
             return .blocked(
                 OperatorMessage(
                     .refused,
@@ -47,8 +47,7 @@ struct ConfigureRepository: Step {
                 )
             )
         }
-        // Flat repositories, such as the official ones, have a folder for each minor.
-        if new.contains("/v\(version.release)/") { try await facts.require(version, in: new, on: target.name) }
+        if new.isFolder(of: version) { try await facts.require(version, in: new, on: target.name) }
         let update =
             switch manager {
             case .apt: "apt-get update, of this repository only"
@@ -76,11 +75,11 @@ struct ConfigureRepository: Step {
         ])
     }
 
-    private var given: String? { url.flatMap { $0.isEmpty ? nil : $0 } }
+    private var given: RepositoryURL? { url.flatMap { $0.isEmpty ? nil : RepositoryURL($0) } }
 
     private func isDone(_ found: KubernetesRepository.Value, _ version: KubernetesVersion) -> Bool {
         guard found.offered.contains(version) else { return false }
-        return given.map { given in found.entries.contains { $0.url == Self.address(given, minor: version.minor) } }
+        return given.map { given in found.entries.contains { $0.url == given.ofMinor(version.minor) } }
             ?? true
     }
 
@@ -88,20 +87,8 @@ struct ConfigureRepository: Step {
         of entry: KubernetesRepository.Entry?,
         _ manager: PackageTool,
         _ version: KubernetesVersion
-    ) -> String {
-        Self.address(given ?? entry?.url ?? Self.official(manager), minor: version.minor)
-    }
-
-    static func official(_ manager: PackageTool) -> String {
-        "https://pkgs.k8s.io/core:/stable:/v1.0/\(manager == .apt ? "deb" : "rpm")/"
-    }
-
-    /// The address with another minor in place of its `v1.N`.
-    static func address(_ url: String, minor: Int) -> String {
-        url.split(separator: "/", omittingEmptySubsequences: false).map { part in
-            part.hasPrefix("v1.") && part.count > 3 && part.dropFirst(3).allSatisfy(\.isNumber)
-                ? "v1.\(minor)" : String(part)
-        }.joined(separator: "/")
+    ) -> RepositoryURL {
+        (given ?? entry?.url ?? .official(manager)).ofMinor(version.minor)
     }
 
     func perform(_ context: StepContext) async throws -> Output {
@@ -109,7 +96,7 @@ struct ConfigureRepository: Step {
             Script.configureRepository,
             [
                 context.run.text, String(version.minor), version.description,
-                given.map { Self.address($0, minor: version.minor) } ?? "",
+                given?.ofMinor(version.minor).withLogin ?? "",
             ]
         )
         try await context.guarded(command, deadline: PackageManager.patience, state: "Its files are as they were")

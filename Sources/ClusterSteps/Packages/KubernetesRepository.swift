@@ -11,7 +11,7 @@ struct KubernetesRepository: Fact {
 
     struct Entry: Codable, Sendable, Hashable {
         let file: String
-        let url: String
+        let url: RepositoryURL
         /// 32 of `v1.32`; nil for an address that names no minor.
         let minor: Int?
         /// The file of the key for apt, its address for others; nil for none.
@@ -45,7 +45,13 @@ struct KubernetesRepository: Fact {
         return Value(
             manager: PackageTool(rawValue: try output.line("manager")),
             entries: try output.rows("entries").filter { $0.count == 5 }.map { row in
-                Entry(file: row[0], url: row[1], minor: Int(row[2]), key: given(row[3]), id: given(row[4]))
+                Entry(
+                    file: row[0],
+                    url: RepositoryURL(row[1]),
+                    minor: Int(row[2]),
+                    key: given(row[3].withLoginsMasked),
+                    id: given(row[4])
+                )
             },
             offered: Set(try output.lines("offered").compactMap { KubernetesVersion($0) }).sorted()
         )

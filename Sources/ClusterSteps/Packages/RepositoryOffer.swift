@@ -6,7 +6,7 @@ struct RepositoryOffer: ChangingFact {
     static let name = "kubernetes.repository-offer"
     let command: RemoteCommand
 
-    init(at address: String) { command = RemoteCommand(Script.repositoryOffer, [address]) }
+    init(at address: RepositoryURL) { command = RemoteCommand(Script.repositoryOffer, [address.withoutLogin]) }
 
     enum Value: Codable, Sendable, Hashable {
         /// The oldest first.
@@ -25,8 +25,9 @@ struct RepositoryOffer: ChangingFact {
 }
 
 extension FactReader {
-    func offer(at address: String, on host: HostName) async -> RepositoryOffer.Value {
-        guard address.hasPrefix("http"), case .seen(let offer) = await look(at: RepositoryOffer(at: address), on: host)
+    func offer(at address: RepositoryURL, on host: HostName) async -> RepositoryOffer.Value {
+        guard address.description.hasPrefix("http"),
+            case .seen(let offer) = await look(at: RepositoryOffer(at: address), on: host)
         else { return .notListed }
         return offer
     }
@@ -38,11 +39,11 @@ extension FactReader {
         on host: HostName
     ) async throws {
         let address = repository.address(ofMinor: version.minor)
-        if address.contains("/v\(version.release)/") { try await require(version, in: address, on: host) }
+        if address.isFolder(of: version) { try await require(version, in: address, on: host) }
     }
 
     /// Refuses where the repository is seen to lack the version.
-    func require(_ version: KubernetesVersion, in address: String, on host: HostName) async throws {
+    func require(_ version: KubernetesVersion, in address: RepositoryURL, on host: HostName) async throws {
         let next = "check the version and the repository's address"
         switch await offer(at: address, on: host) {
         case .noRepository: throw OperatorMessage.refusal("there is no repository at \(address)", next: next)
@@ -55,8 +56,7 @@ extension FactReader {
 
 extension KubernetesRepository.Value {
     /// Where the host would get the packages of a minor.
-    func address(ofMinor minor: Int) -> String {
-        let own = entry(toward: minor)?.url ?? ConfigureRepository.official(manager ?? .apt)
-        return ConfigureRepository.address(own, minor: minor)
+    func address(ofMinor minor: Int) -> RepositoryURL {
+        (entry(toward: minor)?.url ?? .official(manager ?? .apt)).ofMinor(minor)
     }
 }

@@ -1,6 +1,6 @@
 # $1 minor, then `NAME=VERSION …`, from that minor's repository beside the host's own. `NAME=newest` is the newest that it has.
 . Packages/package-manager.sh
-. Packages/repository-entries.sh
+. Packages/use-minor.sh
 
 minor=$1; shift; trap 'restore' EXIT; finish_interrupted || exit 1
 down=--allow-downgrades

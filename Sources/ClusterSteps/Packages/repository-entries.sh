@@ -91,15 +91,3 @@ choose() {
         { if (high == "" || $3 + 0 < h) { high = $0; h = $3 + 0 } }
         END { b = low != "" ? low : high != "" ? high : plain; if (b != "") print b }'
 }
-use_minor() {
-    best=$(choose "$1")
-    [ -n "$best" ] || return 0
-    set -- "$1" $best; old=$3; dir="$store/source"
-    (umask 022; mkdir -p "$dir") && chmod 755 "$store" && rewritten "$2" "$old" "$(of_minor "$old" "$1")" >"$dir/${2##*/}" || exit 1
-    case $pm in
-    apt-get) source="-o Dir::Etc::sourcelist=$dir/${2##*/} -o Dir::Etc::sourceparts=-" ;;
-    dnf) source="--setopt=reposdir=$dir" ;;
-    zypper) source="--reposd-dir $dir" ;;
-    esac
-    refresh "$dir/${2##*/}" "$6" "$source" >&2 || fail "the package repository of 1.$1 cannot be read"
-}

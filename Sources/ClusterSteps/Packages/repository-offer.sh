@@ -1,9 +1,29 @@
 # Read-only: the fact `kubernetes.repository-offer`, parsed by RepositoryOffer. $1 is the address of a repository with one minor.
 #
 # Only a plain answer counts: the package manager may have a proxy or credentials that curl has not.
+. Packages/repository-entries.sh
+
 base=${1%/}
-get() { curl -fsL --max-time 8 "$base/$1" 2>/dev/null; }
-is_missing() { [ "$(curl -sL --max-time 4 -o /dev/null -w '%{http_code}' "$base/$1" 2>/dev/null)" = 404 ]; }
+scheme=${base%%://*}
+place=${base#*://}
+# The address comes without a login, since sudo logs it. The host's own entry for that server may have one.
+login=$(entries | cut -d' ' -f2 | while read -r own; do
+    server=${own#"$scheme"://}
+    server=${server%%/*}
+    case $server in *@"${place%%/*}") printf '%s@\n' "${server%@*}" ;; esac
+done | head -n 1)
+# FILE OPTION…: a login goes to curl on standard input, where other users cannot see it.
+ask() {
+    file=$1
+    shift
+    if [ -z "$login" ]; then
+        curl "$@" "$base/$file"
+    else
+        printf 'url = "%s"\n' "$scheme://$login$place/$file" | curl "$@" --config -
+    fi 2>/dev/null
+}
+get() { ask "$1" -fsL --max-time 8; }
+is_missing() { [ "$(ask "$1" -sL --max-time 4 -o /dev/null -w '%{http_code}')" = 404 ]; }
 absent=
 echo '[versions]'
 if command -v apt-get >/dev/null 2>&1; then

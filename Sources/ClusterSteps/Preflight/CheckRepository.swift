@@ -39,18 +39,20 @@ struct CheckRepository: PreflightCheck {
             let remedy = "configure https://pkgs.k8s.io/core:/stable:/v\(minor)/"
             return wanted == nil ? .warn("\(finding); \(remedy)") : .fail(finding, remedy: remedy)
         }
+        // One key signs all minors, but only the maintained ones serve it with its latest expiry date.
+        let newestKey = "https://pkgs.k8s.io/core:/stable:/v\(KubernetesSupport.newestRelease)/deb/Release.key"
         if let key = state.missingKeys.first {
             return .fail(
                 "the key \(key), which packages are verified with, is missing",
                 remedy:
-                    "curl -fsSL https://pkgs.k8s.io/core:/stable:/v\(minor)/deb/Release.key | gpg --dearmor -o \(key)"
+                    "curl -fsSL \(newestKey) | gpg --dearmor -o \(key)"
             )
         }
         if let key = state.expiredKeys.first {
             return .fail(
                 "the key \(key) has expired",
                 remedy:
-                    "curl -fsSL https://pkgs.k8s.io/core:/stable:/v\(minor)/deb/Release.key | gpg --dearmor --yes -o \(key)"
+                    "curl -fsSL \(newestKey) | gpg --dearmor --yes -o \(key)"
             )
         }
         let offered = state.offered.map(\.description).joined(separator: ", ")
@@ -81,7 +83,7 @@ struct CheckRepository: PreflightCheck {
         remarks += state.unreachable.map { "\($0) cannot be reached from here" }
         let through = state.hasProxy ? "; reached through a proxy, not dialled" : ""
         return remarks.isEmpty
-            ? .ok("\(state.sources.joined(separator: ", ")) offers kubeadm \(offered)\(through)")
+            ? .ok("\(state.sources.map(\.description).listed) offers kubeadm \(offered)\(through)")
             : .warn(remarks.joined(separator: "; ") + through)
     }
 }
@@ -95,7 +97,7 @@ struct PackageSources: Fact {
     struct Value: Codable, Sendable, Hashable {
         let manager: String
         /// Addresses of repositories of Kubernetes that are enabled.
-        let sources: [String]
+        let sources: [RepositoryURL]
         /// Files that name a repository that is gone.
         let frozen: [String]
         let missingKeys: [String]
@@ -114,7 +116,7 @@ struct PackageSources: Fact {
         /// Minors that the sources are of: `1.31`.
         var releases: [String] {
             sources.compactMap { source in
-                source.split(separator: "/").last { $0.hasPrefix("v1.") }.map { String($0.dropFirst()) }
+                source.description.split(separator: "/").last { $0.hasPrefix("v1.") }.map { String($0.dropFirst()) }
             }
         }
 
@@ -144,7 +146,7 @@ struct PackageSources: Fact {
         let automatic = try output.lines("automatic")
         return Value(
             manager: try output.line("manager"),
-            sources: unique(try output.rows("sources").filter { $0.count > 1 }.map { $0[1] }),
+            sources: unique(try output.rows("sources").filter { $0.count > 1 }.map { $0[1] }).map { RepositoryURL($0) },
             frozen: unique(try output.rows("frozen").compactMap(\.first)),
             missingKeys: keys.filter { $0[0] == "missing" }.map { $0[1] },
             expiredKeys: keys.filter { $0[0] == "expired" }.map { $0[1] },
@@ -161,7 +163,8 @@ struct PackageSources: Fact {
     /// The age of the lists, and whether a server answers just now, are not relied upon.
     func bound(_ value: Value) throws -> JSONValue? {
         try JSONValue(encoding: [
-            "sources": value.sources, "frozen": value.frozen, "offered": value.offered.map(\.description),
+            "sources": value.sources.map(\.description), "frozen": value.frozen,
+            "offered": value.offered.map(\.description),
             "badKeys": value.missingKeys + value.expiredKeys,
         ])
     }

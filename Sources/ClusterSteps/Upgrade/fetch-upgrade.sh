@@ -4,7 +4,7 @@
 # Packages come ahead with apt only.
 # shellcheck disable=SC2086 # lists are split into words on purpose
 . Packages/package-manager.sh
-. Packages/repository-entries.sh
+. Packages/use-minor.sh
 . Node/runtime-client.sh
 
 folder=$1; versions=$2; configuration=$3; shift 3

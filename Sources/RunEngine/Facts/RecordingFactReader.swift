@@ -35,7 +35,7 @@ final class RecordingFactReader: FactReader {
         do {
             let value = try await cache.value(of: fact, on: host)
             if let bound = try fact.bound(value) {
-                let precondition = Precondition(host: host, fact: F.name, value: bound)
+                let precondition = Precondition(host: host, fact: F.name, value: bound.withLoginsMasked)
                 recorded.withLock { if !$0.contains(precondition) { $0.append(precondition) } }
             }
             return value

@@ -16,8 +16,8 @@ package struct PlannedChange: Sendable, Hashable, Codable {
     package let commands: [String]
 
     package init(_ summary: String, diff: [String] = [], commands: [String] = []) {
-        self.summary = summary
-        self.diff = diff
-        self.commands = commands
+        self.summary = summary.withLoginsMasked
+        self.diff = diff.map(\.withLoginsMasked)
+        self.commands = commands.map(\.withLoginsMasked)
     }
 }

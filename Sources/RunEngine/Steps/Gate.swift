@@ -94,3 +94,16 @@ extension OperatorMessage {
         )
     }
 }
+
+extension GateVerdict {
+    /// Messages mask the logins of URLs themselves.
+    var withLoginsMasked: GateVerdict {
+        switch self {
+        case .open(let detail, let remarks):
+            .open(detail: detail.withLoginsMasked, remarks: remarks.map(\.withLoginsMasked))
+        case .findings(let messages, let isFinal, let remarks):
+            .findings(messages, isFinal: isFinal, remarks: remarks.map(\.withLoginsMasked))
+        case .closed, .refused: self
+        }
+    }
+}

@@ -1,0 +1,48 @@
+/// A container or a command that a program prints whole can go on for many lines: a script, or a variable with a file in it.
+extension Redactor {
+    private static let mostLinesOfDump = 500
+    private static let endOfContainer = Array(" start failed".utf8)
+    /// How the messages of containerd, CRI-O and programs that log JSON start.
+    private static let openings = [#"time=""#, #"{"ts""#, #"{"level""#].map { Array($0.utf8) }
+
+    /// A log after the first pass.
+    mutating func redactedLog(_ item: BundleItem) -> [[UInt8]] {
+        var result: [[UInt8]] = []
+        var linesLeft = 0
+        for line in item.lines {
+            let start = Self.startOfMessage(in: line, of: item.kind)
+            guard linesLeft > 0, !Self.startsEntry(line, at: start, of: item.kind) else {
+                let (text, endsInDump) = redactedAndOpen(line)
+                // A list of quoted words has its line breaks escaped, so it ends with its line.
+                linesLeft = endsInDump && !line.has(Array(#""]"#.utf8), at: line.count - 2) ? Self.mostLinesOfDump : 0
+                result.append(text)
+                continue
+            }
+            let end = line.place(of: Self.endOfContainer, from: start)
+            linesLeft = end == nil ? linesLeft - 1 : 0
+            result.append(replacing([start..<(end ?? line.count)], in: line))
+        }
+        return result
+    }
+
+    /// After the time, a container's lines go on with `stderr F `, and the journal's with `PROGRAM[PID]: `.
+    private static func startOfMessage(in line: [UInt8], of kind: BundleItem.Kind) -> Int {
+        guard BundleItem.hasMoment(line), let second = line.place(of: [0x20]).map({ $0 + 1 }) else { return 0 }
+        switch kind {
+        case .container: return min(line.count, second + 9)
+        case .journal: return line.place(of: [0x3A, 0x20], from: second).map { $0 + 2 } ?? second
+        default: return second
+        }
+    }
+
+    /// Whether a line is a new message, and not the next line of the one before.
+    private static func startsEntry(_ line: [UInt8], at start: Int, of kind: BundleItem.Kind) -> Bool {
+        guard kind != .events else { return start > 0 }
+        let head = Array(line[start...].prefix(6))
+        let isOfKlog =
+            head.count == 6 && "IWEF".utf8.contains(head[0]) && head[1...4].allSatisfy { (0x30...0x39).contains($0) }
+            && head[5] == 0x20
+        let isOfSystemd = Array(line[..<start]).place(of: Array(" systemd[".utf8)) != nil
+        return isOfKlog || isOfSystemd || openings.contains { line.has($0, at: start) }
+    }
+}

@@ -31,7 +31,7 @@ inputs:
   timeout:
     type: duration
     default: 3m
-    summary: how long objects are tried again that wait for a webhook or a CRD
+    summary: how long objects may wait for a webhook or a CRD, and then how long their pods may take to be ready
 stages:
   - name: Restore the objects
     on: controller
@@ -43,5 +43,18 @@ stages:
           objects: "${inputs.objects}"
           overwrite: "${inputs.overwrite}"
           otherCA: "${inputs.otherCA}"
+          identity: "${inputs.identity}"
+          timeout: "${inputs.timeout}"
+
+  # An object that exists is not yet a service that works.
+  - name: Pods are ready
+    on: controller
+    steps:
+      - uses: objects.ready
+        with:
+          backup: "${inputs.backup}"
+          namespace: "${inputs.namespace}"
+          objects: "${inputs.objects}"
+          overwrite: "${inputs.overwrite}"
           identity: "${inputs.identity}"
           timeout: "${inputs.timeout}"

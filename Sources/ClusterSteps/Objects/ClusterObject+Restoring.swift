@@ -1,45 +1,17 @@
-/// What is known about single kinds: which objects must not come back, and what of the others must not.
+/// What is known about single kinds: what of an object comes back, and in which order.
 extension ClusterObject {
     /// Says from which backup an object was restored.
     static let mark = "rollbook.io/restored"
 
-    /// Why an object of a namespace is not restored unless it is named; nil for one that is.
-    func reasonToLeaveOut(among all: [ClusterObject]) -> String? {
-        if isNamed || isNeededOnly { return nil }
-        if value.isBeingDeleted { return "it was being deleted" }
-        if let controller {
-            let kind = controller["kind"]?.text ?? "controller"
-            // A controller would make a new claim with an empty volume, or a new password for the old data.
-            let isIrreplaceable = isOf("secrets") || (isOf("persistentvolumeclaims") && kind != "Pod")
-            if !isIrreplaceable { return "its \(kind) makes it again" }
-        }
-        if isOf("configmaps"), name == "kube-root-ca.crt" { return "Kubernetes makes it again" }
-        if isOf("endpoints"),
-            all.contains(where: { $0.isOf("services") && $0.name == name && $0.value["spec", "selector"] != nil })
-        {
-            return "its Service makes it again"
-        }
-        if isOf("volumesnapshots.snapshot.storage.k8s.io"), value["spec", "source", "persistentVolumeClaimName"] != nil
-        {
-            return "it would be a new snapshot under the old name"
-        }
-        return hasFinished ? "it had finished, and would run again" : nil
-    }
-
-    private var hasFinished: Bool {
-        if isOf("pods") { return ["Succeeded", "Failed"].contains(value["status", "phase"]?.text) }
-        guard isOf("jobs.batch") else { return false }
-        return (value["status", "conditions"]?.items ?? []).contains {
-            ["Complete", "Failed"].contains($0["type"]?.text) && $0["status"]?.text == "True"
-        }
-    }
+    /// The field manager of what was just written, until the fields have the backup's managers again.
+    static let fieldManager = "rollbook-restore"
 
     /// The object as its author would write it.
     ///
     /// Owners come later: the garbage collector deletes what names one that is gone.
     var forCreating: ObjectValue {
         var object = value
-        object["status"] = nil
+        if resource.hasStatusSubresource { object["status"] = nil }
         let kept = ["name", "namespace", "labels", "annotations", "finalizers"]
         object["metadata"] = .fields((value["metadata"]?.entries ?? [:]).filter { kept.contains($0.key) })
         object["metadata", "annotations", Self.mark] = nil
@@ -79,6 +51,12 @@ extension ClusterObject {
     func reasonToKeep(_ live: ObjectValue) -> String? {
         if isStorage { return "storage is never overwritten" }
         if isOf("pods") || isOf("jobs.batch") { return "it cannot be changed; delete it first" }
+        if let dataSource, ClusterObject(live, of: resource).dataSource?.value != dataSource.value {
+            return "with \(dataSource.field), its operator may overwrite the live data; change it yourself"
+        }
+        if isOf("configmaps"), controller != nil, !isNamed {
+            return "its controller writes it; overwrite=true replaces it only if you name it in objects"
+        }
         guard isOf("statefulsets.apps") else { return nil }
         let deletesClaims = [value, live].contains {
             $0["spec", "persistentVolumeClaimRetentionPolicy", "whenScaled"]?.text == "Delete"
@@ -90,24 +68,60 @@ extension ClusterObject {
 
     /// The live object with this one's content.
     ///
-    /// What makes it the same object stays, and so does a Service's address.
+    /// What makes it the same object stays, and so do its status and a Service's address.
     func overwriting(_ live: ObjectValue) -> ObjectValue {
         var object = forCreating
         for key in ["uid", "resourceVersion", "ownerReferences", "finalizers"] {
             object["metadata", key] = live["metadata", key]
         }
+        if !resource.hasStatusSubresource { object["status"] = live["status"] }
         if isOf("services"), object["spec", "clusterIP"] != nil, live["spec", "clusterIP"] != nil {
             for key in ["clusterIP", "clusterIPs"] { object["spec", key] = live["spec", key] }
         }
         return object
     }
 
+    /// The `managedFields` that the live object should have: the backup's, and those of whatever has written to it since.
+    ///
+    /// Without them, the next server-side apply of Helm, Flux or Argo CD fails with a conflict. Nil if there is nothing to put right.
+    func managedFields(for live: ObjectValue) -> ObjectValue? {
+        func isOurs(_ entry: ObjectValue) -> Bool { entry["manager"]?.text == Self.fieldManager }
+        let present = live["metadata", "managedFields"]?.items ?? []
+        let saved = (value["metadata", "managedFields"]?.items ?? []).filter {
+            $0["subresource"]?.text != "status" && !isOurs($0)
+        }
+        guard present.contains(where: isOurs), !saved.isEmpty else { return nil }
+        let later = present.filter { entry in
+            !isOurs(entry)
+                && !saved.contains { other in
+                    ["manager", "operation", "subresource"].allSatisfy { entry[$0] == other[$0] }
+                }
+        }
+        return .list(saved + later)
+    }
+
+    /// What an operator must know before it is created: what it does not get back.
+    var warningOnCreation: String? {
+        if let field = dataSource?.field { return "its operator may fill its volumes from \(field) again" }
+        guard isOf("services"), value["spec", "type"]?.text == "LoadBalancer" else { return nil }
+        let annotations = Array((value["metadata", "annotations"]?.entries ?? [:]).values)
+        let requests = (annotations + [value["spec", "loadBalancerIP"] ?? .null]).compactMap(\.text)
+            .flatMap { text in text.split { $0 == "," || $0 == " " } }
+        let addresses = (value["status", "loadBalancer", "ingress"]?.items ?? [])
+            .compactMap { ($0["ip"] ?? $0["hostname"])?.text }.filter { !requests.contains(Substring($0)) }
+        guard !addresses.isEmpty else { return nil }
+        return "its external address was \(addresses.listed), and may change: to keep it, ask the load balancer for it "
+            + "(MetalLB: the annotation metallb.io/loadBalancerIPs)"
+    }
+
     /// Whether it must not be created while the other one is missing.
     ///
     /// A claim would wait in vain without its volume, a controller would make an empty claim in place of a missing one,
-    /// and an operator a new password in place of a missing Secret.
+    /// and an operator a new password or record in place of a missing Secret or ConfigMap. A namespace's labels count when a pod starts.
     func mustFollow(_ other: ClusterObject) -> Bool {
-        (other.isStorage && other.rank < rank) || (other.isOf("secrets") && resource.isCustom)
+        if other.isOf("namespaces") { return other.name == namespace }
+        if other.isStorage { return other.rank < rank }
+        return resource.isCustom && (other.isOf("secrets") || other.isOf("configmaps"))
     }
 
     /// Of a volume: where its claim is in the API.
@@ -123,9 +137,8 @@ extension ClusterObject {
     /// Custom resources follow the workloads, one of which may be their webhook. A new quota refuses all until it is counted.
     var rank: Int {
         let first = [
-            "customresourcedefinitions.apiextensions.k8s.io", "namespaces", "persistentvolumes", "serviceaccounts",
-            "secrets",
-            "configmaps", "persistentvolumeclaims",
+            "customresourcedefinitions.apiextensions.k8s.io", "namespaces", "storageclasses.storage.k8s.io",
+            "persistentvolumes", "serviceaccounts", "secrets", "configmaps", "persistentvolumeclaims",
         ]
         if let place = first.firstIndex(of: resource.fullName) { return place }
         if isOf("resourcequotas") { return first.count + 3 }
@@ -136,7 +149,10 @@ extension ClusterObject {
 }
 
 extension ObjectValue {
-    var isRestored: Bool { self["metadata", "annotations", ClusterObject.mark] != nil }
+    /// The id of the backup that it was restored from.
+    var restoredFrom: String? { self["metadata", "annotations", ClusterObject.mark]?.text }
+
+    var isRestored: Bool { restoredFrom != nil }
 
     var isRestoredWithoutOwners: Bool { isRestored && self["metadata", "ownerReferences"] == nil }
 

@@ -4,7 +4,7 @@ package struct ClusterObject: Sendable, Hashable {
     var value: ObjectValue
     /// The operator named it, and not only its namespace.
     var isNamed = false
-    /// It is only there because others need it: a namespace, a CRD or a volume.
+    /// It is only there because others need it, as a CRD, a volume or a PriorityClass.
     ///
     /// Such a one is never overwritten.
     var isNeededOnly = false
@@ -27,9 +27,18 @@ package struct ClusterObject: Sendable, Hashable {
     var collection: String { resource.path(in: namespace) }
     var path: String { collection + "/" + Self.escaped(name) }
 
+    var asNeededOnly: ClusterObject {
+        var needed = self
+        needed.isNeededOnly = true
+        return needed
+    }
+
     func isOf(_ fullName: String) -> Bool { resource.fullName == fullName }
 
     var isDefaultAccount: Bool { isOf("serviceaccounts") && name == "default" }
+
+    /// Kubernetes puts it into every namespace, with the present CA.
+    var isMadeByKubernetes: Bool { isOf("configmaps") && name == "kube-root-ca.crt" }
 
     var isStorage: Bool { isOf("persistentvolumeclaims") || isOf("persistentvolumes") }
 
@@ -45,4 +54,11 @@ package struct ClusterObject: Sendable, Hashable {
 
 extension ObjectValue {
     var isBeingDeleted: Bool { self["metadata", "deletionTimestamp"]?.text != nil }
+
+    var conditions: [ObjectValue] { self["status", "conditions"]?.items ?? [] }
+
+    /// Whether a condition of one of these types is true.
+    func hasCondition(_ types: String...) -> Bool {
+        conditions.contains { types.contains($0["type"]?.text ?? "") && $0["status"]?.text == "True" }
+    }
 }

@@ -3,20 +3,38 @@ import RunEngine
 
 /// What the live cluster has in the places of some objects.
 ///
-/// It holds Secrets, so a plan has only digests of it.
-struct LiveObjects: Fact {
+/// It holds Secrets, so no plan holds it.
+struct LiveObjects: ChangingFact {
     static let name = "kubernetes.objects"
     let api: KubernetesAPI
     /// Paths of collections in a namespace, and of single objects outside of one.
     let paths: [String]
     /// The paths of the objects that matter; a collection has others too.
     let wanted: Set<String>
+    /// Collections of which every object matters.
+    var whole: Set<String> = []
+
+    private static let volumes = ServedResource(
+        group: "",
+        version: "v1",
+        name: "persistentvolumes",
+        isNamespaced: false
+    )
 
     struct Value: Codable, Sendable, Hashable {
         /// By path.
         var objects: [String: ObjectValue] = [:]
         /// Collections that the cluster does not serve.
         var unserved: [String] = []
+
+        var volumes: [ClusterObject] { items(of: LiveObjects.volumes, in: nil) }
+
+        func items(of resource: ServedResource, in namespace: String?) -> [ClusterObject] {
+            let start = resource.path(in: namespace) + "/"
+            return objects.filter { $0.key.hasPrefix(start) }.sorted { $0.key < $1.key }.map {
+                ClusterObject($0.value, of: resource)
+            }
+        }
     }
 
     var command: RemoteCommand { api.command(Script.liveObjects, with: paths, limit: .seconds(60)) }
@@ -38,36 +56,61 @@ struct LiveObjects: Fact {
             if wanted.contains(path) { found.objects[path] = value }
             for item in value["items"]?.items ?? [] {
                 let own = path + "/" + ClusterObject.escaped(item["metadata", "name"]?.text ?? "")
-                if wanted.contains(own) { found.objects[own] = item }
+                if wanted.contains(own) || whole.contains(path) { found.objects[own] = item }
             }
         }
         return found
     }
-
-    /// Which objects are there, and whether they are still the same ones with the same `spec`.
-    func bound(_ value: Value) throws -> JSONValue? {
-        let marks = value.objects.map { path, object in
-            // What has no generation, such as a Secret, has no status either that would change its version.
-            let hasGeneration = object["metadata", "generation"] != nil || object["status"] != nil
-            let version = object["metadata", hasGeneration ? "generation" : "resourceVersion"]
-            return "\(path) \(object["metadata", "uid"]?.json ?? "") \(version?.json ?? "")"
-        }
-        return .object([
-            "present": .integer(Int64(marks.count)),
-            "digest": .string(String(Array(marks.sorted().asText.utf8).sha256.prefix(16))),
-        ])
-    }
 }
 
 extension LiveObjects {
-    init(of objects: [ClusterObject], through api: KubernetesAPI) {
-        let own = Set(objects.map(\.path))
+    /// For a plan about these objects of a backup.
+    init(for graph: ObjectGraph, through api: KubernetesAPI) {
+        let objects = graph.candidates + graph.runnable.flatMap(\.needs).filter(\.isRequired).map(\.object)
         // A claim may have outlived its volume.
-        let claims = objects.compactMap(\.claimPath).filter { !own.contains($0) }
+        let claims = objects.compactMap(\.claimPath)
+        // Claims that are newer than the backup can be in danger too.
+        let ofClaims = Set(objects.compactMap(\.namespace)).map { "/api/v1/namespaces/\($0)/persistentvolumeclaims" }
+        let whole = Set(ofClaims + [Self.volumes.path()])
+        let paths = objects.map { $0.namespace == nil && !$0.isStorage ? $0.path : $0.collection }
         self.init(
             api: api,
-            paths: Set(objects.map { $0.namespace == nil ? $0.path : $0.collection } + claims).sorted(),
-            wanted: own.union(claims)
+            paths: whole.union(paths).union(claims.filter { claim in !whole.contains { claim.hasPrefix($0) } })
+                .sorted(),
+            wanted: Set(objects.map(\.path) + claims),
+            whole: whole
         )
+    }
+}
+
+/// The live objects as a plan relies on them: that those are missing which it creates, and the versions of those that it changes.
+///
+/// Others may change as often as they like, as a leader's ConfigMap does every few seconds.
+struct PlannedObjects: Fact {
+    static let name = "kubernetes.planned-objects"
+    let saved: [ClusterObject]
+    let overwrites: Bool
+    let live: LiveObjects
+
+    var command: RemoteCommand { live.command }
+
+    func parse(_ answer: ProbeBatch.Answer) throws -> LiveObjects.Value { try live.parse(answer) }
+
+    func bound(_ value: LiveObjects.Value) throws -> JSONValue? {
+        // A plan that is refused changes nothing, and the step says why.
+        let changes = (try? ObjectPlan(saved, live: value, overwrites: overwrites))?.entries.filter(\.isChange) ?? []
+        var marks: [String: JSONValue] = [:]
+        for entry in changes {
+            guard let object = value.objects[entry.object.path] else {
+                marks[entry.object.path] = .string("absent")
+                continue
+            }
+            // What has no generation, such as a Secret, has no status either that would change its version.
+            let hasGeneration = object["metadata", "generation"] != nil || object["status"] != nil
+            let version =
+                hasGeneration ? object["metadata", "generation"]?.json : object["metadata", "resourceVersion"]?.text
+            marks[entry.object.path] = .string("\(object["metadata", "uid"]?.text ?? "") \(version ?? "")")
+        }
+        return .object(marks)
     }
 }

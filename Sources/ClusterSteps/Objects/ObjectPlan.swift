@@ -1,5 +1,4 @@
 import ClusterModel
-import RunEngine
 
 /// The difference between some objects of a backup and the live cluster, as one action for each, in an order that works.
 struct ObjectPlan {
@@ -11,54 +10,70 @@ struct ObjectPlan {
         case reserve(ObjectValue)
         /// An earlier run restored it before its owner.
         case repairOwners
+        /// An earlier run was stopped before it gave the fields back to their managers.
+        case repairManagers
         case same
         case differs(in: [String], why: String)
-        case leaveOut(why: String)
-        /// A volume that a live claim lacks, and that is not created.
-        case lost(why: String)
+        case leaveOut(LeftOut)
+        /// The cluster lacks it, and it is not created.
+        case missing(why: String)
     }
 
     struct Entry {
         let object: ClusterObject
         var action: Action
         var remark: String?
+        /// A remark that the run's summary repeats.
+        var warning: String?
     }
 
-    private(set) var entries: [Entry]
-
-    /// Those of a backup's objects that the live cluster is asked about.
-    static func candidates(among all: [ClusterObject]) -> [ClusterObject] {
-        all.filter { $0.reasonToLeaveOut(among: all) == nil }
-    }
+    let graph: ObjectGraph
+    var entries: [Entry] = []
 
     init(_ all: [ClusterObject], live: LiveObjects.Value, overwrites: Bool) throws(OperatorMessage) {
-        entries = []
+        graph = ObjectGraph(all)
+        try Self.requireSafeVolumes(of: graph.candidates, live)
         for object in all.sorted(by: { ($0.rank, $0.label) < ($1.rank, $1.label) }) {
-            if let why = object.reasonToLeaveOut(among: all) {
-                entries.append(Entry(object: object, action: .leaveOut(why: why)))
-            } else if Self.awaitsAdoption(object, live) {
-                entries.append(Entry(object: object, action: .create(object.forCreating)))
-            } else if let present = live.objects[object.path] {
-                entries.append(
-                    Entry(object: object, action: try Self.action(on: present, toBe: object, overwrites: overwrites))
-                )
-            } else {
-                try requireServed(object, live)
-                entries.append(Entry(object: object, action: .create(object.forCreating)))
-            }
+            entries.append(Entry(object: object, action: try action(on: object, live, overwrites: overwrites)))
         }
-        let candidates = Self.candidates(among: all)
-        for index in entries.indices where entries[index].action == .same {
-            let object = entries[index].object
-            let hasOwnerHere = object.owners.contains { owner in
-                candidates.contains { $0.resource.kind == owner["kind"]?.text && $0.name == owner["name"]?.text }
-            }
-            if hasOwnerHere, live.objects[object.path]?.isRestoredWithoutOwners == true {
-                entries[index].action = .repairOwners
-            }
-        }
+        let missing = followNeeds(live)
         try pairClaimsWithVolumes(live)
         returnVolumesToLostClaims(live)
+        for index in entries.indices { entries[index].noteWhatIsLost() }
+        entries += missing
+    }
+
+    private func action(
+        on object: ClusterObject,
+        _ live: LiveObjects.Value,
+        overwrites: Bool
+    ) throws(OperatorMessage) -> Action {
+        if let why = graph.reasonToLeaveOut(object) { return .leaveOut(why) }
+        if Self.awaitsAdoption(object, live) { return .create(object.forCreating) }
+        guard let present = live.objects[object.path] else { return try action(onMissing: object, live) }
+        let action = try Self.action(on: present, toBe: object, overwrites: overwrites)
+        guard action == .same else { return action }
+        let hasOwnerHere = object.owners.compactMap(graph.owner).contains { graph.reasonToLeaveOut($0) == nil }
+        if hasOwnerHere, present.isRestoredWithoutOwners { return .repairOwners }
+        return object.managedFields(for: present) == nil ? .same : .repairManagers
+    }
+
+    private func action(onMissing object: ClusterObject, _ live: LiveObjects.Value) throws(OperatorMessage) -> Action {
+        try requireServed(object, live)
+        guard !object.isNamed else { return .create(object.forCreating) }
+        // A Deployment that was not restored has gone its own way, and must not get pods of an old version.
+        if let present = graph.pausedDeployment(of: object).flatMap({ live.objects[$0.path] }),
+            !present.isRestored || present["spec", "paused"] != .bool(true)
+        {
+            return .leaveOut(.leftToOperator(of: "Deployment"))
+        }
+        if let field = object.dataSource?.field, graph.all.contains(where: { $0.isOf("persistentvolumeclaims") }) {
+            return .missing(
+                why: "its operator may overwrite the volumes from \(field): create it yourself without that field "
+                    + "(rollbook backups kubectl shows it). Name it in objects only if you accept that"
+            )
+        }
+        return .create(object.forCreating)
     }
 
     /// An earlier attempt has created the namespace, and Kubernetes has put its own account `default` in the place of the backup's.
@@ -82,6 +97,9 @@ struct ObjectPlan {
             )
         }
         if object.isNeededOnly { return .same }
+        // A controller keeps it up to date, and the backup's is only older. Data may have been made again in place of the old.
+        let isData = object.isOf("secrets") || object.isOf("configmaps") || object.isStorage
+        if object.controller != nil, !object.isNamed, !isData { return .same }
         let wanted = object.overwriting(live)
         let difference = ObjectDifference(from: ClusterObject(live, of: object.resource).overwriting(live), to: wanted)
         if difference.paths.isEmpty { return .same }
@@ -104,109 +122,34 @@ struct ObjectPlan {
             next: "restore the others with --set objects=…, and convert this one by hand: rollbook backups export"
         )
     }
-
-    /// Decides for each claim that comes back which volume it gets.
-    ///
-    /// A volume is touched only for the sake of such a claim.
-    private mutating func pairClaimsWithVolumes(_ live: LiveObjects.Value) throws(OperatorMessage) {
-        for volume in entries.indices
-        where entries[volume].object.isOf("persistentvolumes") && entries[volume].object.isNeededOnly {
-            entries[volume].action =
-                live.objects[entries[volume].object.path] == nil ? .leaveOut(why: "no restored claim gets it") : .same
-        }
-        for claim in entries.indices where entries[claim].object.isOf("persistentvolumeclaims") {
-            guard case .create(var wanted) = entries[claim].action, let name = wanted["spec", "volumeName"]?.text else {
-                continue
-            }
-            let volume = entries.firstIndex { $0.object.isOf("persistentvolumes") && $0.object.name == name }
-            if let volume, let action = try Self.action(on: entries[volume].object, for: entries[claim].object, live) {
-                entries[volume].action = action
-                entries[claim].remark = "binds to its volume \(name)"
-            } else {
-                wanted["spec", "volumeName"] = nil
-                wanted["metadata", "annotations", "volume.kubernetes.io/selected-node"] = nil
-                entries[claim].action = .create(wanted)
-                let source = (wanted["spec", "dataSourceRef"] ?? wanted["spec", "dataSource"]).map {
-                    "one from the \($0["kind"]?.text ?? "source") \($0["name"]?.text ?? ""), and waits until that exists"
-                }
-                entries[claim].remark =
-                    "its volume \(name) was deleted with its data: it gets " + (source ?? "a new, EMPTY one")
-            }
-        }
-    }
-
-    /// A claim that has outlived its volume is `Lost` until a volume of that name has the claim's UID.
-    private mutating func returnVolumesToLostClaims(_ live: LiveObjects.Value) {
-        for index in entries.indices {
-            let volume = entries[index].object
-            guard live.objects[volume.path] == nil, let claim = volume.claimPath.flatMap({ live.objects[$0] }),
-                claim["spec", "volumeName"]?.text == volume.name, !claim.isBeingDeleted
-            else { continue }
-            guard Self.mayStillHaveStorage(volume) else {
-                entries[index].action = .lost(
-                    why: "it had the policy Delete; if its storage is still there, name it in objects"
-                )
-                continue
-            }
-            var wanted = volume.forCreating
-            wanted["spec", "claimRef", "uid"] = claim["metadata", "uid"]
-            entries[index].action = .create(wanted)
-            entries[index].remark = "its claim has lost it, and gets it back"
-        }
-    }
-
-    private static func mayStillHaveStorage(_ volume: ClusterObject) -> Bool {
-        volume.isNamed || volume.value["spec", "persistentVolumeReclaimPolicy"]?.text == "Retain"
-    }
-
-    /// Nil if the storage is gone, or going.
-    private static func action(
-        on volume: ClusterObject,
-        for claim: ClusterObject,
-        _ live: LiveObjects.Value
-    ) throws(OperatorMessage) -> Action? {
-        guard let present = live.objects[volume.path] else {
-            return mayStillHaveStorage(volume) ? .create(volume.forCreating) : nil
-        }
-        guard let holder = present["spec", "claimRef"] else { return .same }
-        let (namespace, name) = (holder["namespace"]?.text, holder["name"]?.text ?? "")
-        guard namespace == claim.namespace, name == claim.name else {
-            throw .refusal(
-                "the volume \(volume.name) of \(claim.label) belongs to the claim \(namespace ?? "")/\(name) now",
-                next: "create the claim yourself, with the volume that it should have; then plan again"
-            )
-        }
-        guard !present.isBeingDeleted else {
-            throw .refusal(
-                "the volume \(volume.name) of \(claim.label) is being deleted",
-                next: "plan again when it is gone"
-            )
-        }
-        guard holder["uid"] != nil else { return .same }
-        guard present["spec", "persistentVolumeReclaimPolicy"]?.text == "Retain" else {
-            throw .refusal(
-                "the volume \(volume.name) of \(claim.label) is about to be wiped by its reclaim policy",
-                next:
-                    "to save it, at once: kubectl patch pv \(volume.name) -p '{\"spec\":{\"persistentVolumeReclaimPolicy\":\"Retain\"}}'"
-            )
-        }
-        return .reserve(present.reservedByNameOnly)
-    }
 }
 
 extension ObjectPlan.Entry {
     var isChange: Bool {
         switch action {
-        case .create, .overwrite, .reserve, .repairOwners: true
-        case .same, .differs, .leaveOut, .lost: false
+        case .create, .overwrite, .reserve, .repairOwners, .repairManagers: true
+        case .same, .differs, .leaveOut, .missing: false
         }
     }
+
+    /// After the run, the cluster has it as the backup does.
+    var endsAsSaved: Bool { isChange || action == .same }
 
     /// The cluster stays unlike the backup, in a way that an operator should know of.
     var isWorthAWarning: Bool {
         switch action {
-        case .differs, .lost: true
-        case .create, .overwrite, .reserve, .repairOwners, .same, .leaveOut: false
+        case .differs, .missing: true
+        case .create, .overwrite, .reserve, .repairOwners, .repairManagers, .same, .leaveOut: warning != nil
+        }
+    }
+
+    fileprivate mutating func noteWhatIsLost() {
+        guard case .create = action else { return }
+        warning = warning ?? object.warningOnCreation
+        if object.resource.isCustom, object.resource.hasStatusSubresource,
+            object.value["status"]?.entries.isEmpty == false
+        {
+            remark = "its status does not come back, so its operator takes it for new"
         }
     }
 
@@ -218,41 +161,13 @@ extension ObjectPlan.Entry {
             case .overwrite: "overwrite"
             case .reserve: "reserve for its restored claim"
             case .repairOwners: "give it its owners back"
+            case .repairManagers: "give it its managedFields back"
             case .same: "is there"
             case .differs(let paths, let why):
                 "stays, and differs in \(paths.prefix(4).listed)\(paths.count > 4 ? ", …" : ""); \(why)"
-            case .leaveOut(let why): "left out: \(why)"
-            case .lost(let why): "its claim has lost it; \(why)"
+            case .leaveOut(let why): "left out: \(why.text)"
+            case .missing(let why): "is missing; \(why)"
             }
-        return "\(object.label): \(what)" + (remark.map { "; \($0)" } ?? "")
-    }
-}
-
-/// The fields in which two objects differ.
-struct ObjectDifference {
-    private let old: [String: ObjectValue]
-    private let new: [String: ObjectValue]
-    let paths: [String]
-
-    /// kubectl's copy of the whole object, which has a Secret's values too.
-    private static let lastApplied = "metadata.annotations.kubectl.kubernetes.io/last-applied-configuration"
-
-    init(from old: ObjectValue, to new: ObjectValue) {
-        let (before, after) = (Dictionary(old.flattened()) { $1 }, Dictionary(new.flattened()) { $1 })
-        self.old = before
-        self.new = after
-        paths = Set(before.keys).union(after.keys).filter { before[$0] != after[$0] && $0 != Self.lastApplied }.sorted()
-    }
-
-    /// A variable's value is hidden too: its name, which would tell a password, is on another line.
-    func lines(hidingValues: Bool) -> [String] {
-        func text(of values: [String: ObjectValue], _ whose: String) -> [UInt8] {
-            let lines = paths.compactMap { path in
-                let isHidden = hidingValues || path.contains(".env[")
-                return values[path].map { "\(path): \(isHidden ? "(hidden: \(whose))" : String($0.json.prefix(200)))" }
-            }
-            return Array(lines.asText.utf8)
-        }
-        return LineDiff(text(of: old, "the cluster's"), text(of: new, "the backup's")).lines
+        return (["\(object.label): \(what)"] + [remark, warning].compactMap(\.self)).joined(separator: "; ")
     }
 }

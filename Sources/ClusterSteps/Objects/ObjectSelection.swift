@@ -38,7 +38,7 @@ package struct ObjectSelection: Sendable, Hashable {
         }
     }
 
-    /// The selected objects of a backup, and what they cannot exist without: their namespace, CRDs and volumes.
+    /// The selected objects of a backup, and what they need in order to work.
     package func read(
         from id: BackupID,
         in store: BackupStore,
@@ -46,16 +46,17 @@ package struct ObjectSelection: Sendable, Hashable {
     ) async throws -> [ClusterObject] {
         try await OfflineAPIServer.open(id, in: store, access, withSecrets: true) { server in
             let reader = Reader(server: server, resources: try await ServedResources(of: server).resources, id: id)
-            var needed: [ClusterObject] = []
-            if let namespace {
-                needed.append(try await reader.required(Name(type: "namespaces", name: namespace), in: nil))
+            var objects: [ClusterObject] = []
+            var own: [ClusterObject] = []
+            if let namespace { own = [try await reader.required(Name(type: "namespaces", name: namespace), in: nil)] }
+            if names.isEmpty {
+                objects = try await own + reader.all(in: namespace)
+            } else {
+                objects = try await reader.named(names, in: namespace)
+                objects += try await reader.dependents(of: objects, in: namespace) + own.map(\.asNeededOnly)
             }
-            let chosen =
-                names.isEmpty ? try await reader.all(in: namespace) : try await reader.named(names, in: namespace)
-            needed += try await reader.needs(of: chosen)
-            for index in needed.indices { needed[index].isNeededOnly = true }
             var seen: Set<String> = []
-            return (chosen + needed).filter { seen.insert($0.path).inserted }
+            return try await reader.withNeeds(objects.filter { seen.insert($0.path).inserted })
         }
     }
 
@@ -68,9 +69,12 @@ package struct ObjectSelection: Sendable, Hashable {
         private static let passing = ["events", "events.events.k8s.io", "leases.coordination.k8s.io"]
 
         func all(in namespace: String?) async throws -> [ClusterObject] {
+            try await all(in: namespace) { $0.isNamespaced && $0.canBeCreated && !Self.passing.contains($0.fullName) }
+        }
+
+        private func all(in namespace: String?, of isWanted: (ServedResource) -> Bool) async throws -> [ClusterObject] {
             var objects: [ClusterObject] = []
-            for resource in resources
-            where resource.isNamespaced && resource.canBeCreated && !Self.passing.contains(resource.fullName) {
+            for resource in resources where isWanted(resource) {
                 do {
                     objects += try await server.all(resource.path(in: namespace), as: ObjectValue.self).map {
                         ClusterObject($0, of: resource)
@@ -92,14 +96,58 @@ package struct ObjectSelection: Sendable, Hashable {
             return objects
         }
 
-        func needs(of objects: [ClusterObject]) async throws -> [ClusterObject] {
-            let definitions = Set(objects.filter(\.resource.isCustom).map(\.resource.fullName)).sorted()
-                .map { Name(type: "customresourcedefinitions.apiextensions.k8s.io", name: $0) }
-            let volumes = objects.filter { $0.isOf("persistentvolumeclaims") }
-                .compactMap { $0.value["spec", "volumeName"]?.text }.map { Name(type: "persistentvolumes", name: $0) }
-            var found: [ClusterObject] = []
-            for name in definitions + volumes { found += try await object(name, in: nil).map { [$0] } ?? [] }
-            return found
+        /// What named custom resources and paused Deployments control: their data, and the workloads that show whether they work.
+        func dependents(of named: [ClusterObject], in namespace: String?) async throws -> [ClusterObject] {
+            let roots = named.filter {
+                $0.namespace != nil && ($0.resource.isCustom || $0.value["spec", "paused"] == .bool(true))
+            }
+            guard !roots.isEmpty else { return [] }
+            let data = ["secrets", "configmaps", "persistentvolumeclaims"]
+            var others = try await all(in: namespace) { data.contains($0.fullName) || $0.keepsPodsRunning }
+            // A claim may belong to its root through other custom resources. Those that need a webhook cannot be read.
+            others += try await all(in: namespace) { $0.isCustom && $0.isNamespaced && !$0.hasConversionWebhook }
+            let graph = ObjectGraph(roots + others)
+            return others.filter {
+                $0.controller != nil && graph.root(of: $0).isNamed && graph.reasonToLeaveOut($0) != .withItsOwner
+            }
+            .map { data.contains($0.resource.fullName) ? $0.asNeededOnly : $0 }
+        }
+
+        /// Adds what the objects need, and what that needs, as far as the backup has it.
+        func withNeeds(_ chosen: [ClusterObject]) async throws -> [ClusterObject] {
+            let bindings = try await all(in: nil) { $0.fullName == "clusterrolebindings.rbac.authorization.k8s.io" }
+            var objects = chosen
+            var asked = Set(chosen.map { Name(type: $0.resource.fullName, name: $0.name) })
+            var waiting = ObjectGraph(chosen).runnable[...]
+            while let user = waiting.popFirst() {
+                let needed =
+                    user.needs.map(\.object).filter { !$0.isMadeByKubernetes }
+                    + bindings.filter { $0.boundAccounts.contains(user.path) }
+                var names = needed.map { Name(type: $0.resource.fullName, name: $0.name) }
+                if user.resource.isCustom {
+                    names.append(
+                        Name(type: "customresourcedefinitions.apiextensions.k8s.io", name: user.resource.fullName)
+                    )
+                }
+                if user.isOf("persistentvolumeclaims"), let volume = user.value["spec", "volumeName"]?.text {
+                    names.append(Name(type: "persistentvolumes", name: volume))
+                }
+                for name in names where asked.insert(name).inserted {
+                    guard let found = try await need(name, in: user.namespace) else { continue }
+                    objects.append(found)
+                    waiting.append(found)
+                }
+            }
+            return objects
+        }
+
+        /// A Secret that a KMS encrypts cannot be read, and the cluster may well have it: it counts as not in the backup.
+        private func need(_ name: Name, in namespace: String?) async throws -> ClusterObject? {
+            do { return try await object(name, in: namespace)?.asNeededOnly } catch is OperatorMessage
+                where name.type == "secrets"
+            {
+                return nil
+            }
         }
 
         func required(_ name: Name, in namespace: String?) async throws -> ClusterObject {

@@ -8,6 +8,9 @@ struct ObjectWriter {
     /// The value of `ClusterObject.mark`.
     let mark: String
 
+    /// As a Job with `ttlSecondsAfterFinished`, or what an operator prunes.
+    private static let goneAgain = "it is gone again"
+
     enum Outcome {
         case done(remark: String?)
         /// A webhook, a CRD or a ServiceAccount that was just restored may not work yet.
@@ -41,7 +44,7 @@ struct ObjectWriter {
             return try await put("replace", value, at: object.path, object)
         case .reserve(let value):
             return try await write("replace", value, to: object.path, object).map(outcome) ?? .done(remark: nil)
-        case .repairOwners, .same, .differs, .leaveOut, .lost:
+        case .repairOwners, .repairManagers, .same, .differs, .leaveOut, .missing:
             return .done(remark: nil)
         }
     }
@@ -84,7 +87,7 @@ struct ObjectWriter {
     ///
     /// An owner that does not exist is left away.
     func repairOwners(of object: ClusterObject) async throws -> Outcome {
-        var live = try await read(object)
+        guard var live = try await live(at: object.path) else { return .done(remark: Self.goneAgain) }
         guard live.isRestoredWithoutOwners else {
             return .done(remark: nil)
         }
@@ -99,6 +102,18 @@ struct ObjectWriter {
         guard !owners.isEmpty else { return .done(remark: remark) }
         live["metadata", "ownerReferences"] = .list(owners)
         return try await write("replace", live, to: object.path, object).map { .notYet($1) } ?? .done(remark: remark)
+    }
+
+    /// It takes a request of its own: the API server gives every field that a request changes to the sender.
+    func repairManagers(of object: ClusterObject) async throws -> Outcome {
+        guard var live = try await live(at: object.path) else { return .done(remark: Self.goneAgain) }
+        guard let managers = object.managedFields(for: live) else { return .done(remark: nil) }
+        live["metadata", "managedFields"] = managers
+        guard let (reason, why) = try await write("replace", live, to: object.path, object) else {
+            return .done(remark: nil)
+        }
+        guard reason == .invalid || reason == .badRequest else { return .notYet(why) }
+        return .done(remark: "its managedFields were refused, so a server-side apply needs --force-conflicts: \(why)")
     }
 
     /// Nil for one that is gone or going: the garbage collector would take along what names it.
@@ -120,12 +135,12 @@ struct ObjectWriter {
 
     private func read(_ object: ClusterObject) async throws -> ObjectValue {
         guard let found = try await live(at: object.path) else {
-            throw OperatorMessage(.stepFailed, "it is gone again")
+            throw OperatorMessage(.stepFailed, at: object.label, Self.goneAgain)
         }
         return found
     }
 
-    private func live(at path: String) async throws -> ObjectValue? {
+    func live(at path: String) async throws -> ObjectValue? {
         let fact = LiveObjects(api: api, paths: [path], wanted: [path])
         return try await UnboundFacts(context.freshFacts()).read(fact, on: api.master.name).objects[path]
     }
@@ -152,7 +167,11 @@ struct ObjectWriter {
         _ object: ClusterObject
     ) async throws -> (Reason, String)? {
         let result = try await context.connection(to: api.master).run(
-            api.command(Script.writeObject, with: [verb, path], limit: .seconds(60)),
+            api.command(
+                Script.writeObject,
+                with: [verb, "\(path)?fieldManager=\(ClusterObject.fieldManager)"],
+                limit: .seconds(60)
+            ),
             input: .secret(Secret(value.json.utf8)),
             limits: CommandLimits(deadline: .seconds(90))
         )

@@ -54,6 +54,7 @@ package enum ObjectValue: Sendable, Hashable, Codable {
     }
 
     var text: String? { if case .text(let value) = self { value } else { nil } }
+    var number: Int? { if case .integer(let value) = self { Int(value) } else { nil } }
     var items: [ObjectValue] { if case .list(let value) = self { value } else { [] } }
     var entries: [String: ObjectValue] { if case .fields(let value) = self { value } else { [:] } }
 

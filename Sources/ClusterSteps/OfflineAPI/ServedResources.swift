@@ -15,6 +15,8 @@ package struct ServedResource: Sendable, Hashable {
     var canBeCreated = true
     /// Objects that are stored in another version need a webhook to be read.
     var hasConversionWebhook = false
+    /// False for a custom resource whose `status` is an ordinary field, which is written with the object.
+    var hasStatusSubresource = true
 
     /// As in `secrets` and `deployments.apps`.
     package var fullName: String { group.isEmpty ? name : "\(name).\(group)" }
@@ -169,6 +171,7 @@ private struct Definition: Decodable {
         let name: String
         let served: Bool
         let storage: Bool
+        let subresources: ObjectValue?
     }
     struct Spec: Decodable {
         let group: String
@@ -199,7 +202,8 @@ private struct Definition: Decodable {
             kind: spec.names.kind,
             aliases: (spec.names.shortNames ?? []) + [spec.names.singular].compactMap(\.self),
             isCustom: true,
-            hasConversionWebhook: spec.conversion?.strategy == "Webhook"
+            hasConversionWebhook: spec.conversion?.strategy == "Webhook",
+            hasStatusSubresource: version.subresources?["status"] != nil
         )
     }
 }

@@ -4,7 +4,7 @@ import RunEngine
 
 /// `objects.restore`: brings a namespace, or named objects, back from a backup while the cluster runs.
 ///
-/// It deletes nothing. The plan relies on which of the objects exist, and in which versions; it never holds their content.
+/// It deletes nothing. The plan relies only on the objects that it changes, and never holds their content.
 struct RestoreObjects: RepeatableStep {
     static let kind = "objects.restore"
     static let summary = "Create a namespace's objects, or named ones, as a backup has them"
@@ -31,33 +31,13 @@ struct RestoreObjects: RepeatableStep {
 
     func facts(on target: StepTarget) -> [FactRequest] { KubernetesAPI.facts(in: target.cluster) }
 
-    private func plan(_ facts: any FactReader) async throws -> (plan: ObjectPlan, api: KubernetesAPI) {
-        let manifest = try facts.view((any RestoreOutlook).self).backup(backup).manifest
-        if identity.isEmpty, manifest.files.contains(where: { $0.encryption == .age }) {
-            throw OperatorMessage(
-                .refused,
-                at: backup,
-                "it is encrypted",
-                next: "--set identity=/path/of/the/age/identity"
-            )
-        }
-        let api = try await KubernetesAPI.chosen(UnboundFacts(facts))
-        let selection = try ObjectSelection(namespace: namespace, objects: objects)
-        let all: [ClusterObject]
-        do {
-            all = try await facts.view((any BackupContents).self).objects(
-                selection,
-                in: manifest.id,
-                identity: identity.isEmpty ? nil : identity
-            )
-        } catch let error as BackupError {
-            throw error.message
-        }
-        let live = try await facts.read(
-            LiveObjects(of: ObjectPlan.candidates(among: all), through: api),
-            on: api.master.name
+    private func saved(_ facts: any FactReader) async throws -> ObjectsInBackup {
+        try await ObjectsInBackup(
+            backup,
+            try ObjectSelection(namespace: namespace, objects: objects),
+            identity: identity,
+            facts
         )
-        return (try ObjectPlan(all, live: live, overwrites: overwrite), api)
     }
 
     /// Two clusters may have one id, and each would take the other's Secrets and volumes for its own.
@@ -77,7 +57,7 @@ struct RestoreObjects: RepeatableStep {
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         try await requireOwnBackup(facts, target)
-        let entries = try await plan(facts).plan.entries
+        let entries = try await saved(facts).plan(overwrites: overwrite, facts).entries
         let differing = entries.filter(\.isWorthAWarning)
         guard entries.contains(where: \.isChange) else {
             if differing.isEmpty { return .noop("the cluster has all of it, as the backup does") }
@@ -85,40 +65,50 @@ struct RestoreObjects: RepeatableStep {
         }
         let lines = entries.flatMap { entry -> [String] in
             switch entry.action {
-            case .create, .reserve, .repairOwners: ["+ \(entry.line)"]
+            case .create, .reserve, .repairOwners, .repairManagers: ["+ \(entry.line)"]
             case .overwrite(_, let diff): ["  \(entry.line)"] + diff.map { $0.prefix(1) + "   " + $0.dropFirst() }
-            case .differs, .leaveOut, .lost: ["  \(entry.line)"]
-            case .same: []
+            case .same, .leaveOut(.notNeeded): []
+            case .differs, .leaveOut: ["  \(entry.line)"]
+            case .missing: ["- \(entry.line)"]
             }
         }
         let hasClaims = entries.contains { $0.object.isOf("persistentvolumeclaims") }
-        let outlook = try facts.view((any RestoreOutlook).self)
-        let age = outlook.age(of: try outlook.backup(backup).manifest.started)
+        let changes = try ChangesSinceBackup(backup, identity: identity, for: .present, facts, target)
+        let age = changes.outlook.age(of: changes.backup.started)
+        let since = try await changes.reviewForObjects()
         return .change([
             PlannedChange(
                 "restore \(entries.count(where: \.isChange)) objects\(namespace.isEmpty ? "" : " for the namespace \(namespace)") "
                     + "from backup \(backup), taken \(age.brief) ago"
                     + (hasClaims ? "; the data in volumes is not in the backup" : ""),
-                diff: lines
+                diff: lines + since
             )
         ])
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
         try await requireOwnBackup(context.freshFacts(), context.target)
-        let (plan, api) = try await plan(context.facts)
-        let writer = ObjectWriter(api: api, context: context, mark: backup)
+        let saved = try await saved(context.facts)
+        let plan = try await saved.plan(overwrites: overwrite, context.facts)
+        let writer = ObjectWriter(api: saved.api, context: context, mark: backup)
         var remarks: [String: [String]] = [:]
         let changes = plan.entries.filter(\.isChange)
         var failures = try await inRounds(changes, &remarks, context) { try await writer.apply($0) }
+        try await letOperatorsAdoptClaims(of: plan, writer)
         // Also those that an earlier attempt has created.
         let owned = plan.entries.filter { entry in
             switch entry.action {
-            case .leaveOut, .lost: false
+            case .leaveOut, .missing: false
             default: !entry.object.owners.isEmpty && failures[entry.object.label] == nil
             }
         }
         failures.merge(try await inRounds(owned, &remarks, context) { try await writer.repairOwners(of: $0.object) }) {
+            $1
+        }
+        let written = changes.filter { failures[$0.object.label] == nil }
+        failures.merge(
+            try await inRounds(written, &remarks, context) { try await writer.repairManagers(of: $0.object) }
+        ) {
             $1
         }
 
@@ -130,13 +120,48 @@ struct RestoreObjects: RepeatableStep {
                 next: "remove the cause, then run objects-restore again: it does only what is left"
             )
         }
-        let notable = plan.entries.filter { remarks[$0.object.label] != nil }.map {
+        return note(on: plan.entries, remarks)
+    }
+
+    /// CloudNativePG, for one, finds its old data only in claims without an owner.
+    ///
+    /// Its first status shows that it has looked.
+    private func letOperatorsAdoptClaims(of plan: ObjectPlan, _ writer: ObjectWriter) async throws {
+        let claims = plan.entries.filter { $0.isChange && $0.object.isOf("persistentvolumeclaims") }
+        let owners = claims.compactMap { $0.object.controller.flatMap(plan.graph.owner) }
+            .filter { $0.resource.isCustom && $0.value["status"] != nil }.uniqued
+        guard !owners.isEmpty else { return }
+        try await writer.context.linger(upTo: min(timeout, .minutes(1))) {
+            for owner in owners {
+                guard let live = try await writer.live(at: owner.path), live["status"] == nil else { continue }
+                return "the operator of \(owner.label) has not written a status"
+            }
+            return nil
+        }
+        try await writer.context.time.sleep(for: .seconds(2))
+    }
+
+    private func note(on entries: [ObjectPlan.Entry], _ remarks: [String: [String]]) -> StepNote {
+        func line(_ entry: ObjectPlan.Entry) -> String {
+            ([entry.line + (entry.isChange ? "; done" : "")] + (remarks[entry.object.label] ?? [])).joined(
+                separator: "; "
+            )
+        }
+        var notable = entries.filter { remarks[$0.object.label] != nil }.map {
             "\($0.object.label): \(remarks[$0.object.label]?.listed ?? "")"
         }
-        var note = StepNote((["\(changes.count) objects restored from \(backup)"] + notable).joined(separator: "; "))
-        note.details = plan.entries.map {
-            ([$0.line + ($0.isChange ? "; done" : "")] + (remarks[$0.object.label] ?? [])).joined(separator: "; ")
+        // A namespace in use has many objects that have changed, and they must not push out the rest.
+        let warnings = entries.filter(\.isWorthAWarning)
+        notable += warnings.prefix(5).map(\.line)
+        if warnings.count > 5 { notable.append("\(warnings.count - 5) more warnings are in rollbook show") }
+        let orders = entries.count {
+            $0.object.resource.isCustom && [.leaveOut(.finished), .leaveOut(.restoresData)].contains($0.action)
         }
+        if orders > 0 { notable.append("\(orders) custom resources were left out, since they would run again") }
+        var note = StepNote(
+            (["\(entries.count(where: \.isChange)) objects restored from \(backup)"] + notable).joined(separator: "; ")
+        )
+        note.details = entries.filter { $0.action != .leaveOut(.notNeeded) }.map(line)
         return note
     }
 
@@ -169,7 +194,7 @@ struct RestoreObjects: RepeatableStep {
                 switch outcome {
                 case .done(let remark):
                     failures[object.label] = nil
-                    if let remark { remarks[object.label, default: []].append(remark) }
+                    if let remark { remarks[object.label] = ((remarks[object.label] ?? []) + [remark]).uniqued }
                 case .notYet(let why):
                     failures[object.label] = why
                     early.append(entry)

@@ -19,15 +19,15 @@ extension StepAttempt {
         var isPartlyCompared = false
         for wanted in planned.preconditions {
             let found = reader.preconditions.first { $0.host == wanted.host && $0.fact == wanted.fact }?.value
-            if found == wanted.value { continue }
+            // The plans of earlier releases have the logins of URLs.
+            if found == wanted.value.withLoginsMasked { continue }
             let failure = reader.failures.first { $0.host == wanted.host && $0.fact == wanted.fact }
             if found == nil, let failure {
                 let message = failure.message.completed(place: place, state: "Nothing was sent")
                 return Stale(message: message, decision: decision)
             }
             guard executor.isPlanOfAnotherBuild, found?.agreesInCommonFields(with: wanted.value) ?? true else {
-                let now = found.map { "is \($0.brief)" } ?? "no longer exists"
-                let what = "\(wanted.fact) of \(wanted.host) was \(wanted.value.brief), \(now)"
+                let what = "\(wanted.fact) of \(wanted.host)\(wanted.value.change(to: found))"
                 return Stale(message: stale(what), decision: decision)
             }
             isPartlyCompared = true
@@ -79,8 +79,20 @@ extension JSONValue {
         return !names.isDisjoint(with: other.keys) && !names.contains { $0.hasPrefix("/") }
     }
 
+    /// How a fact's value has changed, as the end of a sentence about that fact.
+    ///
+    /// A mapping of paths may have hundreds, so only those that differ are named.
+    fileprivate func change(to found: JSONValue?) -> String {
+        guard let old = objectValue, let new = found?.objectValue,
+            case let paths = Set(old.keys).union(new.keys), paths.allSatisfy({ $0.hasPrefix("/") })
+        else { return " was \(brief), \(found.map { "is \($0.brief)" } ?? "no longer exists")" }
+        let changed = paths.filter { old[$0] != new[$0] }.sorted()
+        let more = changed.count > 3 ? " and \(changed.count - 3) more" : ""
+        return ": \(changed.prefix(3).joined(separator: ", "))\(more) changed since the plan was made"
+    }
+
     /// Short text for a message: the value itself, cut when long.
-    fileprivate var brief: String {
+    private var brief: String {
         let text = String(decoding: CanonicalJSON.bytes(of: self), as: UTF8.self)
         return text.count <= 120 ? text : text.prefix(117) + "…"
     }

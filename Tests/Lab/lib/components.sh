@@ -132,16 +132,20 @@ component_exports() { # for `lab env`: a test that makes a cluster has to name t
     printf 'export ROLLBOOK_LAB_ETCD_FOLDER=%q\n' "$(component_folder etcd)"
 }
 
-# The test of a restore from S3 needs `rclone serve s3`, which Debian's rclone lacks.
-command_rclone() {
-    local folder=$LAB_CACHE/rclone
-    if [[ ! -x $folder/rclone ]]; then
-        command -v micromamba >/dev/null ||
-            fail "no rclone that can serve S3" "$folder/rclone" "put rclone 1.65 or later there, or install micromamba"
+conda_tool() { # PROGRAM PACKAGE WHAT: fetches it once, and prints its path
+    local folder=$LAB_CACHE/$1
+    if [[ ! -x $folder/$1 ]]; then
+        command -v micromamba >/dev/null || fail "no $3" "$folder/$1" "put it there, or install micromamba"
         take_lock
         begin_download
-        conda_programs "$LAB_DOWNLOAD" rclone rclone
+        conda_programs "$LAB_DOWNLOAD" "$1" "$2"
         finish_download "$folder"
     fi
-    printf '%s\n' "$folder/rclone"
+    printf '%s\n' "$folder/$1"
 }
+
+# The test of a restore from S3 needs `rclone serve s3`, which Debian's rclone lacks.
+command_rclone() { conda_tool rclone rclone "rclone 1.65 or later"; }
+
+# Helm 4 applies on the server, so it notices who manages the fields of a restored object.
+command_helm() { conda_tool helm 'kubernetes-helm>=4' "Helm 4"; }

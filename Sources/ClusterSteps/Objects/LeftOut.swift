@@ -1,0 +1,163 @@
+/// Why an object of a namespace is not restored unless it is named.
+enum LeftOut: Hashable {
+    case wasBeingDeleted
+    /// By a controller of Kubernetes, of which that is known.
+    case madeAgain(by: String)
+    /// What the operator of this kind does is not known.
+    case leftToOperator(of: String)
+    case withItsOwner
+    case finished
+    /// An order to restore data, finished or not.
+    case restoresData
+    case newSnapshot
+    case notNeeded
+
+    var text: String {
+        switch self {
+        case .wasBeingDeleted: "it was being deleted"
+        case .madeAgain(let maker): "\(maker) makes it again"
+        case .leftToOperator(let kind): "it is left to its \(kind)"
+        case .withItsOwner: "its owner is left out too"
+        case .finished: "it had finished, and would run again"
+        case .restoresData: "it is an order to restore data, and would run again"
+        case .newSnapshot: "it would be a new snapshot under the old name"
+        case .notNeeded: "no restored object needs it"
+        }
+    }
+}
+
+extension ObjectGraph {
+    /// By the kind of a built-in controller, what it makes again.
+    private static let products: [String: [String]] = [
+        "Deployment": ["replicasets.apps"], "ReplicaSet": ["pods"], "ReplicationController": ["pods"],
+        "StatefulSet": ["pods", "controllerrevisions.apps"], "DaemonSet": ["pods", "controllerrevisions.apps"],
+        "CronJob": ["jobs.batch"], "Job": ["pods"], "Node": ["pods"],
+        "Service": ["endpointslices.discovery.k8s.io"], "Endpoints": ["endpointslices.discovery.k8s.io"],
+        "Pod": ["persistentvolumeclaims", "resourceclaims.resource.k8s.io"],
+    ]
+
+    /// Those that the live cluster is asked about.
+    var candidates: [ClusterObject] { all.filter { reasonToLeaveOut($0) == nil } }
+
+    /// Nil for an object that is restored where it is missing.
+    func reasonToLeaveOut(_ object: ClusterObject) -> LeftOut? { reasonToLeaveOut(object, depth: 0) }
+
+    private func reasonToLeaveOut(_ object: ClusterObject, depth: Int) -> LeftOut? {
+        if object.isNamed || object.isNeededOnly || object.isOf("namespaces") { return nil }
+        if object.value.isBeingDeleted { return .wasBeingDeleted }
+        if pausedDeployment(of: object) != nil { return nil }
+        if let maker = builtInMaker(of: object) { return .madeAgain(by: maker) }
+        if depth < Self.longestChain, let reason = reasonFromOwners(of: object, depth: depth) { return reason }
+        if object.restoresData { return .restoresData }
+        if object.takesSnapshot { return .newSnapshot }
+        return object.hasFinished ? .finished : nil
+    }
+
+    /// Of a ReplicaSet with pods: a paused Deployment makes no new one.
+    func pausedDeployment(of object: ClusterObject) -> ClusterObject? {
+        guard object.isOf("replicasets.apps"), object.value["spec", "replicas"]?.number != 0,
+            let deployment = object.controller.flatMap(owner), deployment.isOf("deployments.apps"),
+            deployment.controller == nil, deployment.value["spec", "paused"] == .bool(true)
+        else { return nil }
+        return deployment
+    }
+
+    private func builtInMaker(of object: ClusterObject) -> String? {
+        if object.isMadeByKubernetes { return "Kubernetes" }
+        if object.isOf("endpoints"),
+            all.contains(where: { $0.isOf("services") && $0.name == object.name && $0.value["spec", "selector"] != nil }
+            )
+        {
+            return "its Service"
+        }
+        guard let controller = object.controller, !isCustom(controller), let kind = controller["kind"]?.text,
+            Self.products[kind]?.contains(object.resource.fullName) == true
+        else { return nil }
+        return "its \(kind)"
+    }
+
+    private func reasonFromOwners(of object: ClusterObject, depth: Int) -> LeftOut? {
+        guard !object.owners.isEmpty else { return nil }
+        // An operator would make a new claim with an empty volume, or a new password for the old data.
+        if object.isOf("persistentvolumeclaims") { return nil }
+        let isOfPods = object.owners.allSatisfy { $0["kind"]?.text == "Pod" }
+        if object.isOf("secrets"), !isOfPods { return nil }
+
+        let ofOwners = object.owners.map { reference in
+            owner(reference).flatMap { reasonToLeaveOut($0, depth: depth + 1) }
+        }
+        // A ConfigMap may be an operator's only record, as of the addresses of Ceph's monitors.
+        if object.isOf("configmaps"), object.owners.contains(where: isCustom) {
+            return ofOwners.allSatisfy { $0 == .finished || $0 == .restoresData } ? .withItsOwner : nil
+        }
+        if let controller = object.controller, isCustom(controller) {
+            return .leftToOperator(of: controller["kind"]?.text ?? "controller")
+        }
+        return ofOwners.contains(nil) ? nil : .withItsOwner
+    }
+
+    /// Of an owner that is not among the objects, only its group tells.
+    private func isCustom(_ reference: ObjectValue) -> Bool {
+        if let known = owner(reference) { return known.resource.isCustom }
+        let group = reference["apiVersion"]?.text?.split(separator: "/").dropLast().first ?? ""
+        return group.contains(".") && !group.hasSuffix(".k8s.io")
+    }
+}
+
+/// Kubernetes has no rule for how a custom resource says that it is a one-time order. These are the habits of common operators.
+extension ClusterObject {
+    /// Whether it would start again: an object that keeps its status does not.
+    var hasFinished: Bool {
+        if isOf("pods") { return ["Succeeded", "Failed"].contains(value["status", "phase"]?.text) }
+        if isOf("jobs.batch") { return value.hasCondition("Complete", "Failed") }
+        guard resource.isCustom, resource.hasStatusSubresource, !keepsRunning else { return false }
+        let status = value["status"]?.entries ?? [:]
+        let words = ["phase", "state", "status"].compactMap { status[$0]?.text?.lowercased() }
+        let ends = [
+            "succeeded", "successful", "success", "complete", "completed", "finished", "done", "partiallyfailed",
+        ]
+        let times = [
+            "completionTime", "completionTimestamp", "completedAt", "completed", "finishedAt", "finishTime",
+            "stoppedAt",
+        ]
+        return value.hasCondition("Complete", "Completed", "Succeeded", "Finished", "Failed")
+            || words.contains { ends.contains($0) || $0 == "failed" }
+            || times.contains { status[$0]?.text != nil }
+    }
+
+    /// A Rollout of Argo is `Completed` after each release, and a scheduled backup after each night.
+    private var keepsRunning: Bool {
+        let isScaled = ["replicas", "instances"].contains { value["spec", $0] != nil }
+        let isServing = value.conditions.contains { ["Available", "Healthy"].contains($0["type"]?.text) }
+        return isScaled || isServing || value["spec", "schedule"] != nil
+    }
+
+    fileprivate var restoresData: Bool {
+        resource.isCustom
+            && ["Restore", "RestoreSession", "RestoreJob", "Recovery"].contains(where: resource.kind.hasSuffix)
+    }
+
+    fileprivate var takesSnapshot: Bool {
+        if isOf("backups.velero.io") { return true }
+        return isOf("volumesnapshots.snapshot.storage.k8s.io")
+            && value["spec", "source", "persistentVolumeClaimName"] != nil
+    }
+
+    /// The field that tells an operator to fill volumes from a backup, such as `spec.bootstrapFrom`.
+    ///
+    /// Only the status, which does not come back, says that this was done long ago.
+    var dataSource: (field: String, value: ObjectValue)? {
+        guard resource.isCustom, resource.hasStatusSubresource else { return nil }
+        var fields = [
+            "bootstrapFrom", "bootstrap.recovery", "dataSource", "clone", "restore", "restoreFrom",
+            "backups.pgbackrest.restore",
+        ]
+        if resource.kind == "ReplicationDestination" { fields.append("trigger") }
+        for field in fields {
+            let found = field.split(separator: ".").reduce(value["spec"]) { $0?[String($1)] }
+            guard let found, !found.entries.isEmpty, found["enabled"] != .bool(false) else { continue }
+            return ("spec.\(field)", found)
+        }
+        return nil
+    }
+}

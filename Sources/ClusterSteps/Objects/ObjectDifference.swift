@@ -1,0 +1,31 @@
+import ClusterModel
+import RunEngine
+
+/// The fields in which two objects differ.
+struct ObjectDifference {
+    private let old: [String: ObjectValue]
+    private let new: [String: ObjectValue]
+    let paths: [String]
+
+    /// kubectl's copy of the whole object, which has a Secret's values too.
+    private static let lastApplied = "metadata.annotations.kubectl.kubernetes.io/last-applied-configuration"
+
+    init(from old: ObjectValue, to new: ObjectValue) {
+        let (before, after) = (Dictionary(old.flattened()) { $1 }, Dictionary(new.flattened()) { $1 })
+        self.old = before
+        self.new = after
+        paths = Set(before.keys).union(after.keys).filter { before[$0] != after[$0] && $0 != Self.lastApplied }.sorted()
+    }
+
+    /// A variable's value is hidden too: its name, which would tell a password, is on another line.
+    func lines(hidingValues: Bool) -> [String] {
+        func text(of values: [String: ObjectValue], _ whose: String) -> [UInt8] {
+            let lines = paths.compactMap { path in
+                let isHidden = hidingValues || path.contains(".env[")
+                return values[path].map { "\(path): \(isHidden ? "(hidden: \(whose))" : String($0.json.prefix(200)))" }
+            }
+            return Array(lines.asText.utf8)
+        }
+        return LineDiff(text(of: old, "the cluster's"), text(of: new, "the backup's")).lines
+    }
+}

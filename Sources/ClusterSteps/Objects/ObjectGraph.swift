@@ -1,0 +1,29 @@
+/// The objects of a namespace, with the way from each to its owners.
+struct ObjectGraph {
+    let all: [ClusterObject]
+    private let byKindAndName: [[String]: [ClusterObject]]
+
+    /// Owners can name each other in a circle.
+    static let longestChain = 8
+
+    init(_ all: [ClusterObject]) {
+        self.all = all
+        byKindAndName = Dictionary(grouping: all) { [$0.resource.kind, $0.name] }
+    }
+
+    /// What an entry of `ownerReferences` names; nil if that is not among the objects.
+    func owner(_ reference: ObjectValue) -> ClusterObject? {
+        byKindAndName[[reference["kind"]?.text ?? "", reference["name"]?.text ?? ""]]?
+            .first { $0.value["metadata", "uid"] == reference["uid"] }
+    }
+
+    /// The controller of its controller, and so on, as far as the objects go; the object itself if it has none.
+    func root(of object: ClusterObject) -> ClusterObject {
+        var root = object
+        for _ in 0..<Self.longestChain {
+            guard let next = root.controller.flatMap(owner) else { break }
+            root = next
+        }
+        return root
+    }
+}

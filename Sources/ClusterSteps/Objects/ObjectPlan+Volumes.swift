@@ -1,0 +1,118 @@
+import ClusterModel
+
+extension ObjectPlan {
+    /// Refuses while a volume is on its way to being wiped.
+    ///
+    /// It comes before every other refusal: whoever removes what holds a claim, such as its pod, loses the data within seconds.
+    static func requireSafeVolumes(of candidates: [ClusterObject], _ live: LiveObjects.Value) throws(OperatorMessage) {
+        let going = candidates.filter { live.objects[$0.path]?.isBeingDeleted == true }
+        let wanted = Set(candidates.filter { $0.isOf("persistentvolumeclaims") }.map(\.path))
+        let namespaces = Set(candidates.compactMap(\.namespace))
+        let atRisk = live.volumes.filter { volume in
+            guard volume.value["spec", "persistentVolumeReclaimPolicy"]?.text != "Retain", let path = volume.claimPath,
+                volume.value["spec", "claimRef", "uid"] != nil
+            else { return false }
+            if going.contains(where: { $0.isNamed && $0.path == volume.path }) { return true }
+            let namespace = volume.value["spec", "claimRef", "namespace"]?.text ?? ""
+            guard let claim = live.objects[path] else { return wanted.contains(path) }
+            if going.contains(where: { $0.isOf("namespaces") && $0.name == namespace }) { return true }
+            if claim.isBeingDeleted { return namespaces.contains(namespace) && !going.isEmpty }
+            // The garbage collector deletes a claim after its owner.
+            let mayLoseOwner = going.contains { $0.resource.isCustom || $0.isOf("statefulsets.apps") }
+            return mayLoseOwner && claim["metadata", "ownerReferences"] != nil
+        }
+        guard !atRisk.isEmpty else { return }
+        let names = atRisk.map(\.name)
+        let claims = atRisk.map { $0.value["spec", "claimRef", "name"]?.text ?? "" }
+        throw .refusal(
+            "the data of the PVC \(claims.listed) is about to be wiped by the reclaim policy of its volume",
+            next:
+                "save it first, and do not stop any pod or remove any finalizer before: kubectl patch pv \(names.joined(separator: " ")) "
+                + #"-p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'; then plan again"#
+        )
+    }
+
+    /// Decides for each claim that comes back which volume it gets.
+    ///
+    /// A volume is touched only for the sake of such a claim.
+    mutating func pairClaimsWithVolumes(_ live: LiveObjects.Value) throws(OperatorMessage) {
+        for volume in entries.indices
+        where entries[volume].object.isOf("persistentvolumes") && entries[volume].object.isNeededOnly {
+            entries[volume].action =
+                live.objects[entries[volume].object.path] == nil ? .leaveOut(.notNeeded) : .same
+        }
+        for claim in entries.indices where entries[claim].object.isOf("persistentvolumeclaims") {
+            guard case .create(var wanted) = entries[claim].action, let name = wanted["spec", "volumeName"]?.text else {
+                continue
+            }
+            let volume = entries.firstIndex { $0.object.isOf("persistentvolumes") && $0.object.name == name }
+            if let volume, let action = try Self.action(on: entries[volume].object, for: entries[claim].object, live) {
+                entries[volume].action = action
+                entries[claim].remark = "binds to its volume \(name)"
+            } else {
+                wanted["spec", "volumeName"] = nil
+                wanted["metadata", "annotations", "volume.kubernetes.io/selected-node"] = nil
+                entries[claim].action = .create(wanted)
+                let source = (wanted["spec", "dataSourceRef"] ?? wanted["spec", "dataSource"]).map {
+                    "one from the \($0["kind"]?.text ?? "source") \($0["name"]?.text ?? ""), and waits until that exists"
+                }
+                entries[claim].warning =
+                    "its volume \(name) is gone (if its storage was kept, first restore it with --set objects=pv/\(name)): it gets "
+                    + (source ?? "a new, EMPTY one")
+            }
+        }
+    }
+
+    /// A claim that has outlived its volume is `Lost` until a volume of that name has the claim's UID.
+    mutating func returnVolumesToLostClaims(_ live: LiveObjects.Value) {
+        for index in entries.indices {
+            let volume = entries[index].object
+            guard live.objects[volume.path] == nil, let claim = volume.claimPath.flatMap({ live.objects[$0] }),
+                claim["spec", "volumeName"]?.text == volume.name, !claim.isBeingDeleted
+            else { continue }
+            guard Self.mayStillHaveStorage(volume) else {
+                entries[index].action = .missing(
+                    why:
+                        "its claim has lost it; it had the policy Delete; if its storage is still there, name it in objects"
+                )
+                continue
+            }
+            var wanted = volume.forCreating
+            wanted["spec", "claimRef", "uid"] = claim["metadata", "uid"]
+            entries[index].action = .create(wanted)
+            entries[index].remark = "its claim has lost it, and gets it back"
+        }
+    }
+
+    private static func mayStillHaveStorage(_ volume: ClusterObject) -> Bool {
+        volume.isNamed || volume.value["spec", "persistentVolumeReclaimPolicy"]?.text == "Retain"
+    }
+
+    /// Nil if the storage is gone, or going.
+    private static func action(
+        on volume: ClusterObject,
+        for claim: ClusterObject,
+        _ live: LiveObjects.Value
+    ) throws(OperatorMessage) -> Action? {
+        guard let present = live.objects[volume.path] else {
+            return mayStillHaveStorage(volume) ? .create(volume.forCreating) : nil
+        }
+        guard let holder = present["spec", "claimRef"] else { return .same }
+        let (namespace, name) = (holder["namespace"]?.text, holder["name"]?.text ?? "")
+        guard namespace == claim.namespace, name == claim.name else {
+            throw .refusal(
+                "the volume \(volume.name) of \(claim.label) belongs to the claim \(namespace ?? "")/\(name) now",
+                next: "create the claim yourself, with the volume that it should have; then plan again"
+            )
+        }
+        guard !present.isBeingDeleted else {
+            throw .refusal(
+                "the volume \(volume.name) of \(claim.label) is being deleted",
+                next:
+                    "when it is gone, and if its storage was kept, restore it with --set objects=pv/\(volume.name); then plan again"
+            )
+        }
+        guard holder["uid"] != nil else { return .same }
+        return .reserve(present.reservedByNameOnly)
+    }
+}

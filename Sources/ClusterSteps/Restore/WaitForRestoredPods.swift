@@ -1,0 +1,163 @@
+import ClusterModel
+import RunEngine
+
+/// `objects.ready`: the restored workloads have as many ready pods as they had in the backup.
+///
+/// A workload counts as restored if it, or the custom resource that controls it, has the annotation of this backup. So a second run
+/// checks what the first one has created.
+struct WaitForRestoredPods: RepeatableStep {
+    static let kind = "objects.ready"
+    static let summary = "Wait until restored workloads have the ready pods that they had in the backup"
+    static let stepClass = StepClass.read
+
+    @Parameter("the backup's id") var backup: String
+    @Parameter("the namespace; without objects, all of it") var namespace = ""
+    @Parameter("single objects, as TYPE/NAME") var objects: [String] = []
+    @Parameter("true: objects that exist and differ are replaced") var overwrite = false
+    @Parameter("the age identity file on the controller, for an encrypted backup") var identity = ""
+    @Parameter("how long the pods may take") var timeout = Duration.minutes(3)
+
+    /// A workload with fewer ready pods than it should have.
+    private struct Shortfall {
+        let root: ClusterObject
+        let ready: Int
+        let expected: Int
+        /// The live root and what it controls; none if it is not in the cluster.
+        let family: [ClusterObject]
+
+        var text: String { "\(root.label) has \(ready) of \(expected) pods ready" }
+    }
+
+    private func saved(_ facts: any FactReader) async throws -> ObjectsInBackup {
+        try await ObjectsInBackup(
+            backup,
+            try ObjectSelection(namespace: namespace, objects: objects),
+            identity: identity,
+            facts
+        )
+    }
+
+    /// The roots with ready pods that this selection could restore.
+    private func roots(_ then: ReadyPods) -> [ClusterObject] {
+        then.roots.filter { then.graph.reasonToLeaveOut($0) == nil }
+    }
+
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        let facts = UnboundFacts(facts)
+        let saved: ObjectsInBackup
+        let plan: ObjectPlan
+        do {
+            saved = try await self.saved(facts)
+            plan = try await saved.plan(overwrites: overwrite, facts)
+        } catch is OperatorMessage {
+            // That step is refused for the same reason, and says it once.
+            return .unknown(until: RestoreObjects.kind)
+        }
+        let then = ReadyPods(saved.all)
+        let changed = Set(plan.entries.filter(\.isChange).map(\.object.path))
+        var waited = roots(then).filter { changed.contains($0.path) }
+        if waited.isEmpty { waited = try await shortfalls(then, saved.api, facts).map(\.root) }
+        guard !waited.isEmpty else { return .noop("no restored workload lacks ready pods") }
+        return .change([
+            PlannedChange(
+                "wait up to \(timeout.brief) for the ready pods of the backup (reads only)",
+                diff: waited.map { "  \($0.label): \(then.count(of: $0))" }
+            )
+        ])
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote {
+        let saved = try await saved(context.freshFacts())
+        let then = ReadyPods(saved.all)
+        var lacking: [Shortfall] = []
+        var unread: OperatorMessage?
+        let _: Awaited<Void> = try await context.watch(within: timeout, every: .seconds(2)) {
+            do {
+                lacking = try await shortfalls(then, saved.api, context.freshFacts())
+                unread = nil
+            } catch let failure as FactFailure {
+                unread = failure.message
+                return .notYet(failure.message.event, next: "")
+            }
+            // What was not created does not come by waiting.
+            return lacking.first { !$0.family.isEmpty }.map { .notYet($0.text, next: "") } ?? .done(())
+        }
+        if let unread { throw unread }
+        guard !lacking.isEmpty else { return StepNote() }
+        let events = await warningEvents(saved.api, context)
+        throw OperatorMessage(
+            .partial,
+            lacking.map { "\($0.text): \(reason(for: $0, events))" }.joined(separator: "; "),
+            state: "The restored objects stay, and Kubernetes keeps trying",
+            next: "kubectl -n \(namespace) get events; remove the cause, then run objects-restore again to check "
+                + "(for slow pods, with --set timeout=15m)"
+        )
+    }
+
+    private func shortfalls(
+        _ then: ReadyPods,
+        _ api: KubernetesAPI,
+        _ facts: any FactReader
+    ) async throws -> [Shortfall] {
+        let roots = roots(then)
+        guard !roots.isEmpty else { return [] }
+        let resources = roots.flatMap(then.family).map(\.resource).filter { $0.isCustom || $0.keepsPodsRunning }
+        let now = ReadyPods(try await lists(of: resources + Self.ofPods, api, facts))
+        return roots.compactMap { root in
+            let before = then.count(of: root)
+            guard let live = now.graph.all.first(where: { $0.path == root.path }) else {
+                return Shortfall(root: root, ready: 0, expected: before, family: [])
+            }
+            guard live.value.restoredFrom == backup else { return nil }
+            let (ready, expected) = (now.updatedCount(of: live), min(before, live.wantedPods ?? before))
+            return ready < expected
+                ? Shortfall(root: root, ready: ready, expected: expected, family: now.family(of: live)) : nil
+        }
+    }
+
+    /// They tell why a workload is not ready, also where it was named alone.
+    private static let ofPods = [
+        ServedResource(group: "", version: "v1", name: "pods", kind: "Pod"),
+        ServedResource(group: "apps", version: "v1", name: "replicasets", kind: "ReplicaSet"),
+    ]
+
+    private func lists(
+        of resources: [ServedResource],
+        _ api: KubernetesAPI,
+        _ facts: any FactReader
+    ) async throws -> [ClusterObject] {
+        let byPath = Dictionary(resources.map { ($0.path(in: namespace), $0) }) { first, _ in first }
+        let paths = byPath.keys.sorted()
+        let live = try await facts.read(
+            LiveObjects(api: api, paths: paths, wanted: [], whole: Set(paths)),
+            on: api.master.name
+        )
+        return paths.compactMap { byPath[$0] }.flatMap { live.items(of: $0, in: namespace) }
+    }
+
+    /// The newest first.
+    ///
+    /// They only add to a message, so it is no failure if they cannot be read.
+    private func warningEvents(_ api: KubernetesAPI, _ context: StepContext) async -> [ObjectValue] {
+        let path = "/api/v1/namespaces/\(namespace)/events?fieldSelector=type%3DWarning"
+        let fact = LiveObjects(api: api, paths: [path], wanted: [], whole: [path])
+        guard case .seen(let live) = await context.freshFacts().look(at: fact, on: api.master.name) else { return [] }
+        func time(_ event: ObjectValue) -> String { event["lastTimestamp"]?.text ?? event["eventTime"]?.text ?? "" }
+        return live.objects.values.sorted { time($0) > time($1) }
+    }
+
+    /// In Kubernetes' own words.
+    ///
+    /// The output of a probe can be among them, and hold a password.
+    private func reason(for shortfall: Shortfall, _ events: [ObjectValue]) -> String {
+        guard !shortfall.family.isEmpty else { return "it is not in the cluster" }
+        let uids = shortfall.family.compactMap { $0.value["metadata", "uid"] }
+        let event = events.first { $0["involvedObject", "uid"].map(uids.contains) == true }
+        guard let said = shortfall.family.flatMap(\.complaints).first ?? event?.reasonAndMessage else {
+            return shortfall.root.resource.isCustom
+                ? "Kubernetes gives no reason, so see whether its operator runs" : "Kubernetes gives no reason"
+        }
+        var redactor = Redactor(harmless: [])
+        return String(redactor.redacted(said.lines.joined(separator: " ")).prefix(400))
+    }
+}

@@ -27,12 +27,12 @@ package enum Rollbook {
             }
             return .done
         } catch {
-            return report(error)
+            return report(error, of: arguments)
         }
     }
 
     /// Says what went wrong on standard error, and with which code to end.
-    private static func report(_ error: any Error) -> ExitCode {
+    private static func report(_ error: any Error, of arguments: [String]) -> ExitCode {
         switch error {
         case let ending as CommandEnding:
             return ending.code
@@ -44,8 +44,13 @@ package enum Rollbook {
         default:
             let text = RootCommand.fullMessage(for: error)
             if RootCommand.exitCode(for: error).isSuccess {
-                Terminal.answer(text)
-                return .done
+                guard let refusal = CommandWords(arguments).refusalOfEarlyExit else {
+                    Terminal.answer(text)
+                    return .done
+                }
+                if text != Version.program { Terminal.error(text) }
+                Terminal.error(refusal.description)
+                return refusal.code
             }
             Terminal.error(text.hasPrefix("Error: ") ? "rollbook: usage: " + text.dropFirst(7) : text)
             return .usage
@@ -56,6 +61,8 @@ package enum Rollbook {
 /// Ends a command whose answer or messages were printed already.
 struct CommandEnding: Error {
     let code: ExitCode
+    /// What was printed, for notifications.
+    var problems: [OperatorMessage] = []
 }
 
 struct RootCommand: AsyncParsableCommand {

@@ -1,7 +1,9 @@
 import ClusterModel
 import Foundation
+import Journal
 import RunEngine
 import Synchronization
+import SystemPackage
 import TestSupport
 import Testing
 
@@ -227,6 +229,41 @@ final class NotifierTests {
         #expect(try await server.paths(4) == ["/check/start", "/check", "/check/fail", "/check/log"])
     }
 
+    private func takeLock() throws -> RunLock {
+        let run = RunID(moment: UTCMoment(seconds: 0), random: 1)
+        return try StateDirectory.prepare(at: FilePath(folder.path + "/state"))
+            .takeLock(of: try #require(ClusterID("prod")), for: run, runbook: "a", try Surroundings.current())
+    }
+
+    @Test("a lock that cannot be written is a failure, a held one a skip, and a first backup that fails counts 0 sets")
+    func beforeTheLock() async throws {
+        let server = try WebhookServer()
+        var policy = NotifyPolicy()
+        policy.backupPing = WebAddress(server.url("/backup"))
+        policy.metricsFile = folder.appending(path: "runs.prom").path
+        var reporting = try notifier(policy)
+        reporting.report = .backup
+        let full = OperatorMessage(.storage, "no space left")
+        await #expect(throws: full) {
+            try await reporting.follow(
+                since: .zero,
+                asks: true,
+                locking: { throw full },
+                work: { RunOutcome(.done, "done") }
+            )
+        }
+        let held = try takeLock()
+        defer { held.release() }
+        await #expect(throws: JournalError.self) {
+            try await reporting.follow(since: .zero, asks: true, locking: takeLock) { RunOutcome(.done, "done") }
+        }
+        #expect(try await server.paths(2) == ["/backup/fail", "/backup/log"])
+        let text = try String(contentsOfFile: policy.metricsFile ?? "", encoding: .utf8)
+        for sample in ["last_exit_code@ 12", "sets@ 0", "skipped_total@ 1"] {
+            #expect(text.contains("rollbook_backup_" + sample.replacing("@", with: "{cluster=\"prod\"}")), "\(text)")
+        }
+    }
+
     @Test("a no at the question is nobody's news: no ping, no webhook, no figure; the same refusal of the program is")
     func declined() async throws {
         let server = try WebhookServer()
@@ -237,11 +274,13 @@ final class NotifierTests {
         policy.metricsFile = metrics
         let reporting = try notifier(policy)
         await #expect(throws: RunOutcome.notConfirmed) {
-            try await reporting.follow(since: .zero) { throw RunOutcome.notConfirmed }
+            try await reporting.follow(since: .zero, asks: true, locking: takeLock) { throw RunOutcome.notConfirmed }
         }
         #expect(!FileManager.default.fileExists(atPath: metrics))
         let refusal = OperatorMessage(.refused, "no quorum")
-        await #expect(throws: refusal) { try await reporting.follow(since: .zero) { throw refusal } }
+        await #expect(throws: refusal) {
+            try await reporting.follow(since: .zero, asks: true, locking: takeLock) { throw refusal }
+        }
         #expect(Set(try await server.paths(2)) == ["/hook", "/backup/fail"])
         #expect(FileManager.default.fileExists(atPath: metrics))
     }

@@ -32,10 +32,11 @@ final class ScheduledJobTests {
         inputs: [String: String] = [:],
         answers: [String: Bool] = [:],
         inventory: String = "i.yaml",
-        program: String = "echo"
+        program: String = "echo",
+        environment: [String: String] = [:]
     ) throws -> ScheduledJob {
         let surroundings = Surroundings(
-            environment: ["ROLLBOOK_STATE_DIR": "state", "PATH": "/none:/bin"],
+            environment: ["ROLLBOOK_STATE_DIR": "state", "PATH": "/none:/bin"].merging(environment) { $1 },
             home: folder,
             user: "root",
             userID: 0,
@@ -79,7 +80,6 @@ final class ScheduledJobTests {
         }
         #expect(event { try job("rolling-upgrade") } == "the runbook needs this input")
         #expect(event { try job("host-maintenance", inputs: ["between": "night"]) }?.contains("valid window") == true)
-        #expect(event { try job("nightly-backup", inventory: "lost.yaml") } == "there is no such file")
         #expect(event { try job("nightly-backup", program: "lost") } == "there is no such program")
         #expect(event { try job("nightly-backup", program: "/bin") } == "there is no such program")
         #expect(event { try job("nightly-backup", answers: ["go": true]) } == "the runbook has no such question")
@@ -87,6 +87,55 @@ final class ScheduledJobTests {
         #expect(event { try job("asks") }?.contains("has no terminal") == true)
         #expect(event { try job(folder + "/outer.yaml") }?.contains("would not find") == true)
         #expect(event { try job("certificates-request", inputs: ["folder": "a\nb"]) }?.contains("line break") == true)
+    }
+
+    @Test("what only this machine or this shell has, or lacks, is a warning")
+    func warnings() throws {
+        #expect(try job("nightly-backup").warnings == [])
+        let elsewhere = try job("nightly-backup", inventory: "/etc/none.yaml", program: "/opt/none/rollbook")
+        #expect(
+            elsewhere.words[0] == "/opt/none/rollbook" && elsewhere.words.contains("/etc/none.yaml")
+                && elsewhere.warnings.count == 2
+        )
+        #expect(
+            try job("nightly-backup", environment: ["SSH_AUTH_SOCK": "/a"]).warnings.first?.contains("SSH agent")
+                == true
+        )
+    }
+
+    @Test("the job runs as the user who asked for it, after the share of its state folder")
+    func conditions() throws {
+        let mounts = MountPoints(
+            """
+            1 0 8:1 / / rw - ext4 /dev/sda1 rw
+            2 1 0:9 / /mnt/nas-1\\040a rw - nfs4 nas:/a rw
+            3 1 0:8 / /mnt/away rw - autofs systemd-1 rw
+            """
+        )
+        #expect(["/mnt/nas-1 ab", "/mnt/away/state", "/srv"].allSatisfy { mounts.separateMount(of: $0) == nil })
+        var units = units(["rollbook"])
+        (units.user, units.mount) = ("ops", mounts.separateMount(of: "/mnt/nas-1 a/state"))
+        #expect(try units.crontab().hasSuffix("* * * ops rollbook") && units.service.contains("\nUser=ops\n"))
+        #expect(units.service.contains(#"After=network-online.target remote-fs.target mnt-nas\x2d1\x20a.mount"#))
+        try MountPoints.require("/proc")
+        #expect(#expect(throws: OperatorMessage.self) { try MountPoints.require(folder) }?.code == .storage)
+    }
+
+    @Test("a disk that never answers is a failure, and cron gets a file name that it reads")
+    func silent() throws {
+        let never = DispatchSemaphore(value: 0)
+        defer { never.signal() }
+        let failure = #expect(throws: OperatorMessage.self) {
+            try DiskTimeout.run(within: .milliseconds(10)) { never.wait() }
+        }
+        #expect(failure?.code == .storage)
+        let units = ScheduledUnits(
+            name: "rollbook-health-prod.eu",
+            runbook: "x",
+            command: ["x"],
+            rhythm: .everyMinutes(1)
+        )
+        #expect(try units.crontab().hasPrefix("# /etc/cron.d/rollbook-health-prod-eu "))
     }
 
     @Test("cron's shell gets every word as it is")

@@ -20,8 +20,26 @@ struct ApplyCommand: AsyncParsableCommand {
     func run() async throws {
         let surroundings = try Surroundings.current()
         let began = surroundings.time.uptime
-        let stored = try SavedPlan.read(plan)
+        var start = RunStart(surroundings: surroundings, options: cluster, action: "apply", runbook: plan)
+        let stored = try await start.reportingFailure { try SavedPlan.read(plan) }
         let (saved, id) = (stored.plan, stored.id)
+        start.known = (saved.runbook, saved.report)
+        let session = try await start.reportingFailure { try self.session(for: id, surroundings) }
+        let run = session.newRunID()
+        let report = session.notifier(for: run, saved.runbook, saved.report, action: "apply")
+        try await report.follow(since: began, asks: !yes) {
+            try session.lock(for: run, runbook: saved.runbook)
+        } work: {
+            try Staleness(session: session).check(saved, id: id)
+            return try await RunFlow(session: session, view: session.view, asks: !yes, takesOver: ownership.takeOver)
+                .execute(saved, run: run, since: began, report)
+        }
+        // A saved plan was approved as it is, and the next hop has none yet.
+        guard let entry = try? session.source.find(saved.bindings.runbookFile ?? saved.runbook) else { return }
+        FollowingRun(after: saved, of: entry.runbook)?.announce()
+    }
+
+    private func session(for id: String, _ surroundings: Surroundings) throws -> RunSession {
         if let expect, expect != id {
             throw OperatorMessage(
                 .integrity,
@@ -40,18 +58,6 @@ struct ApplyCommand: AsyncParsableCommand {
         let context = try ClusterContext.load(cluster, surroundings)
         let view = RunView(cluster.state, surroundings, progress.progress)
         let person = PersonAtTerminal(surroundings, mayAsk: !yes)
-        let session = try RunSession(context, stateOption: cluster.state.stateDir, view: view, person: person)
-        let run = session.newRunID()
-        let lock = try session.lock(for: run, runbook: saved.runbook)
-        defer { lock.release() }
-        try Staleness(session: session).check(saved, id: id)
-        let runbook = try session.source.find(saved.bindings.runbookFile ?? saved.runbook).runbook
-        let report = session.notifier(for: run, saved.runbook, saved.report, action: "apply")
-        try await report.follow(since: began) {
-            try await RunFlow(session: session, view: view, asks: !yes, takesOver: ownership.takeOver)
-                .execute(saved, run: run, since: began, report)
-        }
-        // A saved plan was approved as it is, and the next hop has none yet.
-        FollowingRun(after: saved, of: runbook)?.announce()
+        return try RunSession(context, stateOption: cluster.state.stateDir, view: view, person: person)
     }
 }

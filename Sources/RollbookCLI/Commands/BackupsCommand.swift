@@ -240,6 +240,9 @@ struct BackupsStatusCommand: AsyncParsableCommand {
         let now = backups.surroundings.time.now
         let status = catalogue.map { BackupStatus($0, maxAge: limit, now: now) }
         let newest = status?.newestGood
+        let cannotRebuild = try newest.flatMap {
+            try backups.store().manifest(of: $0.id).manifest.rebuildObstacle(in: backups.cluster)
+        }
         if cluster.state.format == .json {
             try JSONAnswer.print(
                 .object([
@@ -247,6 +250,8 @@ struct BackupsStatusCommand: AsyncParsableCommand {
                     "verdict": .string(status?.verdict.rawValue ?? "none"),
                     "maxAgeSeconds": .integer(limit.components.seconds),
                     "newestGood": newest.map { BackupRow($0, now: now).json } ?? .null,
+                    "cannotRestore": newest?.cannotRestore?.json ?? .null,
+                    "cannotRebuild": cannotRebuild?.json ?? .null,
                 ])
             )
         } else if let newest, let age = status?.age {
@@ -255,6 +260,9 @@ struct BackupsStatusCommand: AsyncParsableCommand {
                 "\(backups.cluster.id): \(verdict): newest good backup \(newest.id) is \(age.brief) old (limit \(maxAge)), "
                     + "level \(newest.level), revision \(newest.revision.map(String.init) ?? "-")"
             )
+            for obstacle in [newest.cannotRestore, cannotRebuild].compactMap(\.self) {
+                Terminal.answer("  warning: \(obstacle.text)")
+            }
         } else {
             Terminal.answer("\(backups.cluster.id): NONE: there is no good backup (limit \(maxAge))")
         }

@@ -55,6 +55,14 @@ struct FollowingRun: Codable, Sendable {
     }
 
     func start(_ cluster: ClusterOptions, _ progress: ProgressOptions, asks: Bool) async throws {
+        if let signal = SignalWatcher.shared.received {
+            throw OperatorMessage(
+                signal.exitCode,
+                "the signal \(signal.rawValue) came before the upgrade to \(versions.joined(separator: ", "))",
+                state: "The hop before is done",
+                next: command
+            )
+        }
         guard try !asks || Surroundings.current().asksOnTerminal else {
             throw OperatorMessage(
                 .refused,

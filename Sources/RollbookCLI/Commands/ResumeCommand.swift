@@ -83,24 +83,24 @@ struct ReopenedRun {
     func work(_ purpose: RunResumed.Purpose, retry: Set<StepID> = []) async throws -> FollowingRun? {
         let surroundings = try Surroundings.current()
         let began = surroundings.time.uptime
-        let context = try ClusterContext.load(cluster, surroundings)
-        let view = RunView(cluster.state, surroundings, progress.progress)
-        let person = PersonAtTerminal(surroundings, mayAsk: mayAsk)
-        let session = try RunSession(context, stateOption: cluster.state.stateDir, view: view, person: person)
-        if let runbook { _ = try session.source.find(runbook) }
-        guard let folder = try find(session.state, context.cluster.id) else {
-            if !view.isQuiet { Terminal.error("rollbook: \(runbook ?? "") has no run to resume") }
+        // Without a runbook's name, a failure up to here belongs to no runbook. Timers give that name.
+        let start = runbook.map {
+            RunStart(surroundings: surroundings, options: cluster, action: purpose.rawValue, runbook: $0)
+        }
+        let (session, found) = try await start?.reportingFailure { try open(surroundings) } ?? open(surroundings)
+        guard let folder = found else {
+            if !session.view.isQuiet { Terminal.error("rollbook: \(runbook ?? "") has no run to resume") }
             return nil
         }
         if purpose == .abandon, mayAsk { try confirm(folder, surroundings) }
-        let lock = try session.lock(for: folder.run, runbook: purpose.rawValue)
-        defer { lock.release() }
-        let options = Reopening(cluster: context.cluster.id, takesOver: takesOver, retry: retry)
+        let options = Reopening(cluster: session.context.cluster.id, takesOver: takesOver, retry: retry)
         let plan = try session.plan(of: folder)
         let report = session.notifier(for: folder.run, plan.runbook, plan.report, action: purpose.rawValue)
-        try await report.follow(since: began) {
+        try await report.follow(since: began, asks: false) {
+            try session.lock(for: folder.run, runbook: purpose.rawValue)
+        } work: {
             let reopened = try await session.reopen(folder, purpose, options, report)
-            return try RunFlow(session: session, view: view, asks: false).finish(
+            return try RunFlow(session: session, view: session.view, asks: false).finish(
                 reopened.ending,
                 plan: reopened.plan,
                 run: folder.run,
@@ -108,6 +108,15 @@ struct ReopenedRun {
             )
         }
         return purpose == .resume ? try FollowingRun(notedIn: try JournalReader.verify(folder)) : nil
+    }
+
+    private func open(_ surroundings: Surroundings) throws -> (RunSession, RunFolder?) {
+        let context = try ClusterContext.load(cluster, surroundings)
+        let view = RunView(cluster.state, surroundings, progress.progress)
+        let person = PersonAtTerminal(surroundings, mayAsk: mayAsk)
+        let session = try RunSession(context, stateOption: cluster.state.stateDir, view: view, person: person)
+        if let runbook { _ = try session.source.find(runbook) }
+        return (session, try find(session.state, context.cluster.id))
     }
 
     private func confirm(_ folder: RunFolder, _ surroundings: Surroundings) throws {

@@ -1,9 +1,9 @@
 import ArgumentParser
 import ClusterModel
 import ClusterSteps
-import ClusterSteps
 import Journal
 import RunEngine
+import Synchronization
 
 /// `run RUNBOOK`: plan, show, confirm, execute that plan.
 struct RunCommand: AsyncParsableCommand {
@@ -21,6 +21,13 @@ struct RunCommand: AsyncParsableCommand {
     @OptionGroup var ownership: OwnershipOptions
     @OptionGroup var progress: ProgressOptions
     @Flag(name: .shortAndLong, help: "Do not ask.") var yes = false
+    @Option(
+        help: ArgumentHelp(
+            "Fail unless a disk or share is mounted here, such as that of the state folder.",
+            valueName: "folder"
+        )
+    )
+    var requireMount: String?
 
     func run() async throws {
         try await runOneHop()?.start(cluster, progress, asks: !yes)
@@ -29,7 +36,41 @@ struct RunCommand: AsyncParsableCommand {
     /// Returns only if the run is done, and then with the lock released.
     func runOneHop() async throws -> FollowingRun? {
         let surroundings = try Surroundings.current()
-        let entry = try RunbookSource(surroundings, registry: .shipped).find(runbook)
+        let began = surroundings.time.uptime
+        var start = RunStart(surroundings: surroundings, options: cluster, action: "run", runbook: runbook)
+        let entry = try await start.reportingFailure {
+            try RunbookSource(surroundings, registry: .shipped).find(runbook)
+        }
+        start.known = (entry.runbook.name, entry.runbook.report)
+        let session = try await start.reportingFailure { try self.session(surroundings) }
+        let run = session.newRunID()
+        let report = session.notifier(for: run, entry.runbook.name, entry.runbook.report, action: "run")
+        let following = Mutex<FollowingRun?>(nil)
+        try await report.follow(since: began, asks: !yes) {
+            try session.lock(for: run, runbook: entry.runbook.name)
+        } work: {
+            let given = try inputs.values()
+            let plan =
+                try await yes
+                ? session.planPatiently(entry, inputs: given, scope: scope, checks: checks)
+                : session.plan(entry, inputs: given, scope: scope, checks: checks)
+            // A plan that a signal has cut short is full of obstacles that do not exist.
+            try Task.checkCancellation()
+            let next = FollowingRun(after: plan, of: entry.runbook)
+            following.withLock { $0 = next }
+            let flow = RunFlow(
+                session: session,
+                view: session.view,
+                asks: !yes,
+                takesOver: ownership.takeOver,
+                following: next
+            )
+            return try await flow.execute(plan, run: run, since: began, report)
+        }
+        return following.withLock { $0 }
+    }
+
+    private func session(_ surroundings: Surroundings) throws -> RunSession {
         guard yes || surroundings.asksOnTerminal else {
             throw OperatorMessage(
                 .refused,
@@ -38,37 +79,11 @@ struct RunCommand: AsyncParsableCommand {
                 next: "rollbook run \(runbook) --yes"
             )
         }
-        let began = surroundings.time.uptime
+        if let requireMount { try MountPoints.require(surroundings.absolute(requireMount)) }
         let context = try ClusterContext.load(cluster, surroundings)
         let view = RunView(cluster.state, surroundings, progress.progress)
         let person = PersonAtTerminal(surroundings, answers: try answers.answers(), mayAsk: !yes)
-        let session = try RunSession(context, stateOption: cluster.state.stateDir, view: view, person: person)
-        let run = session.newRunID()
-        let report = session.notifier(for: run, entry.runbook.name, entry.runbook.report, action: "run")
-        let lock: RunLock
-        do { lock = try session.lock(for: run, runbook: entry.runbook.name) } catch {
-            if (error as? JournalError)?.code == .locked { await report.skipped() }
-            throw error
-        }
-        defer { lock.release() }
-        var following: FollowingRun?
-        try await report.follow(since: began) {
-            let given = try inputs.values()
-            let plan =
-                try await yes
-                ? session.planPatiently(entry, inputs: given, scope: scope, checks: checks)
-                : session.plan(entry, inputs: given, scope: scope, checks: checks)
-            following = FollowingRun(after: plan, of: entry.runbook)
-            return try await RunFlow(
-                session: session,
-                view: view,
-                asks: !yes,
-                takesOver: ownership.takeOver,
-                following: following
-            )
-            .execute(plan, run: run, since: began, report)
-        }
-        return following
+        return try RunSession(context, stateOption: cluster.state.stateDir, view: view, person: person)
     }
 }
 

@@ -30,9 +30,12 @@ struct ScheduleCommand: ParsableCommand {
             name: "rollbook-\(job.runbook)",
             runbook: job.runbook,
             command: job.words,
-            rhythm: rhythm
+            rhythm: rhythm,
+            user: try Surroundings.current().user,
+            mount: job.mount
         )
         try Terminal.machineAnswer(kind == .systemd ? units.printed : try units.crontab())
+        for warning in job.warnings { Terminal.error("rollbook: warning: \(warning)") }
     }
 
     private func daily(_ places: ScheduledJob.Places) throws -> (ScheduledJob, ScheduledUnits.Rhythm) {

@@ -57,7 +57,7 @@ struct ClusterContext: Sendable {
         do { inventory = try InventoryLoader.load(bytes, path: path, context: context) } catch {
             if InventoryKind(bytes) == .ansible { throw InventoryKind.ansibleRefusal(path) }
             for diagnostic in error.diagnostics { Terminal.error(diagnostic.rendered) }
-            throw CommandEnding(code: .invalidInput)
+            throw CommandEnding(error.diagnostics)
         }
         for warning in inventory.warnings { Terminal.error(warning.rendered) }
         for notice in (context.sshDefaults as? ClientConfiguration)?.notices ?? [] { Terminal.error(notice) }

@@ -68,7 +68,7 @@ extension RunSession {
             user: surroundings.user,
             time: surroundings.time,
             report: report,
-            backups: { [localBackups] in try? localBackups.existing()?.catalogue() },
+            backups: { [localBackups] in try localBackups.existing()?.catalogue() },
             disconnect: { [context] in await context.connections.close() },
             reminderFile: state.path.appending("\(context.cluster.id).reminder").string
         )

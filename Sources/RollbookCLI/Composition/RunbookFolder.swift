@@ -65,7 +65,7 @@ extension RunbookFolder: SettingsFiles {
         let bytes = try ManifestFile.read(path)
         do { return try SettingsLoader.load(bytes, path: path) } catch {
             for diagnostic in error.diagnostics { Terminal.error(diagnostic.rendered) }
-            throw CommandEnding(code: .invalidInput)
+            throw CommandEnding(error.diagnostics)
         }
     }
 }

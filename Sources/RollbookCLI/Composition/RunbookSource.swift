@@ -85,7 +85,7 @@ struct RunbookSource: Sendable {
     private func load(_ bytes: [UInt8], path: String) throws -> Runbook {
         do { return try RunbookLoader.load(bytes, path: path, catalogue: registry) } catch {
             for diagnostic in error.diagnostics { Terminal.error(diagnostic.rendered) }
-            throw CommandEnding(code: .invalidInput)
+            throw CommandEnding(error.diagnostics)
         }
     }
 }

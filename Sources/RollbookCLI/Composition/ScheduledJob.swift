@@ -6,7 +6,8 @@ import RunEngine
 
 /// The command line of a run that a timer starts: in another folder, without this environment, and with nobody to ask.
 ///
-/// What would keep it from starting is refused now, while somebody is there to read why.
+/// What is wrong with it is refused now, while the operator is there to read why. What only this machine lacks is a warning, since
+/// the job may be meant for another.
 struct ScheduledJob {
     /// As options name them; nil for what a command typed here would use.
     struct Places {
@@ -18,6 +19,9 @@ struct ScheduledJob {
     /// The runbook's own name, or `health-CLUSTER`.
     let runbook: String
     let words: [String]
+    /// The disk or share of the backups, which the job requires.
+    private(set) var mount: String?
+    let warnings: [String]
 
     init(
         runbook name: String,
@@ -29,14 +33,17 @@ struct ScheduledJob {
         let source = RunbookSource(surroundings, registry: .shipped)
         let entry = try source.find(name)
         let whole = try WholeRunbook(entry.runbook) { try Self.included($0, from: source) }
-        let inventory = surroundings.absolute(try InventoryFinder(surroundings).find(places.inventory))
-        let cluster = try ClusterContext.loadInventory(inventory, surroundings).cluster
-        try whole.check(inputs: inputs, in: cluster, files: RunbookFolder(surroundings: surroundings))
+        let here = try JobConditions(places, surroundings)
+        if let cluster = here.cluster {
+            try whole.check(inputs: inputs, in: cluster, files: RunbookFolder(surroundings: surroundings))
+        }
         try Self.requireAnswers(answers, to: whole)
 
         let file = entry.path.flatMap { entry.isFoundFromAnywhere ? nil : surroundings.absolute($0) }
-        var words = [try Self.program(places.program, surroundings), "run", file ?? name, "--yes", "--quiet"]
-        words += ["--inventory", inventory] + Self.stateOption(places, surroundings)
+        var words =
+            [here.program, "run", file ?? name, "--yes", "--quiet", "--inventory", here.inventory] + here.stateOption
+        let mount = here.mount
+        if let mount { words += ["--require-mount", mount] }
         for (name, value) in Self.withDefaultPaths(inputs, of: whole).sorted(by: { $0.key < $1.key }) {
             let form = whole.inputs.first { $0.name == name || $0.formerName == name }?.form
             let isPath = (form == .file || form == .folder) && !value.isEmpty
@@ -45,13 +52,14 @@ struct ScheduledJob {
         for (name, isYes) in answers.sorted(by: { $0.key < $1.key }) {
             words += ["--answer", "\(name)=\(isYes ? "yes" : "no")"]
         }
-        try self.init(entry.runbook.name, words)
+        try self.init(entry.runbook.name, words, warnings: here.warnings)
+        self.mount = mount
     }
 
     /// The job that writes a cluster's health into a file for node_exporter; without `metrics`, into Debian's folder for that.
     init(metrics: String?, places: Places, _ surroundings: Surroundings) throws {
-        let inventory = surroundings.absolute(try InventoryFinder(surroundings).find(places.inventory))
-        let id = try ClusterContext.loadInventory(inventory, surroundings).cluster.id
+        let here = try JobConditions(places, surroundings)
+        let id = here.cluster?.id.text ?? URL(filePath: here.inventory).deletingPathExtension().lastPathComponent
         let file = surroundings.absolute(metrics ?? "/var/lib/prometheus/node-exporter/rollbook-health-\(id).prom")
         let folder = URL(filePath: file).deletingLastPathComponent().path
         let remedy = "name a file in the folder of node_exporter's --collector.textfile.directory with --output"
@@ -63,25 +71,22 @@ struct ScheduledJob {
                 next: remedy
             )
         }
-        guard FileManager.default.fileExists(atPath: folder + "/.") else {
-            throw OperatorMessage(.usage, at: folder, "there is no such folder", next: remedy)
+        var warnings = here.warnings
+        if !FileManager.default.fileExists(atPath: folder + "/.") {
+            warnings.append("\(folder) does not exist here, and the job fails without it. Next: \(remedy)")
         }
-        var words = [try Self.program(places.program, surroundings), "health", "--quiet", "--format", "prometheus"]
-        words += ["--output", file, "--inventory", inventory] + Self.stateOption(places, surroundings)
-        try self.init("health-\(id)", words)
+        var words = [here.program, "health", "--quiet", "--format", "prometheus"]
+        words += ["--output", file, "--inventory", here.inventory] + here.stateOption
+        try self.init("health-\(id)", words, warnings: warnings)
     }
 
-    private init(_ name: String, _ words: [String]) throws(OperatorMessage) {
+    private init(_ name: String, _ words: [String], warnings: [String]) throws(OperatorMessage) {
         if let word = words.first(where: { $0.escapedOnOneLine != $0 }) {
             throw OperatorMessage(.usage, at: word, "a line break or an invisible character cannot stand in a schedule")
         }
         runbook = name
         self.words = words
-    }
-
-    private static func stateOption(_ places: Places, _ surroundings: Surroundings) -> [String] {
-        guard places.state != nil || surroundings.environment["ROLLBOOK_STATE_DIR"]?.isEmpty == false else { return [] }
-        return ["--state-dir", surroundings.absolute(surroundings.stateDirectory(places.state))]
+        self.warnings = warnings
     }
 
     /// A default that names a file would be looked for in the job's folder, so it is written out.
@@ -120,26 +125,5 @@ struct ScheduledJob {
             "the runbook asks this question, and a scheduled run has no terminal",
             next: "add --answer \(open)=yes"
         )
-    }
-
-    private static func program(_ given: String?, _ surroundings: Surroundings) throws(OperatorMessage) -> String {
-        let own = try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")
-        let name = given ?? own ?? "/usr/local/bin/rollbook"
-        let folders = name.contains("/") ? [] : (surroundings.environment["PATH"] ?? "").split(separator: ":")
-        let places = (folders.map { "\($0)/\(name)" } + [name]).map(surroundings.absolute)
-        guard let path = places.first(where: isProgram) else {
-            throw OperatorMessage(
-                .usage,
-                at: name,
-                "there is no such program",
-                next: "give its whole path with --program"
-            )
-        }
-        return path
-    }
-
-    private static func isProgram(_ path: String) -> Bool {
-        let isFolder = FileManager.default.fileExists(atPath: path + "/.")
-        return !isFolder && FileManager.default.isExecutableFile(atPath: path)
     }
 }

@@ -101,7 +101,20 @@ struct Metrics {
                 writer: "\(processNumber)"
             )
         } catch {
+            // The file may be on the disk whose being full is the news. Its own blocks can still be written.
+            if error == .noSpace || error == .diskQuotaExceeded, (try? overwrite(file, with: metrics.text)) != nil {
+                return
+            }
             throw OperatorMessage(.storage, at: path, "cannot write the metrics: \(error)")
+        }
+    }
+
+    /// Empty lines take the place of the old rest, so that the file keeps its blocks.
+    private static func overwrite(_ path: FilePath, with text: String) throws {
+        let file = try FileDescriptor.open(path, .writeOnly, options: [.noFollow, .closeOnExec])
+        try file.closeAfter {
+            let rest = Int(try file.seek(offset: 0, from: .end)) - text.utf8.count
+            _ = try file.writeAll(toAbsoluteOffset: 0, (text + String(repeating: "\n", count: max(0, rest))).utf8)
         }
     }
 

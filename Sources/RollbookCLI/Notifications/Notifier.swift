@@ -5,7 +5,6 @@ import ClusterModel
 import FoundationEssentials
 import Journal
 import RunEngine
-import Subprocess
 import SystemPackage
 
 /// Tells of one run whoever the inventory's `notify:` names.
@@ -22,8 +21,8 @@ struct Notifier: Sendable {
     let user: String
     var time: any TimeSource
     var report = Runbook.Report.none
-    /// The cluster's backups, for the metrics.
-    var backups: @Sendable () -> Catalogue? = { nil }
+    /// The cluster's backups, for the metrics; nil where none was ever made.
+    var backups: @Sendable () throws -> Catalogue? = { nil }
     /// Closes the connections to the hosts.
     var disconnect: @Sendable () async -> Void = {}
     /// Holds the last reminder about certificates that was delivered.
@@ -35,19 +34,37 @@ struct Notifier: Sendable {
     /// Runs that are counted as runs of the runbook; giving one up is none.
     private var counts: Bool { action != "abandon" }
 
-    /// Follows a run to its end, whatever that is, and tells of it; the links to the hosts are closed first.
-    func follow(since began: Duration, _ work: () async throws -> RunOutcome) async throws {
+    /// Takes the lock, follows a run to its end, whatever that is, and tells of it; the links to the hosts are closed first.
+    ///
+    /// Where the operator is asked before the start, a signal until then only ends the process, as a "no" does.
+    func follow(
+        since began: Duration,
+        asks: Bool,
+        locking takeLock: () throws -> RunLock,
+        work: @escaping @Sendable () async throws -> RunOutcome
+    ) async throws {
+        var lock: RunLock?
+        // The lock also keeps two runs from writing the metrics at once.
+        defer { lock?.release() }
+        let outcome: RunOutcome
         do {
-            let outcome = try await work()
+            lock = try takeLock()
+            outcome = try await asks ? work() : SignalWatcher.shared.interruptible(work)
+        } catch let error as JournalError where error.code == .locked && lock == nil {
+            await skipped()
+            throw error
+        } catch {
+            await finish(RunOutcome(error), since: began)
+            throw error
+        }
+        await finish(outcome, since: began)
+        if outcome.code != .done { throw CommandEnding(code: outcome.code) }
+    }
+
+    private func finish(_ outcome: RunOutcome, since began: Duration) async {
+        await SignalWatcher.shared.ignoringSignals {
             await disconnect()
             await ended(outcome, took: time.uptime - began)
-            if outcome.code != .done { throw CommandEnding(code: outcome.code) }
-        } catch let ending as CommandEnding {
-            throw ending
-        } catch {
-            await disconnect()
-            await ended(RunOutcome(error), took: time.uptime - began)
-            throw error
         }
     }
 
@@ -86,14 +103,24 @@ struct Notifier: Sendable {
             if let first = outcome.certificates {
                 (metrics[.certificateEnd], metrics[.certificateDays]) = (first.end.seconds, first.daysLeft)
             }
-            guard let backups = backups() else { return }
-            metrics[.sets] = Int64(backups.sets.count)
-            metrics[.snapshotBytes] = backups.newestGood?.snapshotBytes
-            metrics[.snapshotRevision] = backups.newestGood?.revision
-            metrics[.verifiedLevel] = backups.newestGood.map { Int64($0.level) }
+            countBackups(in: &metrics)
         }
         await tell(notice(outcome.occasion, outcome, took), ping: outcome.code == .done ? "" : "/fail")
         await remind(outcome, took)
+    }
+
+    /// A first backup that fails writes 0 sets: an alert cannot fire on a sample that was never written.
+    private func countBackups(in metrics: inout Metrics) {
+        do {
+            let catalogue = try DiskTimeout.run(within: .seconds(20), backups)
+            guard catalogue != nil || report == .backup else { return }
+            metrics[.sets] = Int64(catalogue?.sets.count ?? 0)
+            metrics[.snapshotBytes] = catalogue?.newestGood?.snapshotBytes
+            metrics[.snapshotRevision] = catalogue?.newestGood?.revision
+            metrics[.verifiedLevel] = catalogue?.newestGood.map { Int64($0.level) }
+        } catch {
+            if report == .backup { metrics[.sets] = metrics[.sets] ?? 0 }
+        }
     }
 
     /// Sends each reminder once; one that was missed or not delivered goes out with the next backup.
@@ -236,21 +263,5 @@ struct Notifier: Sendable {
         let count = "\(failures.count) of \(deliveries.count) notifications of \(runbook)"
         warn("rollbook: warning: \(count) did not go out: \(list). The run's outcome is not changed by that")
         return false
-    }
-}
-
-/// A program of the operator's that is told of a run: fixed words, the notice on standard input, no shell.
-struct CommandHook: Sendable {
-    let words: [String]
-
-    func run(_ notice: String) async throws {
-        guard let program = words.first else { return }
-        let status = try await QuietProgram(words: words).runSilently(reading: notice + "\n")
-        switch status {
-        case .exited(0): return
-        case .exited(126), .exited(127): throw HTTPCall.Failure(description: "\(program) cannot be run")
-        case .exited(let code): throw HTTPCall.Failure(description: "\(program) ended with \(code)")
-        default: throw HTTPCall.Failure(description: "\(program) was killed")
-        }
     }
 }

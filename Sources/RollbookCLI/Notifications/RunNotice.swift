@@ -153,7 +153,7 @@ struct RunOutcome: Sendable {
         let fallback = (error as? CommandEnding)?.code ?? .fault
         code = message?.code ?? fallback
         result = code.rawValue > 128 ? "stopped" : "refused"
-        problems = message.map { [$0] } ?? []
+        problems = message.map { [$0] } ?? (error as? CommandEnding)?.problems ?? []
         isDeclined = message == Self.notConfirmed
     }
 

@@ -16,6 +16,10 @@ struct ScheduledUnits {
     let runbook: String
     let command: [String]
     let rhythm: Rhythm
+    /// Whoever has tried the command by hand has the keys and the backups.
+    var user = "root"
+    /// A disk or share that the job needs.
+    var mount: String?
     /// A file of variables that need not be there.
     var environmentFile: String?
     /// Whether `%i` in the command is systemd's to replace.
@@ -69,9 +73,10 @@ struct ScheduledUnits {
             case .daily(let hour, let minute): "\(Int(minute) ?? 0) \(Int(hour) ?? 0)"
             case .everyMinutes(let count): "\(count == 1 ? "*" : "*/\(count)") *"
             }
+        // Debian's cron ignores a file with a dot in its name.
         return """
-            # /etc/cron.d/\(name) — cron mails what the program prints; the exit code says the rest
-            \(times) * * * root \(line)
+            # /etc/cron.d/\(name.replacing(".", with: "-")) — cron mails what the program prints; the exit code says the rest
+            \(times) * * * \(user) \(line)
             """
     }
 
@@ -80,12 +85,12 @@ struct ScheduledUnits {
         """
         [Unit]
         Description=Rollbook \(runbook)
-        Wants=network-online.target
-        After=network-online.target
+        Wants=\(awaited)
+        After=\(awaited)
 
         [Service]
         Type=oneshot
-        \(environmentFile.map { "EnvironmentFile=-\($0)\n" } ?? "")ExecStart=\(execStart)
+        \(user == "root" ? "" : "User=\(user)\n")\(environmentFile.map { "EnvironmentFile=-\($0)\n" } ?? "")ExecStart=\(execStart)
         \(endings)
         TimeoutStopSec=2min
         UMask=0077
@@ -94,6 +99,18 @@ struct ScheduledUnits {
         NoNewPrivileges=yes
         PrivateTmp=\(needsSharedTmp ? "no" : "yes")
         """
+    }
+
+    /// Not `RequiresMountsFor`: with that, systemd would not start the job when the share is away, and no notification would go out.
+    private var awaited: String {
+        guard let mount else { return "network-online.target" }
+        // systemd.unit(5), "String escaping for inclusion in unit names".
+        let name = mount.utf8.dropFirst().map { byte in
+            let character = Character(Unicode.Scalar(byte))
+            let isPlain = character.isASCII && (character.isLetter || character.isNumber || "_.:".contains(character))
+            return character == "/" ? "-" : isPlain ? String(character) : "\\x" + String(byte, radix: 16)
+        }
+        return "network-online.target remote-fs.target \(name.joined()).mount"
     }
 
     private var endings: String {

@@ -1,0 +1,101 @@
+import BackupStore
+import ClusterModel
+import FoundationEssentials
+import Manifests
+
+/// What a command typed here uses, and what of that a scheduled job will not have.
+struct JobConditions {
+    let program: String
+    let inventory: String
+    /// Nil if the inventory is not on this machine.
+    let cluster: Cluster?
+    private let state: String?
+    private let surroundings: Surroundings
+
+    init(_ places: ScheduledJob.Places, _ surroundings: Surroundings) throws {
+        self.surroundings = surroundings
+        state = places.state
+        program = try Self.program(places.program, surroundings)
+        inventory = surroundings.absolute(try InventoryFinder(surroundings).find(places.inventory))
+        let isHere = FileManager.default.fileExists(atPath: inventory)
+        cluster = isHere ? try ClusterContext.loadInventory(inventory, surroundings).cluster : nil
+    }
+
+    /// Left out only where the job is sure to find the same folder.
+    var stateOption: [String] {
+        let isChosen = state != nil || surroundings.environment["ROLLBOOK_STATE_DIR"]?.isEmpty == false
+        return isChosen || surroundings.userID != 0 ? ["--state-dir", surroundings.stateDirectory(state)] : []
+    }
+
+    /// The mounts of this machine say nothing about another one.
+    var mount: String? {
+        guard let cluster, Self.isProgram(program) else { return nil }
+        let folder = "\(surroundings.stateDirectory(state))/backups/\(cluster.id)"
+        return MountPoints(touching: folder).separateMount(of: folder)
+    }
+
+    var warnings: [String] {
+        var found: [String] = []
+        if !Self.isProgram(program) {
+            found.append("there is no program \(program) here; the job fails until Rollbook is installed there")
+        }
+        guard let cluster else {
+            return found + ["there is no inventory \(inventory) here, so the job's inputs were not checked"]
+        }
+        return found + [aboutAgent(cluster), aboutVariables(cluster), aboutPath, aboutShare].compactMap(\.self)
+    }
+
+    private func aboutAgent(_ cluster: Cluster) -> String? {
+        guard surroundings.environment["SSH_AUTH_SOCK"]?.isEmpty == false,
+            cluster.hosts.contains(where: {
+                $0.ssh.identityAgent != "none" && $0.ssh.identityAgent?.hasPrefix("/") != true
+            })
+        else { return nil }
+        return
+            "the job will not have your SSH agent. Next: try the login without it: SSH_AUTH_SOCK= rollbook facts --inventory \(inventory)"
+    }
+
+    private func aboutVariables(_ cluster: Cluster) -> String? {
+        guard cluster.backup.copies.contains(where: { $0.ssh == nil }) else { return nil }
+        let names = surroundings.environment.keys.filter {
+            RclonePlace.isPassedOn($0) && !["HOME", "USER", "PATH", "SSH_AUTH_SOCK"].contains($0)
+        }
+        guard !names.isEmpty else { return nil }
+        return "rclone gets \(names.sorted().joined(separator: ", ")) from this shell, and not from the job. "
+            + "Next: put what it needs into its configuration file, or set the variables in the job"
+    }
+
+    private var aboutShare: String? {
+        guard let mount, inventory.hasPrefix(mount + "/") else { return nil }
+        return
+            "the inventory is on \(mount) too, so no notification can go out while that is not mounted. Next: keep it on the local disk"
+    }
+
+    private var aboutPath: String? {
+        func has(_ name: String, in tools: ToolPath) -> Bool {
+            tools.directories.contains { Self.isProgram("\($0)/\(name)") }
+        }
+        let names = ["etcd", "etcdutl", "bwrap", "curl"].filter {
+            has($0, in: surroundings.etcdTools) && !has($0, in: .standard)
+        }
+        guard !names.isEmpty else { return nil }
+        return "the job will not have your PATH, which alone has \(names.joined(separator: ", ")). "
+            + "Next: if a restore test needs them, link them into /usr/local/bin"
+    }
+
+    /// A path need not exist, but a mere name must: cron and systemd have another PATH.
+    private static func program(_ given: String?, _ surroundings: Surroundings) throws(OperatorMessage) -> String {
+        let own = try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")
+        let name = given ?? own ?? "/usr/local/bin/rollbook"
+        if name.hasPrefix("/"), !FileManager.default.fileExists(atPath: name) { return name }
+        let folders = name.contains("/") ? [] : (surroundings.environment["PATH"] ?? "").split(separator: ":")
+        let places = (folders.map { "\($0)/\(name)" } + [name]).map(surroundings.absolute)
+        if let path = places.first(where: isProgram) { return path }
+        throw OperatorMessage(.usage, at: name, "there is no such program", next: "give its whole path with --program")
+    }
+
+    private static func isProgram(_ path: String) -> Bool {
+        let isFolder = FileManager.default.fileExists(atPath: path + "/.")
+        return !isFolder && FileManager.default.isExecutableFile(atPath: path)
+    }
+}

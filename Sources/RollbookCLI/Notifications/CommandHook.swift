@@ -1,0 +1,17 @@
+import Subprocess
+
+/// A program of the operator's that is told of a run: fixed words, the notice on standard input, no shell.
+struct CommandHook: Sendable {
+    let words: [String]
+
+    func run(_ notice: String) async throws {
+        guard let program = words.first else { return }
+        let status = try await QuietProgram(words: words).runSilently(reading: notice + "\n")
+        switch status {
+        case .exited(0): return
+        case .exited(126), .exited(127): throw HTTPCall.Failure(description: "\(program) cannot be run")
+        case .exited(let code): throw HTTPCall.Failure(description: "\(program) ended with \(code)")
+        default: throw HTTPCall.Failure(description: "\(program) was killed")
+        }
+    }
+}

@@ -69,6 +69,7 @@ stages:
   - name: Compare with the backup
     on: controller
     steps:
+      - { uses: restore.make-writable, with: { backup: "${inputs.backup}", identity: "${inputs.identity}", savedQuota: true } }
       - uses: restore.verify
 
   - name: Start the API servers

@@ -55,6 +55,6 @@ stages:
     steps:
       - { uses: ca.rotate-etcd, with: { phase: clear } }
 
-  # A run has one backup. No phase touches etcd's data, and earlier backups have keys that open nothing any more.
+  # One backup is enough: no phase touches etcd's data, and earlier backups have keys that open nothing any more.
   - name: Backup with the new authority
     include: nightly-backup

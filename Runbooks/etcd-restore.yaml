@@ -1,6 +1,6 @@
 # Restores a backup on every etcd member: `--set backup=ID --set confirm=CLUSTER`. Use it when quorum is lost for good, or when
 # the data is wrong on all members. Everything written since the backup is lost.
-# Until the API servers are started again, `rollbook abandon RUN` puts everything back as it was.
+# Until the API servers are started again, `rollbook abandon RUN` puts everything back; only encryption keys that were added for reading stay.
 format: 1
 runbook: etcd-restore
 summary: Restore all of etcd from a verified backup.
@@ -88,6 +88,8 @@ stages:
   - name: Compare with the backup
     on: controller
     steps:
+      # A snapshot keeps etcd's alarms, such as NOSPACE.
+      - { uses: restore.make-writable, with: { backup: "${inputs.backup}", identity: "${inputs.identity}" } }
       - uses: restore.verify
 
   # The first one proves that the restored data works, and serves clients while the others start.
@@ -113,3 +115,11 @@ stages:
     onFailure: continue
     steps:
       - { uses: service.ensure, with: { name: kubelet, restart: true } }
+
+  # The restored cluster knows the version, the CAs and the nodes of the day of the backup.
+  - name: Changes since the backup
+    on: masters
+    serial: 1
+    onFailure: continue
+    steps:
+      - { uses: restore.catch-up, with: { backup: "${inputs.backup}", identity: "${inputs.identity}" } }

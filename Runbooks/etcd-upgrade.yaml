@@ -56,3 +56,9 @@ stages:
     on: controller
     steps:
       - { uses: etcd.record, with: { etcd: "${inputs.version}", pin: "${inputs.pin}" } }
+
+  # So that `latest` is of the version that etcd has now.
+  - name: Backup of the new version
+    purpose: preparation
+    deferred: true
+    include: nightly-backup

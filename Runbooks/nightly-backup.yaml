@@ -63,11 +63,13 @@ stages:
     steps:
       - uses: backup.publish
 
-  # Nothing to do unless the inventory has `backup.verify`. If this fails, no older backup is removed, here or elsewhere.
   - name: Restore test
     on: controller
     onFailure: continue
     steps:
+      # Every night: could this controller restore the backup, and could the masters be rebuilt from it?
+      - uses: backup.check-recovery
+      # Nothing to do unless the inventory has `backup.verify`. If this fails, no older backup is removed, here or elsewhere.
       - uses: backup.verify
 
   # Comes before retention, so that a place that was down for some nights still gets the backups it missed.

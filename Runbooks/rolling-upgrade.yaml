@@ -182,3 +182,9 @@ stages:
       - { uses: kubelet.upgrade, with: { version: "${inputs.version}", then: "${inputs.then}" } }
     gate:
       - { uses: node.ready, with: { version: "${inputs.version}", then: "${inputs.then}" } }
+
+  # So that `latest` is of the version that the cluster has now.
+  - name: Backup of the new version
+    purpose: preparation
+    deferred: true
+    include: nightly-backup

@@ -1,4 +1,4 @@
-# Puts the whole cluster back to where it was before a run of rolling-upgrade: `--set backup=RUN --set confirm=CLUSTER`. An older
+# Puts the whole cluster back to where it was before a run of rolling-upgrade: `--set confirm=CLUSTER`. An older
 # control plane cannot read what a newer one has written, so this is etcd-restore with the old programs: it is an outage, and
 # everything written since the backup is lost.
 # Until the API servers are started again, `rollbook abandon RUN` puts everything back as it was.
@@ -8,8 +8,8 @@ summary: Go back to before an upgrade, with its backup; everything written since
 inputs:
   backup:
     type: backupId
-    required: true
-    summary: the backup that the upgrade made, which has the id of its run
+    default: before-upgrade
+    summary: the backup that the upgrade made first, which has the id of its run; by default that of the last upgrade
   confirm:
     type: string
     default: "no"
@@ -48,7 +48,7 @@ stages:
     parallel: true
     steps:
       - uses: encryption.restore-keys
-        with: { backup: "${inputs.backup}", identity: "${inputs.identity}" }
+        with: { backup: "${inputs.backup}", identity: "${inputs.identity}", rollback: true }
 
   # So that this run can be abandoned.
   - name: What the masters have now
@@ -105,6 +105,7 @@ stages:
   - name: Compare with the backup
     on: controller
     steps:
+      - { uses: restore.make-writable, with: { backup: "${inputs.backup}", identity: "${inputs.identity}", savedQuota: true } }
       - uses: restore.verify
 
   - name: Start the API servers
@@ -136,6 +137,18 @@ stages:
     steps:
       - { uses: service.ensure, with: { name: kubelet, restart: true } }
 
+  - name: Changes since the backup
+    on: masters
+    serial: 1
+    onFailure: continue
+    steps:
+      - { uses: restore.catch-up, with: { backup: "${inputs.backup}", identity: "${inputs.identity}", rollback: true } }
+
   - name: The old control plane works
     on: masters
     gate: [controlplane.ready]
+
+  # Otherwise `latest` would be a backup of the newer version, which this control plane cannot read.
+  - name: Backup of the old version
+    deferred: true
+    include: nightly-backup

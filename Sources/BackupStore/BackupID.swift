@@ -33,6 +33,11 @@ package struct BackupID: Sendable, Hashable, Codable, Comparable, CustomStringCo
         self = id
     }
 
+    /// The id of a later set of the same run: it has the same last part, and sorts after this one.
+    package func successor(at now: UTCMoment) -> BackupID {
+        BackupID(moment: max(now, UTCMoment(seconds: moment.seconds + 1)), random: random)
+    }
+
     package var text: String {
         let hex = String(random, radix: 16)
         return moment.compact + "-" + String(repeating: "0", count: 8 - hex.count) + hex

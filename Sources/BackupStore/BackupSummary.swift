@@ -23,6 +23,10 @@ package struct BackupSummary: Sendable, Hashable {
     package let databases: [DatabaseSize]
     /// Why Kubernetes could not read it at level 4; nil unless that was tried and failed.
     package var unreadable: String?
+    /// Why this controller could not restore it when it was made; nil if it could.
+    package var cannotRestore: RestoreObstacle?
+    /// The set that its run made first, as before an upgrade; nil if it is that set itself.
+    package var firstOfRun: BackupID?
 
     package init(
         id: BackupID,
@@ -74,6 +78,7 @@ package struct BackupSummary: Sendable, Hashable {
             etcdCluster: manifest.etcd.clusterID,
             databases: manifest.snapshots.map { DatabaseSize($0) }
         )
+        if manifest.run.text != manifest.id.text { firstOfRun = BackupID(manifest.run.text) }
     }
 
     /// Verified to level 2 or more, complete, and not known to be unreadable: what counts for retention and `backups status`.

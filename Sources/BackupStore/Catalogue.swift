@@ -60,6 +60,7 @@ extension BackupStore {
         let pinned = try directory.attributes(of: Pin.fileName) != nil
         var summary = BackupSummary(manifest, digest, level: min(level, 4), pinned: pinned)
         summary.unreadable = log.unreadable?.why
+        summary.cannotRestore = log.cannotRestore
         return summary
     }
 

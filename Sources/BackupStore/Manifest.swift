@@ -77,6 +77,12 @@ package struct Manifest: Sendable, Hashable, Codable {
         }
     }
 
+    /// The API server that the masters ran, if it was kept; of several, the newest.
+    package var apiServer: KeptPrograms? {
+        (programs ?? []).compactMap(KeptPrograms.init(name:)).filter { $0.kit == .apiServer }
+            .max { $0.version < $1.version }
+    }
+
     /// Verified well enough, and whole: what retention and `backups status` count.
     package func isGood(level: Int) -> Bool { level >= 2 && result.kind == .complete }
 }

@@ -10,8 +10,13 @@ package struct RestoredMember: Sendable, Hashable {
     package let initialCluster: String
     /// New for every restore, so that no member of before can join.
     package let token: String
+    /// The revision at which the restored etcd starts; the same for each member.
+    ///
+    /// Nil in a run that an earlier release started: its other members may have their data already, a billion above the snapshot.
+    package let firstRevision: Int64?
 
-    package init(name: String, peerURL: String, initialCluster: String, token: String) {
+    package init(name: String, peerURL: String, initialCluster: String, token: String, firstRevision: Int64? = nil) {
+        self.firstRevision = firstRevision
         self.name = name
         self.peerURL = peerURL
         self.initialCluster = initialCluster
@@ -71,12 +76,6 @@ package struct PackedMember: Sendable {
 }
 
 extension BackupStore {
-    /// How far beyond the snapshot's revision a restored cluster begins: more than the old one can have got since.
-    ///
-    /// Clients that watched then see revisions that were compacted, and list again, where they would otherwise see time go
-    /// backwards. Source: Kubernetes "Operating etcd clusters", etcd "Disaster recovery" (`--bump-revision`).
-    package static let revisionBump: Int64 = 1_000_000_000
-
     /// Makes a member's data directory from the newest snapshot of a published set, with etcd's own tool on this machine.
     ///
     /// Here and not on the host: there is then one tool, of the server's minor version and proved on this very snapshot by
@@ -96,7 +95,7 @@ extension BackupStore {
             let archive = CopiedFile(try scratch.createFile(leaf), path: scratch.path(of: leaf))
             let database = try await etcd(for: manifest, .makingData, request)
                 .inRoom(under: scratch, deadline: request.deadline) {
-                    try await $0.pack(member, from: snapshot, into: archive)
+                    try await $0.pack(member, from: snapshot, at: best.facts.revision, into: archive)
                 }
             return PackedMember(
                 archive: archive.path,
@@ -112,18 +111,31 @@ extension BackupStore {
 }
 
 extension ScratchEtcd {
+    /// The options that make the restored etcd start at the member's first revision.
+    ///
+    /// Clients that watch then see that their revision was compacted, and list again. Source: etcd, "Disaster recovery".
+    private func revisionOptions(for member: RestoredMember, from revision: Int64) throws(BackupError) -> [String] {
+        let ofEarlierReleases: Int64 = tools.version.bumpsRevisions ? 1_000_000_000 : 0
+        let distance = member.firstRevision.map { $0 - revision } ?? ofEarlierReleases
+        guard distance > 0 else { return [] }
+        guard tools.version.bumpsRevisions else {
+            throw .toolMissing(
+                "\(restorerName) cannot start etcd at a later revision",
+                next: "put a later patch of etcd \(tools.version.release) into PATH"
+            )
+        }
+        return ["--bump-revision=\(distance)", "--mark-compacted"]
+    }
+
     /// Returns the digest of the database in the archive.
     fileprivate func pack(
         _ member: RestoredMember,
         from snapshot: CopiedFile,
+        at revision: Int64,
         into archive: CopiedFile
     ) async throws -> FileDigest {
-        let bump = ["--bump-revision=\(BackupStore.revisionBump)", "--mark-compacted"]
-        if let complaint = try await restore(
-            snapshot.descriptor,
-            as: member,
-            with: tools.version.bumpsRevisions ? bump : []
-        ) {
+        let options = try revisionOptions(for: member, from: revision)
+        if let complaint = try await restore(snapshot.descriptor, as: member, with: options) {
             throw BackupError.toolFailed(restorerName, why: complaint)
         }
         let measured = try await room.require("wc -c <data/member/snap/db && sha256sum <data/member/snap/db")

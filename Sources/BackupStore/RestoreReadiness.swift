@@ -28,6 +28,42 @@ extension BackupStore {
             .requireOne()
     }
 
+    /// The version of the etcd that would make the members' data of this set.
+    package func etcdVersion(
+        for manifest: Manifest,
+        tools: ToolPath,
+        time: any TimeSource
+    ) async throws(BackupError) -> ProgramVersion {
+        try await EtcdChoice(shelf: programs, manifest: manifest, purpose: .makingData, tools: tools, time: time)
+            .best().version
+    }
+
+    /// Why this machine could not restore a set; nil if it could.
+    ///
+    /// It is cheap enough for every backup: it opens an empty sandbox, and reads no file of the set.
+    package func obstacle(
+        toRestoring manifest: Manifest,
+        members: Int,
+        tools: ToolPath,
+        time: any TimeSource
+    ) async -> RestoreObstacle? {
+        var runbook = "etcd-restore"
+        do throws(BackupError) {
+            try requireSpace(toRestore: manifest.id, members: members)
+            try await EtcdChoice(shelf: programs, manifest: manifest, purpose: .makingData, tools: tools, time: time)
+                .requireStartable()
+            runbook = "objects-restore"
+            try tools.require("curl")
+            let architecture = manifest.apiServer?.architecture ?? ToolPath.ownArchitecture
+            try await UnpackedPrograms.requireRunnable(architecture: architecture, tools: tools, time: time)
+            return nil
+        } catch {
+            let problem = error.message
+            let why = [problem.place, problem.event].compactMap(\.self).joined(separator: ": ")
+            return RestoreObstacle(why: "\(runbook) would fail on this controller: \(why)", next: problem.next)
+        }
+    }
+
     /// Refuses, before anything is done, when the data of so many members would not fit here at the same time.
     ///
     /// For each there is the snapshot itself where the set has it in another form, and two of: its copy in the workroom, a database

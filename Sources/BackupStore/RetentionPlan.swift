@@ -64,7 +64,7 @@ package struct RetentionPlan: Sendable {
     package func decide(_ backups: [BackupSummary]) -> RetentionDecision {
         let sorted = backups.sorted { $0.id > $1.id }
         let good = sorted.filter(\.isGood)
-        let rules = RetentionRules(good: good, policy: policy)
+        let rules = RetentionRules(good: good, policy: policy, now: now)
         var decision = RetentionDecision(delete: [], keep: [], refusal: nil)
         if let refusal = refusal(sorted, good) {
             decision.refusal = refusal
@@ -144,7 +144,7 @@ package struct RetentionPlan: Sendable {
 private struct RetentionRules {
     private var kept: [BackupID: [String]] = [:]
 
-    init(good: [BackupSummary], policy: RetentionPolicy) {
+    init(good: [BackupSummary], policy: RetentionPolicy, now: UTCMoment) {
         if let newest = good.first { kept[newest.id, default: []].append("newest") }
         for backup in good.prefix(max(0, policy.minGood)) { kept[backup.id, default: []].append("minGood") }
         for (index, backup) in good.prefix(max(0, policy.last)).enumerated() {
@@ -153,6 +153,12 @@ private struct RetentionRules {
         add("daily", policy.daily, good) { $0.id.moment.day }
         add("weekly", policy.weekly, good) { $0.id.moment.week }
         add("monthly", policy.monthly, good) { $0.id.moment.month }
+        // A rollback needs the first set of an upgrade, whose place as that day's newest the second one takes.
+        for second in good where second.age(at: now) < .seconds(86400) * policy.daily {
+            guard let first = second.firstOfRun, good.contains(where: { $0.id == first }) else { continue }
+            kept[first, default: []].append("before an upgrade")
+            kept[second.id, default: []].append("after an upgrade")
+        }
     }
 
     func names(of id: BackupID) -> [String] { kept[id] ?? [] }

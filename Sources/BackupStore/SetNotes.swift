@@ -1,5 +1,18 @@
 package import ClusterModel
 
+/// Why a runbook could not use a set that is whole.
+package struct RestoreObstacle: Sendable, Hashable, Codable {
+    package let why: String
+    package let next: String?
+
+    package init(why: String, next: String?) {
+        self.why = why
+        self.next = next
+    }
+
+    package var text: String { why.followed(by: next) }
+}
+
 /// The latest successful verification of each level after publication (Format.md §4).
 struct VerificationLog: Sendable, Hashable, Codable {
     static let fileName = "verified.json"
@@ -19,6 +32,8 @@ struct VerificationLog: Sendable, Hashable, Codable {
     var checks: [Check] = []
     /// The latest verification at level 4, if it failed.
     var unreadable: Failure?
+    /// What this controller lacked to restore the set, on the night when it was made.
+    var cannotRestore: RestoreObstacle?
 
     /// The log of a set; an absent, damaged or later one counts as empty.
     static func read(_ directory: Directory) throws(BackupError) -> VerificationLog {
@@ -36,7 +51,7 @@ struct VerificationLog: Sendable, Hashable, Codable {
     mutating func note(_ check: Check) {
         checks.removeAll { $0.level == check.level }
         checks.append(check)
-        if check.level == 4 { unreadable = nil }
+        if check.level == 4 { (unreadable, cannotRestore) = (nil, nil) }
         checks.sort { $0.level < $1.level }
     }
 }
@@ -83,6 +98,14 @@ extension BackupStore {
         var log = try VerificationLog.read(directory)
         log.checks.removeAll { $0.level == 4 }
         log.unreadable = VerificationLog.Failure(at: at, why: why)
+        try directory.writeNote(VerificationLog.fileName, log)
+    }
+
+    /// Notes that this controller could not restore a published set.
+    package func note(_ obstacle: RestoreObstacle, toRestoring id: BackupID) throws(BackupError) {
+        let directory = try published(id)
+        var log = try VerificationLog.read(directory)
+        log.cannotRestore = obstacle
         try directory.writeNote(VerificationLog.fileName, log)
     }
 

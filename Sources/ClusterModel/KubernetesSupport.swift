@@ -8,6 +8,9 @@ package struct KubernetesSupport: Sendable, Hashable {
         36: "2027-06-28", 37: "2027-10-28",
     ]
 
+    /// The newest minor release that this build knows, such as `1.37`.
+    package static var newestRelease: String { "1.\(lastDays.keys.max() ?? 0)" }
+
     package let end: UTCMoment
 
     /// Nil for a release whose date this build does not know.

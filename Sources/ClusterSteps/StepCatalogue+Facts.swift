@@ -5,6 +5,11 @@ extension StepCatalogue {
     /// One example of every fact, about a host of a cluster.
     package static func facts(about host: Host, in cluster: Cluster) -> [any Fact] {
         let (paths, api) = (cluster.paths, KubernetesAPI(on: host, in: cluster))
+        let objects = LiveObjects(
+            api: api,
+            paths: ["/api/v1/namespaces/sample/secrets"],
+            wanted: ["/api/v1/namespaces/sample/secrets/password"]
+        )
         return [
             APIServerReadiness(of: host, in: cluster),
             AlphaObjects(api),
@@ -61,15 +66,13 @@ extension StepCatalogue {
             KubernetesClient(paths),
             KubernetesPackages(),
             KubernetesRepository(for: KubernetesVersion("1.32.13")),
-            LiveObjects(
-                api: api,
-                paths: ["/api/v1/namespaces/sample/secrets"],
-                wanted: ["/api/v1/namespaces/sample/secrets/password"]
-            ),
+            LastRestore(),
+            objects,
             LoadBalancerState(paths),
             LocalVolumes(api),
             MachineIdentity(),
             MissingImages(among: ["registry.k8s.io/kube-apiserver:v1.99.0"]),
+            MissingPaths(among: ["/run/kms/kms.sock", "/etc"]),
             MissingPrograms(among: ["nft", "python3"]),
             NameResolution(paths: paths),
             NodeExposure(of: host),
@@ -84,6 +87,7 @@ extension StepCatalogue {
             PackageState(),
             PackagedSample(paths.keepalived),
             PendingPatches(),
+            PlannedObjects(saved: [], overwrites: false, live: objects),
             PortListeners(),
             ProgramObjections(
                 image: "registry.k8s.io/kube-apiserver:v1.34.3",
@@ -93,7 +97,7 @@ extension StepCatalogue {
             RebootNeed(),
             RememberedNode(before: "20261120T021500Z-42d87eb7", paths),
             RemoteAnswer(from: host.clusterAddress, in: cluster),
-            RepositoryOffer(at: "http://packages.lab/core:/stable:/v1.33/deb/"),
+            RepositoryOffer(at: RepositoryURL("http://packages.lab/core:/stable:/v1.33/deb/")),
             RootAccess(),
             RotationState(paths),
             RuntimeClients(),

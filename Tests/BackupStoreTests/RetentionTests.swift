@@ -47,6 +47,21 @@ struct RetentionTests {
         return policy
     }
 
+    @Test(
+        "the backup from before an upgrade stays for the days of daily, although the closing one is that day's newest"
+    )
+    func upgrade() {
+        var closing = set(11)
+        closing.firstOfRun = Self.id(10)
+        func removed(onDay day: Int64) -> [Int64] {
+            let nights = (1...day).map { set($0 * 24 + 2) }
+            return hours(
+                plan(day * 24 + 3, policy(last: 3, daily: 7)).decide([set(10), closing] + nights).delete.map(\.id)
+            )
+        }
+        #expect(removed(onDay: 6) == [] && removed(onDay: 8).contains(10))
+    }
+
     private func hours(_ ids: [BackupID]) -> [Int64] { ids.map { ($0.moment.seconds - Self.origin) / 3600 } }
 
     @Test("each rule keeps the newest good set of each of the newest buckets")

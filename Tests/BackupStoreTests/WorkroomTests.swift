@@ -55,6 +55,32 @@ struct WorkroomTests {
         )
     }
 
+    @Test("opens also where bubblewrap's children get no capabilities, as under Ubuntu's AppArmor profile")
+    func withoutCapabilities() async throws {
+        // The room's user has to reach this program, so it cannot be in a private folder.
+        let tools = "/tmp/rollbook-bwrap-\(UInt64.random(in: .min ... .max))"
+        try FileManager.default.createDirectory(atPath: tools, withIntermediateDirectories: false)
+        defer { try? FileManager.default.removeItem(atPath: tools) }
+        let script = """
+            #!/bin/sh
+            for word; do
+                shift
+                if [ "$word" = --cap-add ]; then skip=1; elif [ -n "$skip" ]; then skip=; else set -- "$@" "$word"; fi
+            done
+            exec /usr/bin/bwrap "$@"
+
+            """
+        try Data(script.utf8).write(to: URL(filePath: tools + "/bwrap"))
+        for path in [tools, tools + "/bwrap"] {
+            try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: path)
+        }
+        let walls = try WorkroomWalls.isolated(ToolPath([tools]), on: folder)
+        let seen = try await Workroom.open(walls, for: "a test", deadline: .seconds(300), time: TestTime()) { room in
+            try await room.require("[ $(id -u) != 0 ] && [ ! -e /etc ] && echo kept >file && cat file", [])
+        }
+        #expect(seen.hasPrefix("kept"))
+    }
+
     @Test("gives back bytes, words and exit codes as they are")
     func roundTrip() async throws {
         let bytes = (0..<3_000_000).map { UInt8(truncatingIfNeeded: $0 &* 31) } + Array("\nrun 4\nexit".utf8)

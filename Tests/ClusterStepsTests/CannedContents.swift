@@ -12,7 +12,11 @@ struct CannedContents: BackupContents {
     /// Files of the masters, beside or in place of the usual ones.
     var further: [String: String] = [:]
 
-    private static let keys = """
+    var summary = SnapshotSummary()
+
+    func snapshot(of id: BackupID, below root: String, identity: String?) -> SnapshotSummary { summary }
+
+    static let keys = """
         resources:
           - resources: [secrets]
             providers:
@@ -42,11 +46,14 @@ struct CannedContents: BackupContents {
     }
 
     func objects(_ selection: ObjectSelection, in id: BackupID, identity: String?) throws -> [ClusterObject] {
-        var namespace = try Self.object("namespaces", "Namespace", #"{"metadata":{"name":"shop"}}"#)
-        namespace.isNeededOnly = true
+        let namespace = try Self.object("namespaces", "Namespace", #"{"metadata":{"name":"shop"}}"#)
         let owned = #""ownerReferences":[{"kind":"Deployment","name":"web","controller":true}]"#
         return [
-            try Self.object("deployments.apps", "Deployment", #"{"metadata":{"name":"web","namespace":"shop"}}"#),
+            try Self.object(
+                "deployments.apps",
+                "Deployment",
+                #"{"metadata":{"name":"web","namespace":"shop"},"status":{"readyReplicas":2}}"#
+            ),
             try Self.object(
                 "replicasets.apps",
                 "ReplicaSet",
@@ -128,5 +135,21 @@ struct CannedContents: BackupContents {
     func files(of archive: StoredArchive, in id: BackupID, identity: String?) throws -> [String: [UInt8]] {
         let host = try #require(cluster.hosts.first { $0.name == archive.host })
         return Dictionary(uniqueKeysWithValues: texts(of: host, archive.kind).map { ("." + $0, Array($1.utf8)) })
+    }
+}
+
+extension SnapshotSummary {
+    /// By its name in a case of `Fixtures/decisions`; nil is a snapshot whose Secrets have the backup's key.
+    static func canned(_ name: String?) throws -> SnapshotSummary {
+        let secrets = StoredResource(name: "secrets", group: "")
+        var summary = SnapshotSummary(encryption: [secrets: [EncryptionPrefix(provider: "aescbc", name: "key1")]])
+        switch name {
+        case nil: break
+        case "plain": summary.encryption[secrets] = [.plainText]
+        case "alarm": summary.hasAlarms = true
+        case "other-nodes": summary.nodes = ["master1": [], "master2": [], "master3": [], "worker1": [], "retired": []]
+        default: throw OperatorMessage(.usage, "there is no snapshot \(name ?? "")")
+        }
+        return summary
     }
 }

@@ -2,6 +2,7 @@ import ClusterModel
 @testable import ClusterSteps
 import RunEngine
 import TestSupport
+import Testing
 
 @testable import BackupStore
 
@@ -27,9 +28,24 @@ struct CannedRestore: RestoreOutlook {
 
     func unreadable(_ id: BackupID) -> String? { special == .unreadable ? "secrets cannot be read" : nil }
 
-    func newestGood() throws -> Manifest? { try backup(Self.id).manifest }
+    func newestGood(where fits: (Manifest) -> Bool) throws -> Manifest? {
+        let manifest = try backup(Self.id).manifest
+        return fits(manifest) ? manifest : nil
+    }
 
-    func age(of moment: UTCMoment) -> Duration { .seconds(7 * 3600) }
+    func highestRevision() -> Int64 { 990 }
+
+    /// Seven hours after the backup.
+    var now: UTCMoment { UTCMoment(seconds: 1_795_166_100) }
+
+    func etcdVersion(for manifest: Manifest) throws -> ProgramVersion {
+        try requireEtcd(for: manifest)
+        return try #require(ProgramVersion(manifest.etcd.version))
+    }
+
+    func obstacle(toRestoring manifest: Manifest, members: Int) -> RestoreObstacle? {
+        special == .noIsolation ? RestoreObstacle(why: "nothing runs here", next: "allow it") : nil
+    }
 
     func requireRestorable(_ id: BackupID, members: Int, identity: String?) throws {
         guard special != .noRoom else { throw OperatorMessage(.storage, "no room for \(members) members") }
@@ -114,7 +130,12 @@ struct CannedRestoreSource: RestoreSource {
         VerificationReport(id: id, reached: 3, findings: [], notes: [], restore: nil)
     }
 
-    func read(_ id: BackupID, identity: String?, _ time: any TimeSource) -> [ReadTest] { [] }
+    func read(
+        _ id: BackupID,
+        by servers: [ArchivedAPIServer],
+        identity: String?,
+        _ time: any TimeSource
+    ) -> (tests: [ReadTest], isLevel4: Bool) { ([], false) }
 
     func memberData(
         of id: BackupID,

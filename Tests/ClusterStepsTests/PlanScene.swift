@@ -177,6 +177,7 @@ struct PlanScene: Sendable {
         paths.reduce(into: [:]) { texts, path in
             let recorded = path == "/var/lib/kubelet/config.yaml" ? "kubeadm/1.33.4/config.yaml" : "shell" + path
             texts[path] = Fixtures.bytes(recorded).map { String(decoding: $0, as: UTF8.self) }
+            if path == "/srv/keys.yaml" { texts[path] = CannedContents.keys }
         }
     }
 

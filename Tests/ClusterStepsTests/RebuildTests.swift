@@ -98,6 +98,36 @@ struct RebuildTests {
         #expect(refusal(try await plan(Self.before, lacking: path)).contains("it lacks \(path)"))
     }
 
+    @Test("a cluster whose etcd is not kubeadm's static pod is refused for that reason, and not for its backup")
+    func etcdAsUnit() async throws {
+        let said = refusal(try await plan(Self.before, lacking: "/etc/kubernetes/manifests/etcd.yaml"))
+        #expect(said.contains("Kubespray") && said.contains("no other backup will help"), "\(said)")
+    }
+
+    @Test(
+        "a hardened master gets the kernel's values and its folders, and a socket that it lacks is refused",
+        arguments: [true, false]
+    )
+    func hardened(hasSocket: Bool) async throws {
+        let files = [
+            "/var/lib/kubelet/config.yaml": "protectKernelDefaults: true\nserverTLSBootstrap: true\n",
+            "/etc/kubernetes/manifests/own.yaml":
+                "spec:\n  volumes:\n  - hostPath: { path: /var/log/audit-k8s, type: Directory }\n  - hostPath: { path: /run/kms.sock, type: Socket }\n",
+        ]
+        let plan = try await plan(Self.before, further: files) { trial in
+            for master in ["master1", "master2", "master3"] {
+                trial.hosts[master].answers[MissingPaths(among: ["/run/kms.sock"]).command] = CommandResult(
+                    text: "[missing]\n\(hasSocket ? "" : "/run/kms.sock\n")[end]\n"
+                )
+            }
+        }
+        guard hasSocket else { return #expect(refusal(plan).contains("has /run/kms.sock, and own.yaml mounts it")) }
+        let text = String(decoding: try plan.bytes(), as: UTF8.self)
+        for words in ["protectKernelDefaults requires", "an empty /var/log/audit-k8s", "kubectl certificate approve"] {
+            #expect(text.contains(words), "\(words): \(refusal(plan))")
+        }
+    }
+
     @Test("a master must have the file of name servers that its kubelet will ask for", arguments: [true, false])
     func resolver(hasIt: Bool) async throws {
         let path = "/run/systemd/resolve/resolv.conf"

@@ -19,6 +19,7 @@ struct SceneDecisionTests {
         let recorded: [String: [String: String]]?
         let files: [String: [String: String]]?
         let configuration: [String: String]?
+        let snapshot: String?
         let down: [String]?
         let without: [String]?
         let `is`: String
@@ -91,7 +92,7 @@ struct SceneDecisionTests {
         var backup = try CannedRestore(of: trial.cluster.id)
         backup.archives = CannedContents(cluster: trial.cluster).archives
         views.add(backup as any RestoreOutlook)
-        views.add(CannedContents(cluster: trial.cluster) as any BackupContents)
+        views.add(CannedContents(cluster: trial.cluster, summary: try .canned(item.snapshot)) as any BackupContents)
         views.add(PlanSceneFiles() as any RunbookFiles)
         views.add(PlanSceneFiles() as any SettingsFiles)
         views.add(trial.time as any TimeSource)

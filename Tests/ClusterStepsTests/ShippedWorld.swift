@@ -77,6 +77,7 @@ final class ShippedWorld: CrashWorld {
         var views = StepServices()
         views.add(CannedOutlook() as any BackupOutlook)
         if let canned = try? CannedRestore(of: Cluster.sample().id) { views.add(canned as any RestoreOutlook) }
+        views.add(CannedContents(cluster: .sample()) as any BackupContents)
         return views
     }
 
@@ -134,7 +135,12 @@ final class ShippedWorld: CrashWorld {
 
     private func storeLines() throws -> [String] {
         let catalogue = try store().catalogue()
-        let sets = catalogue.sets.reversed().flatMap { set in ["set \(set.id)"] + setLines(set.id) }
+        let sets = catalogue.sets.reversed().flatMap { set in
+            // The id of a run's second backup tells when it was started, which an interruption changes.
+            let isSecond =
+                (try? store().manifest(of: set.id).manifest.run) == trial.run && set.id.text != trial.run.text
+            return isSecond ? ["a second set, \(set.result)"] : ["set \(set.id)"] + setLines(set.id)
+        }
         return sets + catalogue.problems.map { "problem \($0.name): \($0.what)" }
             + catalogue.staging.map { "staging \($0)" } + catalogue.trash.map { "trash \($0)" }
             + catalogue.bad.map { "bad \($0)" } + catalogue.quarantined.map { "quarantined \($0)" }

@@ -55,6 +55,8 @@ final class SimulatedEtcd: Sendable {
         /// The members that a restore replaced, and those that took their place.
         var replaced: [Member] = []
         var restored: [Member] = []
+        /// At which the restored members start.
+        var firstRevision: Int64 = 0
     }
 
     static let cluster: UInt64 = 18_365_341_028_575_653_622
@@ -205,7 +207,7 @@ extension SimulatedEtcd.State {
         if script.has("E -w json get ''") {
             guard sites[index].isRunning, hasQuorum else { return CommandResult(exitCode: 44, text: "") }
             // The backup has 412, three of them API servers' own: their leases end 15 s after those do.
-            return CommandResult(text: #"{"header":{"revision":1000000990},"count":409}"#)
+            return CommandResult(text: #"{"header":{"revision":\#(firstRevision)},"count":409}"#)
         }
         if let answer = onMembers(sites[index], script, arguments) { return answer }
         var site = sites[index]
@@ -264,6 +266,7 @@ extension SimulatedEtcd.State {
         case _ where script.hasSuffix(Script.prepareEtcdDataCheck.description):
             guard site.prepared[arguments[1]] != nil else { return refused("the database is not what was sent") }
             site.prepared[arguments[1]] = true
+            firstRevision = arguments.last.flatMap { Int64($0) } ?? firstRevision
         case _ where script.hasSuffix(Script.prepareEtcdDataProbe.description):
             if site.prepared[arguments[1]] == true {
                 return CommandResult(text: "7 \(String(repeating: "5a", count: 32))\n")

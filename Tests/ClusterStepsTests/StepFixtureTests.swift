@@ -82,6 +82,7 @@ struct StepFixtureTests {
         var views = StepServices()
         views.add(CannedOutlook(refusal: item.obstacle) as any BackupOutlook)
         views.add(try CannedRestore(of: sample.id, item.backup ?? "") as any RestoreOutlook)
+        views.add(CannedContents(cluster: sample) as any BackupContents)
         views.add(CannedHistory() as any DatabaseHistory)
         let call = StepCall(
             kind: item.uses,

@@ -181,7 +181,7 @@ extension LabSuite {
         func compared() async throws {
             try await restoring { controller in
                 try await lab.play("slow-failover.sh", on: hosts)
-                let health = try await controller.rollbook("health")
+                let health = try await controller.health()
                 #expect(
                     health.code == 13 && health.output.contains("would stay on a dead proxy")
                         && health.output.contains("up to 20 s"),

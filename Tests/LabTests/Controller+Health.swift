@@ -35,12 +35,21 @@ struct HealthAnswer: Decodable, CustomStringConvertible {
 }
 
 extension Controller {
+    /// Runs `health`.
+    ///
+    /// Most controllers of tests have made no backup, which is then silenced as an operator would.
+    func health(options: String...) async throws -> Answer {
+        guard names(in: "").isEmpty else { return try await process(["health"] + options).run() }
+        try write(text(of: inventory) + "\nsilence: { backup: this controller makes none }\n", to: "silenced.yaml")
+        return try await process(["health", "--inventory", "silenced.yaml"] + options).run()
+    }
+
     /// Asks until the answer fits: Kubernetes takes its time to notice a fault, and to get over one.
     @discardableResult
     func health(until title: String, _ fits: (HealthAnswer) -> Bool) async throws -> HealthAnswer {
         let end = ContinuousClock.now + .seconds(240)
         while true {
-            let answer = try await rollbook("health", "--format", "json")
+            let answer = try await health(options: "--format", "json")
             let told = try answer.decode(HealthAnswer.self)
             #expect(answer.code == ["well": 0, "degraded": 13, "down": 4][told.verdict], "\(answer)")
             if fits(told) { return told }

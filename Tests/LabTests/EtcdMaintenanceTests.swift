@@ -140,7 +140,25 @@ extension LabSuite {
         }
 
         @Test("a full database: writes fail, health says why, the runbook recovers it, writes work and nothing is lost")
-        func outOfSpace() async throws {
+        func outOfSpace() async throws { try await withSmallQuota(expectRecovery) }
+
+        @Test("a backup that was taken under NOSPACE is restored, and the restored cluster takes writes")
+        func restoredFull() async throws {
+            try await withSmallQuota { drill in
+                try await fill()
+                _ = try await drill.process("nightly-backup").run()
+                let backup = try #require(try await drill.controller.backups().backups.first).id
+                let restore = ["etcd-restore", "backup=\(backup)", "confirm=lab"]
+                try await drill.controller.run(restore, saying: "the backup has an alarm of etcd")
+                #expect(try await drill.etcdctl("alarm", "list") == "")
+                #expect(try await drill.etcdctl("get", "/lab/before", "--print-value-only") == "kept\n")
+                try await Lab.here.kubectl("create configmap after-nospace")
+                #expect(try await Self.sizes().allSatisfy { $0.bytes < 24 << 20 })
+                try await drill.tidy()
+            }
+        }
+
+        private func withSmallQuota(_ body: (EtcdDrill) async throws -> Void) async throws {
             let drill = try await EtcdDrill()
             let failure: (any Error)?
             do {
@@ -148,7 +166,7 @@ extension LabSuite {
                 // An API server takes some seconds to find its restarted etcd again.
                 try await Lab.here.heal()
                 try await UpgradeDrill.waitForMasters(outOfService: [])
-                try await expectRecovery(drill)
+                try await body(drill)
                 failure = nil
             } catch {
                 failure = error
@@ -160,7 +178,7 @@ extension LabSuite {
             try await drill.expectWhole()
         }
 
-        private func expectRecovery(_ drill: EtcdDrill) async throws {
+        private func fill() async throws {
             let filled = try await Self.bash(
                 Self.put + """
                     "$LAB" etcdctl put /lab/before kept >/dev/null
@@ -171,9 +189,13 @@ extension LabSuite {
                     """
             )
             try #require(filled.code == 0, "\(filled)")
+        }
+
+        private func expectRecovery(_ drill: EtcdDrill) async throws {
+            try await fill()
             let refused = try await Self.bash("\"$LAB\" etcdctl put /lab/none x")
             #expect(refused.code != 0 && refused.errors.contains("database space exceeded"), "\(refused)")
-            let health = try await drill.controller.rollbook("health")
+            let health = try await drill.controller.health()
             #expect(health.code == 13 && health.output.contains("etcd raised the alarm NOSPACE on member"), "\(health)")
             let plan = try await drill.controller.rollbook("plan", "etcd-maintenance", "--set", "keep=5", "-v")
             #expect(plan.code == 0 && plan.output.contains("etcdctl alarm disarm"), "\(plan)")

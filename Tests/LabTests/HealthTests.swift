@@ -27,10 +27,10 @@ extension LabSuite {
             headline: String
         ) async throws {
             let controller = try Controller()
-            let text = try await controller.rollbook("health")
+            let text = try await controller.health()
             #expect(text.code == code, "\(text)")
             #expect(text.output.hasPrefix(headline), "\(text)")
-            let json = try await controller.rollbook("health", "--format", "json")
+            let json = try await controller.health(options: "--format", "json")
             #expect(json.code == code, "\(json)")
             let told = try json.decode(Told.self)
             #expect(told.v == 1 && told.verdict == verdict, "\(json)")
@@ -62,7 +62,7 @@ extension LabSuite {
                     "master2",
                     "nft 'table ip own { chain out { type filter hook output priority 0; tcp dport 8443 reject with tcp reset; }; }'"
                 )
-                let answer = try await Controller().rollbook("health")
+                let answer = try await Controller().health()
                 try await Lab.here.shell("master2", "nft delete table ip own")
                 #expect(
                     answer.code == 13 && answer.output.firstMatch(of: /master2 .*lab[.]example/) != nil,
@@ -114,10 +114,10 @@ extension LabSuite {
         func allOutOfSight() async throws {
             let controller = try Controller()
             try await Lab.here.with("sshd stop master1", "sshd stop master2", "sshd stop master3") {
-                let served = try await controller.rollbook("health")
+                let served = try await controller.health()
                 #expect(served.code == 13 && served.output.hasPrefix("lab works; what it can lose cannot"), "\(served)")
                 for master in UpgradeDrill.masters { try await Lab.here.run("fault", "network", "cut", master) }
-                let gone = try await controller.rollbook("health")
+                let gone = try await controller.health()
                 #expect(gone.code == 4 && gone.output.hasPrefix("lab does not work: "), "\(gone)")
             }
         }

@@ -40,7 +40,7 @@ extension LabSuite {
             try await lab.kubectl("create configmap during-the-upgrade")
             try await lab.shell("master3", "systemctl stop kubelet")
 
-            let rollback = ["upgrade-rollback", "backup=\(upgrade)"]
+            let rollback = ["upgrade-rollback"]
             try await controller.run(
                 ["upgrade-rollback", "backup=\(nightly.id)"],
                 code: 4,
@@ -57,6 +57,10 @@ extension LabSuite {
             #expect(answer.errors.contains("master3 service.ensure ok"), "a kubelet that was down forgets, too")
 
             #expect(try await state() == before)
+            #expect(
+                try await controller.backups().backups.first?.id == controller.runs().first?.run,
+                "it ends with a backup"
+            )
             let maps = try await lab.kubectl("get configmaps -o name")
             #expect(maps.contains("before-the-upgrade") && !maps.contains("during-the-upgrade"))
             try await controller.waitUntilWell()

@@ -38,25 +38,25 @@ struct InputTests {
     }
 
     @Test("latest is pinned to the newest good backup, under either name, and only where a backup is asked for")
-    func latestBackup() throws {
+    func latestBackup() async throws {
         let (newest, older) = ("20261121T021500Z-9f3a12c4", "20261120T021500Z-42d87eb7")
         var backup = RunbookInput(name: "backup", type: .string)
         (backup.form, backup.formerName) = (.backupId, "set")
         let declared = [backup, RunbookInput(name: "tag", type: .string, defaultValue: "latest")]
         let whole = try WholeRunbook(.toy(inputs: declared, [])) { _ in .toy([]) }
-        func pinned(_ given: [String: String], to newest: String?) throws -> InputValues {
+        func pinned(_ given: [String: String], to newest: String?) async throws -> InputValues {
             var inputs = try InputValues(whole, given: given, in: trial.cluster, files: nil)
-            try inputs.pinLatestBackup(of: whole) { newest }
+            try await inputs.pinBackups(of: whole) { _ in newest }
             return inputs
         }
         for name in ["backup", "set"] {
-            let inputs = try pinned([name: "latest"], to: newest)
+            let inputs = try await pinned([name: "latest"], to: newest)
             #expect(inputs.values == ["backup": newest, "tag": "latest"])
             #expect(inputs.asGiven == [name: newest, "tag": "latest"])
         }
-        #expect(try pinned(["backup": older], to: newest).values["backup"] == older)
-        #expect(try pinned(["backup": older], to: nil).values["backup"] == older)
-        let none = #expect(throws: OperatorMessage.self) { try pinned(["backup": "latest"], to: nil) }
+        #expect(try await pinned(["backup": older], to: newest).values["backup"] == older)
+        #expect(try await pinned(["backup": older], to: nil).values["backup"] == older)
+        let none = await #expect(throws: OperatorMessage.self) { try await pinned(["backup": "latest"], to: nil) }
         #expect(none?.code == .refused)
     }
 

@@ -38,7 +38,7 @@ package struct RclonePlace: CopyPlace {
     /// Whether a variable says how a place is reached and who logs in there.
     ///
     /// Every flag of rclone is a variable, too. One like `RCLONE_EXCLUDE` or `RCLONE_DRY_RUN` would falsify listings and transfers.
-    static func isPassedOn(_ name: String) -> Bool {
+    package static func isPassedOn(_ name: String) -> Bool {
         let names: Set = [
             "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY", "ALL_PROXY", "http_proxy", "https_proxy", "no_proxy", "all_proxy",
             "SSL_CERT_FILE", "SSL_CERT_DIR", "SSH_AUTH_SOCK", "HOME", "USER", "PATH",

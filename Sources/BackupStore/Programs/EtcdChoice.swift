@@ -83,6 +83,24 @@ struct EtcdChoice: Sendable {
         try await inRoom(under: nil, deadline: .seconds(300)) { _ in }
     }
 
+    /// The candidate that would be tried first; nothing is unpacked or started in isolation.
+    func best() async throws(BackupError) -> Candidate {
+        let installed = try await EtcdTools.installed(in: tools, time: time)
+        guard let best = candidates(kept: try needed.map(matching) ?? [], installed: installed).first else {
+            throw nothingFits(installed)
+        }
+        return best
+    }
+
+    /// Throws unless some candidate could be started here; unlike `requireOne`, it unpacks no program.
+    func requireStartable() async throws(BackupError) {
+        let installed = try await EtcdTools.installed(in: tools, time: time)
+        guard candidates(kept: [], installed: installed).isEmpty, case .kept(let kept) = try await best() else {
+            return
+        }
+        try await UnpackedPrograms.requireRunnable(architecture: kept.architecture, tools: tools, time: time)
+    }
+
     /// The best first.
     func candidates(kept: [KeptPrograms], installed: [EtcdTools]) -> [Candidate] {
         let fitting = installed.filter { fits($0.version) }.sorted { $0.version < $1.version }.map(Candidate.installed)

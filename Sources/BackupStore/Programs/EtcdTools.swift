@@ -1,4 +1,4 @@
-import ClusterModel
+package import ClusterModel
 import SystemPackage
 
 /// An etcd with its tools, of one minor version: the commands that start them.
@@ -67,7 +67,7 @@ extension EtcdTools {
 
 extension ProgramVersion {
     /// Whether a restore with this etcd can begin at later revisions; since 3.4.27 and 3.5.10 (etcd 16028).
-    var bumpsRevisions: Bool {
+    package var bumpsRevisions: Bool {
         switch (major, minor) {
         case (3, 4): patch >= 27
         case (3, 5): patch >= 10

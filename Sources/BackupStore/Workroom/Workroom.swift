@@ -80,37 +80,54 @@ package final class Workroom {
         _ work: @escaping @Sendable (Workroom) async throws -> Value
     ) async throws(BackupError) -> Value {
         try await withDeadline(deadline, of: purpose, time: time) {
-            var options = PlatformOptions()
-            options.createSession = true
-            // The first signal does nothing: it gives the shell time to see the end of its input, and to clean up.
-            options.teardownSequence = [
-                .send(signal: .resume, allowedDurationToNextStep: .seconds(10)),
-                .send(signal: .kill, toProcessGroup: true, allowedDurationToNextStep: .seconds(1)),
-            ]
-            let command = walls.entry + ["/bin/sh", "-c", shell, "sh", walls.folder]
-            let run = try await Subprocess.run(
-                .path(FilePath(command[0])),
-                arguments: Arguments(Array(command.dropFirst())),
-                environment: ChildProcess.environment,
-                platformOptions: options,
-                input: .inputWriter,
-                output: .sequence,
-                error: .combinedWithOutput
-            ) { execution -> Result<Value, any Error> in
-                let room = Workroom(execution.standardInputWriter, execution.standardOutput, walls.isIsolated, time)
-                let outcome: Result<Value, any Error>
-                do {
-                    let greeting = try await room.line()
-                    guard greeting == "ready" else { throw walls.failure(greeting) }
-                    outcome = .success(try await work(room))
-                } catch {
-                    outcome = .failure(Task.isCancelled ? CancellationError() : error)
+            do { return try await enter(by: walls.entry, walls, time, work) } catch let first as NotOpened {
+                guard let fallback = walls.fallback else { throw walls.failure(first.said) }
+                do { return try await enter(by: fallback, walls, time, work) } catch is NotOpened {
+                    throw walls.failure(first.said)
                 }
-                try? await execution.standardInputWriter.finish()
-                return outcome
             }
-            return try run.closureResult.get()
         }
+    }
+
+    /// The room's shell did not start, so no work was done.
+    private struct NotOpened: Error { let said: String }
+
+    private static func enter<Value: Sendable>(
+        by entry: [String],
+        _ walls: WorkroomWalls,
+        _ time: any TimeSource,
+        _ work: @escaping @Sendable (Workroom) async throws -> Value
+    ) async throws -> Value {
+        var options = PlatformOptions()
+        options.createSession = true
+        // The first signal does nothing: it gives the shell time to see the end of its input, and to clean up.
+        options.teardownSequence = [
+            .send(signal: .resume, allowedDurationToNextStep: .seconds(10)),
+            .send(signal: .kill, toProcessGroup: true, allowedDurationToNextStep: .seconds(1)),
+        ]
+        let command = entry + ["/bin/sh", "-c", shell, "sh", walls.folder]
+        let run = try await Subprocess.run(
+            .path(FilePath(command[0])),
+            arguments: Arguments(Array(command.dropFirst())),
+            environment: ChildProcess.environment,
+            platformOptions: options,
+            input: .inputWriter,
+            output: .sequence,
+            error: .combinedWithOutput
+        ) { execution -> Result<Value, any Error> in
+            let room = Workroom(execution.standardInputWriter, execution.standardOutput, walls.isIsolated, time)
+            let outcome: Result<Value, any Error>
+            do {
+                let greeting = try await room.line()
+                guard greeting == "ready" else { throw NotOpened(said: greeting) }
+                outcome = .success(try await work(room))
+            } catch {
+                outcome = .failure(Task.isCancelled ? CancellationError() : error)
+            }
+            try? await execution.standardInputWriter.finish()
+            return outcome
+        }
+        return try run.closureResult.get()
     }
 
     /// Runs a program to its end.

@@ -11,6 +11,8 @@ struct WorkroomWalls: Sendable {
     let entry: [String]
     /// The room's folder, as its programs see it.
     let folder: String
+    /// Another command that builds the same walls, for a machine on which `entry` fails.
+    var fallback: [String]?
     var isIsolated: Bool { !entry.isEmpty }
 
     /// Where an isolated room has its programs: in memory, since a state directory may be mounted `noexec`.
@@ -32,22 +34,53 @@ struct WorkroomWalls: Sendable {
         sharing shared: Directory? = nil
     ) throws(BackupError) -> WorkroomWalls {
         let bubblewrap = try requireBubblewrap(tools)
-        var entry = [bubblewrap, "--unshare-net", "--unshare-pid", "--unshare-ipc", "--unshare-uts"]
-        entry += ["--new-session", "--as-pid-1", "--cap-drop", "ALL"]
-        entry += ["/usr", "/bin", "/lib", "/lib64"].flatMap { ["--ro-bind-try", $0, $0] }
-        entry += ["--proc", "/proc", "--dev", "/dev", "--perms", "0777", "--tmpfs", programs]
-        entry += try disk.map(lend).map { ["--bind", $0, "/work"] } ?? ["--perms", "0777", "--tmpfs", "/work"]
-        entry += try shared.map(lend).map { ["--bind", $0, door] } ?? []
-        entry += ["--chdir", "/", "--setenv", "HOME", "/work", "--setenv", "TMPDIR", "/work"]
-        var privileges = ["setpriv", "--no-new-privs", "--pdeathsig=KILL"]
-        if geteuid() == 0 {
-            // These three last only until setpriv has changed the user.
-            entry += ["CAP_SETUID", "CAP_SETGID", "CAP_SETPCAP"].flatMap { ["--cap-add", $0] }
-            privileges += ["--reuid=\(stranger)", "--regid=\(stranger)", "--clear-groups"]
-            privileges += ["--inh-caps=-all", "--ambient-caps=-all", "--bounding-set=-all"]
+        let (work, shared) = (try disk.map(lend), try shared.map(lend))
+        let unprivileged = ["setpriv", "--no-new-privs", "--pdeathsig=KILL"]
+        guard geteuid() == 0 else {
+            return WorkroomWalls(entry: [bubblewrap] + options(work, shared) + unprivileged, folder: "/work")
         }
-        return WorkroomWalls(entry: entry + privileges, folder: "/work")
+        let asStranger = [
+            "--reuid=\(stranger)", "--regid=\(stranger)", "--clear-groups", "--inh-caps=-all", "--ambient-caps=-all",
+            "--bounding-set=-all",
+        ]
+        // These three last only until setpriv has changed the user.
+        let capabilities = ["CAP_SETUID", "CAP_SETGID", "CAP_SETPCAP"].flatMap { ["--cap-add", $0] }
+        let entry = [bubblewrap] + options(work, shared) + capabilities + unprivileged + asStranger
+
+        // Ubuntu's AppArmor profile bwrap-userns-restrict denies all capabilities to bubblewrap's children, also for root.
+        // It does allow bubblewrap to a user without privileges, so root becomes that user first.
+        let mounting = [
+            "/bin/sh", "-c", #"exec unshare --mount sh -ec "$0" sh "$@""#, mountInRun, work ?? "", shared ?? "",
+        ]
+        let mounted = options(work.map { _ in "/run/work" }, shared.map { _ in "/run/door" })
+        let fallback = mounting + ["setpriv"] + asStranger + [bubblewrap] + mounted + unprivileged
+        return WorkroomWalls(entry: entry, folder: "/work", fallback: fallback)
     }
+
+    private static func options(_ work: String?, _ shared: String?) -> [String] {
+        var options = ["--unshare-net", "--unshare-pid", "--unshare-ipc", "--unshare-uts"]
+        options += ["--new-session", "--as-pid-1", "--cap-drop", "ALL"]
+        options += ["/usr", "/bin", "/lib", "/lib64"].flatMap { ["--ro-bind-try", $0, $0] }
+        options += ["--proc", "/proc", "--dev", "/dev", "--perms", "0777", "--tmpfs", programs]
+        options += work.map { ["--bind", $0, "/work"] } ?? ["--perms", "0777", "--tmpfs", "/work"]
+        options += shared.map { ["--bind", $0, door] } ?? []
+        return options + ["--chdir", "/", "--setenv", "HOME", "/work", "--setenv", "TMPDIR", "/work"]
+    }
+
+    /// Mounts the folders $1 and $2 in a private `/run`, then starts the rest of its arguments.
+    ///
+    /// The room's user cannot pass the private folders above them. They are opened first, since they may be in `/run` themselves.
+    private static let mountInRun = """
+        [ -z "$1" ] || exec 8<"$1"
+        [ -z "$2" ] || exec 9<"$2"
+        mount -n -t tmpfs -o mode=755 tmpfs /run
+        mkdir /run/work /run/door
+        [ -z "$1" ] || mount -n --no-canonicalize --bind /proc/self/fd/8 /run/work
+        [ -z "$2" ] || mount -n --no-canonicalize --bind /proc/self/fd/9 /run/door
+        shift 2
+        cd /
+        exec "$@" 8<&- 9<&-
+        """
 
     private static func requireBubblewrap(_ tools: ToolPath) throws(BackupError) -> String {
         if let program = tools.find("bwrap") { return program }
@@ -71,7 +104,8 @@ struct WorkroomWalls: Sendable {
         return .toolMissing(
             "the cluster's own programs run here only in isolation, and this machine does not allow it (\(said))",
             next:
-                "use bubblewrap 0.5 or later, and let this user make namespaces with it; Docs/Backups.md, \"The cluster's own programs\""
+                "let this user make namespaces with bubblewrap 0.5 or later; on Ubuntu, load the AppArmor profile "
+                + "bwrap-userns-restrict (Docs/Backups.md, \"The cluster's own programs\")"
         )
     }
 }

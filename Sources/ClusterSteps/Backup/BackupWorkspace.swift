@@ -5,7 +5,7 @@ import Synchronization
 
 /// The controller's side of a backup run: the store, the tools, and the set that is being made.
 ///
-/// One value serves one run in one process. After an interruption the set is found again by the run's id, with the files
+/// One value serves one run in one process. After an interruption a set is found again by its id, with the files
 /// that the journal says are sealed.
 package actor BackupWorkspace {
     package nonisolated let store: BackupStore
@@ -16,7 +16,7 @@ package actor BackupWorkspace {
     package nonisolated let newID: @Sendable () -> BackupID
     /// The files that a bare controller would need, by the names they get in the set; secret ones only when asked for.
     package nonisolated let ownFiles: @Sendable (_ withSecrets: Bool) throws -> [(name: String, content: [UInt8])]
-    private var staged: StagedBackup?
+    private var staged: [BackupID: StagedBackup] = [:]
     private var latest: Task<Void, Never>?
 
     package init(
@@ -35,11 +35,11 @@ package actor BackupWorkspace {
         self.ownFiles = ownFiles
     }
 
-    /// The set of a run, opened or found again.
-    func backup(of run: RunID, sealed: [StoredFile]) throws -> StagedBackup {
-        if let staged { return staged }
-        let opened = try store.resumeStaging(try BackupID(run), sealed: sealed)
-        staged = opened
+    /// A set of the run, opened or found again.
+    func backup(_ id: BackupID, sealed: [StoredFile]) throws -> StagedBackup {
+        if let known = staged[id] { return known }
+        let opened = try store.resumeStaging(id, sealed: sealed)
+        staged[id] = opened
         return opened
     }
 
@@ -85,36 +85,6 @@ extension BackupPolicy {
 
 extension BackupError: OperatorMessageConvertible {
     package var operatorMessage: OperatorMessage { message }
-}
-
-extension StepContext {
-    /// The set this run is making, with everything that earlier steps sealed.
-    func stagedBackup() async throws -> StagedBackup {
-        let workspace = try service(BackupWorkspace.self)
-        return try await workspace.backup(of: run, sealed: try sealedFiles())
-    }
-
-    /// The new set was to be verified beyond level 2, and was not: an older one may be the last that can be read.
-    var isNewBackupInDoubt: Bool { get throws { try results(of: VerifyBackup.kind).contains { !$0.succeeded } } }
-
-    /// Of the whole run: a stage that is resumed must not take the files of a later one for leftovers.
-    private func sealedFiles() throws -> [StoredFile] {
-        let snapshots = try resultsOfAllStages(of: SaveEtcdSnapshot.kind).outputs(of: SaveEtcdSnapshot.self)
-        let archives = try resultsOfAllStages(of: CollectFiles.kind).outputs(of: CollectFiles.self)
-        let objects = try resultsOfAllStages(of: CollectResources.kind).outputs(of: CollectResources.self)
-        return snapshots.map(\.output.file) + archives.map(\.output.archive.file) + objects.map(\.output.archive.file)
-    }
-
-    /// Outputs of the finished steps of a kind, up to this stage and in plan order.
-    func outputs<S: Step>(of step: S.Type) throws -> [(host: HostName, output: S.Output)] {
-        try results(of: S.kind).outputs(of: step)
-    }
-}
-
-extension [StepResult] {
-    fileprivate func outputs<S: Step>(of step: S.Type) throws -> [(host: HostName, output: S.Output)] {
-        try filter { $0.succeeded && !$0.wasSkipped }.map { ($0.host, try $0.output.decode(S.Output.self)) }
-    }
 }
 
 /// Passes a host's bytes on into a file of the set.

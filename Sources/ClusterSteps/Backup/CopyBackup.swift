@@ -31,9 +31,13 @@ struct CopyBackup: Step {
         let note: String?
     }
 
+    func reasonToSkip(in cluster: Cluster) -> String? {
+        cluster.backup.copies.isEmpty ? "the inventory names no further place for backups" : nil
+    }
+
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let copies = facts.cluster.backup.copies
-        guard !copies.isEmpty else { return .noop("the inventory names no further place for backups") }
+        if let reason = reasonToSkip(in: target.cluster) { return .noop(reason) }
         return .change(copies.flatMap(Self.changes))
     }
 
@@ -62,7 +66,7 @@ struct CopyBackup: Step {
                 let outcome = try await copier.update(
                     policy: copy.retention,
                     interval: policy.interval,
-                    withholding: try context.isNewBackupInDoubt ? "the new backup did not pass its restore test" : nil,
+                    withholding: try context.reasonToKeepOlderBackups,
                     progress: context.progress
                 )
                 report.add(outcome, at: copy.name)

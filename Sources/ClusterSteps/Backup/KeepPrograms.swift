@@ -29,7 +29,7 @@ struct KeepPrograms: Step {
 
     func perform(_ context: StepContext) async throws -> Output {
         // A host that gave no archive is not waited for again.
-        let answered = try context.outputs(of: CollectFiles.self).map(\.host)
+        let answered = try context.backupOutputs(of: CollectFiles.self).map(\.host)
         let hosts = context.cluster.hosts.filter { answered.contains($0.name) && ($0.has(.master) || $0.has(.etcd)) }
         let fact = HostPrograms(paths: context.cluster.paths)
         let facts = await context.freshFacts(readingAhead: hosts.map { FactRequest(fact, on: $0.name) })

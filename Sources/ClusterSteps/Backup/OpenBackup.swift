@@ -23,6 +23,8 @@ struct OpenBackup: Step {
         package let identity: ClusterIdentity
         /// For reminders and metrics; nil in older journals, and when no master could be asked.
         var certificates: CertificateExpiry?
+        /// Nil where the set has the run's id.
+        var id: BackupID?
     }
 
     package func facts(on target: StepTarget) -> [FactRequest] {
@@ -51,15 +53,26 @@ struct OpenBackup: Step {
         try workspace.store.requireSpace(
             databaseBytes: health.healthy.map { Int64(clamping: $0.status.databaseBytes) }
         )
-        _ = try await context.stagedBackup()
+        let id = try laterID(context)
+        // A set with a later id is created by its first file, once the journal has that id.
+        if id == nil { _ = try await context.stagedBackup() }
         return Output(
             started: context.time.now,
             etcd: health.recorded,
             degradations: health.degradations.map(\.description),
             unhealthy: health.degradations.compactMap(\.unhealthyHost?.text),
             identity: ClusterIdentity(caFingerprint: await context.facts.authority(for: context.target)?.fingerprint),
-            certificates: await firstExpiry(context, without: health.degradations.compactMap(\.unhealthyHost))
+            certificates: await firstExpiry(context, without: health.degradations.compactMap(\.unhealthyHost)),
+            id: id
         )
+    }
+
+    /// The id of a backup at the end of an upgrade or a rollback; nil for any other.
+    ///
+    /// The run's own id stands for the state before its changes: the hosts keep their old files under it.
+    private func laterID(_ context: StepContext) throws -> BackupID? {
+        guard try !context.results(of: Self.kind, "upgrade.remember").isEmpty else { return nil }
+        return try BackupID(context.run).successor(at: context.time.now)
     }
 
     /// Hosts that are known to be in trouble are not waited for a second time.

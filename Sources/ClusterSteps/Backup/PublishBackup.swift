@@ -48,7 +48,7 @@ package struct PublishBackup: Step {
 
     /// Those that this run saw on the hosts; without them, an etcd that an earlier backup kept and that can restore this one.
     private func programs(for manifest: Manifest, _ context: StepContext) throws -> [String] {
-        let seen = try context.outputs(of: KeepPrograms.self).flatMap(\.output.programs)
+        let seen = try context.backupOutputs(of: KeepPrograms.self).flatMap(\.output.programs)
         guard seen.isEmpty, let version = ProgramVersion(manifest.etcd.version) else { return seen }
         return try context.service(BackupWorkspace.self).store.programs.matching(.etcd, version).prefix(1).map(\.name)
     }
@@ -70,14 +70,14 @@ package struct PublishBackup: Step {
     }
 
     private func manifest(for staged: StagedBackup, _ context: StepContext) throws -> Manifest {
-        guard let opened = try context.outputs(of: OpenBackup.self).first?.output else {
+        guard let opened = try context.backupOutputs(of: OpenBackup.self).first?.output else {
             throw StepFault("backup.publish needs a stage with backup.open before it")
         }
-        let snapshots = try context.outputs(of: SaveEtcdSnapshot.self)
-        let archives = try context.outputs(of: CollectFiles.self)
-        let objects = try context.outputs(of: CollectResources.self).map(\.output)
-        let comparison = try context.results(of: CompareKeyspace.kind)
-        var missing = try context.results(of: SaveEtcdSnapshot.kind, CollectFiles.kind)
+        let snapshots = try context.backupOutputs(of: SaveEtcdSnapshot.self)
+        let archives = try context.backupOutputs(of: CollectFiles.self)
+        let objects = try context.backupOutputs(of: CollectResources.self).map(\.output)
+        let comparison = try context.backupResults(of: CompareKeyspace.kind)
+        var missing = try context.backupResults(of: SaveEtcdSnapshot.kind, CollectFiles.kind)
             .filter { !$0.succeeded }
             .map { MissingItem(host: $0.host, what: $0.kind, why: $0.message ?? "it failed") }
         missing += archives.flatMap { host, output in
@@ -90,12 +90,12 @@ package struct PublishBackup: Step {
             }
         }
         let untold =
-            try context.results(of: CollectResources.kind).filter { !$0.succeeded }
+            try context.backupResults(of: CollectResources.kind).filter { !$0.succeeded }
             .map { MissingItem(host: $0.host, what: $0.kind, why: $0.message ?? "it failed") }
             + objects.flatMap { output in
                 output.missing.map { MissingItem(host: output.master, what: $0.name, why: $0.why) }
             }
-        let compared = try context.outputs(of: CompareKeyspace.self).first?.output
+        let compared = try context.backupOutputs(of: CompareKeyspace.self).first?.output
         var degradations = opened.degradations + comparison.filter { !$0.succeeded }.compactMap(\.message)
         // A member that was down before is told of already.
         degradations += (compared?.unreached ?? [])
@@ -141,7 +141,7 @@ package struct PublishBackup: Step {
     /// A set that got its name before the journal could say so is adopted (fault B09).
     package func probe(_ context: StepContext) async throws -> Probe<Output> {
         let workspace = try context.service(BackupWorkspace.self)
-        switch try workspace.store.recover(try BackupID(context.run)) {
+        switch try workspace.store.recover(try context.backupID) {
         case .adopted(let published), .finished(let published):
             return .done(
                 output: Output(published),

@@ -36,7 +36,7 @@ package struct RetainBackups: Step {
     package func perform(_ context: StepContext) async throws -> Output {
         let workspace = try context.service(BackupWorkspace.self)
         let policy = context.target.cluster.backup
-        let published = try context.outputs(of: PublishBackup.self).first?.output
+        let published = try context.backupOutputs(of: PublishBackup.self).first?.output
         _ = try workspace.store.emptyTrash()
         let aged = try workspace.store.cleanSetAside(now: context.time.now).map(\.text)
         let setAside = aged.isEmpty ? nil : aged
@@ -55,16 +55,17 @@ package struct RetainBackups: Step {
                 removedSetAside: setAside
             )
         }
-        guard try !context.isNewBackupInDoubt else {
+        let isGood = published.result.kind == .complete
+        if let reason = try context.reasonToKeepOlderBackups {
+            if !isGood { try tell(published.result, context) }
             return Output(
                 removed: [],
                 kept: decision.keep.count + decision.delete.count,
-                withheld: "the new backup did not pass its restore test",
+                withheld: reason,
                 removedSetAside: setAside
             )
         }
         let removed = try workspace.store.apply(decision)
-        let isGood = published.result.kind == .complete
         if !isGood { try tell(published.result, context) }
         return Output(
             removed: removed.map(\.id.text),
@@ -77,7 +78,7 @@ package struct RetainBackups: Step {
     /// A step that failed has its own message, and one is enough; a backup that is less than good although every step did its
     /// work would otherwise end as if nothing were the matter.
     private func tell(_ result: BackupResult, _ context: StepContext) throws {
-        let work = try context.results(
+        let work = try context.backupResults(
             of: SaveEtcdSnapshot.kind,
             CollectFiles.kind,
             CompareKeyspace.kind

@@ -24,7 +24,7 @@ struct VerifyBackup: RepeatableStep {
     func perform(_ context: StepContext) async throws -> StepNote {
         guard let wanted = context.cluster.backup.verification else { return StepNote() }
         let workspace = try context.service(BackupWorkspace.self)
-        let (store, id) = (workspace.store, try BackupID(context.run))
+        let (store, id) = (workspace.store, try context.backupID)
         let request = VerificationRequest(
             level: 3,
             identity: wanted.identity,

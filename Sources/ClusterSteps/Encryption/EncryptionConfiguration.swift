@@ -92,6 +92,29 @@ struct EncryptionConfiguration {
         try editProviders { all in for provider in more where !all.contains(provider) { all.append(provider) } }
     }
 
+    /// Adds a key for one resource at the end of its providers, where it only reads.
+    mutating func read(_ resource: StoredResource, with key: DecryptionKeys.Key) throws {
+        let present = try DecryptionKeys(text)
+        guard !present.keys(of: resource).contains(key) else { return }
+        let provider =
+            key == .identity
+            ? ["- identity: {}"]
+            : [
+                "- \(key.prefix.provider):", "    keys:", "    - name: \(BlockYAML.quoted(key.prefix.name))",
+                "      secret: \(BlockYAML.quoted(key.secret))",
+            ]
+        try yaml.edit(["resources"]) { groups in
+            guard let place = present.place(of: resource), groups.indices.contains(place) else {
+                // With identity first, the resource is still written as plain text.
+                let providers = (["- identity: {}"] + provider).map { "  " + $0 }
+                return groups.append(["- resources:", "  - \(resource.fullName)", "  providers:"] + providers)
+            }
+            var group = BlockYAML(groups[place])
+            try group.edit(["providers"]) { $0.append(provider) }
+            groups[place] = group.lines
+        }
+    }
+
     mutating func write(with provider: BlockYAML.Entry) throws {
         try editProviders { $0 = [provider] + $0.filter { $0 != provider } }
     }

@@ -46,6 +46,8 @@ struct EtcdInstallation: Fact {
         let dataBytes: Int64
         /// Programs found on the host that can restore a snapshot.
         let tools: [String]
+        /// The value of `--quota-backend-bytes`; nil if it is not set.
+        var quotaBytes: Int64?
     }
 
     var command: RemoteCommand { RemoteCommand(Script.etcdInstallation, [kubernetes]) }
@@ -72,7 +74,8 @@ struct EtcdInstallation: Fact {
             owner: try output.line("owner"),
             freeBytes: Int64(try output.line("free")) ?? 0,
             dataBytes: Int64(try output.line("size")) ?? 0,
-            tools: try output.lines("tools")
+            tools: try output.lines("tools"),
+            quotaBytes: (try? output.line("quota")).flatMap { Int64($0) }
         )
     }
 

@@ -6,7 +6,7 @@ yes() { if "$@" >/dev/null 2>&1; then echo yes; fi; }
 say form "$form"; say name "$name"; say data "$data"; say wal "$wal"; say peer "$peer"; say client "$client"
 say source "$source"
 if [ "$form" = unit ]; then version=$(etcd --version 2>/dev/null | sed -n 's/^etcd Version: //p'); fi
-say version "$version"; say fixed "$fixed"
+say version "$version"; say fixed "$fixed"; say quota "$(flag quota-backend-bytes)"
 case $form in
 static-pod) [ "$source" = "$parked" ] && p=yes || p=; s=$(yes systemctl is-active kubelet) ;;
 unit) p=yes; systemctl is-active -q etcd && p=; systemctl is-enabled -q etcd 2>/dev/null && p=; s=yes ;;

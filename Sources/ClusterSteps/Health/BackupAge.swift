@@ -1,12 +1,18 @@
+package import BackupStore
 package import ClusterModel
 
-/// How old the last proven backup on this controller is.
+/// How old the last proven backup on this controller is, and what it could not be used for.
 package struct BackupAge: Sendable, Hashable {
-    /// Nil where there are backups, and none is proven.
+    /// Nil where none is proven.
     package let taken: UTCMoment?
     package let age: Duration?
     /// From this age on, one is missing.
     package let limit: Duration
+    /// False on a controller that has no backup of the cluster at all.
+    package var hasBackups = true
+    package var cannotRestore: RestoreObstacle?
+    /// It comes of how the cluster is built, so the overview says it, and it is no finding.
+    package var cannotRebuild: RestoreObstacle?
 
     /// A backup that is due may start late and take long: it gets a second interval for that, and two hours at most.
     package static func limit(for interval: Duration) -> Duration { interval + min(interval, .minutes(120)) }
@@ -20,7 +26,24 @@ package struct BackupAge: Sendable, Hashable {
     /// `14h05m`, or `3 days`.
     package var text: String? { age.map { $0 < .days(2) ? $0.brief : "\($0.components.seconds / 86400) days" } }
 
-    var finding: HealthFinding? {
+    var findings: [HealthFinding] {
+        let ofController = cannotRestore.map { obstacle in
+            let next = [obstacle.next, "then rollbook run nightly-backup"].compactMap(\.self).joined(separator: "; ")
+            return HealthFinding(.wrong, .backup, obstacle.why, next: next)
+        }
+        return [ofAge, ofController].compactMap(\.self)
+    }
+
+    private var ofAge: HealthFinding? {
+        guard hasBackups else {
+            return HealthFinding(
+                .wrong,
+                .backup,
+                "this controller has no backup of the cluster",
+                next:
+                    "rollbook run nightly-backup; if another machine makes them, write 'silence: { backup: REASON }' into the inventory"
+            )
+        }
         guard let age, let text else {
             return HealthFinding(
                 .wrong,

@@ -28,7 +28,7 @@ package struct ClusterHealth: Sendable {
     package let silenced: [(finding: HealthFinding, reason: String)]
     /// Nil where only hosts, etcd, API servers and load balancers were looked at.
     package let kubernetes: KubernetesHealth?
-    /// Nil where this controller has no backup of the cluster.
+    /// Nil where the backups on this controller cannot be read.
     package let backup: BackupAge?
     /// Masters with an API server that is ready.
     package let readyMasters: [HostName]
@@ -122,7 +122,7 @@ package struct ClusterHealth: Sendable {
         kubernetes = above.map { [readyMasters] in
             KubernetesHealth(cluster, observations, $0, readyMasters: readyMasters)
         }
-        let all = ofHosts.all + (kubernetes?.findings ?? []) + [backup?.finding].compactMap(\.self)
+        let all = ofHosts.all + (kubernetes?.findings ?? []) + (backup?.findings ?? [])
         findings = all.filter { silences[$0.part] == nil }
         silenced = all.compactMap { finding in silences[finding.part].map { (finding, $0) } }
         let isAnyAPIUnseen = observations.contains { $0.host.has(.master) && (isOutOfSight($0) || $0.isUnseen(.api)) }

@@ -1,5 +1,8 @@
 /// How the API server lays its objects out in etcd.
 enum RegistryLayout {
+    /// The API server's own records, which no API lists.
+    static let internalFolders = ["ranges", "masterleases", "peerserverleases", "health"]
+
     /// The value of `--etcd-prefix` as a folder, with one `/` at each end.
     static func root(prefix: String) -> String { "/" + prefix.split(separator: "/").map { $0 + "/" }.joined() }
 

@@ -2,7 +2,7 @@ import BackupStore
 import ClusterModel
 
 /// What a master's API server read etcd with, as the backup's own files tell it.
-struct ArchivedAPIServer: Sendable {
+package struct ArchivedAPIServer: Sendable {
     let master: HostName
     var version: ProgramVersion
     /// The folder of its keys in etcd.
@@ -49,7 +49,7 @@ struct ArchivedAPIServer: Sendable {
     /// One for each set of keys that the masters had, the newest version first: in the midst of an upgrade, only that reads all.
     static func all(in id: BackupID, of store: BackupStore, _ access: SnapshotAccess) async throws -> [Self] {
         let manifest = try store.manifest(of: id).manifest
-        let kept = (manifest.programs ?? []).compactMap(KeptPrograms.init(name:)).first { $0.kit == .apiServer }
+        let kept = manifest.apiServer
         var servers: [Self] = []
         for archive in manifest.archives where archive.kind == .master {
             // Operators keep copies of the folder below /etc/kubernetes, too.
@@ -67,8 +67,7 @@ struct ArchivedAPIServer: Sendable {
                 throw OperatorMessage(.refused, at: id.text, "\(path) of \(master) cannot be used: \(problem.event)")
             }
         }
-        var seen: Set<Keys> = []
-        let distinct = servers.sorted { $0.version > $1.version }.filter { seen.insert($0.keys).inserted }
+        let distinct = withDistinctKeys(servers)
         guard !distinct.isEmpty else {
             throw OperatorMessage(
                 .refused,
@@ -78,6 +77,11 @@ struct ArchivedAPIServer: Sendable {
             )
         }
         return distinct
+    }
+
+    static func withDistinctKeys(_ servers: [Self]) -> [Self] {
+        var seen: Set<Keys> = []
+        return servers.sorted { $0.version > $1.version }.filter { seen.insert($0.keys).inserted }
     }
 }
 

@@ -115,9 +115,6 @@ enum Listing: Sendable, Hashable {
 }
 
 extension ReadTest {
-    /// The API server's own records, which no API lists.
-    private static let internalFolders = ["ranges", "masterleases", "peerserverleases", "health"]
-
     mutating func judge(_ listings: [ServedResource: Listing]) {
         // Events are listed by two groups.
         objects = listings.filter { $0.key.fullName != "events.events.k8s.io" }.map { $0.value.revisions?.count ?? 0 }
@@ -155,7 +152,8 @@ extension ReadTest {
         }
         let unlisted = keys.filter { !$0.hasLease && !listed.contains($0.revision) }
         let byFolder = Dictionary(grouping: unlisted.map(\.name)) { Self.folder(of: $0.dropFirst(root.count)) }
-        for (folder, names) in byFolder.sorted(by: { $0.key < $1.key }) where !Self.internalFolders.contains(folder) {
+        for (folder, names) in byFolder.sorted(by: { $0.key < $1.key })
+        where !RegistryLayout.internalFolders.contains(folder) {
             let count = names.count == 1 ? "1 key" : "\(names.count) keys"
             switch owners[folder] {
             case .listed: findings.append("\(count) in \(root)\(folder) not listed, such as \(names[0])")

@@ -36,11 +36,8 @@ struct LostControlPlane {
     init(backup: String, identity: String, _ facts: any FactReader, _ target: StepTarget) async throws {
         let paths = facts.cluster.paths
         manifest = try facts.view((any RestoreOutlook).self).backup(backup).manifest
-        guard manifest.topology == .stacked, facts.cluster.topology == .stacked else {
-            throw OperatorMessage.refusal(
-                "only a control plane with etcd on its masters can be rebuilt",
-                next: "Docs/Recovery.md, \"External etcd\""
-            )
+        if let obstacle = manifest.rebuildObstacle(in: facts.cluster) {
+            throw OperatorMessage.refusal(obstacle.why, next: obstacle.next)
         }
         var lost: [Master] = []
         for archive in manifest.archives where archive.kind == .master {
@@ -57,8 +54,8 @@ struct LostControlPlane {
             throw OperatorMessage(
                 .refused,
                 at: backup,
-                "it has the files of no master",
-                next: "choose one that nightly-backup made: rollbook backups list"
+                "its manifests lack etcd's --name or the API server's --advertise-address, or its admin.conf names no server",
+                next: "Docs/Recovery.md, \"Clusters that cannot be rebuilt\""
             )
         }
         endpoint = String(server.1)

@@ -22,9 +22,17 @@ struct OpenRebuild: ConsequentialStep {
         target.present(target.cluster.hosts(in: .master)).map {
             FactRequest(NodeTraces(target.cluster.paths), on: $0.name)
         }
-            + target.present(target.cluster.hosts(in: .worker)).map {
-                FactRequest(CertificateAuthority(pki: target.cluster.paths.pki), on: $0.name)
+            + target.present(target.cluster.hosts(in: .worker)).flatMap {
+                [
+                    FactRequest(CertificateAuthority(pki: target.cluster.paths.pki), on: $0.name),
+                    FactRequest(KubeletServer(target.cluster.paths), on: $0.name),
+                    FactRequest(KubernetesPackages(), on: $0.name),
+                ]
             }
+    }
+
+    private func changes(_ facts: any FactReader, _ target: StepTarget) throws -> ChangesSinceBackup {
+        try ChangesSinceBackup(backup, identity: identity, for: .rebuilt, facts, target)
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
@@ -41,6 +49,9 @@ struct OpenRebuild: ConsequentialStep {
             "  \($0.node) (\($0.host.clusterAddress)) \($0.takesItsPlace ? "takes the place" : "gets the settings") of \($0.old.node) (\($0.old.address))"
         }
         lines.append("  the workers stay with \(plane.endpoint)")
+        let changes = try changes(facts, target)
+        lines.append(try await changes.revisions(by: nil).start(with: try await outlook.etcdVersion(for: manifest)))
+        lines += try await changes.review()
         return .change([PlannedChange("restore backup \(backup) in a scratch etcd first", diff: lines)])
     }
 
@@ -55,14 +66,8 @@ struct OpenRebuild: ConsequentialStep {
         try await requireBareMasters(plane, facts)
         try await requireSilence(plane, facts, target)
         try await requireTrust(in: plane.manifest, facts, target)
-        for succession in plane.successions { try requireKeys(of: succession.old, facts.cluster.paths) }
-        let address = plane.endpoint.hostOfURL
-        if plane.elsewhere.contains(where: { $0.address == address }) {
-            throw OperatorMessage.refusal(
-                "the workers look for the API at \(address), which was a lost master's own address",
-                next: "give one of the new masters that address"
-            )
-        }
+        for succession in plane.successions { try requireEncryptionKeys(of: succession.old) }
+        try await requireEndpoint(of: plane, facts, target)
         let outlook = try facts.view((any RestoreOutlook).self)
         do {
             try await outlook.requireRestorable(
@@ -198,13 +203,34 @@ struct OpenRebuild: ConsequentialStep {
         )
     }
 
-    private func requireKeys(of old: LostControlPlane.Master, _ paths: ClusterPaths) throws {
-        var needed = ["ca.key", "front-proxy-ca.key", "etcd/ca.key", "sa.key"].map { "\(paths.pki)/\($0)" }
-        needed += ["kubelet.conf", "manifests/kube-controller-manager.yaml", "manifests/kube-scheduler.yaml"].map {
-            "\(paths.kubernetes)/\($0)"
+    /// Refuses new addresses at which a worker would not look for the API.
+    private func requireEndpoint(of plane: LostControlPlane, _ facts: any FactReader, _ target: StepTarget) async throws
+    {
+        var addresses = [plane.endpoint.hostOfURL]
+        for worker in target.present(facts.cluster.hosts(in: .worker)) {
+            let look = await facts.look(at: KubeletServer(facts.cluster.paths), on: worker.name)
+            guard case .seen(let server) = look else { continue }
+            let address = server.hostOfURL
+            addresses.append(address)
+            guard !plane.elsewhere.isEmpty, address.hasPrefix("127.") || ["localhost", "::1"].contains(address) else {
+                continue
+            }
+            throw OperatorMessage.refusal(
+                "\(worker.name) reaches the API through a proxy of its own (\(server)), which lists the old masters' addresses",
+                next: "give the new masters the old addresses: \(plane.elsewhere.map(\.address).listed)"
+            )
         }
-        needed += ["/var/lib/kubelet/config.yaml", "/var/lib/kubelet/kubeadm-flags.env"]
-        needed += (old.apiServer.flags["encryption-provider-config"] ?? []).map { old.apiServer.hostPath(of: $0) ?? $0 }
+        guard let vacant = plane.elsewhere.first(where: { addresses.contains($0.address) }) else { return }
+        throw OperatorMessage.refusal(
+            "the workers look for the API at \(vacant.address), which was a lost master's own address",
+            next: "give one of the new masters that address"
+        )
+    }
+
+    private func requireEncryptionKeys(of old: LostControlPlane.Master) throws {
+        let needed = (old.apiServer.flags["encryption-provider-config"] ?? []).map {
+            old.apiServer.hostPath(of: $0) ?? $0
+        }
         guard let lacking = needed.first(where: { old.files.text(of: $0) == nil }) else { return }
         throw OperatorMessage(
             .refused,
@@ -222,8 +248,17 @@ struct OpenRebuild: ConsequentialStep {
                 next: "add --set confirm=\(context.cluster.id)"
             )
         }
-        let plane = try await requireFit(context.freshFacts(), context.target)
-        return try await OpenRestore.prove(plane.manifest, identity: identity.isEmpty ? nil : identity, context)
+        let facts = await context.freshFacts(readingAhead: self.facts(on: context.target))
+        let plane = try await requireFit(facts, context.target)
+        let changes = try changes(facts, context.target)
+        _ = try await changes.review()
+        let revisions = try await changes.revisions(by: nil)
+        return try await OpenRestore.prove(
+            plane.manifest,
+            identity: identity.isEmpty ? nil : identity,
+            after: revisions,
+            context
+        )
     }
 
     func probe(_ context: StepContext) async throws -> Probe<OpenRestore.Output> {

@@ -31,6 +31,14 @@ struct OpenRestore: Step {
         let etcd: String
         /// How long the restore in a scratch etcd took; nil in runs of earlier releases.
         var milliseconds: Int64?
+        /// The revision at which the restored etcd starts; nil in runs of earlier releases.
+        var firstRevision: Int64?
+    }
+
+    /// Copies of released runbooks tell a rollback only by this parameter.
+    private func changes(_ facts: any FactReader, _ target: StepTarget) throws -> ChangesSinceBackup {
+        let controlPlane: ChangesSinceBackup.ControlPlane = runbook == "upgrade-rollback" ? .rolledBack : .present
+        return try ChangesSinceBackup(backup, identity: key, for: controlPlane, facts, target)
     }
 
     func facts(on target: StepTarget) -> [FactRequest] {
@@ -39,7 +47,7 @@ struct OpenRestore: Step {
         }
             + target.present(target.cluster.hosts(in: .master)).map {
                 FactRequest(CertificateAuthority(pki: target.cluster.paths.pki), on: $0.name)
-            }
+            } + ChangesSinceBackup.facts(on: target)
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
@@ -69,10 +77,13 @@ struct OpenRestore: Step {
         }
         let lost = LostHosts(target, in: runbook)
         if let problem = await lost.unreachable(facts, restoring: backup) { return .blocked(problem) }
+        let changes = try changes(facts, target)
         let missingEtcd: ProgramOffer?
+        let differences: [String]
         do {
             try await requireFit(manifest, facts, outlook, target)
             missingEtcd = try await etcdToTake(for: manifest, facts, outlook, target)
+            differences = try await changes.review()
         } catch let error as BackupError {
             return .blocked(error.message)
         } catch let message as OperatorMessage {
@@ -84,15 +95,9 @@ struct OpenRestore: Step {
             "  snapshot of \(best.file.path): revision \(best.facts.revision), \(best.facts.liveKeys) keys, "
                 + byteCount(best.file.plain.bytes),
         ]
-        if let now = health.statuses.filter(\.status.answers).map(\.status.revision).max() {
-            let since = now - best.facts.revision
-            lines.append(
-                since >= BackupStore.revisionBump
-                    ? "- etcd was restored since (it is at revision \(now)): all that was written since is lost"
-                    : since > 0
-                        ? "- \(since) revisions written since (etcd is at \(now)): all of that is lost"
-                        : "  etcd is at revision \(now): nothing was written since"
-            )
+        let revisions = try await changes.revisions(by: health)
+        if let loss = revisions.loss {
+            lines.append(loss)
             if let newest = health.newestWithoutQuorum, newest.status.revision > best.facts.revision {
                 lines.append(
                     "  \(newest.host) still has its data, at revision \(newest.status.revision): to restore that, save it first "
@@ -120,7 +125,8 @@ struct OpenRestore: Step {
         if let why = try outlook.unreadable(manifest.id) {
             lines.append("- the backup failed level 4, with its own keys: \(why)")
         }
-        lines += lost.outlook
+        let etcd = if let missingEtcd { missingEtcd.version } else { try await outlook.etcdVersion(for: manifest) }
+        lines += [revisions.start(with: etcd)] + differences + lost.outlook
         let taking = missingEtcd.map {
             [PlannedChange("take \($0.name) from \($0.host.name), and keep it beside the backups")]
         }
@@ -184,13 +190,23 @@ struct OpenRestore: Step {
         }
         let outlook = try context.service((any RestoreOutlook).self)
         let manifest = try outlook.backup(backup).manifest
-        try await requireFit(manifest, context.freshFacts(), outlook, context.target)
+        let facts = await context.freshFacts(readingAhead: self.facts(on: context.target))
+        let changes = try changes(facts, context.target)
+        try await requireFit(manifest, facts, outlook, context.target)
+        _ = try await changes.review()
         _ = try await etcdToTake(for: manifest, context.facts, outlook, context.target)?.keep(context)
-        return try await Self.prove(manifest, identity: key, context)
+        let health = await EtcdHealth.read(facts, except: context.target.without)
+        return try await Self.prove(manifest, identity: key, after: try await changes.revisions(by: health), context)
     }
 
-    /// Restores the backup in a scratch etcd.
-    static func prove(_ manifest: Manifest, identity: String?, _ context: StepContext) async throws -> Output {
+    /// Restores the backup in a scratch etcd, and chooses the revision at which all members will start.
+    static func prove(
+        _ manifest: Manifest,
+        identity: String?,
+        after revisions: RevisionsSinceBackup,
+        _ context: StepContext
+    ) async throws -> Output {
+        let etcd = try await context.service((any RestoreOutlook).self).etcdVersion(for: manifest)
         context.progress("restoring in a scratch etcd")
         let report = try await context.service((any RestoreSource).self).prove(
             manifest.id,
@@ -212,12 +228,22 @@ struct OpenRestore: Step {
             keys: best.facts.liveKeys,
             leastKeys: (report.restore?.snapshot ?? best.facts).restoredKeys.lowerBound,
             etcd: manifest.etcd.version,
-            milliseconds: report.restore?.took.milliseconds
+            milliseconds: report.restore?.took.milliseconds,
+            firstRevision: etcd.bumpsRevisions ? revisions.first : best.facts.revision
         )
     }
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
         .notDone(detail: "a backup is simply verified again")
+    }
+}
+
+extension StepContext {
+    /// What the first step of this restore or rebuild has found; nil in a runbook without one.
+    var openedRestore: OpenRestore.Output? {
+        get throws {
+            try resultsOfAllStages(of: OpenRestore.kind, OpenRebuild.kind).first?.output.decode(OpenRestore.Output.self)
+        }
     }
 }
 

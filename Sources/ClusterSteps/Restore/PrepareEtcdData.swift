@@ -75,7 +75,7 @@ struct PrepareEtcdData: Step {
                 "make the data of \(found.name) from revision \(best.facts.revision), in \(place)\(log)\(end); etcd keeps running",
                 commands: [
                     "etcdutl snapshot restore (on the controller) --name \(found.name) --initial-cluster \(all) "
-                        + "--initial-cluster-token RUN --bump-revision \(BackupStore.revisionBump) --mark-compacted",
+                        + "--initial-cluster-token RUN --bump-revision N --mark-compacted",
                     "rm -r \(beside)\(Self.rehearsalName)*, if a rehearsal has left that",
                     "tar --extract into \(place)",
                 ]
@@ -135,6 +135,7 @@ struct PrepareEtcdData: Step {
             on: context.target.name
         )
         let source = try context.service((any RestoreSource).self)
+        let firstRevision = try Self.firstRevision(context)
         context.progress("making its data")
         let packed = try await source.memberData(
             of: try BackupID.input(backup),
@@ -142,7 +143,8 @@ struct PrepareEtcdData: Step {
                 name: own.name,
                 peerURL: own.peerURL,
                 initialCluster: try await Self.initialCluster(context.facts, context.target),
-                token: "rollbook-\(context.run)"
+                token: "rollbook-\(context.run)",
+                firstRevision: firstRevision
             ),
             identity: key,
             context.time
@@ -159,7 +161,8 @@ struct PrepareEtcdData: Step {
                 context
             )
             context.progress("checking")
-            try await run(Script.prepareEtcdDataCheck, with: [packed.database.sha256], context)
+            let noted = rehearsal ? "" : firstRevision.map(String.init) ?? ""
+            try await run(Script.prepareEtcdDataCheck, with: [packed.database.sha256, noted], context)
             if rehearsal { try await run(Script.prepareEtcdDataUndo, context) }
         } catch {
             if (try? await run(Script.prepareEtcdDataUndo, context)) == nil {
@@ -169,6 +172,12 @@ struct PrepareEtcdData: Step {
             throw error
         }
         return Output(database: packed.database)
+    }
+
+    /// All members must get the same one, so it comes from the journal, or else from the time in the run's id.
+    private static func firstRevision(_ context: StepContext) throws -> Int64? {
+        if let opened = try context.openedRestore { return opened.firstRevision }
+        return RevisionsSinceBackup.revision(at: try BackupID(context.run).moment.seconds)
     }
 
     /// Runs a script whose values begin with run and attempt.

@@ -17,7 +17,7 @@ struct ProveBackup: RepeatableStep {
 
     func perform(_ context: StepContext) async throws -> StepNote {
         let report = try await context.service((any RestoreSource).self).prove(
-            BackupID(context.run),
+            context.backupID,
             identity: nil,
             context.time
         )

@@ -28,6 +28,8 @@ struct RebuildMaster: RepeatableStep {
         let plane = try await LostControlPlane(backup: backup, identity: identity, facts, target)
         let succession = try plane.succession(of: target.name)
         let files = try await files(for: succession, in: plane, facts)
+        let needs = RebuildNeeds(of: succession.old, paths: facts.cluster.paths)
+        try await needs.require(on: target.name, facts)
         let moved = succession.isUnchanged ? "" : ", as \(succession.node) at \(succession.host.clusterAddress)"
         return .change([
             PlannedChange(
@@ -35,9 +37,10 @@ struct RebuildMaster: RepeatableStep {
                 diff: files.withExtraFlags.map { "  among them, in place of the host's own: \($0.path)" }
                     + (files.ofRuntime + files.others).map { "  and if the host has none: \($0.path)" }
                     + files.leftOut.map { "- too large, so not written: \($0)" }
+                    + needs.lines(isSameHost: succession.isUnchanged)
             ),
             PlannedChange(
-                "issue its certificates again, and start its kubelet",
+                "issue its certificates again, start its kubelet, and see that it stays up",
                 commands: ["kubeadm certs renew", "systemctl restart kubelet"]
             ),
         ])
@@ -59,6 +62,12 @@ struct RebuildMaster: RepeatableStep {
             of: RemoteCommand(Script.rebuildFiles, ["replace"]),
             input: RebuiltFiles.packed(files.own)
         )
+        let needs = RebuildNeeds(of: succession.old, paths: paths)
+        if !needs.scriptValues.isEmpty {
+            try await context.output(
+                of: RemoteCommand(Script.rebuildNeeds, [RebuildNeeds.sysctlFile] + needs.scriptValues)
+            )
+        }
         context.progress("issues certificates")
         let values = [
             try await configuration(for: succession, in: plane, context), succession.isUnchanged ? "same" : "moved",
@@ -72,7 +81,7 @@ struct RebuildMaster: RepeatableStep {
             )
         )
         try await context.claim("\(context.attempt) done")
-        return StepNote()
+        return StepNote(needs.asksForCertificate ? RebuildNeeds.approval : nil)
     }
 
     /// The API server's certificate keeps all names of the old one but those of lost masters.

@@ -46,10 +46,13 @@ struct RebuiltFiles {
         let members = plane.successions.map {
             "\($0.node)=https://\($0.host.clusterAddress.withPort(Self.peerPort(of: $0.old)))"
         }
+        let servingFiles = RebuildNeeds(of: old, paths: paths).servingFiles
         for entry in old.files.archive.entries where entry.type != .directory && entry.type != .other {
             let path = entry.absolutePath
-            // Packages bring their own units, and the kubelet gets new certificates.
-            guard !["/usr/lib/", "/lib/", "/var/lib/kubelet/pki/"].contains(where: path.hasPrefix) else { continue }
+            // Packages bring their own units.
+            guard !["/usr/lib/", "/lib/"].contains(where: path.hasPrefix) else { continue }
+            // The kubelet gets new certificates, except those that its settings name.
+            guard !path.hasPrefix("/var/lib/kubelet/pki/") || servingFiles.contains(path) else { continue }
             // A unit of the operator's own starts a program that no backup has, and would hide the package's.
             guard path.wholeMatch(of: #//etc/systemd/system/[^/]+\.service/#) == nil else { continue }
             // A network plugin writes these for its node.

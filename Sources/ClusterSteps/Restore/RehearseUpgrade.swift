@@ -58,7 +58,7 @@ struct RehearseUpgrade: RepeatableStep {
         let facts = context.freshFacts()
         guard let (master, live) = try await firstMasterBehind(context.target, facts) else { return StepNote() }
         let workspace = try context.service(BackupWorkspace.self)
-        let (store, id) = (workspace.store, try BackupID(context.run))
+        let (store, id) = (workspace.store, try context.backupID)
         let identity = context.cluster.backup.verification?.identity
         let access = SnapshotAccess(
             identity: identity,

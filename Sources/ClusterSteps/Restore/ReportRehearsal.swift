@@ -18,7 +18,7 @@ struct ReportRehearsal: RepeatableStep {
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         .change([
             PlannedChange(
-                "let the backup's own API server read it (level 4); tell what a restore would lose, and its outage"
+                "let an API server with the masters' version and keys read the backup; tell what a restore would lose, and its outage"
             )
         ])
     }
@@ -27,37 +27,37 @@ struct ReportRehearsal: RepeatableStep {
         guard let opened = try context.outputs(of: OpenRestore.self).first?.output else {
             throw StepFault("restore.report-rehearsal needs a stage with restore.open before it")
         }
-        let outlook = try context.service((any RestoreOutlook).self)
-        let manifest = try outlook.backup(opened.backup).manifest
-        var tests: [ReadTest] = []
-        var unchecked: [String] = []
-        do {
-            context.progress("level 4")
-            tests = try await context.service((any RestoreSource).self).read(
-                manifest.id,
-                identity: identity.isEmpty ? nil : identity,
-                context.time
-            )
-        } catch let lack as BackupError where lack.code == .refused {
-            // A restore does not need what level 4 needs.
-            unchecked.append("level 4: \(lack.message.event)")
-        }
-        if let failure = tests.failure(of: manifest.id) { throw failure }
+        let changes = try ChangesSinceBackup(
+            opened.backup,
+            identity: identity,
+            for: .present,
+            context.facts,
+            context.target
+        )
+        let manifest = changes.backup
+        let (tests, isLevel4, unchecked) = try await read(changes, context)
 
+        let writes = try await changes.revisions(by: await EtcdHealth.now(context)).writes
         let loss =
-            "all that was written in the last \(outlook.age(of: manifest.started).brief)"
-            + (await writes(since: opened.revision, context))
+            "all that was written in the last \(changes.outlook.age(of: manifest.started).brief)"
+            + (writes.map { " (\($0) writes)" } ?? "")
+        let rebuild = manifest.rebuildObstacle(in: context.cluster)
         let etcd = Duration.milliseconds(opened.milliseconds ?? 0)
         let apiServer = tests.map(\.start).max() ?? .zero
         let outage = Duration.seconds((Self.fixedOutage + etcd + apiServer).components.seconds)
         var note = StepNote(
             "backup \(manifest.id) can be restored; that would lose \(loss), with an outage of about \(outage.brief)"
+                + (rebuild.map { "; \($0.why)" } ?? "")
         )
         note.details =
             [
                 "backup: taken \(manifest.started), revision \(opened.revision), \(opened.keys) keys, etcd \(opened.etcd)",
                 "restored in a temporary etcd, with the revision and the keys of its manifest (level 3)",
-            ] + tests.filter { $0.resources > 0 }.map { "\($0.summary), with the keys of \($0.master) (level 4)" }
+                rebuild?.text ?? "the backup has the files that control-plane-rebuild needs",
+            ]
+            + tests.filter { $0.resources > 0 }.map {
+                "\($0.summary), with the keys of \($0.master)\(isLevel4 ? " (level 4)" : " as a restore would leave them")"
+            }
             + (unchecked + tests.unchecked).map { "not checked: \($0)" }
             + (try context.outputs(of: PrepareEtcdData.self)).map {
                 "\($0.host): its data arrived whole (\(byteCount($0.output.database.bytes))), and was removed again"
@@ -69,10 +69,32 @@ struct ReportRehearsal: RepeatableStep {
         return note
     }
 
-    /// Empty where they cannot be counted: no member answers, or etcd was restored since.
-    private func writes(since revision: Int64, _ context: StepContext) async -> String {
-        let now = await EtcdHealth.now(context).statuses.filter(\.status.answers).map(\.status.revision).max()
-        guard let now, (0..<BackupStore.revisionBump).contains(now - revision) else { return "" }
-        return " (\(now - revision) writes)"
+    /// Reads the backup as the masters would after a restore; throws if they could not.
+    private func read(
+        _ changes: ChangesSinceBackup,
+        _ context: StepContext
+    ) async throws -> (tests: [ReadTest], isLevel4: Bool, unchecked: [String]) {
+        let id = changes.backup.id
+        let servers = try await changes.apiServersAfterRestore()
+        guard !servers.isEmpty else { return ([], false, ["level 4: no master has a manifest of an API server"]) }
+        context.progress("level 4")
+        let result: (tests: [ReadTest], isLevel4: Bool)
+        do {
+            let source = try context.service((any RestoreSource).self)
+            result = try await source.read(id, by: servers, identity: identity.isEmpty ? nil : identity, context.time)
+        } catch let lack as BackupError where lack.code == .refused {
+            // A restore does not need what level 4 needs.
+            return ([], false, ["level 4: \(lack.message.event)"])
+        }
+        guard let failure = result.tests.failure(of: id) else { return (result.tests, result.isLevel4, []) }
+        guard !result.isLevel4 else { throw failure }
+        throw OperatorMessage(
+            .integrity,
+            at: id.text,
+            "with the version and the keys that the masters have now, \(failure.event)",
+            state: "Nothing was changed",
+            next:
+                "rollbook backups verify \(id) --level 4 tries the backup's own; rollbook run nightly-backup makes one that fits"
+        )
     }
 }

@@ -24,10 +24,9 @@ struct VerifyRestored: Step {
     }
 
     func perform(_ context: StepContext) async throws -> Output {
-        guard
-            let opened = try context.resultsOfAllStages(of: OpenRestore.kind, OpenRebuild.kind).first?.output
-                .decode(OpenRestore.Output.self)
-        else { throw OperatorMessage(.stepFailed, "no step of this run says what the backup holds") }
+        guard let opened = try context.openedRestore else {
+            throw OperatorMessage(.stepFailed, "no step of this run says what the backup holds")
+        }
         let cluster = context.target.cluster
         let health = try await whenHealthy(context)
         let least = opened.leastKeys ?? opened.keys
@@ -51,6 +50,13 @@ struct VerifyRestored: Step {
                 throw differs(
                     "it holds \(found.keys) keys at revision \(found.revision), the backup \(opened.keys) "
                         + "(\(least) of them without a lease) at \(opened.revision)",
+                    at: host.name.text,
+                    context
+                )
+            }
+            if let first = opened.firstRevision, found.revision < first {
+                throw differs(
+                    "it is at revision \(found.revision), and had to start at \(first): clients that watch would miss changes",
                     at: host.name.text,
                     context
                 )
@@ -84,7 +90,9 @@ struct VerifyRestored: Step {
         try await context.wait(within: .minutes(1), failure: "etcd is not healthy") {
             let health = await EtcdHealth.now(context)
             guard case .closed(let message) = EtcdHealthyGate().verdict(on: health) else { return .done(health) }
-            return .notYet(message.event, next: message.next ?? Diagnosis.etcdMembers)
+            let disarm =
+                "the backup has an alarm: on an etcd host, etcdctl alarm disarm; then rollbook resume \(context.run)"
+            return .notYet(message.event, next: health.alarms.isEmpty ? message.next ?? Diagnosis.etcdMembers : disarm)
         }
     }
 

@@ -26,6 +26,8 @@ struct RememberedNode: ChangingFact {
         /// Those of the kubelet that differ.
         let files: [String]
         let manifests: [Manifest]
+        /// Those of `runs` that a rollback has marked; nil for none.
+        var rolledBack: [String]?
 
         var apiServer: KubernetesVersion? {
             manifests.first { $0.component == "kube-apiserver" }.flatMap { KubernetesVersion(in: $0.image) }
@@ -47,7 +49,8 @@ struct RememberedNode: ChangingFact {
                     image: row[2],
                     presentImage: row.dropFirst(3).first
                 )
-            }
+            },
+            rolledBack: (try? output.lines("rolled-back")).flatMap { $0.isEmpty ? nil : $0 }
         )
     }
 }

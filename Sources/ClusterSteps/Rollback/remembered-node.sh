@@ -3,6 +3,8 @@
 
 echo '[runs]'
 ls "$records" 2>/dev/null
+echo '[rolled-back]'
+for other in "$records"/*; do [ ! -e "$other/rolled-back" ] || echo "${other##*/}"; done
 echo '[packages]'
 cat "$record/packages" 2>/dev/null
 echo '[files]'

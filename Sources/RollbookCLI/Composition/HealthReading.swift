@@ -20,9 +20,7 @@ struct HealthReading: Sendable {
             time: time
         )
         history = KeptDatabases(backups)
-        let age = history.map {
-            BackupAge(taken: $0.newestGood?.id.moment, now: time.now, interval: context.cluster.backup.interval)
-        }
+        let age = backups.age
         let cache = FactCache(cluster: context.cluster, connections: context.connections, parallel: context.parallel)
         health = await ClusterHealth.read(context.cluster, cache, backup: age, silences: context.inventory.silences)
         moment = time.now
@@ -36,4 +34,28 @@ struct HealthReading: Sendable {
     var failures: [OperatorMessage] {
         health.observations.compactMap(\.failure).filter { $0.code == .security || health.verdict == .unknown }
     }
+}
+
+extension LocalBackups {
+    /// Nil where the backups cannot be read, as by another user than their owner.
+    var age: BackupAge? {
+        do {
+            let store = try existing()
+            let catalogue = try store?.catalogue()
+            let newest = catalogue?.newestGood
+            var age = BackupAge(taken: newest?.id.moment, now: time.now, interval: cluster.backup.interval)
+            age.hasBackups = catalogue?.sets.isEmpty == false
+            age.cannotRestore = newest?.cannotRestore
+            if let newest {
+                age.cannotRebuild = try store?.manifest(of: newest.id).manifest.rebuildObstacle(in: cluster)
+            }
+            return age
+        } catch {
+            return nil
+        }
+    }
+}
+
+extension RestoreObstacle {
+    var json: JSONValue { .object(["why": .string(why), "next": next.map(JSONValue.string) ?? .null]) }
 }

@@ -56,6 +56,23 @@ struct LocalBackups: BackupOutlook {
         return found
     }
 
+    /// The id that a word stands for; nil if there is no such backup.
+    func find(_ alias: BackupAlias, without: [HostName], _ facts: any FactReader) async throws -> String? {
+        switch alias {
+        case .latest:
+            return try existing()?.catalogue().newestGood?.id.text
+        case .beforeUpgrade:
+            let run = try await LastUpgrade.run(without: without, facts)
+            if try existing()?.catalogue().sets.contains(where: { $0.id.text == run }) == true { return run }
+            throw OperatorMessage(
+                .refused,
+                at: location,
+                "the backup \(run), which the last upgrade made first, is not here",
+                next: "if it has a copy elsewhere: rollbook backups fetch \(run) --from PLACE"
+            )
+        }
+    }
+
     /// The store, or nil when no backup was ever made.
     func existing() throws(BackupError) -> BackupStore? {
         do { return try BackupStore(root: root, cluster: cluster.id, create: false) } catch .notFound { return nil }

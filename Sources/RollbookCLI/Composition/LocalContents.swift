@@ -1,6 +1,7 @@
 import BackupStore
 import ClusterModel
 import ClusterSteps
+import struct EtcdSnapshot.SnapshotProblem
 
 /// The objects and files in the controller's backups.
 ///
@@ -10,6 +11,8 @@ actor LocalContents: BackupContents {
     private let tools: ToolPath
     private var known: [BackupID: [ObjectSelection: [ClusterObject]]] = [:]
     private var archives: [StoredFile: [String: [UInt8]]] = [:]
+    /// By backup, then by the folder of Kubernetes' keys.
+    private var snapshots: [BackupID: [String: SnapshotSummary]] = [:]
 
     init(backups: LocalBackups, tools: ToolPath) {
         self.backups = backups
@@ -28,6 +31,23 @@ actor LocalContents: BackupContents {
         let files = try await store(for: id).files(in: archive.file.name, of: id, access(identity)) { _ in true }
         archives[archive.file] = files
         return files
+    }
+
+    func snapshot(of id: BackupID, below root: String, identity: String?) async throws -> SnapshotSummary {
+        if let summary = snapshots[id]?[root] { return summary }
+        let opened = try await store(for: id).openSnapshot(of: id, access(identity))
+        do throws(SnapshotProblem) {
+            let summary = try SnapshotSummary(of: opened.file, below: root)
+            snapshots[id, default: [:]][root] = summary
+            return summary
+        } catch {
+            throw OperatorMessage(
+                .integrity,
+                at: id.text,
+                "its snapshot cannot be read: \(error)",
+                next: "rollbook backups verify \(id)"
+            )
+        }
     }
 
     private func store(for id: BackupID) throws -> BackupStore {

@@ -17,11 +17,19 @@ struct LocalRestores: RestoreOutlook {
 
     func unreadable(_ id: BackupID) throws -> String? { try store().summary(of: id).unreadable }
 
-    func newestGood() throws -> Manifest? {
-        try backups.existing()?.catalogue().newestGood.map { try backup($0.id.text).manifest }
+    func newestGood(where fits: (Manifest) -> Bool) throws -> Manifest? {
+        for set in try backups.existing()?.catalogue().sets ?? [] where set.isGood {
+            let manifest = try backup(set.id.text).manifest
+            if fits(manifest) { return manifest }
+        }
+        return nil
     }
 
-    func age(of moment: UTCMoment) -> Duration { .seconds(max(0, backups.time.now.seconds - moment.seconds)) }
+    func highestRevision() throws -> Int64 {
+        try backups.existing()?.catalogue().sets.compactMap(\.revision).max() ?? 0
+    }
+
+    var now: UTCMoment { backups.time.now }
 
     func requireRestorable(_ id: BackupID, members: Int, identity: String?) async throws {
         try await store().requireRestorable(id, members: members, identity: identity, tools: tools, time: backups.time)
@@ -33,6 +41,14 @@ struct LocalRestores: RestoreOutlook {
 
     func requireRunnable(architecture: String) async throws {
         try await UnpackedPrograms.requireRunnable(architecture: architecture, tools: tools, time: backups.time)
+    }
+
+    func etcdVersion(for manifest: Manifest) async throws -> ProgramVersion {
+        try await store().etcdVersion(for: manifest, tools: tools, time: backups.time)
+    }
+
+    func obstacle(toRestoring manifest: Manifest, members: Int) async throws -> RestoreObstacle? {
+        try await store().obstacle(toRestoring: manifest, members: members, tools: tools, time: backups.time)
     }
 
     private func store() throws -> BackupStore {

@@ -89,7 +89,9 @@ struct RunSession: Sendable {
             without: try scope.left(of: context.cluster),
             skipped: skipped,
             files: RunbookFolder(surroundings: surroundings),
-            newestBackup: { [localBackups] in try localBackups.existing()?.catalogue().newestGood?.id.text }
+            findBackup: { [localBackups, context] alias, without in
+                try await localBackups.find(alias, without: without, facts.reader(of: context.cluster))
+            }
         )
         func made(of cluster: Cluster) async throws -> Plan {
             let planner = Planner(cluster: cluster, registry: registry, facts: facts, views: views, includes: find)
@@ -255,11 +257,12 @@ struct RunSession: Sendable {
         _ work: @escaping @Sendable (Executor) async throws -> Executor.Ending
     ) async throws -> Executor.Ending {
         defer { view.progress.endLive() }
-        let task = Task { try await work(executor) }
-        let watcher = SignalWatcher(stop: executor.stop, show: view.progress.stop) { task.cancel() }
-        defer { watcher.cancel() }
         let ending: Executor.Ending
-        do { ending = try await task.value } catch let detached as Detached {
+        do {
+            ending = try await SignalWatcher.shared.stopping(by: executor.stop, show: view.progress.stop) {
+                try await work(executor)
+            }
+        } catch let detached as Detached {
             throw Self.message(of: detached, executor.run)
         }
         if let failure = (executor.journal as? JournalWriter)?.headFailure {

@@ -86,6 +86,7 @@ extension HealthView {
             "taken": backup.taken.map { .string($0.description) } ?? .null,
             "ageSeconds": backup.age.map { .integer($0.components.seconds) } ?? .null,
             "limitSeconds": .integer(backup.limit.components.seconds),
+            "cannotRestore": backup.cannotRestore?.json ?? .null, "cannotRebuild": backup.cannotRebuild?.json ?? .null,
         ])
     }
 

@@ -74,6 +74,7 @@ struct HealthView {
         }
         if let versions { rows.append(("Kubernetes", versions)) }
         rows.append(("backup", health.backup?.text.map { "proven, \($0) old" } ?? "no proven one on this controller"))
+        if let obstacle = health.backup?.cannotRebuild { rows.append(("rebuild", obstacle.text)) }
         if let first = health.certificates { rows.append(("certificates", first.text)) }
         return rows
     }

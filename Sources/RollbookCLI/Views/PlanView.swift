@@ -97,7 +97,7 @@ struct PlanView {
                 continue
             }
             let kinds = routine.flatMap(\.steps).map(\.kind).uniqued
-            lines += ["\(first.index + 1)-\(last.index + 1). \(includer)", "   \(kinds.joined(separator: ", "))"]
+            lines.append("\(first.index + 1)-\(last.index + 1). \(includer)  (\(kinds.joined(separator: ", ")))")
             rest.removeFirst(routine.count)
         }
         return lines

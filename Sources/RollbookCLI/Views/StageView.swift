@@ -37,9 +37,10 @@ struct StageView {
     var isRoutine: Bool {
         stage.require.allSatisfy { $0.closed == nil && $0.remarks.isEmpty }
             && steps.allSatisfy { step in
-                guard case .change(let changes) = step.decision, view.outlines[step.id]?.changesHost == false else {
-                    return false
-                }
+                let changesNoHost = view.outlines[step.id]?.changesHost == false
+                // Nothing more could be said of it, and the verdict names what cannot be undone.
+                if case .unknown = step.decision { return changesNoHost || step.host == .controller }
+                guard case .change(let changes) = step.decision, changesNoHost else { return false }
                 if case .irreversible = step.reversal { return false }
                 return changes.allSatisfy { differences(of: $0, step).isEmpty }
             }

@@ -75,24 +75,24 @@ struct InputValues: Sendable {
         throw OperatorMessage(.usage, at: place, problem, state: "Nothing was contacted")
     }
 
-    /// Puts an id in the place of `latest`, so that a backup taken later cannot change what a plan does.
-    mutating func pinLatestBackup(of runbook: WholeRunbook, to newestBackup: () throws -> String?) throws {
-        var pinned: String?
+    /// Puts an id in the place of a word such as `latest`, so that a backup taken later cannot change what a plan does.
+    mutating func pinBackups(of runbook: WholeRunbook, to find: (BackupAlias) async throws -> String?) async throws {
+        var pinned: [BackupAlias: String] = [:]
         for input in runbook.inputs + runbook.includedInputs where input.form == .backupId {
             for name in [input.name, input.formerName].compactMap(\.self) {
-                guard [values[name], asGiven[name]].contains(InputForm.latestBackup) else { continue }
-                guard let newest = try pinned ?? newestBackup() else {
+                guard let alias = (values[name] ?? asGiven[name]).flatMap(BackupAlias.init) else { continue }
+                if pinned[alias] == nil { pinned[alias] = try await find(alias) }
+                guard let id = pinned[alias] else {
                     throw OperatorMessage(
                         .refused,
-                        at: "\(name)=latest",
+                        at: "\(name)=\(alias.rawValue)",
                         "this controller has no backup of the cluster that is complete and verified",
                         state: "Nothing was contacted",
                         next: "rollbook backups list, and name one by its id; or get a copy with rollbook backups fetch"
                     )
                 }
-                pinned = newest
-                if values[name] != nil { values[name] = newest }
-                if asGiven[name] != nil { asGiven[name] = newest }
+                if values[name] != nil { values[name] = id }
+                if asGiven[name] != nil { asGiven[name] = id }
             }
         }
     }

@@ -16,8 +16,8 @@ extension Planner {
         package let skipped: Set<String>
         /// Where the files are that inputs name; nil leaves them to the steps that read them.
         package let files: (any InputFiles)?
-        /// Finds the id of the newest good backup; nil where there is none.
-        package let newestBackup: @Sendable () throws -> String?
+        /// Finds the id of the backup that a word stands for, without asking the hosts that are left out; nil if there is none.
+        package let findBackup: @Sendable (BackupAlias, _ without: [HostName]) async throws -> String?
 
         package init(
             runbook: Runbook,
@@ -29,9 +29,9 @@ extension Planner {
             without: [HostName] = [],
             skipped: Set<String> = [],
             files: (any InputFiles)? = nil,
-            newestBackup: @escaping @Sendable () throws -> String? = { nil }
+            findBackup: @escaping @Sendable (BackupAlias, [HostName]) async throws -> String? = { _, _ in nil }
         ) {
-            self.newestBackup = newestBackup
+            self.findBackup = findBackup
             self.skipped = skipped
             self.without = without
             self.limit = limit

@@ -33,8 +33,8 @@ package struct Planner: Sendable {
     package func plan(_ request: Request) async throws -> Plan {
         let whole = try WholeRunbook(request.runbook, including: includes)
         var inputs = try InputValues(whole, given: request.inputs, in: cluster, files: request.files)
-        try inputs.pinLatestBackup(of: whole, to: request.newestBackup)
         let without = try request.without + hostsLeftOut(by: inputs)
+        try await inputs.pinBackups(of: whole) { try await request.findBackup($0, without) }
         for input in whole.inputs { try await findHops(of: input, in: &inputs, without: without) }
         var drafts = try draft(
             whole.stages.filter(inputs.want),
@@ -43,6 +43,7 @@ package struct Planner: Sendable {
             without: without,
             skipped: request.skipped
         )
+        try request.limit?.requireHosts(in: drafts)
         await facts.prefetch(wantedFacts(of: drafts))
         for index in drafts.indices {
             await drafts[index].putLast(RecordingFactReader(cluster: cluster, cache: facts, views: views))
@@ -153,7 +154,7 @@ package struct Planner: Sendable {
         if let reason = await draft.step.reasonToLeaveToAnother(facts.reader(of: cluster), on: draft.target) {
             decision = .noop(reason)
         } else if isDeferred {
-            decision = .unknown(until: "its turn comes")
+            decision = draft.step.reasonToSkip(in: cluster).map(Decision.noop) ?? .unknown(until: "its turn comes")
         } else {
             decision = await Self.decision(of: draft.step, reader, draft.target)
         }
@@ -185,7 +186,7 @@ package struct Planner: Sendable {
 
     /// A decision, with everything that can be thrown on the way turned into `blocked`.
     static func decision(of step: any Step, _ reader: any FactReader, _ target: StepTarget) async -> Decision {
-        do { return try await step.decide(reader, on: target) } catch let failure as FactFailure {
+        do { return try await step.decide(reader, on: target).withLoginsMasked } catch let failure as FactFailure {
             return .blocked(failure.message)
         } catch let failure as any OperatorMessageConvertible {
             return .blocked(failure.operatorMessage)
@@ -237,7 +238,7 @@ package struct Planner: Sendable {
         _ reader: any FactReader,
         on occasion: GateOccasion
     ) async -> GateVerdict {
-        do { return try await gate.evaluate(reader, on: occasion) } catch let failure as FactFailure {
+        do { return try await gate.evaluate(reader, on: occasion).withLoginsMasked } catch let failure as FactFailure {
             return .closed(failure.message)
         } catch let failure as any OperatorMessageConvertible {
             return .closed(failure.operatorMessage)

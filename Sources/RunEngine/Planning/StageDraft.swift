@@ -5,6 +5,8 @@ import Journal
 struct StageDraft {
     let source: RunbookStage
     let hosts: [Host]
+    /// Whether the stage has hosts before any are left out.
+    let isForHosts: Bool
     private(set) var batches: [[HostName]]
     let cap: Int
     let maxFailures: Int?
@@ -28,6 +30,7 @@ struct StageDraft {
     ) throws {
         let selected = try Self.select(stage, inputs, in: cluster)
         hosts = selected.hosts.filter { allowed.contains($0.name) }
+        isForHosts = !selected.hosts.isEmpty
         source = stage
         let targets =
             hosts.enumerated().map {
@@ -167,4 +170,18 @@ struct ResolvedGate {
     let kind: String
     let parameters: [String: JSONValue]
     let gate: any Gate
+}
+
+extension HostSelector {
+    /// Refuses a `--on` that leaves no host in any stage: the run would do nothing there, and end with 0.
+    func requireHosts(in drafts: [StageDraft]) throws(OperatorMessage) {
+        guard drafts.contains(where: \.isForHosts), drafts.allSatisfy(\.hosts.isEmpty) else { return }
+        throw OperatorMessage(
+            .usage,
+            at: "--on \(text)",
+            "the runbook has no stage for these hosts",
+            state: "Nothing was contacted",
+            next: "see its stages with rollbook runbooks show"
+        )
+    }
 }

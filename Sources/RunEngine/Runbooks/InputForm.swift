@@ -6,6 +6,14 @@ package protocol InputFiles: Sendable {
     func isFolder(_ path: String) -> Bool?
 }
 
+/// A word that stands for a backup, until a plan puts the backup's id in its place.
+package enum BackupAlias: String, Sendable, Hashable {
+    /// The newest good backup.
+    case latest
+    /// The backup that the last upgrade made before its first change.
+    case beforeUpgrade = "before-upgrade"
+}
+
 /// What the value of an input must be, beyond the type that steps get it as.
 ///
 /// All of it is known without asking a host, so a typo is never hidden behind a host that does not answer.
@@ -31,9 +39,6 @@ package enum InputForm: Sendable, Hashable {
     package static let plain: [InputForm] = [
         .backupId, .window, .url, .dnsName, .registry, .imageTag, .file, .folder, .percentage,
     ]
-
-    /// Stands for the newest good backup, until a plan puts its id there.
-    static let latestBackup = "latest"
 
     /// What `type` says in a runbook.
     package var word: String {
@@ -71,7 +76,7 @@ package enum InputForm: Sendable, Hashable {
         switch self {
         case .host, .hosts, .file, .folder: return unless(!text.isEmpty, "a valid \(word)")
         case .backupId:
-            let isBackup = isTimestampedID(text) || text == Self.latestBackup
+            let isBackup = isTimestampedID(text) || BackupAlias(rawValue: text) != nil
             return unless(isBackup, "a valid backup id, or latest; rollbook backups list shows them")
         case .window: return unless(DailyWindow(text) != nil, "a valid window, such as 22:00-05:00")
         case .url:

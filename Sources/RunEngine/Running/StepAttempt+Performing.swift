@@ -210,7 +210,7 @@ extension StepAttempt {
             services: executor.services,
             time: executor.time,
             progress: { [events = executor.events, planned] in
-                events(.progress(planned.id, host: planned.host, text: $0))
+                events(.progress(planned.id, host: planned.host, text: $0.withLoginsMasked))
             },
             epoch: typed.traits.changesHost ? state.epoch ?? 0 : nil,
             connections: link,

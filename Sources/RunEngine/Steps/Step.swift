@@ -37,6 +37,8 @@ package protocol Step: RunbookKind {
     ///
     /// Unlike `decide`, it is never asked again, so that a run's own changes cannot take the work from both.
     func reasonToLeaveToAnother(_ facts: any FactReader, on target: StepTarget) async -> String?
+    /// Why the inventory alone leaves it nothing to do; unlike `decide`, it is also asked for a deferred stage.
+    func reasonToSkip(in cluster: Cluster) -> String?
     /// Decides from facts alone what there is to do.
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision
     func perform(_ context: StepContext) async throws -> Output
@@ -59,6 +61,7 @@ extension Step {
     package func sharedFacts(in cluster: Cluster) -> [FactRequest] { [] }
     package func reasonToBeLast(_ facts: any FactReader, on target: StepTarget) async -> String? { nil }
     package func reasonToLeaveToAnother(_ facts: any FactReader, on target: StepTarget) async -> String? { nil }
+    package func reasonToSkip(in cluster: Cluster) -> String? { nil }
     package func undo(_ output: Output, _ context: StepContext) async throws {}
 }
 
@@ -146,6 +149,15 @@ package enum Decision: Sendable, Hashable {
     case blocked(OperatorMessage)
     /// It is refused as things are; a step of `kind` that the plan has before it, on whatever host, is there to fix that.
     case blockedUntil(kind: String, OperatorMessage)
+
+    /// Changes and messages mask the logins of URLs themselves.
+    var withLoginsMasked: Decision {
+        switch self {
+        case .noop(let reason): .noop(reason.withLoginsMasked)
+        case .warning(let reason, let next): .warning(reason.withLoginsMasked, next: next?.withLoginsMasked)
+        case .change, .unknown, .blocked, .blockedUntil: self
+        }
+    }
 }
 
 /// The answer to "was it done?" after an outcome was lost.

@@ -32,6 +32,9 @@ package struct StepContext: Sendable {
         try await connections.connection(to: host)
     }
 
+    /// The index of the step's stage in the plan.
+    package var stage: Int { history.stage }
+
     /// The hosts of the step's stage, in the order of their turns.
     package var turns: [HostName] {
         let stages = history.plan.stages
@@ -94,6 +97,7 @@ struct RunHistory: Sendable {
             else { return nil }
             return StepResult(
                 step: step.id,
+                stage: step.stage,
                 kind: step.kind,
                 host: step.host,
                 succeeded: known.isSatisfied,
@@ -108,6 +112,8 @@ struct RunHistory: Sendable {
 /// What is known of a step that has its outcome.
 package struct StepResult: Sendable, Hashable {
     package let step: StepID
+    /// The index of its stage in the plan.
+    package let stage: Int
     package let kind: String
     package let host: HostName
     /// Done, or nothing to do.

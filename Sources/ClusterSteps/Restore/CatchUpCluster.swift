@@ -1,0 +1,96 @@
+import ClusterModel
+import RunEngine
+
+/// `restore.catch-up`: tells the restored cluster what has happened to its hosts since the backup.
+///
+/// A restore takes the API's objects back and leaves the hosts as they are, so what the objects say of the hosts is out of date.
+struct CatchUpCluster: RepeatableStep {
+    static let kind = "restore.catch-up"
+    static let summary =
+        "Give the restored cluster the hosts' present version and CAs, and mark masters that joined since"
+    static let stepClass = StepClass.idempotent
+
+    @Parameter("the backup's id") var backup: String
+    @Parameter("the age identity file on the controller, for an encrypted backup") var identity = ""
+    @Parameter("true: the hosts have gone back to the backup's version") var rollback = false
+
+    private static let role = "node-role.kubernetes.io/control-plane"
+    /// The labels that kubeadm gives a master's Node.
+    private static let labelsOfMasters = [role, "node.kubernetes.io/exclude-from-external-load-balancers"]
+
+    private struct Work {
+        let version: KubernetesVersion?
+        let hasOtherCAs: Bool
+        let nodes: NodesSinceBackup
+
+        var newMasters: [Host] { nodes.joined.filter { $0.has(.master) } }
+    }
+
+    private func work(_ facts: any FactReader, _ target: StepTarget) async throws -> Work {
+        let changes = try ChangesSinceBackup(
+            backup,
+            identity: identity,
+            for: rollback ? .rolledBack : .present,
+            facts,
+            target
+        )
+        return Work(
+            version: try await changes.versions().toRecord,
+            hasOtherCAs: try await changes.hasOtherCAs(),
+            nodes: try await changes.nodes()
+        )
+    }
+
+    func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        guard target.isFirst else { return .noop("one master is enough") }
+        let work = try await work(facts, target)
+        var changes = work.newMasters.map { PlannedChange("mark the Node of \($0.name) as a master, like the others") }
+        if let version = work.version { changes.append(PlannedChange("write \(version.tag) into kubeadm-config")) }
+        if work.hasOtherCAs {
+            changes.append(PlannedChange("update the CAs in cluster-info and extension-apiserver-authentication"))
+        }
+        if !work.nodes.lines.isEmpty {
+            changes.append(PlannedChange("name the nodes that joined or left in the summary"))
+        }
+        return changes.isEmpty ? .noop("versions, CAs and nodes are those of the backup") : .change(changes)
+    }
+
+    func perform(_ context: StepContext) async throws -> StepNote {
+        let work = try await work(context.facts, context.target)
+        let api = KubernetesAPI(on: try context.target.requiredHost, in: context.cluster)
+        if work.hasOtherCAs { _ = try await PublishAuthority(parameters: [:]).perform(context) }
+        if let version = work.version {
+            try await ConfigMapText.kubeadm(api).update(in: context) { text in
+                var configuration = BlockYAML(text)
+                configuration.set("kubernetesVersion", to: version.tag)
+                return configuration.text
+            }
+        }
+        for master in work.newMasters { try await markAsMaster(master, through: api, context) }
+        let notes = [work.nodes.aboutJoined, work.nodes.aboutLeft].compactMap(\.self)
+        return StepNote(notes.isEmpty ? nil : notes.joined(separator: "; "))
+    }
+
+    /// Without the label, kubeadm does not count it as a master.
+    ///
+    /// Without the taint, it would get ordinary pods.
+    private func markAsMaster(_ master: Host, through api: KubernetesAPI, _ context: StepContext) async throws {
+        let (node, others) = try await context.wait(within: .minutes(3), failure: "\(master.name) has no Node") {
+            () -> Awaited<(NodeEntry, [NodeEntry])> in
+            let all = try await context.freshFacts().read(ClusterNodes(api), on: api.master.name)
+            guard let own = all.node(of: master) else {
+                return .notYet(
+                    "its kubelet has not registered",
+                    next: "ssh \(master.name) sudo journalctl -u kubelet -n 50"
+                )
+            }
+            return .done((own, context.cluster.hosts(in: .master).compactMap(all.node).filter { $0 != own }))
+        }
+        try await api.kubectl(
+            ["label", "node", node.name, "--overwrite"] + Self.labelsOfMasters.map { $0 + "=" },
+            in: context
+        )
+        guard others.contains(where: { $0.taints.contains { $0.hasPrefix(Self.role) } }) else { return }
+        try await api.kubectl(["taint", "node", node.name, "--overwrite", "\(Self.role):NoSchedule"], in: context)
+    }
+}

@@ -1,0 +1,144 @@
+import BackupStore
+import ClusterModel
+import RunEngine
+
+/// What the settings of a lost master need of a new host, beyond the files in the backup.
+struct RebuildNeeds {
+    /// Folders that static pods mount.
+    ///
+    /// An archive has no folders of logs, and a rebuild writes no empty ones.
+    private(set) var folders: [String] = []
+    /// Log files that static pods mount.
+    private(set) var logs: [String] = []
+    /// What only the operator can put on the host, with the reason for each path.
+    private(set) var fromOperator: [String: String] = [:]
+    /// With `protectKernelDefaults`, the kubelet ends at its start unless the kernel has its values already.
+    let protectsKernel: Bool
+    /// With `serverTLSBootstrap`, the kubelet serves nothing until its request for a certificate is approved.
+    let asksForCertificate: Bool
+    /// The kubelet's own serving certificate and key, where its settings name them, and the files behind those that are links.
+    let servingFiles: [String]
+
+    static let sysctlFile = "/etc/sysctl.d/99-rollbook-kubelet.conf"
+    static let approval =
+        "the masters' kubelets ask for serving certificates: approve them with kubectl get csr, and kubectl certificate approve NAME"
+    /// Source: `setupKernelTunables` in Kubernetes' pkg/kubelet/cm/container_manager_linux.go.
+    private static let kernelDefaults = [
+        "kernel.keys.root_maxbytes=25000000", "kernel.keys.root_maxkeys=1000000", "kernel.panic=10",
+        "kernel.panic_on_oops=1", "vm.overcommit_memory=1", "vm.panic_on_oom=0",
+    ]
+
+    private let files: ArchivedFiles
+
+    init(of old: LostControlPlane.Master, paths: ClusterPaths) {
+        files = old.files
+        let configuration = (try? JSONValue(yaml: old.files.text(of: "/var/lib/kubelet/config.yaml") ?? "")) ?? .null
+        let texts = Dictionary(
+            old.files.archive.entries.map { ($0.absolutePath, old.files.text(of: $0.absolutePath) ?? "") }
+        ) { $1 }
+        let units = [PackageTool.apt, .dnf].map { KubeletUnitFlags(among: texts, manager: $0) }
+        func setting(_ key: String, or flag: String) -> [String] {
+            let given = units.flatMap { $0.values(of: flag).sorted() }.uniqued
+            return given.isEmpty ? [configuration[key]?.stringValue].compactMap(\.self) : given
+        }
+        protectsKernel = setting("protectKernelDefaults", or: "protect-kernel-defaults").contains("true")
+        asksForCertificate = setting("serverTLSBootstrap", or: "rotate-server-certificates").contains("true")
+        let named =
+            setting("tlsCertFile", or: "tls-cert-file") + setting("tlsPrivateKeyFile", or: "tls-private-key-file")
+        servingFiles = (named + named.compactMap { old.files.archive.file(at: $0)?.absolutePath }).uniqued
+
+        let ofPlugins = ["image-credential-provider-config", "image-credential-provider-bin-dir"].flatMap { flag in
+            units.flatMap { $0.values(of: flag) }
+        }
+        for path in servingFiles + ofPlugins { require(path, because: "the kubelet's settings name it") }
+        let pods = texts.filter { $0.key.hasPrefix("\(paths.kubernetes)/manifests/") && !$0.value.isEmpty }
+        for (path, manifest) in pods.sorted(by: { $0.key < $1.key }) { addNeeds(ofPod: manifest, in: path) }
+        addKMSSockets(
+            of: old.apiServer,
+            besidePods: pods.filter { !$0.key.hasSuffix("/kube-apiserver.yaml") }.map(\.value)
+        )
+    }
+
+    /// The script's values; none if it has nothing to do.
+    var scriptValues: [String] {
+        (protectsKernel ? Self.kernelDefaults.map { "sysctl:\($0)" } : []) + folders.map { "folder:\($0)" }
+            + logs.map { "file:\($0)" }
+    }
+
+    func lines(isSameHost: Bool) -> [String] {
+        let ofOldHost = servingFiles.prefix(isSameHost ? 0 : 1).map {
+            "- \($0) has the old master's name and address: issue a new one, or kubectl logs and exec may fail there"
+        }
+        return ofOldHost
+            + (protectsKernel
+                ? ["+ \(Self.sysctlFile), with the kernel's values that protectKernelDefaults requires"] : [])
+            + (folders + logs).map { "  and if the host has none, an empty \($0), which a static pod mounts" }
+            + (asksForCertificate ? ["- afterwards, \(Self.approval)"] : [])
+    }
+
+    /// Refuses a host on which the kubelet or a static pod could not start.
+    func require(on host: HostName, _ facts: any FactReader) async throws {
+        guard !fromOperator.isEmpty,
+            let path = try await facts.read(MissingPaths(among: fromOperator.keys.sorted()), on: host).first
+        else { return }
+        throw OperatorMessage.refusal(
+            "neither \(host) nor the backup has \(path), and \(fromOperator[path] ?? "the old master needed it")",
+            next: "install on \(host) what provides that path, then plan again"
+        )
+    }
+
+    private mutating func require(_ path: String, because reason: String) {
+        guard path.hasPrefix("/"), files.text(of: path) == nil, !hasFiles(below: path) else { return }
+        fromOperator[path] = reason
+    }
+
+    private func hasFiles(below folder: String) -> Bool {
+        files.archive.entries.contains { $0.type == .file && $0.absolutePath.hasPrefix(folder + "/") }
+    }
+
+    private static func hostPaths(of manifest: String) -> [(path: String, type: String)] {
+        let volumes = (try? JSONValue(yaml: manifest))?.value(at: "spec", "volumes")?.arrayValue ?? []
+        return volumes.compactMap { volume in
+            volume.value(at: "hostPath", "path")?.stringValue.map {
+                ($0.replacing(/(.)\/+$/) { $0.1 }, volume.value(at: "hostPath", "type")?.stringValue ?? "")
+            }
+        }
+    }
+
+    private mutating func addNeeds(ofPod manifest: String, in file: String) {
+        let name = file.split(separator: "/").last.map(String.init) ?? file
+        for (path, type) in Self.hostPaths(of: manifest) {
+            switch type {
+            case "Directory": if !hasFiles(below: path), !folders.contains(path) { folders.append(path) }
+            case "File" where path.hasPrefix("/var/log/") || path.hasSuffix(".log"): logs.append(path)
+            case "File", "Socket", "CharDevice", "BlockDevice": require(path, because: "\(name) mounts it")
+            default: break
+            }
+        }
+        // Only of Kubernetes' own programs is it known that such a flag names a file that they read.
+        let program = String(name.prefix { $0 != "." })
+        guard ControlPlaneSettings.Component.allCases.contains(where: { $0.program == program }),
+            let settings = try? ComponentSettings(manifest: manifest, program: program)
+        else { return }
+        for (flag, values) in settings.flags
+        where (flag.hasSuffix("-file") || flag.hasSuffix("config")) && flag != "log-file" {
+            for path in values.compactMap(settings.hostPath) {
+                require(path, because: "--\(flag) of \(program) names it")
+            }
+        }
+    }
+
+    /// A plugin that is a static pod comes back with the other manifests.
+    ///
+    /// One that was a unit does not.
+    private mutating func addKMSSockets(of apiServer: ComponentSettings, besidePods pods: [String]) {
+        guard let inner = apiServer.flags["encryption-provider-config"]?.last,
+            let keys = try? DecryptionKeys(files.text(of: apiServer.hostPath(of: inner) ?? inner))
+        else { return }
+        let mounted = pods.flatMap(Self.hostPaths).map(\.path).filter { !hasFiles(below: $0) }
+        for socket in keys.kmsSockets.compactMap(apiServer.hostPath)
+        where !mounted.contains(where: { socket.hasPrefix($0 + "/") }) {
+            require(socket, because: "it is the socket of the KMS plugin, without which no Secret can be read")
+        }
+    }
+}

@@ -81,7 +81,8 @@ extension LabSuite {
                     by: ("part", ""),
                     toBe: ["controller-manager", "etcd", "load-balancer", "scheduler"]
                 )
-                try await expectQuiet()
+                // This controller has made no backup yet.
+                try await expectAlerts("BackupTooOld")
                 try await staleBackup()
             }
         }

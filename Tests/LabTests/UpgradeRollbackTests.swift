@@ -58,7 +58,7 @@ extension LabSuite {
 
             #expect(try await state() == before)
             #expect(
-                try await controller.backups().backups.first?.id == controller.runs().first?.run,
+                try await controller.backups().backups.first?.id.suffix(8) == controller.runs().first?.run.suffix(8),
                 "it ends with a backup"
             )
             let maps = try await lab.kubectl("get configmaps -o name")

@@ -88,14 +88,14 @@ extension LabSuite {
                     let answer = try await process.run()
                     print(answer.errors + answer.output)
                     try #require(answer.code == 0, "\(answer)")
-                    expect(answer, drains: UpgradeDrill.masters + ["worker1"], backups: 3)
+                    expect(answer, drains: UpgradeDrill.masters + ["worker1"], backups: 6)
                 }
             }
             print("\(written) writes kept; \(watch.summary)")
             #expect(watch.looksWithOneOut > 0 && watch.faults.isEmpty, "\(watch)")
             #expect(try await UpgradeDrill.nodes()["worker2"]?.version == "v\(Lab.version)")
 
-            expect(try await controller.run(["rolling-upgrade"] + inputs), drains: ["worker2"], backups: 1)
+            expect(try await controller.run(["rolling-upgrade"] + inputs), drains: ["worker2"], backups: 2)
             try await UpgradeDrill.expectNodes(at: Lab.versions[3])
             for worker in ["worker1", "worker2"] {
                 #expect(

@@ -128,6 +128,26 @@ struct RebuildTests {
         }
     }
 
+    @Test(
+        "a file of the backup that does not parse is named, and blocks nothing",
+        arguments: ["/var/lib/kubelet/config.yaml", "/etc/kubernetes/manifests/own.yaml"]
+    )
+    func unreadable(path: String) async throws {
+        let plan = try await plan(Self.before, further: [path: "spec: [\n"])
+        #expect(plan.obstacles == [])
+        #expect(String(decoding: try plan.bytes(), as: UTF8.self).contains("the backup's \(path) cannot be read"))
+    }
+
+    @Test("a worker with a proxy of its own needs the masters at their old addresses", arguments: [true, false])
+    func localProxy(isMoved: Bool) async throws {
+        let plan = try await plan(isMoved ? try moved() : Self.before, isMoved ? ["poweredOff": "master3"] : [:]) {
+            $0.hosts["worker1"].answers[KubeletServer(Self.before.paths).command] = CommandResult(
+                text: "[server]\nhttps://localhost:6443\n[end]\n"
+            )
+        }
+        #expect(isMoved ? refusal(plan).contains("through a proxy of its own") : plan.obstacles == [])
+    }
+
     @Test("a master must have the file of name servers that its kubelet will ask for", arguments: [true, false])
     func resolver(hasIt: Bool) async throws {
         let path = "/run/systemd/resolve/resolv.conf"

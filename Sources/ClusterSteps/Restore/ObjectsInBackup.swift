@@ -8,7 +8,9 @@ struct ObjectsInBackup {
     let all: [ClusterObject]
     let api: KubernetesAPI
 
-    init(_ backup: String, _ selection: ObjectSelection, identity: String, _ facts: any FactReader) async throws {
+    init(_ backup: String, namespace: String, objects: [String], identity: String, _ facts: any FactReader) async throws
+    {
+        let selection = try ObjectSelection(namespace: namespace, objects: objects)
         manifest = try facts.view((any RestoreOutlook).self).backup(backup).manifest
         if identity.isEmpty, manifest.files.contains(where: { $0.encryption == .age }) {
             throw OperatorMessage(

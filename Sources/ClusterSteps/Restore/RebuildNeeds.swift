@@ -18,6 +18,10 @@ struct RebuildNeeds {
     let asksForCertificate: Bool
     /// The kubelet's own serving certificate and key, where its settings name them, and the files behind those that are links.
     let servingFiles: [String]
+    /// Files of the backup that do not parse, each with the reason.
+    ///
+    /// They are a warning: a refusal would leave the operator with no way to rebuild from this backup.
+    private var unreadable: [String: String] = [:]
 
     static let sysctlFile = "/etc/sysctl.d/99-rollbook-kubelet.conf"
     static let approval =
@@ -28,11 +32,16 @@ struct RebuildNeeds {
         "kernel.panic_on_oops=1", "vm.overcommit_memory=1", "vm.panic_on_oom=0",
     ]
 
+    private static let kubeletConfiguration = "/var/lib/kubelet/config.yaml"
+
     private let files: ArchivedFiles
 
     init(of old: LostControlPlane.Master, paths: ClusterPaths) {
         files = old.files
-        let configuration = (try? JSONValue(yaml: old.files.text(of: "/var/lib/kubelet/config.yaml") ?? "")) ?? .null
+        var configuration = JSONValue.null
+        do { configuration = try JSONValue(yaml: old.files.text(of: Self.kubeletConfiguration) ?? "") } catch {
+            unreadable[Self.kubeletConfiguration] = error.event
+        }
         let texts = Dictionary(
             old.files.archive.entries.map { ($0.absolutePath, old.files.text(of: $0.absolutePath) ?? "") }
         ) { $1 }
@@ -52,11 +61,14 @@ struct RebuildNeeds {
         }
         for path in servingFiles + ofPlugins { require(path, because: "the kubelet's settings name it") }
         let pods = texts.filter { $0.key.hasPrefix("\(paths.kubernetes)/manifests/") && !$0.value.isEmpty }
-        for (path, manifest) in pods.sorted(by: { $0.key < $1.key }) { addNeeds(ofPod: manifest, in: path) }
-        addKMSSockets(
-            of: old.apiServer,
-            besidePods: pods.filter { !$0.key.hasSuffix("/kube-apiserver.yaml") }.map(\.value)
-        )
+        var mountsOfOtherPods: [String] = []
+        for (path, manifest) in pods.sorted(by: { $0.key < $1.key }) {
+            let mounts = hostPaths(of: manifest, in: path)
+            addNeeds(ofMounts: mounts, in: path)
+            addNeeds(ofFlagsIn: manifest, in: path)
+            if !path.hasSuffix("/kube-apiserver.yaml") { mountsOfOtherPods += mounts.map(\.path) }
+        }
+        addKMSSockets(of: old.apiServer, besideMounts: mountsOfOtherPods)
     }
 
     /// The script's values; none if it has nothing to do.
@@ -69,7 +81,10 @@ struct RebuildNeeds {
         let ofOldHost = servingFiles.prefix(isSameHost ? 0 : 1).map {
             "- \($0) has the old master's name and address: issue a new one, or kubectl logs and exec may fail there"
         }
-        return ofOldHost
+        let unknown = unreadable.sorted { $0.key < $1.key }.map { path, reason in
+            "- the backup's \(path) cannot be read (\(reason)): check yourself that the host has what this file needs"
+        }
+        return ofOldHost + unknown
             + (protectsKernel
                 ? ["+ \(Self.sysctlFile), with the kernel's values that protectKernelDefaults requires"] : [])
             + (folders + logs).map { "  and if the host has none, an empty \($0), which a static pod mounts" }
@@ -96,8 +111,11 @@ struct RebuildNeeds {
         files.archive.entries.contains { $0.type == .file && $0.absolutePath.hasPrefix(folder + "/") }
     }
 
-    private static func hostPaths(of manifest: String) -> [(path: String, type: String)] {
-        let volumes = (try? JSONValue(yaml: manifest))?.value(at: "spec", "volumes")?.arrayValue ?? []
+    private mutating func hostPaths(of manifest: String, in file: String) -> [(path: String, type: String)] {
+        var volumes: [JSONValue] = []
+        do { volumes = try JSONValue(yaml: manifest).value(at: "spec", "volumes")?.arrayValue ?? [] } catch {
+            unreadable[file] = error.event
+        }
         return volumes.compactMap { volume in
             volume.value(at: "hostPath", "path")?.stringValue.map {
                 ($0.replacing(/(.)\/+$/) { $0.1 }, volume.value(at: "hostPath", "type")?.stringValue ?? "")
@@ -105,9 +123,9 @@ struct RebuildNeeds {
         }
     }
 
-    private mutating func addNeeds(ofPod manifest: String, in file: String) {
+    private mutating func addNeeds(ofMounts mounts: [(path: String, type: String)], in file: String) {
         let name = file.split(separator: "/").last.map(String.init) ?? file
-        for (path, type) in Self.hostPaths(of: manifest) {
+        for (path, type) in mounts {
             switch type {
             case "Directory": if !hasFiles(below: path), !folders.contains(path) { folders.append(path) }
             case "File" where path.hasPrefix("/var/log/") || path.hasSuffix(".log"): logs.append(path)
@@ -115,11 +133,16 @@ struct RebuildNeeds {
             default: break
             }
         }
-        // Only of Kubernetes' own programs is it known that such a flag names a file that they read.
-        let program = String(name.prefix { $0 != "." })
-        guard ControlPlaneSettings.Component.allCases.contains(where: { $0.program == program }),
-            let settings = try? ComponentSettings(manifest: manifest, program: program)
-        else { return }
+    }
+
+    /// Only of Kubernetes' own programs is it known that such a flag names a file that they read.
+    private mutating func addNeeds(ofFlagsIn manifest: String, in file: String) {
+        let programs = ControlPlaneSettings.Component.allCases.map(\.program)
+        guard let program = programs.first(where: { file.hasSuffix("/\($0).yaml") }) else { return }
+        let settings: ComponentSettings
+        do { settings = try ComponentSettings(manifest: manifest, program: program) } catch {
+            return note(unreadable: file, error)
+        }
         for (flag, values) in settings.flags
         where (flag.hasSuffix("-file") || flag.hasSuffix("config")) && flag != "log-file" {
             for path in values.compactMap(settings.hostPath) {
@@ -131,14 +154,19 @@ struct RebuildNeeds {
     /// A plugin that is a static pod comes back with the other manifests.
     ///
     /// One that was a unit does not.
-    private mutating func addKMSSockets(of apiServer: ComponentSettings, besidePods pods: [String]) {
-        guard let inner = apiServer.flags["encryption-provider-config"]?.last,
-            let keys = try? DecryptionKeys(files.text(of: apiServer.hostPath(of: inner) ?? inner))
-        else { return }
-        let mounted = pods.flatMap(Self.hostPaths).map(\.path).filter { !hasFiles(below: $0) }
+    private mutating func addKMSSockets(of apiServer: ComponentSettings, besideMounts mounts: [String]) {
+        guard let inner = apiServer.flags["encryption-provider-config"]?.last else { return }
+        let file = apiServer.hostPath(of: inner) ?? inner
+        let keys: DecryptionKeys
+        do { keys = try DecryptionKeys(files.text(of: file)) } catch { return note(unreadable: file, error) }
+        let mounted = mounts.filter { !hasFiles(below: $0) }
         for socket in keys.kmsSockets.compactMap(apiServer.hostPath)
         where !mounted.contains(where: { socket.hasPrefix($0 + "/") }) {
             require(socket, because: "it is the socket of the KMS plugin, without which no Secret can be read")
         }
+    }
+
+    private mutating func note(unreadable file: String, _ error: any Error) {
+        unreadable[file] = (error as? OperatorMessage)?.event ?? "\(error)"
     }
 }

@@ -32,12 +32,7 @@ struct RestoreObjects: RepeatableStep {
     func facts(on target: StepTarget) -> [FactRequest] { KubernetesAPI.facts(in: target.cluster) }
 
     private func saved(_ facts: any FactReader) async throws -> ObjectsInBackup {
-        try await ObjectsInBackup(
-            backup,
-            try ObjectSelection(namespace: namespace, objects: objects),
-            identity: identity,
-            facts
-        )
+        try await ObjectsInBackup(backup, namespace: namespace, objects: objects, identity: identity, facts)
     }
 
     /// Two clusters may have one id, and each would take the other's Secrets and volumes for its own.

@@ -29,12 +29,7 @@ struct WaitForRestoredPods: RepeatableStep {
     }
 
     private func saved(_ facts: any FactReader) async throws -> ObjectsInBackup {
-        try await ObjectsInBackup(
-            backup,
-            try ObjectSelection(namespace: namespace, objects: objects),
-            identity: identity,
-            facts
-        )
+        try await ObjectsInBackup(backup, namespace: namespace, objects: objects, identity: identity, facts)
     }
 
     /// The roots with ready pods that this selection could restore.

@@ -103,6 +103,48 @@ extension LabSuite {
             try await drill.tidy()
         }
 
+        @Test("after a restore from before a CA rotation, the cluster publishes the CAs that its hosts have now")
+        func beforeRotation() async throws {
+            let drill = try await EtcdDrill()
+            let backup = try await drill.controller.backup().id
+            try await drill.controller.run(["ca-rotate"])
+            try await lab.kubectl("--request-timeout 0 delete pods -A -l app")
+            try await lab.kubectl("--request-timeout 0 -n kube-system delete pods -l k8s-app")
+            try await drill.controller.run(["ca-rotate-finish"])
+            try await drill.controller.run(
+                ["etcd-restore", "backup=\(backup)", "confirm=lab"],
+                saying: "the CAs have changed since"
+            )
+
+            let present = try await lab.shell("master1", "cat /etc/kubernetes/pki/ca.crt")
+            let info = try await lab.kubectl("-n kube-public get configmap cluster-info -o jsonpath={.data.kubeconfig}")
+            #expect(info.contains(Data(present.utf8).base64EncodedString()))
+            let clients = try await lab.kubectl(
+                "-n kube-system get configmap extension-apiserver-authentication -o jsonpath={.data.client-ca-file}"
+            )
+            #expect(clients.ranges(of: "BEGIN CERTIFICATE").count == 1 && present.hasPrefix(clients))
+            try await drill.controller.waitUntilWell()
+        }
+
+        @Test("an upgrade ends with a backup; after a restore from before it, kubeadm-config has the hosts' version")
+        func beforeUpgrade() async throws {
+            try await UpgradeDrill.makeOld()
+            let controller = try Controller()
+            let backup = try await controller.backup().id
+            try await controller.run(["rolling-upgrade"] + UpgradeDrill.inputs)
+            let count = try await controller.backups().backups.count
+            #expect(count == 3, "the first one, and one at each end of the upgrade")
+            try await controller.run(
+                ["etcd-restore", "backup=\(backup)", "confirm=lab"],
+                saying: "the hosts stay at \(UpgradeDrill.new)"
+            )
+
+            let settings = try await lab.kubectl("-n kube-system get configmap kubeadm-config -o jsonpath={.data}")
+            #expect(settings.contains("kubernetesVersion: v\(UpgradeDrill.new)"))
+            try await controller.waitUntilWell()
+            try await UpgradeDrill.expectNodes(at: UpgradeDrill.new)
+        }
+
         @Test("the summary of a restore names a Node that has left since")
         func nodeLeft() async throws {
             let drill = try await EtcdDrill()

@@ -37,6 +37,14 @@ extension LabSuite {
                 "master2",
                 "sed -i '/^    - kube-scheduler$/a\\    - --v=1' /etc/kubernetes/manifests/kube-scheduler.yaml"
             )
+            // A folder that a static pod must find, and that no archive contains.
+            try await lab.shell(
+                "master2",
+                """
+                mkdir /var/log/scheduler
+                sed -i '/^  volumes:$/a\\  - { name: logs, hostPath: { path: /var/log/scheduler, type: Directory } }' /etc/kubernetes/manifests/kube-scheduler.yaml
+                """
+            )
             let (key, empty) = (try await AgeKey(), try Controller())
             try await lab.withS3 { place, configuration in
                 let lost = try Controller(backup: [
@@ -91,6 +99,7 @@ extension LabSuite {
             }
             try await expectServing(nodes: UpgradeDrill.nodes)
             #expect(try await lab.shell("master2", "pgrep -ax kube-scheduler").contains(" --v=1 "))
+            try await lab.shell("master2", "test -d /var/log/scheduler")
             let health = try await empty.rollbook("health")
             #expect(health.code == 0, "\(health)")
         }

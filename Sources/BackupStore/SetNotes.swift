@@ -116,13 +116,6 @@ extension BackupStore {
         try directory.sync()
     }
 
-    /// Gives a pinned set back to retention.
-    package func unpin(_ id: BackupID) throws(BackupError) {
-        let directory = try published(id)
-        try directory.removeFile(Pin.fileName)
-        try directory.sync()
-    }
-
     /// Moves a published set that no longer verifies out of the catalogue, to `bad/` (fault B12).
     package func markBad(_ id: BackupID, reason: String, findings: [Finding], at: UTCMoment) throws(BackupError) {
         let bad = try side(.bad)

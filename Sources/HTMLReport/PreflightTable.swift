@@ -67,7 +67,7 @@ struct PreflightTable {
         var members: [Finding: (tone: Tone, sign: String, hosts: [HostName], fixes: [String])] = [:]
         for check in checks {
             for host in hosts {
-                guard let cell = cells[host]?[check], cell.tone != .plain, cell.word != "in order" else { continue }
+                guard let cell = cells[host]?[check], cell.tone != .plain else { continue }
                 let key = Finding(check: check, word: cell.word, finding: cell.finding)
                 if members[key] == nil { order.append(key) }
                 members[key, default: (cell.tone, cell.sign, [], [])].hosts.append(host)

@@ -112,9 +112,6 @@ package struct StateDirectory: Sendable, Hashable {
     /// The lock of a cluster.
     package func lock(of cluster: ClusterID) -> FilePath { locksPath.appending("cluster-\(cluster).lock") }
 
-    /// The short lock for housekeeping in this folder.
-    package var controllerLock: FilePath { locksPath.appending("controller.lock") }
-
     private var runsPath: FilePath { path.appending("runs") }
     private var locksPath: FilePath { path.appending("locks") }
 

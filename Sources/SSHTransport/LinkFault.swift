@@ -11,6 +11,8 @@ struct LinkFault: Error, Sendable, Hashable {
     let isLackOfCommonAlgorithm: Bool
     /// The SSH agent gave no keys.
     var isOfAgent = false
+    /// The message names the jump host that is at fault.
+    private var namesJumpHost = false
 
     init(
         _ kind: TransportError.Kind,
@@ -26,7 +28,14 @@ struct LinkFault: Error, Sendable, Hashable {
 
     /// The fault as those behind a jump host see it.
     func behind(_ hop: Endpoint) -> LinkFault {
-        event.hasPrefix("jump host ") ? self : LinkFault(kind, "jump host \(hop.name): \(event)", next: next)
+        namesJumpHost ? self : LinkFault(kind, "jump host \(hop.name): \(event)", next: next).namingJumpHost
+    }
+
+    /// The same fault, which hosts further behind that jump host pass on as it is.
+    var namingJumpHost: LinkFault {
+        var fault = self
+        fault.namesJumpHost = true
+        return fault
     }
 
     func error(for host: HostName, started: Bool = false) -> TransportError {

@@ -84,13 +84,13 @@ final class TunnelChannel: SessionChannel, Carrier {
                     .handshakeFailed,
                     "jump host \(hop.name) does not allow a connection to \(target)",
                     next: "set AllowTcpForwarding yes in sshd_config of \(hop.name)"
-                )
+                ).namingJumpHost
                 : LinkFault(
                     .refused,
                     "jump host \(hop.name) cannot connect to \(target)",
                     next:
                         "ssh -p \(hop.port) \(hop.user)@\(hop.address) nc -vz \(inner.endpoint.address) \(inner.endpoint.port)"
-                )
+                ).namingJumpHost
         )
     }
 

@@ -62,11 +62,16 @@ enum ScalarForms {
         switch text {
         case "", "~", "null", "Null", "NULL": return "nothing"
         case "true", "True", "TRUE", "yes", "Yes", "YES", "on", "On", "ON": return "the boolean true"
-        case "false", "False", "FALSE", "no", "No", "NO", "off", "Off", "OFF": return "the boolean false"
+        case _ where isFalse(plain: text): return "the boolean false"
         default: break
         }
         if integer(text) != nil { return nil }
         return isOtherNumber(text) ? "a number that is written differently" : nil
+    }
+
+    /// Whether YAML 1.1 reads this text as `false`.
+    static func isFalse(plain text: String) -> Bool {
+        ["false", "False", "FALSE", "no", "No", "NO", "off", "Off", "OFF"].contains(text)
     }
 
     private static func isDigit(_ byte: UInt8) -> Bool { (0x30...0x39).contains(byte) }

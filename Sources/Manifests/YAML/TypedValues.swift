@@ -71,7 +71,7 @@ extension ProblemLog {
         let wanted = words.count == 1 ? words[0] : "one of " + words.joined(separator: ", ")
         guard let (text, style) = scalar(node, name, wanted: wanted) else { return nil }
         guard words.contains(text) else {
-            let means = ScalarForms.misreading(ofPlain: text) == "the boolean false" && words.contains("none")
+            let means = ScalarForms.isFalse(plain: text) && words.contains("none")
             error(
                 "'\(name)' expects \(wanted), found \(shown(text, style))",
                 at: node.mark,

@@ -55,7 +55,7 @@ editor-test: build
 
 lint:
 	swift format lint --strict --parallel --recursive Package.swift Plugins Sources Tests Runbooks Benchmarks Fuzz
-	cd Sources/ClusterSteps && shellcheck --shell=dash */*.sh
+	cd Sources/ClusterSteps && shellcheck --shell=dash */*.sh */*/*.sh
 	.ci/lint-scripts
 
 format:

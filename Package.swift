@@ -112,7 +112,7 @@ let package = Package(
         library("BackupStore", ["ClusterModel", "EtcdSnapshot", "LocalFiles", crypto, system, subprocess]),
         .target(
             name: "ClusterSteps",
-            dependencies: ["BackupStore", "ClusterModel", "EtcdSnapshot", "RemoteShell", "RunEngine", "YAMLParser"],
+            dependencies: ["BackupStore", "ClusterModel", "EtcdSnapshot", "RemoteShell", "RunEngine", "YAMLParser", crypto],
             swiftSettings: strict,
             plugins: ["EmbedFiles"]
         ),
@@ -175,7 +175,7 @@ let package = Package(
             "ClusterStepsTests",
             [
                 "BackupStore", "ClusterModel", "ClusterSteps", "Journal", "Manifests", "RemoteShell", "RunEngine",
-                "ShippedRunbooks", "TestSupport", system,
+                "ShippedRunbooks", "TestSupport", crypto, system,
             ],
             fixtures: true
         ),

@@ -1,7 +1,7 @@
 # Writes the given files as Swift literals into `output`.
 #
-# drain-node.sh becomes `Script.drainNode`, a StaticString, without its opening comment. A line `. Folder/library.sh` is replaced by that
-# file below `root`, once per script. NAME.yaml becomes `embeddedYAML["NAME"]`, unchanged.
+# drain-node.sh becomes `Script.drainNode`, a StaticString, without its opening comment. A line `. Layer/Folder/library.sh` is replaced
+# by that file below `root`, once per script. NAME.yaml becomes `embeddedYAML["NAME"]`, unchanged.
 
 function contents(file, is_script,    line, text, status, in_header) {
     if (included[file]++) return ""
@@ -9,7 +9,7 @@ function contents(file, is_script,    line, text, status, in_header) {
     while ((status = (getline line <file)) > 0) {
         if (in_header && line ~ /^#/) continue
         in_header = 0
-        if (is_script && line ~ /^\. [A-Za-z]+\/[a-z0-9-]+\.sh$/) text = text contents(root "/" substr(line, 3), 1)
+        if (is_script && line ~ /^\. [A-Za-z\/]+\/[a-z0-9-]+\.sh$/) text = text contents(root "/" substr(line, 3), 1)
         else text = text line "\n"
     }
     if (status < 0) { print ARGV[i] ": error: cannot read " file >"/dev/stderr"; exit 1 }

@@ -1,18 +1,5 @@
 package import RunEngine
 
-/// A step that people outside the run notice, or that loses something; a plan says so before its stages.
-protocol ConsequentialStep: Step {
-    /// What clients or workloads notice of it.
-    var notice: String? { get }
-    /// What is gone afterwards, with these parameters.
-    var losses: [String] { get }
-}
-
-extension ConsequentialStep {
-    var notice: String? { nil }
-    var losses: [String] { [] }
-}
-
 /// What the reader of a plan should know of a step, besides its decision.
 package struct StepOutline: Sendable {
     /// The part that a step has in taking a host out of service.

@@ -58,13 +58,6 @@ package enum Rollbook {
     }
 }
 
-/// Ends a command whose answer or messages were printed already.
-struct CommandEnding: Error {
-    let code: ExitCode
-    /// What was printed, for notifications.
-    var problems: [OperatorMessage] = []
-}
-
 struct RootCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "rollbook",

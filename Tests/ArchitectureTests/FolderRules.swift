@@ -2,37 +2,44 @@ import Testing
 
 @Suite("The folders inside a module")
 struct FolderRules {
-    private static func words(_ line: String) -> [String] {
-        line.utf8.split { !(0x61...0x7A).contains($0 | 0x20) && !(0x30...0x39).contains($0) }.map {
-            String(decoding: $0, as: UTF8.self)
+    /// Of ClusterSteps, from the bottom up; Sources/README.md says what each is for.
+    private static let layers = ["Basics", "Access", "Components", "Operations", "Lifecycle", "Diagnostics", FolderGraph.top]
+
+    @Test("use each other in one direction only", arguments: ["ClusterSteps", "Manifests", "RollbookCLI", "RunEngine"])
+    func cycles(module: String) throws {
+        let graph = try FolderGraph(module: module)
+        #expect(Set(graph.uses.map(\.user)).count > 3)
+        // Manifests has its entry points and its shared helpers side by side at the top.
+        let folders = module == "Manifests" ? graph.withoutTop : graph
+        #expect(folders.usesInCycles == [])
+    }
+
+    @Test("no layer of the steps uses a layer above it")
+    func layers() throws {
+        func floor(_ folder: String) throws -> Int {
+            try #require(Self.layers.firstIndex { $0 == folder.prefix { $0 != "/" } }, "\(folder) is in no layer")
+        }
+        for use in try FolderGraph(module: "ClusterSteps").uses {
+            #expect(try floor(use.user) >= floor(use.owner), "\(use)")
         }
     }
 
     @Test(
-        "use each other's types in one direction only",
-        arguments: ["ClusterSteps", "Manifests", "RollbookCLI", "RunEngine"]
+        "a cycle is found by any kind of use",
+        arguments: [
+            ("let b = Second()", ""), ("let b = 1.ofSecondFolder", ""), ("let b = Script.runIt", ""), ("", ". B/run-it.sh"),
+        ]
     )
-    func cycles(module: String) {
-        var declared: [Substring: Set<String>] = [:]
-        var used: [Substring: Set<String>] = [:]
-        for file in SourceTree.sources where file.module == module {
-            guard let folder = file.path.split(separator: "/").dropFirst().dropLast().first else { continue }
-            for line in file.code {
-                let words = Self.words(line).drop { ["package", "final"].contains($0) }
-                used[folder, default: []].formUnion(words)
-                if !line.hasPrefix(" "), ["struct", "enum", "class", "actor", "protocol"].contains(words.first) {
-                    declared[folder, default: []].formUnion(words.dropFirst().prefix(1))
-                }
-            }
+    func finds(code: String, script: String) {
+        let second = ["struct Second { let a: First }", "extension Int {", "    var ofSecondFolder: Int { 1 }", "}"]
+        func graph(_ code: String, _ script: String) -> FolderGraph {
+            FolderGraph(
+                files: ["A/a.swift": ["struct First {}", code], "B/b.swift": second],
+                scripts: ["A/own.sh": script, "B/run-it.sh": ""]
+            )
         }
-        #expect(used.count > 3)
-        // Take away what needs no other folder, until nothing is left.
-        while let leaf = used.first(where: { folder, words in
-            declared.allSatisfy { $0.key == folder || $0.value.isDisjoint(with: words) }
-        }) {
-            (used[leaf.key], declared[leaf.key]) = (nil, nil)
-        }
-        #expect(used.keys.sorted() == [])
+        #expect(graph("", "").usesInCycles == [])
+        #expect(Set(graph(code, script).usesInCycles.map(\.user)) == ["A", "B"])
     }
 
     @Test("a step file imports the engine and the model; only those about backups also import their store")
@@ -43,9 +50,7 @@ struct FolderRules {
         #expect(steps.count > 60)
         for file in steps {
             let store =
-                ["ClusterSteps/Backup/", "ClusterSteps/Restore/", "ClusterSteps/Encryption/ProveEncryption"].contains(
-                    where: file.path.hasPrefix
-                )
+                ["/Backup/", "/Restore/", "/Encryption/ProveEncryption"].contains(where: file.path.contains)
                 ? ["BackupStore", "EtcdSnapshot"] : []
             #expect(
                 Set(file.imports).subtracting(ImportRules.always).subtracting(store + ["ClusterModel", "RunEngine"])

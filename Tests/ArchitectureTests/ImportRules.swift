@@ -14,7 +14,7 @@ struct ImportRules {
         "EtcdSnapshot": ["Cryptography"],
         "BackupStore": ["ClusterModel", "LocalFiles", "EtcdSnapshot", "Cryptography", "SystemPackage", "Subprocess"],
         "ClusterSteps": [
-            "BackupStore", "ClusterModel", "EtcdSnapshot", "Journal", "RemoteShell", "RunEngine", "YAMLParser",
+            "BackupStore", "ClusterModel", "Cryptography", "EtcdSnapshot", "RemoteShell", "RunEngine", "YAMLParser",
         ],
         "Manifests": ["ClusterModel", "LocalFiles", "RunEngine", "YAMLParser", "Cryptography", "SystemPackage"],
         "YAMLParser": ["CYaml"],

@@ -8,7 +8,7 @@ import Synchronization
 ///
 /// It draws when something changed, at most ten times a second, and once a second for the clocks; in between nothing runs.
 /// Drawing never holds up the run: events only change the board, a terminal that was stopped with ^S stops the drawing alone.
-final class LiveScreen: Sendable {
+final class LiveScreen: TerminalView {
     private static let shortestPause = Duration.milliseconds(100)
 
     private struct State {

@@ -1,0 +1,32 @@
+# Defines `get PATH`, which leaves the answer or what is wrong in `said`, and `ask WHAT PATH SED`, which prints a line of it for
+# `APIAnswer`: what `SED` prints of a good answer.
+#
+# Of a failing check kubectl quotes all of a long list; only those that fail are kept.
+. Access/Kubernetes/quick-request.sh
+
+command -v kubectl >/dev/null 2>&1 || exit 127
+[ -r "$conf" ] || { echo "there is no $conf" >&2; exit 1; }
+trusts_another_ca() {
+    trusted=$(embedded certificate-authority)
+    [ -n "$trusted" ] && [ -r "$kubernetes/pki/ca.crt" ] && [ "$trusted" != "$(cat "$kubernetes/pki/ca.crt")" ]
+}
+get() {
+    said=$(quick_get "$1" 2>/dev/null)
+    case $? in
+    0) return 0 ;;
+    28) said='(Timeout)'; return 1 ;;
+    esac
+    said=$(K get --raw "$1" 2>&1); code=$?
+    [ "$code" != 0 ] || return 0
+    failing=$(printf '%s\n' "$said" | grep -o '\[-\][^ ]*' | tr '\n' ' ')
+    said=${failing:-$(printf '%s\n' "$said" | tail -n 1 | tr '\t' ' ')}
+    [ "$code" != 124 ] || said='(Timeout)'
+    case $said in *'signed by unknown authority'*)
+        ! trusts_another_ca || said="error loading config: the CA in $conf is not $kubernetes/pki/ca.crt" ;;
+    esac
+    return 1
+}
+ask() {
+    if get "$2"; then printf '%s\tok\t%s\n' "$1" "$(printf '%s\n' "$said" | sed -n "$3")"
+    else printf '%s\tno\t%s\n' "$1" "$said"; fi
+}

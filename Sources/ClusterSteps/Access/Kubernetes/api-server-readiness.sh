@@ -1,0 +1,18 @@
+# Read-only: the fact `apiserver.ready`, parsed by APIServerReadiness.
+# shellcheck disable=SC2034 # quick-request.sh reads `client_key`
+. Access/Kubernetes/api-request.sh
+. Access/Kubernetes/aggregated-apis.sh
+
+behind() {
+    get /apis/apiregistration.k8s.io/v1/apiservices || { printf 'apis\tno\t%s\n' "$said"; return; }
+    printf 'apis\tok\t\n'
+    for api in $(printf '%s\n' "$said" | aggregated); do ask "$(printf 'api\t%s' "$api")" "/apis/$api" & done
+    wait
+}
+[ ! -f "$kubernetes/manifests/kube-apiserver.yaml" ] || echo manifest
+ask readyz /readyz &
+# This one is asked with kubectl: steps rely on it, and like all clients in Go it accepts fewer certificates than curl.
+(client_key=; ask cluster /api/v1/namespaces/kube-system 's/.*"uid":"\([^"]*\)".*/\1/p') &
+behind &
+wait
+echo end

@@ -1,0 +1,23 @@
+# Defines `K`, `kubernetes` and `server`; takes its four values off the arguments.
+#
+# Nothing is written on the host: kubectl's cache of what the API server offers goes nowhere. A proxy is never asked, whatever
+# the host's environment names. It asks with admin.conf; a master without one asks with super-admin.conf, or as the API
+# server itself with its certificate for kubelets. `named` is for an address that the certificate does not have: the name that it has.
+. Access/Kubernetes/manifest-flags.sh
+kubernetes=$1; address=$2; port=$3; limit=$4; shift 4
+unset http_proxy https_proxy all_proxy no_proxy HTTP_PROXY HTTPS_PROXY ALL_PROXY NO_PROXY
+said=$(api_server_flag advertise-address); address=${said:-$address}
+said=$(api_server_flag secure-port); port=${said:-$port}
+case $address in *:*) address="[$address]" ;; esac
+server=https://$address:$port; named=
+patience=20; [ "$limit" -ge 20 ] || patience=$limit
+conf=$kubernetes/admin.conf; own=
+if [ ! -r "$conf" ]; then
+    if [ -r "$kubernetes/super-admin.conf" ]; then conf=$kubernetes/super-admin.conf
+    elif [ -r "$kubernetes/pki/apiserver-kubelet-client.key" ]; then conf=/dev/null; own=$kubernetes/pki; fi
+fi
+K() {
+    timeout "$limit" kubectl --kubeconfig "$conf" --server "$server" ${own:+"--certificate-authority=$own/ca.crt"} \
+        ${own:+"--client-certificate=$own/apiserver-kubelet-client.crt"} ${own:+"--client-key=$own/apiserver-kubelet-client.key"} \
+        ${named:+"--tls-server-name=$named"} --request-timeout="${patience}s" --cache-dir=/dev/null/none "$@"
+}

@@ -1,0 +1,169 @@
+# Lists of any length, read from an API server page by page: the one way to everything that a cluster has of a kind.
+#
+# curl or kubectl (`get --raw`) passes the pages on as they come, and awk takes out of them what is wanted. So a host never holds more than a
+# page in memory, only a line for each object leaves it, and the time is that of reading: `kubectl get` with a template needs gigabytes
+# and eight times as long for 20,000 pods.
+#
+#
+# `list PATH OBJECTS PROGRAM` prints what an awk program makes of each object. OBJECTS are the paths of the JSON objects that it
+# looks into, `status.conditions` for instance, also where they are in an array; all others are passed over. The program defines
+# `ended(at)`, which is called at the end of each: `seen["status.phase"]` then has the text, number or word of that place, an array of
+# such with a blank before each, and `seen["metadata.labels"]` all labels as `key=value,` if OBJECTS has `metadata.labels=`. `at` is
+# empty at the end of the whole object. What an element of an array had is forgotten with it. Texts keep JSON's escapes.
+#
+# Each list begins with a line that names it, and so it does when it has to begin again: `KubernetesRows` passes over what came before.
+#
+# `copy PATH VERSION KIND FILE` writes the objects to a file as a `List`, without what managers noted of their fields.
+. Access/Kubernetes/quick-request.sh
+
+eol='
+'
+# Records end at quotes, so that structure and texts take turns; a quote behind an odd number of backslashes is part of its text.
+# `left` is how deep something begins that is passed over. How far a piece of structure leads is looked up there: most come often.
+common='
+    function measure(text,   i, c, sum, least) {
+        for (i = 1; i <= length(text); i++) {
+            c = substr(text, i, 1)
+            if (c ~ /[[{]/) sum++; else if (c ~ /[]}]/ && --sum < least) least = sum
+        }
+        change[text] = sum + 0; lowest[text] = least + 0
+    }
+    function finish(token) { if (isWhole) print "next " token >"/dev/stderr"; else if (NR) print "part" >"/dev/stderr" }'
+reader='
+    function within(key) { return path[depth] == "" ? key : path[depth] "." key }
+    function note(text,   name) {
+        name = path[depth]
+        if (name in maps) text = seen[name] key[depth] "=" text ","
+        else if (array[depth]) text = seen[name] " " text
+        else name = within(key[depth])
+        seen[name] = text; noted[++count] = name
+    }
+    function enter(bracket,   name) {
+        if (!depth) name = "list"
+        else if (array[depth]) name = path[depth]
+        else if (depth > 1 || key[1] != "items") name = within(key[depth])
+        if (bracket == "{" && depth && !array[depth] && !(name in maps)) note("{")
+        path[++depth] = name; array[depth] = bracket == "["; first[depth] = count
+        if (name in kept) isKey = !array[depth]; else left = depth
+    }
+    function leave() {
+        if (!array[depth]) {
+            ended(path[depth])
+            if (array[depth - 1]) while (count > first[depth]) delete seen[noted[count--]]
+        }
+        if (!--depth) isWhole = 1
+    }
+    BEGIN {
+        # Zero, for the awk of busybox takes a copy of nothing for a text.
+        count = 0; RS = "\""; kept["list.metadata"]; kept["list"]; kept[""]
+        for (n = split(ENVIRON["objects"], o, " "); n; n--) {
+            if (sub(/=$/, "", o[n])) maps[o[n]]
+            do kept[o[n]]; while (sub(/\.[^.]*$/, "", o[n]))
+        }
+    }
+    isText {
+        isCut = /\\$/ && match($0, /\\+$/) && RLENGTH % 2
+        if (!left && length(text) < 4096) text = text $0 (isCut ? "\"" : "")
+        if (isCut) next
+        isText = 0
+        if (left) next
+        if (isKey) key[depth] = text; else note(text)
+        isKey = 0; text = ""; next
+    }
+    {
+        isText = 1
+        if ($0 == ":") next
+        if (left) {
+            if (!($0 in change)) measure($0)
+            if (depth + lowest[$0] >= left) { depth += change[$0]; next }
+        }
+        for (i = 1; i <= length($0); i++) {
+            c = substr($0, i, 1)
+            if (c == ",") isKey = !left && !array[depth]
+            else if (c ~ /[[{]/) { if (left) depth++; else enter(c) }
+            else if (c ~ /[]}]/) { if (!left) leave(); else if (--depth < left) left = 0 }
+            else if (c ~ /[^: \n]/ && !left) { match(substr($0, i), /^[^],} \n]+/); note(substr($0, i, RLENGTH)); i += RLENGTH - 1 }
+        }
+    }
+    END { finish(seen["list.metadata.continue"]) }'
+copier='
+    BEGIN { RS = "\""; before = page ? "," : "" }
+    isText {
+        isCut = /\\$/ && match($0, /\\+$/) && RLENGTH % 2
+        if (!left && depth > 2 && top == "items") {
+            if (depth == 4 && part == "metadata" && $0 == "managedFields") isNamed = !wasCut && !isCut
+            if (!isNamed) {
+                if (!wasCut) before = before (isNew && $0 !~ /^(apiVersion|kind)$/ ? type : "") "\""
+                printf "%s%s\"", before, $0; before = ""; isNew = 0
+            }
+        }
+        wasCut = isCut
+        if (isCut) next
+        isText = 0
+        if (depth == 1) top = $0
+        if (depth == 2 && top == "metadata") { if (last == "continue") token = $0; last = $0 }
+        if (depth == 3) part = $0
+        next
+    }
+    {
+        isText = 1
+        if (isNamed) {
+            if (/^:\[/) left = depth + 1; else { printf "%s\"managedFields\"", before; before = "" }
+            isNamed = 0
+        }
+        if (!($0 in change)) measure($0)
+        if (depth > 2 && depth + lowest[$0] >= (left ? left : 3)) { depth += change[$0]; if (!left) before = before $0; next }
+        for (i = 1; i <= length($0); i++) {
+            c = substr($0, i, 1); isInside = !left && depth > 1 && top == "items"
+            if (c ~ /[[{]/) { depth++; isNew = isInside && depth == 3 }
+            else if (c ~ /[]}]/) {
+                if (--depth < left) { left = 0; if (substr($0, i + 1, 1) == ",") i++; else sub(/,$/, "", before); continue }
+                if (depth == 1 && isInside) { if (hasItems) printf "%s", before; isInside = 0 }
+                if (!depth) isWhole = 1
+            }
+            if (isInside) { before = before c; hasItems = 1 }
+        }
+    }
+    END { finish(token) }'
+# PATH: only kubectl says why a request failed, so it asks again unless curl may have printed a part of the answer.
+get_page() {
+    quick_get "$1" 2>/dev/null
+    case $? in
+    0) ;;
+    28) return 124 ;;
+    18 | 23 | 56 | 92) return 1 ;;
+    *) K get --raw "$1" ;;
+    esac
+}
+# All pages are of one moment. When the API server has forgotten it, or a page is too large for its time, all begins again.
+pages() {
+    query=$1; case $1 in *\?*) query="$1&" ;; *) query="$1?" ;; esac
+    shift; size=500; tries=0; patience=$limit
+    while :; do
+        token=; page=0; if [ -n "$file" ]; then printf '{"apiVersion":"v1","kind":"List","items":[' >"$file"; else printf 'list\t%s\n' "$query"; fi
+        while :; do
+            { told=$eol$({ { get_page "${query}limit=$size${token:+&continue=$token}" 2>&3; echo "code $?" >&3; } \
+                | LC_ALL=C awk -v OFS='\t' -v page="$page" "$@" 2>&3 >&4; } 3>&1); } 4>&1
+            case $told in *"${eol}next "*) ;; *) break ;; esac
+            token=${told##*"${eol}next "}; token=${token%%"$eol"*}; page=$((page + 1))
+            [ -n "$token" ] || return 0
+            # Whoever waits for lines sees that it goes on.
+            [ -n "$file" ] || echo
+        done
+        tries=$((tries + 1))
+        case $told in
+        *'(Expired)'* | *'(Gone)'*) ;;
+        *"${eol}part"*) size=$((size / 10 + 1)) ;;
+        *) tries=5 ;;
+        esac
+        [ "$tries" -ge 5 ] || continue
+        code=${told##*"${eol}code "}; code=${code%%"$eol"*}
+        printf '%s\n' "$told" | grep -Ev '^(code [0-9]*|part)?$' >&2
+        [ "$code" != 0 ] || { echo "the API server's answer ended early" >&2; code=1; }
+        return "$code"
+    done
+}
+list() { file=; objects=$2; export objects; pages "$1" "$common$reader$3"; }
+copy() {
+    file=$4; pages "$1" -v type="\"apiVersion\":\"$2\",\"kind\":\"$3\"," "$common$copier" >>"$file" && echo ']}' >>"$file"
+}

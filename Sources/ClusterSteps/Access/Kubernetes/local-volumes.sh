@@ -1,0 +1,16 @@
+# Read-only: the fact `kubernetes.local-volumes`, parsed by LocalVolumes.
+. Access/Kubernetes/kubernetes-list.sh
+
+terms=spec.nodeAffinity.required.nodeSelectorTerms
+list /api/v1/persistentvolumes "metadata status spec.claimRef $terms.matchExpressions.values $terms.matchFields.values" '
+    function ended(at) {
+        if (at ~ /[.]match(Expressions|Fields)$/) term = term seen[at ".key"] " " seen[at ".operator"] seen[at ".values"] ";"
+        if (at ~ /[.]nodeSelectorTerms$/) { terms = terms "\t" term; term = "" }
+        if (at != "") return
+        if (terms != "" && seen["status.phase"] == "Bound")
+            print "volume", seen["metadata.name"], seen["spec.claimRef.namespace"] "/" seen["spec.claimRef.name"] terms
+        terms = ""
+    }' || exit
+list /api/v1/nodes 'metadata.labels=' '
+    function ended(at) { if (at == "") print "node", seen["metadata.name"], seen["metadata.labels"] }' || exit
+echo end

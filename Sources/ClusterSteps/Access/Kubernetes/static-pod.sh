@@ -1,0 +1,23 @@
+# Defines `processes COMPONENT`, which prints each id between spaces, and `is_restarted COMPONENT OLD_PROCESSES`.
+# shellcheck disable=SC2154 # the including script sets `kubernetes`
+. Access/Kubernetes/control-plane-processes.sh
+. Access/Kubernetes/manifest-flags.sh
+. Access/Kubernetes/manifest-editing.sh
+processes() (
+    data=$(manifest_flag "$kubernetes/manifests/$1.yaml" data-dir)
+    for process in /proc/[0-9]*; do
+        is_component "$process" || is_etcd_of "$data" "$process" || continue
+        [ "$component" != "$1" ] || printf ' %s ' "${process##*/}"
+    done
+)
+# PROCESSES OTHERS: whether one of the first is among the second.
+have_one_in_common() {
+    for id in $1; do
+        case $2 in *" $id "*) return 0 ;; esac
+    done
+    return 1
+}
+is_restarted() {
+    now=$(processes "$1")
+    [ -n "$now" ] && ! have_one_in_common "$2" "$now"
+}

@@ -1,0 +1,31 @@
+# For a kubelet that has not reached an API server since it started, as after a reboot without etcd.
+#
+# Such a kubelet stops no pod whose manifest has left, and so starts no successor of a changed one (`deletePod` in the
+# kubelet's source): the API would wait for etcd, and etcd for the API. A new kubelet knows only today's manifests, and
+# leaves the old processes alone.
+#
+#   restart_kubelet            ends the script unless the new one stays up
+#   stop_by_signal COMMAND…    restarts the kubelet, then ends the processes that the command prints
+# shellcheck disable=SC2086 # lists are split into words on purpose
+. Basics/shell-basics.sh
+kubelet_process() { systemctl show --property=MainPID --value kubelet; }
+restart_kubelet() {
+    systemctl restart kubelet || fail 'the kubelet cannot be restarted: see journalctl -u kubelet'
+    new_kubelet=$(kubelet_process)
+    sleep 5
+    [ "${new_kubelet:-0}" != 0 ] && [ "$(kubelet_process)" = "$new_kubelet" ] ||
+        fail 'the kubelet does not stay up: see journalctl -u kubelet'
+}
+# SIGNAL COMMAND…: succeeds once no process is left.
+signal_processes() {
+    left=$(shift && "$@")
+    [ -n "$left" ] || return 0
+    env kill -s "$1" $left 2>/dev/null
+    return 1
+}
+# The old kubelet may not have seen that a manifest left, and would start the pod again. And the processes may still
+# serve from memory, so they are only ended when a kubelet is there to start others.
+stop_by_signal() {
+    restart_kubelet
+    signal_processes TERM "$@" || within 10 signal_processes 0 "$@" || signal_processes KILL "$@"
+}

@@ -1,0 +1,24 @@
+# Defines `list_webhooks`, which prints the admission webhooks that fail closed and that a Service answers.
+. Access/Kubernetes/kubernetes-list.sh
+
+list_webhooks() {
+    for sort in validating mutating; do
+        list "/apis/admissionregistration.k8s.io/v1/${sort}webhookconfigurations" \
+            'metadata webhooks.clientConfig.service webhooks.rules.resources webhooks.rules.operations webhooks.rules.apiGroups
+                webhooks.namespaceSelector.matchExpressions webhooks.objectSelector.matchExpressions webhooks.matchConditions' '
+            function ended(at) {
+                if (at ~ /[.]match(Expressions|Conditions)$/) isPartial = 1
+                # An eviction is made, in the group without a name; a list has a blank before each of its texts.
+                if (at == "webhooks.rules" && (seen[at ".resources"] " ") ~ /^(.* )?(pods\/eviction|pods\/[*]|[*]\/[*]) / &&
+                    (seen[at ".operations"] " ") ~ /^ $| ([*]|CREATE) / && (seen[at ".apiGroups"] " ") ~ /^ $| [*]? /)
+                    evictions = "evictions"
+                if (at != "webhooks") return
+                service = at ".clientConfig.service"
+                if (seen[at ".namespaceSelector.matchLabels"] seen[at ".objectSelector.matchLabels"] != "") isPartial = 1
+                if (seen[at ".failurePolicy"] == "Fail" && seen[service] != "")
+                    print "webhook", seen["metadata.name"], seen[at ".name"], seen[service ".namespace"], seen[service ".name"],
+                        (isPartial ? "" : evictions)
+                evictions = ""; isPartial = 0
+            }' || return
+    done
+}

@@ -1,0 +1,35 @@
+# $1 minor, $2 version, $3 address, empty for the one there is.
+# shellcheck disable=SC2046 # lists are split into words on purpose
+. Access/Packages/repository-files.sh
+. Access/Packages/repository-key.sh
+
+minor=$1; version=$2; given=$3; kind=deb; [ "$pm" = apt-get ] || kind=rpm
+set -- $(choose "$minor"); file=$1; old=$2; key=$4; id=$5
+if [ -n "$file" ]; then new=${given:-$(of_minor "$old" "$minor")}
+else new=${given:-https://pkgs.k8s.io/core:/stable:/v1.$minor/$kind/}; id=kubernetes; fi
+work=$(mktemp -d) || exit 1
+trap 'rm -rf "$work"' EXIT
+why=
+if [ "$pm" = apt-get ]; then
+    [ -n "$file" ] || key="/etc/apt/keyrings/kubernetes-apt-keyring.gpg"
+    [ "$key" = - ] || [ -s "$key" ] || add_key "$key" "$new" || fail "$why; put it at $key by hand"
+fi
+if [ -n "$file" ]; then
+    if [ "$old" != "$new" ]; then text=$(rewritten "$file" "$old" "$new"; echo .) && printf '%s' "${text%.}" | put "$file" || exit 1; fi
+elif [ "$pm" = apt-get ]; then
+    file="/etc/apt/sources.list.d/kubernetes.list"
+    printf 'deb [signed-by=%s] %s /\n' "$key" "$new" | put "$file" || exit 1
+else
+    if [ "$pm" = dnf ]; then file="/etc/yum.repos.d/kubernetes.repo"; else file="/etc/zypp/repos.d/kubernetes.repo"; fi
+    { printf '[kubernetes]\nname=Kubernetes\nbaseurl=%s\nenabled=1\ngpgcheck=1\n' "$new"
+        # Without this line, the key has to be one that rpm has imported.
+        case $new in https:* | file:*) printf 'gpgkey=%s/repodata/repomd.xml.key\n' "${new%/}" ;; esac
+        printf 'exclude=kubelet kubeadm kubectl cri-tools kubernetes-cni\n'; } | put "$file" || exit 1
+fi
+back() { put_back; refresh "$file" "$id" >/dev/null 2>&1; fail "$1"; }
+if ! read_lists; then
+    problem="the repository $new cannot be read: $(printf '%s\n' "$said" | grep -E '^E:|[Ee]rror' | head -n 1)"
+    is_key_refused "$key" || back "$problem"
+    renew_key "$key" "$new" "$minor" || back "$problem; no key that it offers is valid${why:+ ($why)}; put a valid one at $key by hand"
+fi
+[ -n "$(exact kubeadm "$version")" ] || back "the repository $new has no kubeadm $version"

@@ -1,0 +1,52 @@
+# $1 package, $2 version or nothing, $3 `present` or `absent`, $4 `hold`, `free` or nothing; tells what was.
+#
+# What was held is noted on disk before the hold is taken off, in the file that all package steps share, and held again when the
+# script ends; one that was killed leaves the note for the next.
+# shellcheck disable=SC2086,SC2116 # lists are split into words on purpose
+. Access/Packages/package-manager.sh
+
+name=$1; version=$2
+is_noted() { grep -qxF -- "$name" "$store/held" 2>/dev/null; }
+forget() {
+    is_noted || return 0
+    others=$(grep -vxF -- "$name" "$store/held")
+    if [ -n "$others" ]; then printf '%s\n' "$others" | replace "$store/held"; else rm -f "$store/held"; fi
+}
+is_wanted() { if [ -n "$version" ]; then is_at "$name" "$version"; else [ -n "$(installed "$name")" ]; fi; }
+was=free; if is_held "$name" || is_noted; then was=held; fi
+echo "was $was $(installed "$name")"; trap restore EXIT
+need=no
+case $3 in present) is_wanted || need=install ;; absent) [ -z "$(installed "$name")" ] || need=remove ;; esac
+if [ "$need" != no ]; then
+    release "$name"
+    item=$name
+    if [ -n "$version" ] && [ "$need" = install ]; then
+        case $pm in
+        apt-get) exact=$(apt-cache madison -- "$name" | awk -F'|' -v v="$version" '{ gsub(/[ \t]/, "", $2) }
+                $2 == v || index($2, v "-") == 1 { print $2; exit }')
+            [ -n "$exact" ] || fail "$name $version is not available"; item=$name=$exact ;;
+        dnf) item=$name-$version; case $version in *-*) ;; *) item="$item-*" ;; esac ;;
+        zypper) item="$name=$version" ;;
+        esac
+    fi
+    case $pm.$need in
+    apt-get.install) apt-get -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confold -o APT::Install-Recommends=0 \
+        -y -q --no-remove --allow-downgrades install "$item" ;;
+    apt-get.remove)
+        others=$(LC_ALL=C apt-get -s remove "$name" | sed -En 's/^(Remv|Purg) ([^ ]*).*/\2/p' | grep -vxF -- "$name")
+        [ -z "$others" ] || fail "$(echo $others) would be removed with $name"
+        apt-get -o DPkg::Lock::Timeout=300 -y -q remove "$item" ;;
+    dnf.install) dnf -y install "$item" ;;
+    zypper.install) zypper -n install --no-recommends --oldpackage "$item" ;;
+    *.remove) rpm -e -- "$name" ;;
+    esac || fail "$pm ended with $?"
+    case $need in
+    install) is_wanted || fail "$pm ended with 0, but $name is $(installed "$name")" ;;
+    remove) [ -z "$(installed "$name")" ] || fail "$pm ended with 0, but $name is still there" ;;
+    esac
+fi
+case $4 in
+hold) forget; is_held "$name" || hold "$name" || fail "cannot hold $name" ;;
+free) forget; ! is_held "$name" || unhold "$name" || fail "cannot take the hold off $name" ;;
+esac
+trap - EXIT; restore || fail "cannot hold $name again"

@@ -1,0 +1,3 @@
+# Puts staged files in place, and keeps only what they replaced.
+. Basics/staged-files.sh
+put_new && rm -rf "$staged/new"

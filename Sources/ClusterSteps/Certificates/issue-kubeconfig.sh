@@ -1,8 +1,0 @@
-# Read-only: prints a new kubeconfig. $1 kubeadm's configuration, $2 user, $3 group, $4 its lifetime.
-. Certificates/x509.sh
-. Certificates/kubeconfig.sh
-. Certificates/kubeadm-apart.sh
-sign_apart_with ca "$pki"
-kubeadm_apart "$1" kubeconfig user --client-name "$2" --org "$3" --validity-period "$4" >"$apart/user.conf"
-# kubeadm embeds only the first authority of a bundle.
-embed "$apart/user.conf" certificate-authority "$(cat "$pki/ca.crt")" && cat "$apart/user.conf"

@@ -1,9 +1,0 @@
-# Read-only: prints a request for the certificate $1, with the key, subject and names that it has.
-#
-# `kubeadm certs generate-csr` would make new keys, which had to wait on the host for the answer.
-. Certificates/leaves.sh
-certificate=$(leaf_certificate "$1")
-names=$(names_of "$certificate" | grep . | paste -sd, -)
-leaf_key "$1" | openssl req -new -key /dev/stdin -subj "$(subject_of "$certificate")" \
-    -addext keyUsage=critical,digitalSignature,keyEncipherment -addext "extendedKeyUsage=$(leaf_usage "$1")" \
-    ${names:+-addext "subjectAltName=$names"}

@@ -1,4 +1,0 @@
-# Read-only: the fact `certificates.signed`; takes names and certificates in turns.
-. Certificates/check-signed.sh
-echo '[new]'; check_signed "$@"
-echo '[end]'

@@ -1,0 +1,114 @@
+# $1 action, $2 unit, $3 kubeadm's folder, $4 server, $5 the loop, $6 where files live meanwhile, $7 the seconds until it ends unasked.
+#
+# Asked as clients do, without any proxy: where admin.conf has a name, the certificates need not have the VIP's address.
+. Basics/file-writing.sh
+. Access/Kubernetes/api-endpoint.sh
+. Access/Kubernetes/aggregated-apis.sh
+
+action=$1
+unit=$2
+kubeconfig=$3/admin.conf
+vip=${4#https://}
+port=${4##*:}
+loop=$5
+folder=$6/$2
+seconds=$7
+named=$(endpoint "$kubeconfig")
+server=https://${named:-${vip%:*}}:$port
+umask 077
+
+ask() { curl -sS --max-time 5 -K "$folder/curl" "$@"; }
+field() { sed -n "s/^ *$1: *//p" "$kubeconfig" | head -n1 | base64 -d; }
+
+write_credentials() {
+    field certificate-authority-data >"$folder/ca.crt"
+    field client-certificate-data >"$folder/client.crt"
+    field client-key-data >"$folder/client.key"
+    {
+        printf 'cacert = "%s"\ncert = "%s"\nkey = "%s"\n' "$folder/ca.crt" "$folder/client.crt" "$folder/client.key"
+        printf 'noproxy = "*"\nuser-agent = "rollbook"\n'
+        [ -z "$named" ] || printf 'resolve = "%s:%s:%s"\n' "$named" "$port" "${vip%:*}"
+    } >"$folder/curl"
+}
+
+start() {
+    # The hosts of a batch all come here at once.
+    mkdir -p "$folder" && exec 9<"$folder" && flock -w 50 9 || exit 1
+    echo $(($(date +%s%3N) + seconds * 1000)) | replace "$folder/until" || exit 1
+    ! systemctl is-active -q "$unit" || exit 0
+    [ -f "$folder/log" ] || echo first
+    write_credentials
+    if ! services=$(ask "$server/apis/apiregistration.k8s.io/v1/apiservices"); then
+        if [ -f "$folder/log" ]; then rm -f -- "$folder/client.key"; else rm -rf -- "$folder"; fi
+        exit 1
+    fi
+    behind=
+    for api in $(printf '%s\n' "$services" | aggregated); do
+        [ "$(ask -o /dev/null -w '%{http_code}' "$server/apis/$api" 2>/dev/null)" = 200 ] || continue
+        behind=$api
+        break
+    done
+    printf '%s' "$behind" >"$folder/behind"
+    printf '%s' "$loop" >"$folder/loop"
+    rm -f -- "$folder.count"
+    echo "$(date +%s%3N) start" >>"$folder/log"
+    systemctl reset-failed "$unit" 2>/dev/null
+    systemd-run -q --unit="$unit" --property=Nice=5 /bin/sh "$folder/loop" "$folder" "$server" "$behind"
+}
+
+# The time between an end at its limit and a new start is neither measured nor a gap.
+count() {
+    sort -n "$folder/log" | awk -v behind="$(cat "$folder/behind" 2>/dev/null)" '
+        function end_stretch(kind) {
+            for (kind in good) if (last - good[kind] > gap[kind]) gap[kind] = last - good[kind]
+            total += last - first
+            first = last = 0
+        }
+        $2 == "start" { end_stretch(); next }
+        !first { first = good["r"] = good["w"] = good["a"] = $1 }
+        { last = $1; sent[$2]++ }
+        $3 !~ /^2/ { failed[$2]++; if (++listed <= 1000) print "failed " $0; next }
+        { if ($1 - good[$2] > gap[$2]) gap[$2] = $1 - good[$2]; good[$2] = $1 }
+        END {
+            end_stretch()
+            printf "seconds %d\n", total / 1000
+            printf "read %d %d %d\n", sent["r"], failed["r"], gap["r"]
+            printf "write %d %d %d\n", sent["w"], failed["w"], gap["w"]
+            if (behind) printf "behind %d %d %d %s\n", sent["a"], failed["a"], gap["a"], behind
+        }'
+}
+
+# The count stays, for a controller that lost the answer.
+keep_count() {
+    systemctl stop "$unit" 2>/dev/null
+    if [ -f "$folder/log" ]; then
+        counted=$(count) && printf '%s\n' "$counted" | replace "$folder.count" || exit 1
+    elif [ ! -f "$folder.count" ]; then
+        echo 'the host was restarted meanwhile' >&2
+        exit 1
+    fi
+}
+
+delete_config_map() {
+    [ -d "$folder" ] || return 0
+    write_credentials
+    ask -X DELETE "$server/api/v1/namespaces/kube-system/configmaps/rollbook-availability" >/dev/null 2>&1
+}
+
+case $action in
+look) systemctl is-active -q "$unit" ;;
+start) start ;;
+stop)
+    systemctl stop "$unit" 2>/dev/null
+    delete_config_map
+    rm -rf -- "$folder"
+    ;;
+report | relieve)
+    keep_count
+    # The master that relieves this one writes the same ConfigMap.
+    [ "$action" = relieve ] || delete_config_map
+    rm -rf -- "$folder"
+    cat "$folder.count"
+    echo "clock $(date +%s%3N)"
+    ;;
+esac

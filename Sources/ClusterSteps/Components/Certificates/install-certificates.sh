@@ -1,0 +1,11 @@
+# $1 run, then names and certificates in turns. They are checked again: the files may have changed since the plan.
+. Components/Certificates/check-signed.sh
+. Components/Certificates/leaf-writing.sh
+. Components/Certificates/renewal-folder.sh
+check_signed "$@"
+save_certificates
+note_unfinished
+while [ $# -gt 0 ]; do
+    store_leaf "$1" "$2" "$(leaf_key "$1")"
+    shift 2
+done

@@ -1,0 +1,14 @@
+# $1 run, $2 kubeadm's configuration, then leaves, each followed by its `LeafRepairs.Way`.
+. Components/Certificates/leaves.sh
+. Components/Certificates/renewal-folder.sh
+. Components/Certificates/kubeadm-issuing.sh
+save_certificates
+while [ $# -gt 0 ]; do
+    restart_readers_later "$1"
+    case $2 in
+    renew) renew_leaf "$1" ;;
+    create) create_leaf "$1" ;;
+    esac
+    shift 2
+done
+embed_authority

@@ -1,0 +1,11 @@
+# $1 run, then names and certificates of an external CA in turns.
+. Components/Certificates/check-signed.sh
+. Components/Certificates/leaf-writing.sh
+. Components/Certificates/renewal-folder.sh
+check_signed "$@"
+save_certificates
+while [ $# -gt 0 ]; do
+    restart_readers_later "$1"
+    store_leaf "$1" "$2" "$(leaf_key "$1")"
+    shift 2
+done

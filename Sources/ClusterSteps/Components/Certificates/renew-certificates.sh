@@ -1,0 +1,21 @@
+# $1 folder of certificates, $2 of kubeconfigs, then names as kubeadm has them.
+#
+# kubeadm ends with 0 also where it renewed nothing, for want of an authority's key or of the file.
+. Components/Certificates/renewal-folder.sh
+
+pki=$1 kubernetes=$2; shift 2
+save_certificates
+note_unfinished
+folder=; [ "$pki" = /etc/kubernetes/pki ] || folder="--cert-dir=$pki"
+for name in "$@"; do
+    said=$(KUBECONFIG=$kubernetes/admin.conf kubeadm certs renew "$name" ${folder:+"$folder"} 2>&1) ||
+        fail "kubeadm certs renew $name: $(printf '%s\n' "$said" | grep -v '^To see the stack trace' | tail -n 1)"
+    case $said in *"can't be renewed"*)
+        fail "$(printf '%s\n' "$said" | grep -F "can't be renewed" | head -n 1)" ;;
+    esac
+    case $said in *' renewed'*) ;; *) fail "kubeadm certs renew $name renewed nothing: $(printf '%s\n' "$said" | tail -n 1)" ;; esac
+done
+copy=/root/.kube/config
+if [ -f "$copy" ] && [ ! -L "$copy" ] && cmp -s "$saved/admin.conf" "$copy"; then
+    replace "$copy" <"$kubernetes/admin.conf"
+fi

@@ -1,0 +1,33 @@
+# Restarts the components that a recovery noted, and those that are down: the kubelet would wait up to five minutes.
+. Access/Kubernetes/static-pod.sh
+. Access/Kubernetes/stuck-kubelet.sh
+kubernetes=$2
+pending=/var/lib/rollbook-host/certificates/restart
+
+are_restarted() {
+    for name in $wanted; do is_restarted "$name" "$old_processes" || return 1; done
+}
+# Prints the processes from before, as far as they still are these components.
+old_ones() {
+    for name in $wanted; do
+        for running in $(processes "$name"); do
+            if have_one_in_common "$running" "$old_processes"; then echo "$running"; fi
+        done
+    done
+}
+
+wanted=
+old_processes=
+for name in etcd kube-apiserver kube-controller-manager kube-scheduler; do
+    [ -f "$kubernetes/manifests/$name.yaml" ] || continue
+    running=$(processes "$name")
+    [ -z "$running" ] || grep -qsx "$name" "$pending" || continue
+    wanted="$wanted $name"
+    old_processes="$old_processes $running"
+    relabel "$kubernetes/manifests/$name.yaml"
+done
+within 20 are_restarted || stop_by_signal old_ones
+for name in $wanted; do
+    within 180 is_restarted "$name" "$old_processes" || fail "$name does not start: see journalctl -u kubelet"
+done
+rm -f "$pending"

@@ -1,0 +1,56 @@
+# Changes a master's files for a phase of a CA rotation. $1 kubeadm's configuration, $2 the phase.
+#
+# Each phase can be repeated from wherever it was cut off.
+# shellcheck disable=SC2154 # the library sets `old` and `new`
+. Components/Certificates/authority-pairs.sh
+. Access/Kubernetes/manifest-editing.sh
+
+# FROM TO: changes the certificate that the controller manager signs with, unless the operator gave it another one.
+sign_with() {
+    manifest=$kubernetes/manifests/kube-controller-manager.yaml
+    [ "$(manifest_flag "$manifest" cluster-signing-cert-file)" = "$1" ] || return 0
+    set_flags "$manifest" "--cluster-signing-cert-file=$2"
+}
+# The controller manager refuses a bundle as the certificate that it signs with.
+sign_with_first_of_bundle() {
+    openssl x509 -in "$pki/ca.crt" | replace "$rotation/signing.crt" 644 || exit 1
+    sign_with "$pki/ca.crt" "$rotation/signing.crt"
+}
+
+case $1 in
+create)
+    for authority in $authorities; do
+        keep_old "$authority"
+        make_new "$authority"
+    done
+    # By this, a restore knows that older backups are of this cluster.
+    digest=$(sha256sum <"$pki/ca.crt" | cut -c1-16)
+    replace "$pki/retired/$digest.pem" 644 <"$pki/ca.crt"
+    ;;
+accept)
+    for authority in $authorities; do trust "$authority" "$old/$authority.crt" "$new/$authority.crt"; done
+    embed_authority
+    sign_with_first_of_bundle
+    ;;
+issue)
+    for authority in $authorities; do
+        replace "$pki/$authority.key" <"$new/$authority.key" || exit 1
+        trust "$authority" "$new/$authority.crt" "$old/$authority.crt"
+    done
+    embed_authority
+    sign_with_first_of_bundle
+    # The old authority signs the API server's once more, so that it lasts until the rotation is finished.
+    for name in $leaves; do
+        if is_used "$name"; then renew_leaf "$name"; fi
+    done
+    date -u +%FT%TZ | replace "$rotation/published"
+    ;;
+serve)
+    renew_leaf apiserver "$pki"
+    ;;
+drop)
+    for authority in $authorities; do trust "$authority" "$new/$authority.crt"; done
+    embed_authority
+    sign_with "$rotation/signing.crt" "$pki/ca.crt"
+    ;;
+esac

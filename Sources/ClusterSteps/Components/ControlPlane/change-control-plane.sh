@@ -1,0 +1,60 @@
+# Puts a staged change of the control plane in place, and the old files back if a component does not serve with it.
+#
+# $1 the staged change, $2 seconds for a component to serve once the old one has stopped, then `COMPONENT=URL` of the liveness probes.
+. Components/ControlPlane/control-plane-rollback.sh
+allowed=$1
+shift
+probes=$(printf '%s\n' "$@")
+earlier_pods=$(ls -d /var/log/pods/kube-system_* 2>/dev/null || echo none)
+
+# COMPONENT: asks as the kubelet does, without credentials. It kills a component that keeps failing this.
+passes_probe() {
+    url=$(printf '%s\n' "$probes" | sed -n "s/^$1=//p")
+    [ -n "$url" ] && command -v curl >/dev/null || return 0
+    curl -q -gsfk -m 3 -o /dev/null "$url"
+}
+serves() {
+    running=$(processes "$1")
+    [ -n "$running" ] || return 1
+    case $1 in
+    etcd | kube-apiserver) K get --raw /readyz && K get --raw /api/v1/namespaces/kube-system ;;
+    *) sleep 5 && [ "$(processes "$1")" = "$running" ] ;;
+    esac >/dev/null 2>&1 || return 1
+    passes_probe "$1"
+}
+# The kubelet numbers a container's logs from 0. One restart is forgiven: the container may have met its predecessor's
+# port, or an etcd that was starting.
+has_crashed() {
+    logs "$1" | grep -q '/[2-9][.]log$' && return 0
+    [ -z "$(processes "$1")" ] && logs "$1" | grep -q '/1[.]log$'
+}
+serves_or_has_crashed() {
+    serves "$1" && is_serving=yes && return 0
+    has_crashed "$1"
+}
+comes_up() {
+    is_serving=no
+    within 120 is_stopped "$1" "$old_processes" || return 1
+    # The kubelet first tries for 34 s to delete etcd's mirror pod, through an API server that has no etcd meanwhile.
+    if [ "$1" = etcd ]; then seconds=$((allowed + 60)); else seconds=$allowed; fi
+    within "$seconds" serves_or_has_crashed "$1"
+    [ "$is_serving" = yes ]
+}
+# COMPONENT
+complaint() {
+    if [ -n "$(processes "$1")" ] && ! has_crashed "$1" && ! passes_probe "$1"; then
+        printf "the kubelet's probe of %s fails; " "$url"
+    fi
+    last_words "$1"
+}
+
+old_processes=
+for name in $changed; do
+    old_processes="$old_processes $(processes "$name")"
+    relabel "$staged/new$kubernetes/manifests/$name.yaml"
+done
+put_new || roll_back 'its new files cannot be written'
+for name in $changed; do
+    echo "restarts $name"
+    comes_up "$name" || roll_back "$name does not serve: $(complaint "$name")"
+done

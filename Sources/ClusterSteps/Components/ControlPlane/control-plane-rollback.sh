@@ -1,0 +1,41 @@
+# Takes a staged change of the control plane back. Defines `roll_back REASON`, `logs`, `last_words`, and `changed`: the components.
+# shellcheck disable=SC2010 # these file names have no special characters
+. Access/Kubernetes/kubectl.sh
+. Access/Kubernetes/static-pod.sh
+. Basics/staged-files.sh
+start=$(date +%s)
+earlier_pods=none
+changed=
+for name in etcd kube-apiserver kube-controller-manager kube-scheduler; do
+    [ ! -f "$staged/new$kubernetes/manifests/$name.yaml" ] || changed="$changed $name"
+done
+
+# COMPONENT: prints the logs of its pods besides `earlier_pods`, the newest first.
+logs() { ls -t /var/log/pods/kube-system_"$1"-*/"$1"/*.log 2>/dev/null | grep -vF -- "$earlier_pods"; }
+# COMPONENT: prints the last error in its log, or else the last line.
+last_words() {
+    log=$(logs "$1" | head -n 2 | xargs -r tail -qn 400 | cut -d' ' -f4-)
+    [ -n "$log" ] || log=$(journalctl -q -o cat --since "@$start" -u kubelet -u "$1*" | tail -n 50)
+    signs='^error|command failed|^F[0-9]{4}|"fatal"|^flag provided|^invalid value|Error (starting|building) controller'
+    errors=$(printf '%s\n' "$log" | grep -iE "$signs")
+    printf '%s\n' "${errors:-$log}" | tail -n 1 | cut -c1-400
+}
+# COMPONENT PROCESSES
+is_stopped() { ! have_one_in_common "$(processes "$1")" "$2"; }
+# REASON
+roll_back() {
+    # With the labels of before, the kubelet would hold back the pods that it has just stopped. A label counts seconds.
+    sleep 1
+    replaced=
+    for each in $changed; do
+        (relabel "$staged/old$kubernetes/manifests/$each.yaml")
+        cmp -s "$staged/new$kubernetes/manifests/$each.yaml" "$kubernetes/manifests/$each.yaml" || continue
+        replaced="$replaced $(processes "$each")"
+    done
+    put_old || fail "$1; its old files cannot be put back from $staged/old"
+    rm -rf "$staged"
+    took=$(($(date +%s) - start))
+    # An API server that is about to be stopped must not be given clients.
+    within 120 is_stopped kube-apiserver "$replaced"
+    fail "$1; rolled back after $took s"
+}

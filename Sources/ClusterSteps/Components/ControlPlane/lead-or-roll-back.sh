@@ -1,0 +1,34 @@
+# Waits until this master's changed controller manager leads, and takes the change back if it does not survive that.
+#
+# $1 the staged change, $2 seconds for it to take the lease. $3 is `must` if all others are paused meanwhile; with `may`
+# it is no failure that another one keeps the lease, and the exit code is then 3.
+. Components/ControlPlane/control-plane-rollback.sh
+allowed=$1
+duty=$2
+program=kube-controller-manager
+manifest=$kubernetes/manifests/$program.yaml
+lease=$(manifest_flag "$manifest" leader-elect-resource-name)
+namespace=$(manifest_flag "$manifest" leader-elect-resource-namespace)
+watched=$(processes $program)
+seen=
+
+has_ended() { [ -z "$watched" ] || [ "$(processes $program)" != "$watched" ]; }
+# The lease names the host. Its last holder may be the process before this one, so it has to be seen to be renewed.
+leads() {
+    [ "$(manifest_flag "$manifest" leader-elect)" != false ] || return 0
+    now=$(K -n "${namespace:-kube-system}" get lease "${lease:-$program}" \
+        -o 'jsonpath={.spec.holderIdentity} {.spec.renewTime}' 2>/dev/null) || return 1
+    case $now in "$(uname -n)_"*) ;; *) return 1 ;; esac
+    before=$seen
+    seen=$now
+    [ -n "$before" ] && [ "$before" != "$now" ]
+}
+leads_or_has_ended() { sleep 1; has_ended || leads; }
+
+echo "waits for $program to lead"
+if ! within "$allowed" leads_or_has_ended; then
+    [ "$duty" = must ] || exit 3
+    roll_back "$program did not take the lead within $allowed s"
+fi
+# Its controllers start one after another.
+if within 15 has_ended; then roll_back "$program ends when it leads: $(last_words $program)"; fi

@@ -1,0 +1,224 @@
+# The one answer to "which etcd is the cluster's", and how it is asked: the shell functions of every etcd fact and step.
+#
+# A host may have more than one etcd: for events, of an application, of a cluster within the cluster. The cluster's is the one that
+# the static pod's manifest `etcd.yaml` (also where Rollbook parked it) or the unit `etcd.service` describes; its process is known
+# by what it works on, never by its name alone. Endpoint, certificates and container are read from that process: its command line,
+# then its environment, or its configuration file, which makes etcd ignore the rest. What the host's shells export has no effect.
+#
+# `etcdctl` is taken from the container where etcd runs in one, else from the host. It is started in the namespaces of etcd's process,
+# which needs no client of the container runtime. That runs a program of the container with the host's privileges, so it is done only
+# where the process writes this host's database. Any other container is entered with `crictl exec`, which confines it. Never with
+# `-s`: the sync form drops the output that matters when a member is down (cri-tools 431, and recordings of a kubeadm cluster).
+#
+# $1 is the PKI folder of the inventory.
+#
+# Defines `flag NAME`, `E ARGS…` (etcdctl on the local endpoint; `LIMIT` is its command timeout), and the variables
+# `pid name data url ca cert key via cid`. Ends with code 44 when the cluster's etcd does not run, 45 when there is no etcdctl.
+#
+# What cannot be read ends the script with code 9, and `running` then says yes: nothing is ever done to data whose etcd may run.
+#
+# With an empty $1, $2 is the folder of kubernetes, and it only looks at what is installed: see `EtcdInstallation`.
+# shellcheck disable=SC2086 # lists are split into words on purpose
+# shellcheck disable=SC2034 # sets variables for the scripts that include it
+. Access/Kubernetes/manifest-flags.sh
+pki=$1; shift; if [ -n "$pki" ]; then kubernetes=${pki%/*}; else kubernetes=$1; shift; fi
+if [ -n "$pki" ] && [ ! -d "$kubernetes/manifests" ] && [ -d /etc/kubernetes/manifests ]; then kubernetes=/etc/kubernetes; fi
+parked=/var/lib/rollbook-host/parked/etcd.yaml; form=none; source=; unit=; args=; envs=; root=; folder=; version=; fixed=
+eol='
+'
+# Sets `told` to what etcd takes from `args` and `envs`: a configuration file alone, else flags before variables.
+tell() {
+    told=$({ printf '%s\n' "$envs" --; printf '%s\n' "$args"; } | awk '
+        function flag(word) {
+            for (left = 20; left && match(word, /[$][{][A-Za-z0-9_]+[}]/); left--)
+                word = substr(word, 1, RSTART - 1) value[substr(word, RSTART + 2, RLENGTH - 3)] substr(word, RSTART + RLENGTH)
+            if (word ~ /^--?[a-z]/) {
+                sub(/^--?/, "", word); open = ""; if (index(word, "=")) flags[++count] = word; else open = word
+            } else if (open != "") { flags[++count] = open "=" word; open = "" }
+        }
+        $0 == "--" && !behind { behind = 1; next }
+        !behind {
+            sub(/^[ \t]+/, ""); at = index($0, "="); name = substr($0, 1, at - 1); value[name] = substr($0, at + 1)
+            if (sub(/^ETCD_/, "", name)) { gsub(/_/, "-", name); print tolower(name) "=" substr($0, at + 1) }
+            next
+        }
+        /^[$][A-Za-z_][A-Za-z0-9_]*$/ { n = split(value[substr($0, 2)], part); for (i = 1; i <= n; i++) flag(part[i]); next }
+        { flag($0) }
+        END { for (i = 1; i <= count; i++) print flags[i] }') || exit 9
+    told=$eol$told$eol
+    setting config-file; conf=$v; [ -n "$conf" ] || return 0
+    told=$eol; [ -r "$root$conf" ] || return 0
+    told=$(awk '
+        /^[^ #]/ { section = $1 }
+        /^ / && section != "client-transport-security:" { next }
+        { sub(/^ +/, ""); sub(/ +$/, "") }
+        match($0, /^[a-z0-9-]+: */) {
+            if (seen[$1]++) next; name = $1
+            $0 = substr($0, RLENGTH + 1); gsub(/["\047]/, ""); print substr(name, 1, length(name) - 1) "=" $0
+        }' "$root$conf") || exit 9
+    told=$eol$told$eol
+}
+# Sets `v`.
+setting() { case $told in *"$eol$1="*) v=${told##*"$eol$1="}; v=${v%%"$eol"*} ;; *) v= ;; esac; }
+flag() { setting "$1"; printf '%s' "$v"; }
+
+for f in "$kubernetes/manifests/etcd.yaml" "$parked"; do
+    if [ -f "$f" ]; then form=static-pod; source=$f; break; fi
+done
+if [ "$form" = static-pod ]; then
+    args=$(manifest_flags "$source")
+    envs=$(awk '
+        /^ *- *name: *ETCD_/ { name = $NF; next }
+        name != "" && /^ *value: / { sub(/^ *value: */, ""); gsub(/["\047]/, ""); print name "=" $0 }
+        { name = "" }' "$source") || exit 9
+    version=$(sed -n 's/^ *image: *[^ ]*etcd:v*\([^ "]*\)"*$/\1/p' "$source" | head -n 1)
+else
+    shown=$(systemctl show -p LoadState -p FragmentPath -p WorkingDirectory -p ExecStart -p Environment -p EnvironmentFiles \
+        etcd.service 2>/dev/null)
+    shown() { printf '%s\n' "$shown" | sed -n "s/^$1=//p"; }
+    if [ "$(shown LoadState)" = loaded ]; then
+        form=unit; unit=$(shown FragmentPath); source=$unit; folder=$(shown WorkingDirectory)
+        args=$(shown ExecStart | sed -n 's/.*argv\[\]=\(.*\) ; ignore_errors.*/\1/p' | tr ' ' '\n'); [ -n "$args" ] || exit 9
+        envs=$(shown Environment | tr ' ' '\n')
+        for f in $(shown EnvironmentFiles | sed 's/ (ignore_errors=.*//'); do
+            [ -r "$f" ] && { source=$f; envs="$envs
+$(grep -v '^[[:space:]]*#' "$f" | sed "s/=[\"']\(.*\)[\"']\$/=\1/")"; }
+        done
+    fi
+fi
+tell; [ -z "$conf" ] || [ "$form" = static-pod ] || source=$conf
+name=$(flag name); data=$(flag data-dir); wal=$(flag wal-dir)
+peer=$(flag initial-advertise-peer-urls); client=$(flag advertise-client-urls)
+case $form:$data in
+unit:/*) ;;
+unit:*)
+    case $folder in /*) ;; *) folder= ;; esac
+    if [ -n "$conf" ] && [ ! -r "$conf" ]; then data=; else data=${folder%/}/${data:-${name:-default}.etcd}; fi ;;
+esac
+data=${data%/}; wal=${wal%/}; [ ! -L "$data" ] || data=$(readlink -f -- "$data")
+[ ! -L "$wal" ] || wal=$(readlink -f -- "$wal"); [ "$wal" != "$data/member/wal" ] || wal=
+case $form in
+static-pod)
+    if [ -n "$conf" ]; then fixed="its manifest takes --initial-cluster from the file $conf"
+    elif [ -z "$(flag initial-cluster)" ]; then fixed="its manifest has no --initial-cluster"; fi ;;
+unit)
+    if [ -n "$conf" ]; then [ -f "$conf" ] || fixed="its configuration file $conf is missing"
+    elif printf '%s\n' "$args" | grep -Eq '^--?initial-cluster(-state)?(=|$)'; then
+        fixed="its unit gives --initial-cluster as a flag, which nothing else overrides; move it to an environment file"
+    elif [ "$source" = "$unit" ]; then fixed="its unit has no environment file for --initial-cluster"; fi ;;
+esac
+# Does the same for a running process.
+of() { root=$1/root; args=$(tr '\0' '\n' <"$1/cmdline"); envs=$(tr '\0' '\n' <"$1/environ"); tell; } 2>/dev/null
+# Prints the process of this installation: it has this host's data directory, or else the member's own peer URL. Where nothing is
+# installed in a way that is known: the only etcd in the host's own network that listens where the API server is told to look.
+process() {
+    near=; alone=; known=$peer; case $peer in *'$('* | *//localhost:* | *//127.*) known= ;; esac
+    servers=$(api_server_etcd)
+    for d in /proc/[0-9]*; do
+        { read -r c <"$d/comm"; } 2>/dev/null && [ "$c" = etcd ] || continue
+        of "$d"; setting data-dir
+        case $v in
+        /*) v=$d/root$v ;;
+        '') setting name; v=$d/cwd/${v:-default}.etcd ;;
+        *) v=$d/cwd/$v ;;
+        esac
+        if [ -n "$data" ] && [ "$v" -ef "$data" ]; then near=$d; break; fi
+        setting initial-advertise-peer-urls; [ -z "$known" ] || [ "$v" != "$known" ] || near=$d
+        [ "$(readlink "$d/ns/net")" = "$(readlink /proc/self/ns/net)" ] || continue
+        setting listen-client-urls
+        for u in $(printf '%s' "${v:-http://localhost:2379}" | tr , ' '); do
+            case ${servers:-":${u##*:},"} in *":${u##*:},"*) alone="$alone $d"; break ;; esac
+        done
+    done
+    if [ -z "$near" ]; then
+        case $form:$peer in none:* | *'$('*) ;; *) alone= ;; esac
+        set -- $alone; near=${1-}
+        if [ $# -gt 1 ]; then
+            echo "$# processes are called etcd, and neither $kubernetes/manifests/etcd.yaml nor etcd.service says which is the cluster's" >&2
+            return 9
+        fi
+    fi
+    [ -n "$near" ] || { echo 'no etcd process' >&2; return 1; }
+    printf '%s' "${near#/proc/}"
+}
+running() { (process) >/dev/null 2>&1; [ "$?" != 1 ]; }
+# Whether the process has one of these files open for writing.
+writes_to() {
+    for file; do
+        for descriptor in "/proc/$pid/fd"/*; do
+            [ "$descriptor" -ef "$file" ] || continue
+            ! grep -qs '^flags:.*[12]$' "/proc/$pid/fdinfo/${descriptor##*/}" || return 0
+        done
+    done
+    return 1
+}
+# Whether the process writes the data of the etcd that is installed here. Flags and links can be imitated by any pod; this cannot.
+is_installed_etcd() {
+    volumes=
+    [ "$form" != static-pod ] || volumes=$(sed -n "s/^ *path: *[\"']*\(\/[^\"' ]*\).*/\1/p" "$source")
+    for folder in "$data" $volumes; do
+        [ -d "$folder/member" ] || continue
+        # A defragmentation closes the database for a moment, but never the log.
+        ! writes_to "$folder/member/snap/db" "${wal:-$folder/member/wal}"/*.wal || return 0
+    done
+    return 1
+}
+# Ends the script if the process has ended since it was found: that etcd is down, which is more than "it cannot be asked".
+exit_if_ended() {
+    [ -z "$(tr -d '\0' 2>/dev/null <"/proc/$pid/cmdline")" ] || return 0
+    echo 'no etcd process' >&2
+    exit 44
+}
+# An etcd that has just started has not opened its data yet, and one in a crash loop ends before it does.
+opens_installed_data() {
+    for _ in 1 2 3 4 5; do
+        ! is_installed_etcd || return 0
+        exit_if_ended
+        sleep 0.5
+    done
+    return 1
+}
+# Sets `inner` to the path of etcdctl in the container of the process.
+find_inner_etcdctl() {
+    command -v nsenter >/dev/null 2>&1 && [ "$form" != none ] || return 1
+    search=$(printf '%s\n' "$envs" | sed -n 's/^PATH=//p' | tr : ' ')
+    for programs in $search /usr/local/bin /usr/bin /bin; do
+        [ -x "$root$programs/etcdctl" ] || continue
+        opens_installed_data || return 1
+        inner=$programs/etcdctl
+        return 0
+    done
+    return 1
+}
+if [ -n "$pki" ]; then
+    pid=$(process) || { [ "$?" = 1 ] || exit 9; exit 44; }
+    of "/proc/$pid"; name=$(flag name); [ "$form" != none ] || data=$(flag data-dir)
+    ca=$(flag trusted-ca-file); cert=$(flag cert-file); key=$(flag key-file); urls=$(flag listen-client-urls | tr , '\n')
+    url=$(printf '%s\n' "$urls" | grep -F '//127.0.0.1:' | head -n 1)
+    [ -n "$url" ] || url=$(printf '%s\n' "$urls" | head -n 1 | sed 's#//0\.0\.0\.0:#//127.0.0.1:#; s#//\[::\]:#//127.0.0.1:#')
+    [ -n "$url" ] || url=http://127.0.0.1:2379
+    for p in "${ca%/*}/healthcheck-client" "$pki/etcd/healthcheck-client" "$pki/apiserver-etcd-client"; do
+        if [ -n "$ca" ] && [ -r "$p.crt" ] && [ -r "$p.key" ]; then cert=$p.crt; key=$p.key; break; fi
+    done
+    cid=; inner=
+    if [ ! "/proc/$pid/root/" -ef / ] && ! find_inner_etcdctl && command -v crictl >/dev/null 2>&1; then
+        cid=$(sed -n 's/.*kubepods.*[^0-9a-f]\([0-9a-f]\{64\}\).*/\1/p' "/proc/$pid/cgroup" 2>/dev/null | head -n 1)
+        [ -n "$cid" ] || cid=$(crictl ps --name '^etcd$' --label io.kubernetes.pod.namespace=kube-system \
+            --state running -q 2>/dev/null | head -n 1)
+    fi
+    if [ -n "$inner" ] && [ ! -e "$root$cert" ]; then cert=$(flag cert-file); key=$(flag key-file); fi
+    if [ -n "$inner$cid" ]; then via=container
+    elif command -v etcdctl >/dev/null 2>&1; then via=host
+    else
+        exit_if_ended
+        echo "etcd runs, but no etcdctl can be found to ask it: install etcdctl on the host" >&2
+        exit 45
+    fi
+    LIMIT=5s
+    E() {
+        set -- "${inner:-etcdctl}" --endpoints="$url" --dial-timeout=3s --command-timeout="$LIMIT" \
+            ${ca:+--cacert="$ca"} ${ca:+--cert="$cert"} ${ca:+--key="$key"} "$@"
+        [ -z "$inner" ] || set -- nsenter -t "$pid" -m -n -r -w -- "$@"
+        if [ -n "$cid" ]; then crictl exec "$cid" "$@"; else env -i PATH="$PATH" ETCDCTL_API=3 "$@"; fi
+    }
+fi

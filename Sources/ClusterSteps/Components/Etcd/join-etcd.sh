@@ -1,0 +1,31 @@
+# Starts etcd as a new member of an existing cluster. $1 run, $2 all members as `--initial-cluster` wants them.
+#
+# The file as it was is kept in the folder of parked manifests.
+. Components/Etcd/installed-etcd.sh
+. Access/Kubernetes/manifest-editing.sh
+
+# MEMBERS_KEY STATE_KEY SEPARATOR: sets both in the unit's file of settings, and adds them if they are not there.
+set_unit_settings() {
+    edited=$(awk -v members_key="$1" -v state_key="$2" -v separator="$3" -v members="$members" '
+        function put() { print members_key separator members; print state_key separator "existing"; are_set = 1 }
+        { key = $0; sub(/^ */, "", key); sub(/ *[=:].*/, "", key) }
+        key == members_key && !are_set { put() }
+        key != members_key && key != state_key { print }
+        END { if (!are_set) put() }' "$source") || exit 1
+    [ "$edited" = "$(cat "$source")" ] || printf '%s\n' "$edited" | replace "$source" || exit 1
+}
+
+[ -z "$fixed" ] || fail "$fixed"
+members=$2
+umask 077
+mkdir -p "${parked%/*}"
+before=${parked%/*}/etcd-joined-with.$1
+[ -e "$before" ] || copy_file "$source" "$before" || exit 1
+if [ "$form" = static-pod ]; then
+    set_flags "$source" "--initial-cluster=$members" --initial-cluster-state=existing
+elif [ "$source" = "$conf" ]; then
+    set_unit_settings initial-cluster initial-cluster-state ': '
+else
+    set_unit_settings ETCD_INITIAL_CLUSTER ETCD_INITIAL_CLUSTER_STATE =
+fi
+. Components/Etcd/start-etcd.sh

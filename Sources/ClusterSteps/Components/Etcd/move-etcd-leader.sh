@@ -1,0 +1,4 @@
+# $1 the next leader, in hex.
+. Components/Etcd/etcd-access.sh
+
+E move-leader "$1" >&2

@@ -1,0 +1,4 @@
+# `$@` the settings, one an argument; only this file is applied, never everybody's.
+. Basics/file-writing.sh
+file=/etc/sysctl.d/zz-rollbook.conf
+printf '%s\n' '# Kubernetes needs these; written by rollbook' "$@" | replace "$file" 644 && sysctl -q -p "$file"

@@ -1,5 +1,0 @@
-# Read-only: the fact `node.services`, as seen from this node's test pod.
-# shellcheck disable=SC2034,SC2154 # shares variables with its libraries
-. Creation/test-pod-process.sh
-network_of=$pid
-. Health/service-probe.sh

@@ -1,4 +1,0 @@
-# Sets `pid` to a process of this node's test pod.
-. General/shell-basics.sh
-pid=$(grep -lzs '^HOSTNAME=rollbook-network-' /proc/[0-9]*/environ | head -n 1 | cut -d/ -f3)
-[ -n "$pid" ] || fail 'its test pod does not run'

@@ -1,0 +1,25 @@
+# Defines `arm_way_back SECONDS`, which has the commands on standard input heal the fault, without the controller.
+#
+# They run in a unit that a timer starts, and that also runs at boot. It is tried until it works, and then removes itself.
+. Diagnostics/Drills/drill-state.sh
+. Basics/file-writing.sh
+write_way_back() {
+    {
+        echo 'set -e'
+        cat
+        echo 'systemctl stop rollbook-drill.timer || :'
+        echo "rm -f ${unit%/*}/*.wants/rollbook-drill.service $unit.service $unit.timer"
+    } | replace "$folder/heal" || return 1
+    printf '%s\n' \
+        '[Unit]' 'Description=Heals the fault of a Rollbook drill' StartLimitIntervalSec=0 \
+        '[Service]' "ExecStart=/usr/bin/flock $folder/lock /bin/sh $folder/heal" Restart=on-failure RestartSec=1 \
+        '[Install]' WantedBy=multi-user.target | replace "$unit.service" 644 || return 1
+    printf '%s\n' '[Timer]' "OnActiveSec=$1" AccuracySec=100ms | replace "$unit.timer" 644
+}
+arm_way_back() {
+    write_way_back "$1" || return 1
+    systemctl enable -q rollbook-drill.service && sync "${unit%/*}/multi-user.target.wants" &&
+        systemctl restart rollbook-drill.timer && return 0
+    sh "$folder/heal"
+    return 1
+}

@@ -1,0 +1,25 @@
+# Read-only: the fact `node.health`, parsed by NodeHealth. $1 kubeadm's folder.
+. Access/Kubernetes/control-plane-processes.sh
+. Access/Kubernetes/manifest-flags.sh
+kubernetes=$1
+
+echo '[units]'
+timeout 5 systemctl show -p Id,LoadState,ActiveState,UnitFileState kubelet containerd crio 2>/dev/null |
+    awk -F = 'NF { is[$1] = $2 } ++seen % 5 == 4 && is["LoadState"] != "not-found" { print is["Id"], is["ActiveState"], is["UnitFileState"] }'
+echo '[running]'
+for process in /proc/[0-9]*; do
+    if is_component "$process"; then echo "$component"; fi
+done
+echo '[manifests]'
+for component in kube-controller-manager kube-scheduler; do
+    manifest=$kubernetes/manifests/$component.yaml
+    [ ! -f "$manifest" ] || echo "$component $(manifest_flag "$manifest" leader-elect)"
+done
+echo '[image]'
+sed -n 's/^ *-* *image://p' "$kubernetes/manifests/kube-apiserver.yaml" 2>/dev/null
+server=$(sed -n "s|^ *server: *[\"']*https://\([^\"' /]*\).*|\1|p" "$kubernetes/kubelet.conf" 2>/dev/null)
+echo '[server]'
+echo "$server"
+echo '[resolved]'
+case $server in '['*) ;; *[a-zA-Z]*) timeout 2 getent ahosts "${server%:*}" | awk '!seen[$1]++ { print $1 }' ;; esac
+echo '[end]'

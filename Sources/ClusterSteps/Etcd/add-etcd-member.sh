@@ -1,5 +1,0 @@
-# $1 name, $2 peer URL, $3 whether it has to be added.
-. Etcd/member-change.sh
-
-[ "$3" = is-there ] || again member add "$1" --peer-urls="$2" --learner || exit 1
-members

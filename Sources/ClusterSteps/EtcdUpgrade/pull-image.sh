@@ -1,4 +1,0 @@
-# Pulls the image $1, unless the host has it.
-. General/shell-basics.sh
-. Node/runtime-client.sh
-said=$(pull_image "$1" 2>&1) || fail "cannot pull $1: ${said##*desc = }"

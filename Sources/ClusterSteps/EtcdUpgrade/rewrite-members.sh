@@ -1,7 +1,0 @@
-# Has etcd write members down again as they are. Its values are pairs: a voter's id in hex, and its peer URLs.
-. Etcd/member-change.sh
-
-while [ $# -gt 0 ]; do
-    again member update "$1" --peer-urls="$2" || exit 1
-    shift 2
-done

@@ -1,9 +1,0 @@
-# Issues certificates of an external etcd's member again. $1 the run, $2 the folder of certificates, $3 that of kubernetes,
-# $4 kubeadm's configuration, then their names.
-. Certificates/renewal-folder.sh
-. Certificates/kubeadm-issuing.sh
-save_certificates
-for leaf; do
-    # One that can still be read keeps its names.
-    if [ -n "$(validity_of "$(leaf_certificate "$leaf")")" ]; then renew_leaf "$leaf"; else create_leaf "$leaf"; fi
-done

@@ -1,3 +1,0 @@
-# Puts staged files in place, and keeps only what they replaced.
-. General/staged-files.sh
-put_new && rm -rf "$staged/new"

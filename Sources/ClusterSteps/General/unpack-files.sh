@@ -1,6 +1,0 @@
-# Writes the files that pack-files.sh printed; a line that was cut off is ignored.
-. General/file-writing.sh
-umask 022
-while read -r mode content file; do
-    [ "$content" = - ] || printf %s "$content" | base64 -d | replace "$file" "$mode" || exit 1
-done

@@ -1,3 +1,0 @@
-# Standard input becomes a pipe: /dev/stdin cannot be opened where sshd passes a socket.
-. Kubernetes/kubectl.sh
-cat | K "$@"

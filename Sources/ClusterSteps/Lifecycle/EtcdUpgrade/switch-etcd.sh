@@ -1,0 +1,63 @@
+# Stops etcd, changes what it is started from, and starts it: in one go, so that a controller that dies leaves no member stopped.
+#
+# $1 names the staged change, and $2 is `new`, or `old` for the way back. A static pod gets the staged manifest. A unit gets the
+# programs of the folder $3; its old ones are kept with the change. It ends with 3 if it fails before it stops anything.
+# shellcheck disable=SC2154 # etcd-access.sh sets `form`, `source`, `args`, `parked` and `kubernetes`
+. Components/Etcd/installed-etcd.sh
+. Basics/staged-files.sh
+
+side=$1
+manifest=$staged/$side$kubernetes/manifests/etcd.yaml
+program=$(printf '%s\n' "$args" | head -n 1)
+installed=${program%/*}
+kept=$staged/old-programs
+if [ "$side" = old ]; then programs=$kept; else programs=$2; fi
+
+keep_old_programs() {
+    [ ! -d "$kept" ] || return 0
+    mkdir -p "$kept.part" || return 1
+    for each in etcd etcdctl etcdutl; do
+        [ ! -e "$installed/$each" ] || cp -pL -- "$installed/$each" "$kept.part/" || return 1
+    done
+    sync -f "$kept.part" && mv -T -- "$kept.part" "$kept"
+}
+# Beside their places, while etcd still runs: a full disk then stops nothing.
+draft_programs() {
+    for each in etcd etcdctl etcdutl; do
+        [ ! -e "$programs/$each" ] || install -m 755 -- "$programs/$each" "$(draft_of "$installed/$each")" || return 1
+    done
+}
+place_programs() {
+    for each in etcd etcdctl etcdutl; do
+        [ ! -e "$programs/$each" ] || put_in_place "$(draft_of "$installed/$each")" "$installed/$each" || return 1
+    done
+}
+
+give_up() { echo "$1" >&2; exit 3; }
+images_in() { grep -s 'image:' "$1"; }
+
+if [ "$form" = unit ]; then
+    [ -x "$programs/etcd" ] || give_up "there is no $programs/etcd"
+    keep_old_programs || give_up "the old programs cannot be kept in $kept"
+    draft_programs || give_up "the programs cannot be written to $installed"
+else
+    [ -s "$manifest" ] || give_up "there is no $manifest"
+    # An earlier attempt has put the new image there, and an operator may have repaired that manifest since.
+    if [ "$side" = new ] && [ "$(images_in "$source")" != "$(images_in "$staged/old$kubernetes/manifests/etcd.yaml")" ]; then
+        [ "$(images_in "$source")" != "$(images_in "$manifest")" ] || manifest=
+    fi
+fi
+
+. Components/Etcd/park-etcd.sh
+
+# etcd is started again even if this fails.
+if [ "$form" = unit ]; then
+    place_programs
+else
+    source=$parked
+    [ -z "$manifest" ] || replace "$parked" <"$manifest"
+fi
+placed=$?
+
+. Components/Etcd/start-etcd.sh
+[ "$placed" = 0 ] || fail "its $side files could not be put in place"

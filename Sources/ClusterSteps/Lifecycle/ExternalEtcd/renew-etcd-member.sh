@@ -1,0 +1,7 @@
+# Renews the certificates of an external etcd's member. $1 the run, $2 the folder of certificates, $3 that of kubernetes,
+# $4 kubeadm's configuration, then their names.
+. Components/Certificates/renewal-folder.sh
+. Components/Certificates/kubeadm-issuing.sh
+save_certificates
+for leaf; do renew_leaf "$leaf"; done
+. Components/Certificates/renew-certificates-end.sh

@@ -1,0 +1,5 @@
+# Read-only: the fact `kubernetes.deprecated-requests`, parsed by DeprecatedRequests.
+. Access/Kubernetes/kubectl.sh
+metrics=$(K get --raw /metrics) || exit
+printf '%s\n' "$metrics" | grep '^apiserver_requested_deprecated_apis{'
+echo end

@@ -1,0 +1,32 @@
+# Moves the manifests of the control plane away, and waits until its processes have ended.
+. Access/Kubernetes/control-plane-manifests.sh
+. Access/Kubernetes/stuck-kubelet.sh
+. Basics/file-writing.sh
+
+# Leaves the first that runs in `running`.
+have_stopped() {
+    for running in $pods; do
+        if is_running "$running"; then return 1; fi
+    done
+}
+# An API server waits up to a minute for watches that never end, or for a dead etcd.
+have_stopped_with_api_server_killed() {
+    if is_running kube-apiserver; then env kill -KILL "${process##*/}" 2>/dev/null; fi
+    have_stopped
+}
+control_plane_processes() {
+    for process in /proc/[0-9]*; do
+        if is_component "$process"; then echo "${process##*/}"; fi
+    done
+}
+
+umask 077
+mkdir -p "$kept"
+for pod in $pods; do
+    manifest=$kubernetes/manifests/$pod.yaml
+    [ -f "$manifest" ] || continue
+    copy_file "$manifest" "$kept/$pod.yaml" && rm -f -- "$manifest" || exit 1
+done
+sync "$kubernetes/manifests"
+within 3 have_stopped || within 17 have_stopped_with_api_server_killed || stop_by_signal control_plane_processes
+within 55 have_stopped || fail "$running still runs 90 s after its manifest left"

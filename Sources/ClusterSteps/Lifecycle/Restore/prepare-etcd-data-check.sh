@@ -1,0 +1,20 @@
+# $1 run, $2 attempt, $3 SHA-256 of the database; $4 the revision at which it starts, or nothing in a rehearsal.
+# shellcheck disable=SC2174 # only the last folder can be missing
+. Components/Etcd/restored-data.sh
+
+umask 077; beside "$1"; part=$new.part-$2; db=$part/member/snap/db
+[ "$(sha256sum "$db" | cut -d' ' -f1)" = "$3" ] || { echo 'the database is not what was sent' >&2; exit 1; }
+# The next restore has to start above this one, also from another controller and when etcd's data is gone.
+if [ -n "${4-}" ]; then
+    note=/var/lib/rollbook-host/restored-revision
+    mkdir -p -- "${note%/*}" && echo "$4" >"$note.new" && sync "$note.new" && mv -T -- "$note.new" "$note" || exit 1
+fi
+if [ -n "$log" ]; then
+    mkdir -p -m 0700 -- "$log" && cp -- "$part"/member/wal/* "$log" && rm -rf -- "$part/member/wal" || exit 1
+    : >"$log/$logmark"; chmod -R go= "$log"
+    [ ! -e "$data" ] || chown -R --reference="$data" "$log" || exit 1
+    sync -f "$log"
+fi
+printf '%s %s\n' "$(stat -c %s "$db")" "$3" >"$part/member/$mark"; chmod -R go= "$part"
+[ ! -e "$data" ] || chown -R --reference="$data" "$part" || exit 1
+sync -f "$part" && mv -T -- "$part" "$new" && sync -f "$new/.."

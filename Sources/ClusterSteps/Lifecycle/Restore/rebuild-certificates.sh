@@ -1,0 +1,22 @@
+# Gives a rebuilt master certificates of its own. $1 kubeadm's configuration, $2 `same` or `moved`: whether its name and address are the old ones.
+. Components/Certificates/kubeadm-issuing.sh
+
+# The manifests that would tell so are parked.
+authorities='ca front-proxy-ca etcd/ca'
+for leaf in $leaves; do
+    is_used "$leaf" || continue
+    case $1:$leaf in
+    moved:apiserver | moved:etcd-server | moved:etcd-peer) create_leaf "$leaf" ;;
+    *) renew_leaf "$leaf" ;;
+    esac
+done
+
+# The kubelet rotates the file that this link names.
+sign_apart_with ca "$(signing_folder kubelet)"
+kubeadm_apart "$configuration" init phase kubeconfig kubelet --kubeconfig-dir "$apart" >/dev/null
+certificate=$(embedded "$apart/kubelet.conf" client-certificate)
+key=$(embedded "$apart/kubelet.conf" client-key)
+fits "$certificate" "$key" || fail 'kubeadm did not issue the certificate of the kubelet'
+printf '%s\n' "$certificate" "$key" | replace "${kubelet_pem%/*}/kubelet-client-rebuilt.pem" || exit 1
+ln -sfT -- "${kubelet_pem%/*}/kubelet-client-rebuilt.pem" "$kubelet_pem" || exit 1
+embed "$kubernetes/kubelet.conf" client-certificate "$certificate" client-key "$key"

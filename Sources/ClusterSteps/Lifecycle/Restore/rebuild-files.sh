@@ -1,0 +1,19 @@
+# Writes files of a backup, which come as lines `MODE BASE64 PATH`; the mode `link` is for a symbolic link.
+#
+# $1 says what becomes of a file that the host has: `keep` it, `replace` it, or `save` a copy of it first.
+. Basics/file-writing.sh
+umask 022
+while read -r mode content file; do
+    if [ -e "$file" ] || [ -L "$file" ]; then
+        [ "$1" != keep ] || continue
+        if [ "$1" = save ] && [ ! -e "$file.before-rollbook" ]; then copy_file "$file" "$file.before-rollbook" || exit 1; fi
+    fi
+    mkdir -p -- "${file%/*}" || exit 1
+    if [ "$mode" = link ]; then
+        ln -sfT -- "$(printf %s "$content" | base64 -d)" "$file"
+    elif [ "$content" = - ]; then
+        install -m "$mode" /dev/null "$file"
+    else
+        printf %s "$content" | base64 -d | replace "$file" "$mode"
+    fi || exit 1
+done

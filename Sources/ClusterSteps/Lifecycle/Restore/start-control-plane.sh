@@ -1,0 +1,19 @@
+# Moves the parked manifests of the control plane back.
+. Access/Kubernetes/control-plane-manifests.sh
+. Access/Kubernetes/end-back-off.sh
+. Access/Kubernetes/stuck-kubelet.sh
+
+have_started() {
+    for pod in $pods; do
+        [ ! -f "$kubernetes/manifests/$pod.yaml" ] || is_running "$pod" || return 1
+    done
+}
+for pod in $pods; do
+    manifest=$kubernetes/manifests/$pod.yaml
+    if [ -f "$kept/$pod.yaml" ]; then
+        unpark "$kept/$pod.yaml" "$manifest"
+    elif [ -f "$manifest" ]; then
+        end_back_off "$manifest" is_running "$pod"
+    fi
+done
+within 30 have_started || restart_kubelet

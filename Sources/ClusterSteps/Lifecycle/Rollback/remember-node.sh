@@ -1,0 +1,25 @@
+# Makes the record of a run, all at once. $3 is an earlier run from which on all are marked as rolled back, or nothing.
+. Lifecycle/Rollback/node-record.sh
+. Access/Packages/package-queries.sh
+. Basics/shell-basics.sh
+
+umask 077
+if [ ! -d "$record" ]; then
+    draft=$records/.draft
+    rm -rf "$draft" && mkdir -p "$draft" || fail "$draft cannot be made"
+    for name in kubeadm kubelet kubectl; do
+        version=$(installed "$name")
+        [ -z "$version" ] || echo "$name $version"
+    done >"$draft/packages" || exit 1
+    for component in $components; do files="$files $manifests/$component.yaml"; done
+    for file in $files; do
+        [ ! -e "$file" ] || cp -pL -- "$file" "$draft/" || fail "$file cannot be kept"
+    done
+    sync "$draft"/* "$draft" && mv -T "$draft" "$record" && sync "$records" || fail "$record cannot be made"
+fi
+[ -n "$1" ] || exit 0
+# The names of runs sort by time.
+for other in "$records"/*; do
+    [ "$other" != "$record" ] && [ "$(printf '%s\n' "$1" "${other##*/}" | sort | head -n 1)" = "$1" ] || continue
+    : >"$other/rolled-back" || exit 1
+done

@@ -1,0 +1,13 @@
+# Gives the kubelet the files of a record.
+. Lifecycle/Rollback/node-record.sh
+. Basics/file-writing.sh
+
+[ -f "$record/packages" ] || fail "there is no record $record"
+# They get the time of now: that is how a plan tells that the installed kubeadm has nothing left to write.
+for file in $files; do
+    if [ -e "$record/${file##*/}" ]; then
+        mkdir -p "${file%/*}" && copy_file "$record/${file##*/}" "$file" && touch "$file"
+    else
+        rm -f -- "$file"
+    fi || fail "$file cannot be put back"
+done

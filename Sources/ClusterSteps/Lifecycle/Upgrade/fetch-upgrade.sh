@@ -1,0 +1,68 @@
+# $1 the folder for programs, $2 versions (this hop's first), $3 the ClusterConfiguration on a master, then images.
+#
+# Prints a line for each thing that could not be had. The host's own entry of the repository is not touched.
+# Packages come ahead with apt only.
+# shellcheck disable=SC2086 # lists are split into words on purpose
+. Access/Packages/package-manager.sh
+. Access/Packages/use-minor.sh
+. Access/Kubernetes/runtime-client.sh
+
+folder=$1; versions=$2; configuration=$3; shift 3
+this=${versions%% *}
+(umask 077; mkdir -p "$folder") && cd "$folder" || fail "$folder cannot be made"
+work=$(mktemp -d "$folder/fetching.XXXXXX") || exit 1
+trap 'rm -rf "$work"' EXIT
+for earlier in "$folder"/*; do
+    case " $versions ${work##*/} " in *" ${earlier##*/} "*) ;; *) rm -rf -- "$earlier" ;; esac
+done
+# The kubelet begins to evict pods when less than 15 % of a disk is free. All of this takes about 1.5 GiB.
+for disk in "$folder" "/var/cache" "/var/lib/containerd" "/var/lib/containers"; do
+    [ ! -d "$disk" ] || df -Pk "$disk" | awk 'NR == 2 { exit ($4 - 1572864) * 100 < $2 * 15 }' ||
+        { echo "anything (too little is free in $disk)"; exit 0; }
+done
+
+# NAME VERSION. apt has checked the file against the signed list, and checks it again when it installs from its cache.
+fetch_deb() {
+    (cd "$work" && timeout 600 apt-get $source -q -o APT::Sandbox::User=root download "$1=$(exact "$1" "$2")") >&2 || return 1
+    if [ "$1" != kubectl ]; then
+        dpkg-deb --fsys-tarfile "$work/$1"_*.deb | tar -x -C "$work" "./usr/bin/$1" || return 1
+        mkdir -p "$2" && mv -f "$work/usr/bin/$1" "$2/$1" || return 1
+    fi
+    if [ "$2" = "$this" ]; then mv -f "$work/$1"_*.deb "$archives"; else rm -f "$work/$1"_*.deb; fi
+}
+
+fetch_packages() (
+    version=$1; minor=${1#*.}; minor=${minor%.*}
+    if [ -z "$(exact kubeadm "$version")" ]; then
+        # With lists of its own: the plan relies on what the host's lists offer.
+        mkdir -p "$work/$version/partial" && export APT_CONFIG="$work/apt.conf" || exit 1
+        printf 'Dir::State::lists "%s"; Dir::Cache::pkgcache ""; Dir::Cache::srcpkgcache ""; APT::Sandbox::User "root";\n' \
+            "$work/$version" >"$APT_CONFIG"
+        use_minor "$minor"
+    fi
+    for name in kubeadm kubelet kubectl; do
+        is_known "$name" && ! is_at "$name" "$version" || continue
+        # Of a later hop, only the programs that judge are needed.
+        [ "$version" = "$this" ] || { [ "$name" != kubectl ] && [ ! -x "$version/$name" ]; } || continue
+        [ -n "$(exact "$name" "$version")" ] || fail "the repository has no $name $version"
+        fetch_deb "$name" "$version" || exit 1
+    done
+)
+
+if [ "$pm" = apt-get ]; then
+    archives=
+    eval "$(apt-config shell archives Dir::Cache::archives/d)"
+    for version in $versions; do
+        fetch_packages "$version" 2>"$work/said" || echo "the packages of $version ($(tail -n 1 "$work/said"))"
+    done
+fi
+
+# Only kubeadm knows which etcd and CoreDNS it brings.
+if [ -n "$configuration" ] && [ -x "$this/kubeadm" ]; then
+    printf '%s\n' "$configuration" >"$work/configuration.yaml"
+    # shellcheck disable=SC2046 # one image a line
+    set -- "$@" $(timeout 20 "$this/kubeadm" config images list --config "$work/configuration.yaml" 2>/dev/null | grep -E '/(etcd|coredns):')
+fi
+for image; do
+    pull_image "$image" 2>"$work/said" || echo "$image ($(tail -n 1 "$work/said"))"
+done

@@ -1,0 +1,39 @@
+# $1 version, $2 for how many seconds at least it is watched after a restart.
+#
+# A kubelet that is the installed program already is not restarted again: an attempt before this one did it.
+. Access/Packages/kubernetes-packages-running.sh
+
+version=$1; least=$2; verified=
+process() { p=$(systemctl show -p MainPID --value kubelet); echo "${p:-0}"; }
+current() {
+    p=$(process); lacks='it does not run'; [ "$p" != 0 ] || return 1
+    lacks='the program that runs is not the one that is installed'
+    case $(readlink "/proc/$p/exe") in *' (deleted)' | '') return 1 ;; esac
+    [ "$p" != "$verified" ] || return 0
+    said=$(running_version "$p"); lacks="it is '$said'"; [ "$said" = "Kubernetes v$version" ] && verified=$p
+}
+healthy() {
+    systemctl is-active -q kubelet || { lacks="systemd says $(systemctl is-active kubelet)"; return 1; }
+    current || return 1
+    port=$(sed -n 's/^healthzPort: *//p' "/var/lib/kubelet/config.yaml" 2>/dev/null)
+    [ "${port:-10248}" != 0 ] && command -v curl >/dev/null 2>&1 || return 0
+    lacks="http://127.0.0.1:${port:-10248}/healthz is not ok"
+    [ "$(curl -s --noproxy '*' --max-time 2 "http://127.0.0.1:${port:-10248}/healthz")" = ok ]
+}
+if current && [ "$(systemctl show -p NeedDaemonReload --value kubelet)" != yes ]; then
+    echo 'it runs already'
+else
+    systemctl daemon-reload && systemctl restart kubelet || { echo 'systemd could not restart the kubelet' >&2; exit 1; }
+fi
+i=0; good=0; last=
+until [ "$good" -ge 5 ] && [ "$i" -ge "$least" ]; do
+    if healthy && { [ -z "$last" ] || [ "$p" = "$last" ]; }; then good=$((good + 1)); else good=0; fi
+    last=$p; i=$((i + 1))
+    if [ "$i" -ge 180 ]; then
+        why=$(journalctl -u kubelet -b -n 50 --no-pager -o cat 2>/dev/null | grep -E '^E[0-9]|[Ee]rror|[Ff]ailed' | tail -n 1 | cut -c1-300)
+        echo "the kubelet was restarted, but 3 min later $lacks${why:+: $why}" >&2; exit 1
+    fi
+    sleep 1
+done
+# What `upgrade.fetch` unpacked to try it is installed now.
+rm -rf "/var/lib/rollbook-host/upgrade/$version"

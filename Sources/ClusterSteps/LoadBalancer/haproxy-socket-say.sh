@@ -1,5 +1,0 @@
-# Sends one command and prints the answer; ends with 1 when there is none.
-. LoadBalancer/haproxy-socket.sh
-
-[ -z "$problem" ] || { echo "HAProxy cannot be asked: $problem" >&2; exit 1; }
-ask "$1"

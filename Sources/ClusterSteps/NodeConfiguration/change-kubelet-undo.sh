@@ -1,3 +1,0 @@
-# Gives the kubelet the configuration that it had before an unproven change. $1 the reason.
-. NodeConfiguration/kubelet-configuration.sh
-go_back "$1"

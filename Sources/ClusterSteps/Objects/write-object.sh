@@ -1,3 +1,0 @@
-# $1 is `create` or `replace`, $2 a path of the API; the object comes on standard input. The answer would repeat a Secret's values.
-. Kubernetes/kubectl.sh
-cat | K "$1" --raw "$2" -f - >/dev/null

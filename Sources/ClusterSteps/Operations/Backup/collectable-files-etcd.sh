@@ -1,0 +1,8 @@
+# Lists the files to back up on an etcd host.
+. Operations/Backup/collectable-files-common.sh
+
+roots() {
+    etcd
+}
+required=
+. Operations/Backup/collectable-files-epilogue.sh

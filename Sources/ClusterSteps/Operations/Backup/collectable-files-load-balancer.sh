@@ -1,0 +1,10 @@
+# Lists the files to back up on a load balancer.
+. Operations/Backup/collectable-files-common.sh
+
+roots() {
+    for p in "$haproxy" "$keepalived" "$nginx"; do [ ! -e "$p" ] || printf '%s\n' "t ${p%/*}" "c $p"; done
+    units haproxy keepalived nginx; processes haproxy keepalived nginx
+    grep -l ip_nonlocal_bind /etc/sysctl.conf /etc/sysctl.d/*.conf 2>/dev/null | sed 's/^/t /'
+}
+required=; [ -e "$nginx" ] || required=$haproxy
+. Operations/Backup/collectable-files-epilogue.sh

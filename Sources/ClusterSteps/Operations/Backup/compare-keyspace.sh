@@ -1,0 +1,4 @@
+# $1 revision, $2 time limit; prints the hash of all keys at that revision.
+. Components/Etcd/etcd-access.sh
+
+LIMIT=$2; E -w json endpoint hashkv --rev="$1"

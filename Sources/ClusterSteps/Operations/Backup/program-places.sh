@@ -1,0 +1,64 @@
+# Where a host has the cluster's own programs. $1 is empty, and $2 the folder of kubernetes.
+#
+# `locate KIT` sets `version`, and either `tree`, the root of the file system that has the programs, or `image`, which has them.
+# No program of a container is run here: its version is the tag in the manifest, and the controller tries it in isolation.
+# shellcheck disable=SC2154 # etcd-access.sh sets `kubernetes`, `form`, `source` and `args`
+# shellcheck disable=SC2034 # sets variables for the scripts that include it
+. Components/Etcd/etcd-access.sh
+. Access/Kubernetes/control-plane-processes.sh
+. Access/Kubernetes/image-tree.sh
+unit_program=$(printf '%s\n' "$args" | head -n 1)
+
+first_version() { grep -Eo '[0-9]+\.[0-9]+\.[0-9]+' | head -n 1; }
+
+read_image() {
+    image=$(sed -n "s/^[ -]*image: *[\"']*\([^\"' ]*\).*/\1/p" "$1" 2>/dev/null | head -n 1)
+    version=$(printf '%s\n' "${image%@*}" | sed -n 's/.*:\([^:/]*\)$/\1/p' | first_version)
+}
+
+locate_installed() {
+    program=$(readlink -f -- "$1") && [ -x "$program" ] || return 1
+    shift
+    tree=/
+    folders=${program%/*}
+    version=$(timeout 10 "$program" "$@" 2>/dev/null | first_version)
+}
+
+locate_etcd() {
+    if [ "$form" = static-pod ]; then
+        read_image "$source"
+        if pid=$(process 2>/dev/null) && is_installed_etcd; then tree=/proc/$pid/root; else has_image; fi
+    elif [ "${unit_program##*/}" = etcd ]; then
+        locate_installed "$unit_program" --version
+    else
+        # A unit that starts a container: Kubespray copies the programs out of it.
+        [ "$form" = unit ] && locate_installed "$(command -v etcd)" --version
+    fi
+}
+
+# Any pod can have the name of an API server, but only one process has its port.
+locate_api_server() {
+    read_image "$kubernetes/manifests/kube-apiserver.yaml"
+    port=$(api_server_flag secure-port)
+    for pid in $(ss -Hltnp "sport = :${port:-6443}" 2>/dev/null | grep -o 'pid=[0-9]*' | cut -d= -f2); do
+        is_component "/proc/$pid" && [ "$component" = kube-apiserver ] || continue
+        tree=/proc/$pid/root
+        return 0
+    done
+    [ -n "$image" ] && has_image
+}
+
+locate() {
+    tree=
+    image=
+    version=
+    folders=
+    case $1 in
+    etcd) locate_etcd ;;
+    kube-apiserver) locate_api_server ;;
+    kubectl) [ -f "$kubernetes/manifests/kube-apiserver.yaml" ] && locate_installed "$(command -v kubectl)" version --client ;;
+    esac && [ -n "$version" ]
+}
+
+# etcdctl restores up to 3.5. Kubernetes' images had no etcdutl for long, also those of the first 3.6 releases.
+needs_etcdutl() { case $version in 3.[0-5].*) return 1 ;; esac; }

@@ -1,0 +1,33 @@
+# $1 run id, $2 programs that the controller can undo a compression with, the best first; prints the snapshot.
+#
+# etcdctl opens FILE.part, writes the snapshot, and wants to have it on the disk before it renames it. Where that is a pipe it has
+# sent every byte, then ends with an error, and removes it (etcd 3.4 to 3.6, `v3_snapshot.go`). The pipe is made in memory where
+# there is any, so that a read-only root is no obstacle; in the data directory it would be a name without content. Its name goes with
+# the first byte, whoever is killed later. One that an earlier backup left goes after an hour: before, it may be that of a backup
+# that somebody else takes right now.
+#
+# Earlier versions stored snapshots on the host, and could leave one there: those go.
+# shellcheck disable=SC2094 # the pipe is removed while it is open
+. Components/Etcd/etcd-access.sh
+
+refuse() { printf '%s\n' "$1" | grep -v 'command terminated with exit code' >&2; exit 1; }
+said=$(E endpoint status 2>&1 >/dev/null) || refuse "$said"
+run=$1; top=; [ "$via" = host ] || top=/proc/$pid/root
+rm -rf /var/lib/rollbook-host/snapshots; rm -f -- "$top"/rollbook-2*.db "$top$data"/.rollbook-2*.db
+zip='cat'; for p in $2; do
+    if command -v "$p" >/dev/null 2>&1; then zip=$p; break; fi
+done
+case $zip in zstd) zip='zstd -3 -q -c' ;; gzip) zip='gzip -1 -c' ;; esac
+file=; for d in /dev/shm /dev /run "" "$data"; do
+    find "$top$d/" -maxdepth 1 -name 'rollbook-2*.part' -mmin +60 -exec rm -f -- {} + 2>/dev/null || :
+    if mkfifo -m 600 -- "$top$d/rollbook-$run.part" 2>/dev/null; then file=$d/rollbook-$run; break; fi
+done
+[ -n "$file" ] || { echo 'there is no place for a pipe beside etcd' >&2; exit 1; }
+pipe=$top$file.part; trap 'rm -f -- "$pipe" "$top$file"' EXIT; trap 'exit 1' HUP INT TERM PIPE
+[ "$via" = host ] || chown "$(stat -c %u:%g "/proc/$pid")" "$pipe"
+exec 3<>"$pipe"; exec 4<"$pipe" 5>"$pipe"; exec 3>&-
+(exec 5>&-; { dd bs=1 count=1 2>/dev/null; rm -f -- "$pipe"; cat; } <&4 | $zip) &
+exec 4<&-; LIMIT=3600s; said=$(E snapshot save "$file" 2>&1 >/dev/null); exec 5>&-
+wait $! || { echo "$zip ended with $?" >&2; exit 1; }
+case $said in *"sync $file.part: invalid argument"*) exit 0 ;; esac
+refuse "${said:-etcdctl stored the snapshot in place of sending it}"

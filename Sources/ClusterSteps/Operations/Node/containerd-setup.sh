@@ -1,0 +1,15 @@
+# Read-only: the fact `runtime.configured`, parsed by ContainerdSetup.
+#
+# A node's cgroup driver is chosen by it, so on a busy host it waits, and it fails rather than leaving that out.
+. Basics/shell-basics.sh
+. Operations/Node/containerd-as-packaged.sh
+echo '[configured]'
+if is_as_packaged; then echo no; else echo yes; fi
+echo '[containerd]'
+if ! is_as_packaged && command -v containerd >/dev/null; then
+    version=$(timeout 8 containerd --version) && dump=$(timeout 8 containerd config dump 2>/dev/null) ||
+        fail "containerd does not show its configuration: containerd config dump"
+    printf '%s\n' "$version"
+    printf '%s\n' "$dump" | grep -E 'runtimes\.[^.]*\.options\]|SystemdCgroup|default_runtime_name' | sed 's/^/: /'
+fi
+echo '[end]'

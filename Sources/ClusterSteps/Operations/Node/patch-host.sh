@@ -1,0 +1,21 @@
+# The host is drained, so services may restart. Changed configuration files are kept.
+# shellcheck disable=SC2086 # lists are split into words on purpose
+. Operations/Node/patch-list.sh
+. Access/Kubernetes/runtime-client.sh
+finish_interrupted || exit 1
+names=$(patches -y) || exit 1
+names=$(printf '%s\n' "$names" | awk '$3 != "withheld" { print $1 }')
+[ -n "$names" ] || exit 0
+had_runtime=no
+if runtime_answers; then had_runtime=yes; fi
+mkdir -p "$store" && : >"$store/installing"
+unset NEEDRESTART_SUSPEND
+case $pm in
+apt-get) NEEDRESTART_MODE=a apt-get -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confold -yq --no-remove --only-upgrade install $names ;;
+dnf) dnf -y upgrade $names ;;
+esac || fail "the package manager ended with $?"
+rm -f "$store/installing"
+case $names in *containerd*) systemctl try-restart containerd ;; *cri-o*) systemctl try-restart crio ;; esac || exit 1
+# The Node stays Ready for a while without its runtime, so no gate would notice.
+[ "$had_runtime" = no ] || within 60 runtime_answers ||
+    fail 'after the updates the container runtime does not serve the kubelet; see journalctl -u containerd -u crio'

@@ -1,0 +1,60 @@
+# Defines `patches [OPTION…]`, which reads the repositories and prints `NAME VERSION` of each wanted update.
+#
+# A new major version of the container runtime is no patch: it may not understand its configuration. Nor is a containerd that skips
+# a minor, which its makers do not support. Both are printed as `NAME VERSION withheld`.
+. Access/Packages/package-manager.sh
+. Access/Packages/update-lists.sh
+export LC_ALL=C
+runtimes='containerd([.]io)?|runc|crun|cri-o'
+is_runtime() { printf '%s\n' "$1" | grep -Eqx "$runtimes"; }
+major() { printf '%s\n' "${1#*:}" | sed 's/[^0-9].*//'; }
+minor() { printf '%s\n' "${1#*.}" | sed 's/[^0-9].*//'; }
+# NAME INSTALLED_VERSION OFFERED_VERSION
+is_too_far() {
+    [ "$(major "$2")" = "$(major "$3")" ] || return 0
+    case $1 in containerd*) [ "$(minor "$3")" -gt "$(($(minor "$2") + 1))" ] ;; *) return 1 ;; esac
+}
+version_of() { if [ "$pm" = apt-get ]; then dpkg-query -W -f '${Version}' "$1"; else rpm -q --qf '%{VERSION}' "$1"; fi; }
+# NAME INSTALLED_VERSION OPTION…: an ordinary update that came after a security update hides where that came from.
+has_security_update() (
+    name=$1 installed=$2
+    shift 2
+    for offered in $(apt-cache "$@" madison "$name" | awk -F ' *[|] *' 'tolower($3) ~ /[-\/]security/ { print $2 }'); do
+        if dpkg --compare-versions "$offered" gt "$installed"; then exit 0; fi
+    done
+    exit 1
+)
+patches() {
+    case $pm in
+    apt-get)
+        update_lists "$@"
+        all=$(apt-get "$@" -s --with-new-pkgs upgrade) || exit 1
+        all=$(printf '%s\n' "$all" | sed -En 's/^Inst ([^ ]+) \[([^]]+)\] \(([^ ]+) /\1 \2 \3 /p' |
+            while read -r name installed version origins; do
+                case $origins in
+                *-[Ss]ecurity*) ;;
+                *) is_runtime "$name" || has_security_update "$name" "$installed" "$@" || continue ;;
+                esac
+                echo "$name $version"
+            done)
+        ;;
+    dnf)
+        query() { dnf -q repoquery "$@" --refresh --upgrades --latest-limit 1 --qf '%{name} %{evr}\n'; }
+        all=$(query "$@" --security) && more=$(query "$@") || exit 1
+        all=$(
+            printf '%s\n' "$all"
+            printf '%s\n' "$more" | grep -E "^($runtimes) "
+        )
+        ;;
+    *) fail 'patches are installed with apt-get or dnf only' ;;
+    esac
+    printf '%s\n' "$all" | sort -u | while read -r name version; do
+        case $name in '' | kubeadm | kubelet | kubectl) continue ;; esac
+        if is_held "$name"; then continue; fi
+        if is_runtime "$name" && is_too_far "$name" "$(version_of "$name")" "$version"; then
+            echo "$name $version withheld"
+        else
+            echo "$name $version"
+        fi
+    done
+}

@@ -1,0 +1,42 @@
+# Sets up a new node's container runtime, and pulls its images. Source: kubernetes.io "Container runtimes".
+#
+# $1 a ClusterConfiguration, $2 which of its images, as `pause|etcd`, $3 the cgroup driver, then more images.
+. Basics/file-writing.sh
+. Access/Packages/package-manager.sh
+. Access/Kubernetes/runtime-client.sh
+. Operations/Node/containerd-as-packaged.sh
+is_systemd=false
+[ "$3" != systemd ] || is_systemd=true
+
+install_programs() {
+. Access/Packages/install-programs.sh
+}
+has_another_runtime() { [ -S /run/crio/crio.sock ] || [ -S /run/cri-dockerd.sock ]; }
+does_not_start() { fail "containerd does not start with $config: journalctl -u containerd"; }
+configure_containerd() {
+    [ ! -e "$config" ] || copy_file "$config" "$config.before-rollbook" || exit 1
+    pause=$(printf '%s\n' "$images" | grep /pause:)
+    containerd config default | sed -E \
+        -e '/SystemdCgroup/d' \
+        -e "s/^( *)\[.*runc[.]options\]/&\n\1  SystemdCgroup = $is_systemd/" \
+        -e "s|^( *sandbox(_image)? = ).*|\1\"$pause\"|" | replace "$config" 644 || exit 1
+    systemctl restart containerd || does_not_start
+}
+set_up_containerd() {
+    (install_programs containerd) || exit 1
+    if is_as_packaged; then configure_containerd; fi
+    [ -e /etc/crictl.yaml ] || echo 'runtime-endpoint: unix:///run/containerd/containerd.sock' >/etc/crictl.yaml
+    systemctl enable -q --now containerd || does_not_start
+}
+
+images=$(printf '%s\n' "$1" | kubeadm config images list --config /dev/stdin) || exit 1
+images=$(printf '%s\n' "$images" | grep -E "/($2):")
+shift 3
+# dnf's repository file excludes them instead.
+[ "$pm" = dnf ] || hold kubeadm kubelet kubectl || fail 'the packages cannot be held'
+has_another_runtime || set_up_containerd
+within 30 runtime_answers ||
+    fail 'the container runtime does not answer, or its CRI is off: journalctl -u containerd -u crio'
+for image in $images "$@"; do
+    said=$(pull_image "$image" 2>&1) || fail "cannot pull $image: ${said##*desc = }"
+done

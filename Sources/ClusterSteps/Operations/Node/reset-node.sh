@@ -1,0 +1,93 @@
+# Stops Kubernetes on this host and deletes its files. etcd's data is only moved aside.
+#
+# $1 the folder of certificates, $2 that of kubernetes, $3 etcd's data, $4 the suffix that it gets, $5 `all`, or `attempt`
+# to keep the network and this run's claim for another try. $6 is `unit` where its etcd member is etcd.service.
+. Basics/shell-basics.sh
+. Components/Etcd/etcd-data-folder.sh
+. Operations/Node/node-files.sh
+. Access/Kubernetes/runtime-client.sh
+kubelet=$(readlink -m /var/lib/kubelet)
+
+# Prints what is mounted below the kubelet's folder, the deepest first.
+mounts() {
+    all=$(findmnt -ln -o TARGET) || return 1
+    printf '%s\n' "$all" | grep "^$kubelet/" | sort -r
+}
+# Volumes are mounted below the kubelet's folder, so nothing there is deleted while anything is mounted.
+unmount_volumes() {
+    mounts | while IFS= read -r place; do timeout 30 umount "$place"; done
+    mounted=$(mounts) || fail 'findmnt cannot list the mounts; nothing was deleted'
+    [ -z "$mounted" ] || fail "$(printf '%s\n' "$mounted" | head -n 1) is still mounted; nothing was deleted"
+}
+# DATA ASIDE: the folder itself stays, because it may be a mount point.
+move_etcd_data() {
+    (umask 077 && mkdir -p "$2") || exit 1
+    find "$1/" -mindepth 1 -maxdepth 1 ! -name lost+found -exec mv -t "$2" {} + || exit 1
+    echo "etcd's data is in $2"
+}
+# PKI: the folder may hold other things too, such as the CA of an identity provider. So only what kubeadm names goes.
+delete_certificates() {
+    rm -rf --one-file-system -- "${1:?}/rotation" || exit 1
+    rm -f -- "$1"/sa.key "$1"/sa.pub "$1"/retired/*.pem || exit 1
+    for name in apiserver apiserver-kubelet-client apiserver-etcd-client front-proxy-ca front-proxy-client \
+        etcd/ca etcd/server etcd/peer etcd/healthcheck-client ca; do
+        rm -f -- "$1/$name.crt" "$1/$name.key" || exit 1
+    done
+    for folder in "$1/etcd" "$1/retired" "$1"; do [ -L "$1" ] || rmdir -- "$folder" 2>/dev/null || :; done
+}
+# PKI KUBERNETES: ca.crt goes last, because it shows another attempt whose node this is.
+delete_files() {
+    if cmp -s "$2/admin.conf" /root/.kube/config; then rm /root/.kube/config; fi
+    node_files "$2" | while IFS= read -r file; do rm -f -- "$file" || exit 1; done || exit 1
+    rm -rf --one-file-system -- "${kubelet:?}"/* || exit 1
+    delete_certificates "$1"
+}
+# nerdctl and Podman keep their networks beside those of Kubernetes, and share the leases and the chains `CNI-`.
+delete_cni_files() {
+    chains='KUBE-|CNI-|FLANNEL-|CILIUM_|cali[-:]'
+    is_shared=no
+    for entry in /etc/cni/net.d/*; do
+        if { echo "${entry##*/}" && grep -rhs '' "$entry"; } | grep -Eq 'nerdctl|podman'; then
+            is_shared=yes
+        else
+            rm -rf --one-file-system -- "$entry"
+        fi
+    done
+    rm -rf --one-file-system /run/flannel
+    if [ "$is_shared" = yes ]; then
+        chains='KUBE-|FLANNEL-|CILIUM_|cali[-:]'
+        echo 'the networks of nerdctl or Podman stay, and so does /var/lib/cni'
+    else
+        rm -rf --one-file-system /var/lib/cni
+    fi
+}
+# Most of these links and tables do not exist on a given host, so no failure counts.
+delete_network() {
+    for link in cni0 flannel.1 flannel-wg kube-ipvs0 vxlan.calico cilium_host cilium_vxlan; do
+        ip link delete "$link"
+    done
+    for family in ip ip6; do
+        nft delete table "$family" kube-proxy
+        rules=$("${family}tables-save") || continue
+        printf '%s\n' "$rules" | grep -vE "$chains" | "${family}tables-restore"
+    done
+    return 0
+} >/dev/null 2>&1
+
+systemctl disable -q --now kubelet || exit 1
+within 120 stop_pods || fail 'its containers do not stop, or the container runtime does not answer'
+unmount_volumes
+data=$(etcd_data "$2" "$3")
+# The manifests go after the member. An etcd.service that is found once they are gone is another program's.
+is_unit=no
+if [ "${6-}" = unit ] && [ -e "$2/manifests/kube-apiserver.yaml" ]; then is_unit=yes; fi
+if [ "$is_unit" = yes ]; then systemctl disable -q --now etcd || exit 1; fi
+if [ "$is_unit" = yes ] || [ -e "$2/manifests/etcd.yaml" ]; then
+    [ ! -e "$data/member" ] || move_etcd_data "$data" "$data.removed-$4"
+fi
+delete_files "$1" "$2"
+[ "$5" = all ] || exit 0
+[ ! -e "$2/enc/encryption.yaml" ] || echo "the keys for Secrets stay in $2/enc: delete them before the host is given away"
+delete_cni_files
+rm -rf --one-file-system /var/lib/rollbook-host/node-claim /var/lib/rollbook-host/certificates
+delete_network

@@ -1,0 +1,33 @@
+# Read-only: the files that all masters share: authorities, and what flags name besides kubeadm's own, such as the audit
+# policy. $1 the folder of certificates, $2 that of kubernetes.
+. Access/Kubernetes/manifest-flags.sh
+pki=$1
+kubernetes=$2
+
+named_by_flags() {
+    manifest_flags "$1" | grep -v -e '-log-path=' -e '^--log-file=' | sed -n 's|^[^=]*=\(/.*\)|\1|p'
+}
+# What is mounted from below the folder of kubernetes: a file that a flag names may name these.
+mounted() {
+    sed -n "s|^ *path: *\($kubernetes/.*\)|\1|p" "$1" | grep -vxF "$pki" |
+        xargs -r -I{} find {} -type f -size -64k ! -name '*.log'
+}
+is_of_one_master() {
+    case $1 in
+    "$pki"/apiserver* | "$pki"/front-proxy-client.* | "$pki"/etcd/*) return 0 ;;
+    "$kubernetes/scheduler.conf" | "$kubernetes/controller-manager.conf") return 0 ;;
+    *) return 1 ;;
+    esac
+}
+
+for name in ca front-proxy-ca etcd/ca; do printf '%s\n' "$pki/$name.crt" "$pki/$name.key"; done
+printf '%s\n' "$pki/sa.key" "$pki/sa.pub" "$pki/retired"
+if [ ! -e "$kubernetes/manifests/etcd.yaml" ]; then
+    printf '%s\n' "$pki/apiserver-etcd-client.crt" "$pki/apiserver-etcd-client.key"
+fi
+for manifest in "$kubernetes"/manifests/kube-[acs]*.yaml; do
+    named_by_flags "$manifest"
+    mounted "$manifest"
+done | sort -u | while read -r file; do
+    if [ -f "$file" ] && ! is_of_one_master "$file"; then echo "$file"; fi
+done

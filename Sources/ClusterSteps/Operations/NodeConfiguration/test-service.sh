@@ -1,0 +1,24 @@
+# Replaces the Service `rollbook-test` by a new one that leads to this master's API server, and prints its address.
+#
+# The rules of the Services that are there outlive kube-proxy, so only a new one shows that it works. $1 `end` only removes it.
+. Access/Kubernetes/kubectl.sh
+K -n kube-system delete service/rollbook-test endpointslice/rollbook-test --ignore-not-found >/dev/null || exit
+[ "$1" != end ] || exit 0
+case $address in *:*) family=IPv6 ;; *) family=IPv4 ;; esac
+K create -f - >/dev/null <<TEXT || exit
+apiVersion: v1
+kind: Service
+metadata: { name: rollbook-test, namespace: kube-system }
+spec: { ipFamilies: [$family], ports: [{ name: https, port: 443 }] }
+---
+apiVersion: discovery.k8s.io/v1
+kind: EndpointSlice
+metadata:
+  name: rollbook-test
+  namespace: kube-system
+  labels: { kubernetes.io/service-name: rollbook-test, endpointslice.kubernetes.io/managed-by: rollbook.io }
+addressType: $family
+ports: [{ name: https, port: $port }]
+endpoints: [{ addresses: ["$(printf %s "$address" | tr -d '[]')"], conditions: { ready: true } }]
+TEXT
+K -n kube-system get service rollbook-test -o 'jsonpath={.spec.clusterIP}'

@@ -1,0 +1,14 @@
+# Read-only: the fact `kubernetes.objects`, parsed by LiveObjects. Its values are paths of the API; each gives one line.
+. Access/Kubernetes/kubectl.sh
+for path; do
+    if said=$(K get --raw "$path" 2>/dev/null); then
+        printf 'found %s\n' "$(printf '%s' "$said" | tr -d '\n')"
+        continue
+    fi
+    why=$(K get --raw "$path" 2>&1 >/dev/null | tail -n 1)
+    case $why in
+    *'(NotFound)'*) echo absent ;;
+    *) echo "failed $why" ;;
+    esac
+done
+echo end

@@ -1,0 +1,33 @@
+# What a package of containerd would change besides its programs, and what is kept as it was.
+#
+#   keep_settings FOLDER        notes them
+#   put_settings_back FOLDER    after an installation
+#   forget_limit FOLDER         after going back, when the old unit has the limit itself again
+. Basics/file-writing.sh
+. Basics/packaged-file.sh
+. Operations/Runtime/containerd-unit.sh
+limit_file="/etc/systemd/system/containerd.service.d/50-rollbook-open-files.conf"
+
+# Containers inherit it. The unit of 1.x has no limit, and that of 2.x leaves systemd's 1024, with which proxies and databases fail.
+open_files() {
+    printf '%s:%s\n' "$(systemctl show --property=LimitNOFILESoft --value containerd)" \
+        "$(systemctl show --property=LimitNOFILE --value containerd)"
+}
+keep_settings() {
+    open_files | replace "$1/open-files" || return 1
+    if [ -e "$config" ]; then replace "$1/config.toml" <"$config" || [ ! -s "$config" ]; else echo none | replace "$1/no-config"; fi
+}
+# An installation replaces a file that is as it was packaged. One that is not has been edited by an operator, perhaps just now, and stays.
+put_settings_back() {
+    if is_packaged_file "$config" "$package" && [ -e "$1/no-config" ]; then
+        rm -- "$config" || return 1
+    elif is_packaged_file "$config" "$package" && [ -e "$1/config.toml" ] && ! cmp -s "$1/config.toml" "$config"; then
+        replace "$config" <"$1/config.toml" || return 1
+    fi
+    systemctl daemon-reload || return 1
+    [ "$(open_files)" != "$(cat "$1/open-files")" ] || return 0
+    echo yes | replace "$1/wrote-limit" &&
+        printf '%s\n' '# Kept by runtime-upgrade: the limit that containers had before.' '[Service]' "LimitNOFILE=$(cat "$1/open-files")" |
+        replace "$limit_file" 644 && systemctl daemon-reload
+}
+forget_limit() { [ ! -e "$1/wrote-limit" ] || rm -f -- "$limit_file"; }

@@ -1,0 +1,125 @@
+# Takes a drained node along the route that `runtime.prepare` left, and back to its old containerd if the new one fails.
+#
+# $1 the wanted version, $2 seconds for the node's pods to run again. Exits with 2 if the node is as it was, with 3 if it went back.
+#
+# All pods are stopped first, as by a reboot. So the new containerd has started every pod that runs afterwards, and none has a shim
+# of another version.
+# shellcheck disable=SC2046,SC2086 # lists are split into words on purpose
+. Operations/Runtime/kept-packages.sh
+. Operations/Runtime/kept-settings.sh
+. Operations/Runtime/node-pods.sh
+. Operations/Node/test-pod.sh
+wanted=$1
+patience=$2
+old=$store_of_runtime/old
+
+refuse() {
+    printf '%s\n' "$1" >&2
+    exit 2
+}
+# Only what works now has to work afterwards: a node without a registry, or with a crashing pod, can be upgraded too.
+note_what_works() {
+    since=$(date +%s)
+    runtime_answers || refuse 'its containerd does not serve the kubelet'
+    earlier=$(running_containers)
+    image=$(pause_image)
+    policy=Always
+    runs_test_pod "$image" "$policy" 45 || {
+        policy=IfNotPresent
+        runs_test_pod "$image" "$policy" "$patience"
+    } || refuse "it cannot start a test pod as it is: $(kubelet_complaint "$since")"
+    steady=$(running_containers | grep -xF "$earlier")
+    printf '%s\n' "$image $policy" $(names_of $steady) | replace "$old/worked"
+}
+keep_the_way_back() {
+    keep_package "$package" "$old" || return 1
+    if [ -n "$(installed runc)" ]; then keep_package runc "$old" || return 1; fi
+    keep_settings "$old"
+}
+# INSTALLED WANTED: the first has the package's revision, and the second has none.
+is_before() {
+    if [ "$pm" = apt-get ]; then dpkg --compare-versions "$1" lt "$2"; return; fi
+    [ "$(printf '%s\n' "${1%-*}" "$2" | sort -V | tail -n 1)" != "${1%-*}" ]
+}
+# The mark goes first: while it is there, the way back must be whole.
+end_switch() { rm -f "$store_of_runtime/switching" && sync "$store_of_runtime" && rm -rf "$old"; }
+
+# These set `reason` when they fail.
+start_runtime() {
+    since=$(date +%s)
+    put_settings_back "$old" && timeout 120 systemctl restart containerd && within 60 runtime_answers && return 0
+    said=$(journalctl -q -o cat -u containerd --since "@$since" |
+        grep -E '^containerd: |failed to load plugin.*cri|level=fatal|process exited' | head -n 1)
+    said=$(printf '%s\n' "$said" | sed 's/.* error="//; s/\\//g' | cut -c1-400)
+    reason="containerd $(installed "$package") does not serve the kubelet${said:+: $said}"
+    return 1
+}
+# IDS…
+are_all_that_ran() {
+    missing=$(sed 1d "$old/worked" | grep -vxF "$(names_of "$@")")
+    [ -z "$missing" ] || { sleep 1; return 1; }
+}
+# A container that crashes after each start runs too, for a moment.
+runs_what_ran() {
+    earlier=$(running_containers)
+    are_all_that_ran $earlier && sleep 15 && are_all_that_ran $(running_containers | grep -xF "$earlier")
+}
+start_pods() {
+    since=$(date +%s)
+    read -r image policy <"$old/worked"
+    if ! systemctl start kubelet; then
+        reason='the kubelet does not start'
+    elif ! runs_test_pod "$image" "$policy" "$patience"; then
+        reason="a test pod does not run with containerd $(installed "$package"): $(kubelet_complaint "$since")"
+    elif ! within "$patience" runs_what_ran; then
+        reason="with containerd $(installed "$package") these containers do not stay up: $(printf '%s' "$missing" | tr '\n' ' ')"
+    else
+        return 0
+    fi
+    return 1
+}
+
+go_back() {
+    failure=$1
+    echo 'going back to the old containerd'
+    stop_node
+    put_settings_back "$old"
+    forget_limit "$old"
+    if ! reason=$(install_kept "$old" 2>&1) || ! start_runtime; then
+        systemctl start kubelet
+        fail "$failure; and going back failed: $(printf '%s\n' "$reason" | tail -n 1)"
+    fi
+    # What does not run now does not depend on containerd's version, so the next attempt must not ask for it again.
+    remainder=
+    start_pods || remainder=", but $reason"
+    end_switch
+    printf '%s\n' "$failure; it went back to $(installed "$package")$remainder" >&2
+    exit 3
+}
+
+remove_test_pod
+[ "$(sed -n 1p "$store_of_runtime/route" 2>/dev/null)" = "$wanted" ] || refuse "runtime.prepare has not fetched containerd $wanted"
+route=$(sed 1d "$store_of_runtime/route")
+if [ ! -e "$store_of_runtime/switching" ]; then
+    # An attempt whose outcome was lost has done all of it.
+    if is_at "$package" "$(tail -n 1 "$store_of_runtime/route")"; then exit 0; fi
+    echo 'trying a test pod before the change'
+    rm -rf "$old" && mkdir -m 700 "$old" && note_what_works || refuse "nothing can be written to $old"
+    keep_the_way_back || refuse "the installed containerd cannot be kept in $old"
+    date -u | replace "$store_of_runtime/switching" || exit 2
+fi
+
+echo 'stopping the kubelet and all pods'
+stop_node || go_back 'its pods cannot be stopped'
+finish_interrupted || go_back 'an installation that was cut off cannot be finished'
+for version in $route; do
+    if is_before "$(installed "$package")" "$version"; then
+        echo "installing containerd $version"
+        said=$( (install "$package=$version") 2>&1) ||
+            go_back "containerd $version cannot be installed: $(printf '%s\n' "$said" | grep -E '^(E|dpkg|Error): |^Failed |is not available' | tail -n 1)"
+    fi
+    start_runtime || go_back "$reason"
+done
+echo 'starting the kubelet and a test pod'
+start_pods || go_back "$reason"
+restore && end_switch

@@ -1,4 +1,0 @@
-# $1 run, then names: what they were before the run changed them.
-. Packages/package-manager.sh
-
-note "$@"

@@ -1,4 +1,0 @@
-# `$@` the settings, one an argument; only this file is applied, never everybody's.
-. General/file-writing.sh
-file=/etc/sysctl.d/zz-rollbook.conf
-printf '%s\n' '# Kubernetes needs these; written by rollbook' "$@" | replace "$file" 644 && sysctl -q -p "$file"

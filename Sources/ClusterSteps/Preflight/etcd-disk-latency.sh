@@ -1,6 +1,0 @@
-# Read-only: the fact `host.etcd-disk`, parsed by EtcdDiskLatency. $1 is empty, and $2 the folder of kubernetes.
-. Etcd/etcd-metrics.sh
-
-echo '[metrics]'
-etcd_metrics | grep -E '^etcd_disk_(wal_fsync|backend_commit)_duration_seconds_bucket'
-echo '[end]'

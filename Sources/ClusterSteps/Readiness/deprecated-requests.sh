@@ -1,5 +1,0 @@
-# Read-only: the fact `kubernetes.deprecated-requests`, parsed by DeprecatedRequests.
-. Kubernetes/kubectl.sh
-metrics=$(K get --raw /metrics) || exit
-printf '%s\n' "$metrics" | grep '^apiserver_requested_deprecated_apis{'
-echo end

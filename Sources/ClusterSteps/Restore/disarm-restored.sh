@@ -1,4 +1,0 @@
-# Disarms every alarm of a restored etcd, whichever member it names.
-. Etcd/etcd-access.sh
-
-E alarm disarm >/dev/null

@@ -15,6 +15,8 @@ struct PlanGoldenTests {
     }
 
     private static let inventories = Fixtures.root.appending(path: "Inventory")
+    /// The tests of the views read these as JSON, on one line; a reviewer reads the text beside them.
+    private static let keptWhole: Set = ["rolling-upgrade", "etcd-restore", "host-maintenance", "node-remove"]
 
     @Test("shipped runbooks are planned over every sample inventory as reviewed", arguments: ["example", "lab"])
     func plans(inventory: String) async throws {
@@ -48,10 +50,13 @@ struct PlanGoldenTests {
             views.add(trial.time as any TimeSource)
             let plan = try await trial.plan(runbook, inputs: scene.inputs, views: views)
             #expect(plan.obstacles == [], "\(name)")
+            let recorded = GoldenFile(Fixtures.folder.appending(path: "plans/\(name)-\(inventory).txt"))
+            #expect(try recorded.difference(from: Array(PlanLines(plan).text.utf8)) == nil)
+            guard inventory == "lab", Self.keptWhole.contains(name) else { continue }
             let value = try JSONDecoder().decode(JSONValue.self, from: Data(try plan.bytes()))
             let shown = value.replacing("digest", of: "bindings", by: runbook.digest)
             let golden = GoldenFile(Fixtures.folder.appending(path: "plans/\(name)-\(inventory).json"))
-            let difference = try golden.difference(from: try Fixtures.json(shown))
+            let difference = try golden.difference(from: CanonicalJSON.bytes(of: shown) + [0x0A])
             #expect(difference == nil)
         }
     }

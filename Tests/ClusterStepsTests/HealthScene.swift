@@ -20,6 +20,9 @@ struct HealthScene {
     var unseen: [String: HostObservation.Part] = [:]
     var isServedFromAfar: Bool?
     var above: KubernetesObservation?
+    var damage: DamageObservation?
+    var means = RepairMeans()
+    var certificates: HostCertificates.Value?
     var backup: BackupAge?
     var silences = Silences()
     var change: (inout [EtcdStatus.Value]) -> Void = { _ in }
@@ -43,6 +46,7 @@ struct HealthScene {
                 if HostObservation.runsEtcd(host, in: cluster) { seen.etcd = statuses.next() }
                 if host.role == .master {
                     seen.api = APIServerReadiness.Value(problem: ready.next() == "r" ? nil : "connection refused")
+                    seen.certificates = certificates
                 }
                 if host.role == .master, let through {
                     seen.vip = VIPReadiness.Value(problem: through == "ok" ? nil : through)
@@ -64,7 +68,9 @@ struct HealthScene {
             },
             isServedFromAfar: isServedFromAfar,
             above: above,
+            damage: damage,
             backup: backup,
+            means: means,
             silences: silences
         )
     }

@@ -63,8 +63,8 @@ struct RenewCertificatesTests {
     @Test(
         "health names what ends first and the command that renews it",
         arguments: [
-            ("debian-12-master", nil), ("ends-in-20-days", "Next: rollbook run certificates-renew"),
-            ("expired", "Next: rollbook run certificates-recover"),
+            ("debian-12-master", nil), ("ends-in-20-days", "rollbook run certificates-renew"),
+            ("expired", "rollbook run certificates-recover"),
         ] as [(String, String?)]
     )
     func health(name: String, next: String?) throws {
@@ -73,7 +73,7 @@ struct RenewCertificatesTests {
             try fact.parse(Fixtures.answer(HostCertificates.name, name)),
             ClusterPaths()
         )
-        if let next { #expect(finding?.contains(next) == true) } else { #expect(finding == nil) }
+        #expect(finding?.next == next)
     }
 
     @Test("a renewal that was cut off is due whatever its certificates say")

@@ -51,7 +51,7 @@ extension LabSuite {
                 (masters, 1, 1),
                 down: [],
                 0,
-                headline: "lab is well and can lose \(text), 1 load balancer, 1 etcd member\n"
+                headline: "lab is healthy. It can survive the loss of: \(text), 1 etcd member, 1 load balancer.\n"
             )
         }
 
@@ -79,7 +79,7 @@ extension LabSuite {
                     (0, 1, 0),
                     down: ["master3"],
                     13,
-                    headline: "lab works and can lose no master, 1 load balancer, no etcd member\n"
+                    headline: "lab is up. It can survive the loss of: 0 masters, 0 etcd members, 1 load balancer.\n"
                 )
             }
         }
@@ -92,7 +92,7 @@ extension LabSuite {
                     (1, 0, 1),
                     down: ["lb2"],
                     13,
-                    headline: "lab works and can lose 1 master, no load balancer, 1 etcd member\n"
+                    headline: "lab is up. It can survive the loss of: 1 master, 1 etcd member, 0 load balancers.\n"
                 )
             }
         }
@@ -105,7 +105,7 @@ extension LabSuite {
                     (0, 0, 0),
                     down: ["master1", "master2", "master3"],
                     4,
-                    headline: "lab does not work: etcd has no quorum ("
+                    headline: "lab is down: etcd has no quorum ("
                 )
             }
         }
@@ -115,10 +115,13 @@ extension LabSuite {
             let controller = try Controller()
             try await Lab.here.with("sshd stop master1", "sshd stop master2", "sshd stop master3") {
                 let served = try await controller.health()
-                #expect(served.code == 13 && served.output.hasPrefix("lab works; what it can lose cannot"), "\(served)")
+                #expect(
+                    served.code == 13 && served.output.hasPrefix("lab is up. Rollbook cannot determine how many"),
+                    "\(served)"
+                )
                 for master in UpgradeDrill.masters { try await Lab.here.run("fault", "network", "cut", master) }
                 let gone = try await controller.health()
-                #expect(gone.code == 4 && gone.output.hasPrefix("lab does not work: "), "\(gone)")
+                #expect(gone.code == 4 && gone.output.hasPrefix("lab is down: "), "\(gone)")
             }
         }
 
@@ -136,7 +139,13 @@ extension LabSuite {
                 try await lab.shell(master, "cd /etc/kubernetes; cp -p admin.conf /run/admin.conf; \(damage)")
             }
             let outcome = await Result {
-                try await expect("degraded", (0, 1, 1), down: [], 13, headline: "lab works; what it can lose cannot")
+                try await expect(
+                    "degraded",
+                    (0, 1, 1),
+                    down: [],
+                    13,
+                    headline: "lab is up. Rollbook cannot determine how many"
+                )
             }
             for master in UpgradeDrill.masters { try await lab.shell(master, "cp -p /run/admin.conf /etc/kubernetes/") }
             try outcome.get()
@@ -150,7 +159,7 @@ extension LabSuite {
                     (0, 1, 0),
                     down: ["master2", "master3"],
                     13,
-                    headline: "lab works and can lose no master, 1 load balancer, no etcd member\n"
+                    headline: "lab is up. It can survive the loss of: 0 masters, 0 etcd members, 1 load balancer.\n"
                 )
             }
         }

@@ -57,7 +57,7 @@ struct BundleCommand: AsyncParsableCommand {
             parallel: context.parallel,
             time: time
         )
-        let reading = await HealthReading(context, state: cluster.state.stateDir)
+        let reading = await HealthReading(context, inventory: cluster.inventory, state: cluster.state.stateDir)
         let ofAPI = await BundlePart.ofAPI(reading.health, extent, over: context.connections, time: time)
         let parts = await ofHosts + [ofAPI]
         await context.connections.close()

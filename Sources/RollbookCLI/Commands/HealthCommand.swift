@@ -88,7 +88,11 @@ struct HealthCommand: AsyncParsableCommand {
     }
 
     private func read(_ context: ClusterContext) async -> HealthReading {
-        let reading = await HealthReading(context, state: cluster.state.stateDir)
+        let reading = await HealthReading(
+            context,
+            inventory: all ? context.inventory.path : cluster.inventory,
+            state: cluster.state.stateDir
+        )
         await context.connections.close()
         return reading
     }

@@ -12,7 +12,9 @@ struct HealthReading: Sendable {
     let moment: UTCMoment
 
     /// Looks at the cluster, and leaves the connections open.
-    init(_ context: ClusterContext, state: String?) async {
+    ///
+    /// `inventory` and `state` are the options as they were typed; a repair that health prints gets them too.
+    init(_ context: ClusterContext, inventory: String?, state: String?) async {
         let time = context.surroundings.time
         let backups = LocalBackups(
             state: context.surroundings.stateDirectory(state),
@@ -22,7 +24,15 @@ struct HealthReading: Sendable {
         history = KeptDatabases(backups)
         let age = backups.age
         let cache = FactCache(cluster: context.cluster, connections: context.connections, parallel: context.parallel)
-        health = await ClusterHealth.read(context.cluster, cache, backup: age, silences: context.inventory.silences)
+        var means = backups.repairMeans
+        means.options = (inventory.map { ["--inventory", $0] } ?? []) + (state.map { ["--state-dir", $0] } ?? [])
+        health = await ClusterHealth.read(
+            context.cluster,
+            cache,
+            backup: age,
+            means: means,
+            silences: context.inventory.silences
+        )
         moment = time.now
     }
 
@@ -37,6 +47,20 @@ struct HealthReading: Sendable {
 }
 
 extension LocalBackups {
+    var repairMeans: RepairMeans {
+        var means = RepairMeans()
+        do {
+            let store = try existing()
+            means.sets = try store?.catalogue().sets ?? []
+            guard let newest = means.sets?.first(where: \.isGood) else { return means }
+            means.clusterUID = try store?.manifest(of: newest.id).manifest.identity.kubeSystemUID
+        } catch {
+            // The repair then names the backup as `latest`.
+            means.sets = nil
+        }
+        return means
+    }
+
     /// Nil where the backups cannot be read, as by another user than their owner.
     var age: BackupAge? {
         do {

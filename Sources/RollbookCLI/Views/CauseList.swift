@@ -42,7 +42,9 @@ struct CauseList {
             let isElsewhere = !effect.hosts.isEmpty && effect.hosts != cause.cause.hosts
             return "so: \(isElsewhere ? place(of: effect) + ": " : "")\(effect.what)"
         }
-        let below = lines + more.map { "and \($0) more effects: --verbose" } + ["next: \(cause.cause.next)"]
+        let below =
+            lines + more.map { "and \($0) more effects: --verbose" } + ["next: \(cause.cause.advice)"]
+            + (cause.cause.command.map { ["run:  \($0)"] } ?? [])
         return [(place(of: cause.cause), cause.cause.what)] + below.map { ("", "  " + $0) }
     }
 

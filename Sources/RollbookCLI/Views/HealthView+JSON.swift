@@ -71,6 +71,7 @@ extension HealthView {
         var all = fields(cause.cause)
         all["severity"] = .string(cause.severity.rawValue)
         all["next"] = .string(cause.cause.next)
+        all["command"] = cause.cause.command.map(JSONValue.string) ?? .null
         all["effects"] = .array(cause.effects.map { .object(fields($0)) })
         return .object(all)
     }

@@ -25,26 +25,25 @@ struct HealthView {
     var headline: String {
         let name = health.cluster.id.text
         switch health.verdict {
-        case .unknown: return "\(name): nothing is known, no host answers"
-        case .down: return "\(name) does not work: \(health.outages.joined(separator: "; "))"
-        case .well: return "\(name) is well and can lose \(losses)"
-        case .degraded where !health.isSeenToWork: return "\(name): whether it works cannot be determined"
+        case .unknown: return "The state of \(name) is unknown: no host answers."
+        case .down: return "\(name) is down: \(health.outages.joined(separator: "; "))."
+        case .well: return "\(name) is healthy. It can survive the loss of: \(losses)."
+        case .degraded where !health.isSeenToWork: return "Rollbook cannot determine whether \(name) is up."
         case .degraded where !health.isMarginKnown:
-            return "\(name) works; what it can lose cannot be determined"
-        case .degraded: return "\(name) works and can lose \(losses)"
+            return "\(name) is up. Rollbook cannot determine how many more hosts may fail."
+        case .degraded: return "\(name) is up. It can survive the loss of: \(losses)."
         }
     }
 
-    /// `1 master, 1 load balancer, 1 etcd member`.
+    /// `0 masters, 0 etcd members, 1 load balancer`.
     private var losses: String {
-        let counts = [
-            (health.spareMasters, "master"), (health.spareBalancers ?? -1, "load balancer"),
-            (health.spareMembers, "etcd member"),
-        ].filter { $0.0 >= 0 }
-        guard counts.contains(where: { $0.0 > 0 }) else { return "nothing more" }
-        return counts.map { count, word in
-            "\(count == 0 ? "no" : String(count)) \(word)\(count > 1 ? "s" : "")"
-        }.joined(separator: ", ")
+        let counts: [(Int?, String)] = [
+            (health.spareMasters, "master"), (health.spareMembers, "etcd member"),
+            (health.spareBalancers, "load balancer"),
+        ]
+        return counts.compactMap { count, word in count.map { "\($0) \(word)\($0 == 1 ? "" : "s")" } }.joined(
+            separator: ", "
+        )
     }
 
     var overview: [(String, String)] {

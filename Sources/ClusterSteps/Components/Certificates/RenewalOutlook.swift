@@ -94,7 +94,7 @@ struct RenewalOutlook {
             let names = unsigned.map(\.managed.name).joined(separator: ", ")
             return refused(
                 "the key of the authority \(first.managed.authority) is not on this host (external CA), so kubeadm cannot renew \(names)",
-                "rollbook run certificates-request --set folder=requests"
+                "rollbook run certificates-request --folder requests"
             )
         }
         for authority in Set(wanted.map(\.managed.authority)).sorted() {
@@ -112,7 +112,11 @@ struct RenewalOutlook {
     }
 
     /// What health says of a host's certificates, with the command that renews them; nil while all are good for 30 days.
-    static func finding(_ found: HostCertificates.Value, _ paths: ClusterPaths, isMaster: Bool = true) -> String? {
+    static func finding(
+        _ found: HostCertificates.Value,
+        _ paths: ClusterPaths,
+        isMaster: Bool = true
+    ) -> (what: String, next: String)? {
         let limit = Duration.seconds(CheckCertificates.warnBelow)
         // kubeadm's guide leaves a certificate for API servers on every host of an external etcd, where nothing uses it.
         let names = isMaster ? [] : KubeadmCertificate.ofEtcdMember
@@ -123,7 +127,7 @@ struct RenewalOutlook {
         }
         let due = outlook.wanted.map(\.certificate).filter { ($0.notAfter ?? found.now) <= found.now }
         let remedy = CheckCertificates.Renewal(found, paths).remedy(for: due) ?? "rollbook run certificates-renew"
-        return "certificates: \(outlook.summary). Next: \(remedy)"
+        return ("certificates: \(outlook.summary)", remedy)
     }
 
     /// Certificates that kubeadm does not renew and that need somebody, with the command that helps; nil for none.

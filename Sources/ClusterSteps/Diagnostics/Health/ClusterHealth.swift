@@ -55,6 +55,7 @@ package struct ClusterHealth: Sendable {
         _ named: Cluster,
         _ cache: FactCache,
         backup: BackupAge?,
+        means: RepairMeans,
         silences: Silences
     ) async -> ClusterHealth {
         await HealthQuestions.readAhead(named, cache)
@@ -72,7 +73,9 @@ package struct ClusterHealth: Sendable {
             below.observations,
             isServedFromAfar: below.isServedFromAfar,
             above: above,
+            damage: await DamageObservation(after: below.observations, nodes: above.nodes, cache, in: cluster),
             backup: backup,
+            means: means,
             silences: silences
         )
     }
@@ -86,7 +89,9 @@ package struct ClusterHealth: Sendable {
         _ observations: [HostObservation],
         isServedFromAfar: Bool? = nil,
         above: KubernetesObservation? = nil,
+        damage: DamageObservation? = nil,
         backup: BackupAge? = nil,
+        means: RepairMeans = RepairMeans(),
         silences: Silences = Silences()
     ) {
         func isOutOfSight(_ seen: HostObservation) -> Bool {
@@ -122,7 +127,19 @@ package struct ClusterHealth: Sendable {
         kubernetes = above.map { [readyMasters] in
             KubernetesHealth(cluster, observations, $0, readyMasters: readyMasters)
         }
-        let all = ofHosts.all + (kubernetes?.findings ?? []) + (backup?.findings ?? [])
+        let choice = damage.map { damage in
+            RepairChoice(
+                cluster: cluster,
+                observations: observations,
+                damage: damage,
+                means: means,
+                nodes: above?.nodes,
+                cannotRebuild: backup?.cannotRebuild,
+                isServedFromAfar: isServedFromAfar == true
+            )
+        }
+        let seen = ofHosts.all + (kubernetes?.findings ?? []) + (backup?.findings ?? [])
+        let all = (choice?.repairs ?? []).reduce(seen) { $1.applied(to: $0) }
         findings = all.filter { silences[$0.part] == nil }
         silenced = all.compactMap { finding in silences[finding.part].map { (finding, $0) } }
         let isAnyAPIUnseen = observations.contains { $0.host.has(.master) && (isOutOfSight($0) || $0.isUnseen(.api)) }

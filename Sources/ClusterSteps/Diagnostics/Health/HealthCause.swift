@@ -8,6 +8,8 @@ package struct HealthCause: Sendable {
 
         package var what: String { findings[0].what }
         package var next: String { findings[0].next }
+        package var advice: String { findings[0].advice }
+        package var command: String? { findings[0].command }
         package var hosts: [HostName] { findings.compactMap(\.host).uniqued }
     }
 

@@ -34,7 +34,10 @@ package struct HealthFinding: Sendable, Hashable {
     /// Nil when it is about no one host.
     package let host: HostName?
     package let what: String
-    package let next: String
+    /// What to do; with a `command`, the sentence that leads to it.
+    package private(set) var advice: String
+    /// The whole command line that repairs it, if there is one.
+    package private(set) var command: String?
     /// Which of several of its part, such as a workload's name.
     var subject: String?
     /// The likeliest first.
@@ -47,7 +50,15 @@ package struct HealthFinding: Sendable, Hashable {
         self.part = part
         self.host = host
         self.what = what
-        self.next = next
+        advice = next
+    }
+
+    package var next: String { command.map { "\(advice): \($0)" } ?? advice }
+
+    func repaired(by command: String?, _ advice: String) -> Self {
+        var finding = self
+        (finding.advice, finding.command) = (advice, command)
+        return finding
     }
 
     func about(_ subject: String) -> Self {

@@ -28,9 +28,8 @@ struct HealthFindings {
                 all.append(finding.explained(by: .etcd, .etcdLeader, .runtime, .kubelet).explained(by: lost))
             }
             if let certificates = seen.certificates,
-                let what = RenewalOutlook.finding(certificates, cluster.paths, isMaster: seen.host.has(.master))
+                let (what, next) = RenewalOutlook.finding(certificates, cluster.paths, isMaster: seen.host.has(.master))
             {
-                let next = "rollbook plan preflight --only certificates"
                 all.append(HealthFinding(.wrong, .certificates, on: host, what, next: next))
             }
             judgeBalancer(seen)

@@ -54,7 +54,7 @@ struct RepairStoredMembers: RepeatableStep {
                 "its database is still wrong: \(left.joined(separator: "; "))",
                 state: "No member was given etcd 3.6",
                 next: "rollbook abandon \(context.run), then rollbook run etcd-member-replace "
-                    + "--set host=\(context.target.name) --set reason=bad-disk"
+                    + "--host \(context.target.name) --reason bad-disk"
             )
         }
         return StepNote("\(context.target.name): corrected in etcd's database: \(wrong.joined(separator: "; "))")

@@ -1,0 +1,108 @@
+import Testing
+
+extension LabSuite {
+    /// Each test breaks the cluster, and then runs only what `health` prints.
+    @Suite("from the symptom to the repair")
+    struct RepairTests {
+        private let lab = Lab.here
+
+        /// Expects these runbooks, one after another, and a healthy cluster afterwards.
+        private func repair(by runbooks: String..., on controller: Controller) async throws {
+            for runbook in runbooks {
+                // Kubernetes takes some seconds to notice a fault.
+                try await controller.health(until: runbook) {
+                    $0.causes.contains { $0.next.contains("rollbook run \(runbook)") }
+                }
+                let screen = try await controller.health().output
+                print(screen)
+                let commands = Set(screen.matches(of: /run:  (.*)/).map(\.1))
+                let command = try #require(commands.first, "\(screen)")
+                try #require(commands.count == 1 && command.hasPrefix("rollbook run \(runbook)"), "\(screen)")
+                let answer = try await controller.bash(
+                    #"rollbook() { "$ROLLBOOK" "$@"; }; \#(command) --yes"#,
+                    deadline: .seconds(1800)
+                )
+                try #require(answer.code == 0, "\(answer)")
+                print(answer.output)
+            }
+            try await controller.waitUntilWell()
+        }
+
+        /// A controller with a backup, and a ConfigMap that is newer than the backup.
+        private func prepared(_ name: String) async throws -> Controller {
+            let controller = try await EtcdDrill().controller
+            try await controller.backup()
+            try await lab.kubectl("create configmap \(name)")
+            return controller
+        }
+
+        private func wipe(_ hosts: String...) async throws {
+            for host in hosts {
+                try await lab.shell(host, "\(Lab.stopEtcd)\nrm -rf /var/lib/etcd/member\n\(Lab.stopEtcd)")
+            }
+        }
+
+        /// The first master has only itself in `--initial-cluster`, so it starts an empty cluster.
+        @Test("a member without data", arguments: ["master1", "master2"])
+        func member(host: String) async throws {
+            let controller = try await prepared("member-\(host)")
+            try await wipe(host)
+            try await repair(by: "etcd-member-replace", on: controller)
+            try await lab.kubectl("get configmap member-\(host)")
+        }
+
+        @Test("a dead master, which is then reinstalled")
+        func master() async throws {
+            let controller = try await prepared("master")
+            try await lab.run("fault", "power", "off", "master3")
+            let screen = try await controller.health().output
+            #expect(
+                screen.contains("reinstall it") && screen.contains("run:  rollbook run master-replace --host master3"),
+                "\(screen)"
+            )
+            try await lab.run("fault", "power", "on", "master3")
+            try await lab.run("reinstall", "master3")
+            try await repair(by: "master-replace", on: controller)
+            try await lab.kubectl("get configmap master")
+        }
+
+        @Test("lost quorum with a survivor: the writes after the backup are kept")
+        func quorum() async throws {
+            let controller = try await prepared("quorum")
+            try await wipe("master2", "master3")
+            try await repair(by: "etcd-save-member", "etcd-restore", on: controller)
+            try await lab.kubectl("get configmap quorum")
+        }
+
+        @Test("wrong data on all members")
+        func data() async throws {
+            let controller = try await prepared("data")
+            for kind in ["namespaces", "secrets", "deployments"] {
+                try await lab.run("etcdctl", "del", "--prefix", "/registry/\(kind)/")
+            }
+            try await repair(by: "etcd-restore", on: controller)
+            try await lab.kubectl("-n sample get secret password")
+        }
+
+        @Test("expired certificates")
+        func certificates() async throws {
+            let controller = try await prepared("certificates")
+            try await lab.play(
+                "expire.sh",
+                on: UpgradeDrill.nodes,
+                lab.shell("master1", "cat /etc/kubernetes/pki/ca.key"),
+                ""
+            )
+            try await repair(by: "certificates-recover", on: controller)
+            try await lab.kubectl("get configmap certificates")
+        }
+
+        @Test("all masters reinstalled")
+        func allMasters() async throws {
+            let controller = try await prepared("all-masters")
+            try await lab.run("reinstall", "master1", "master2", "master3")
+            try await repair(by: "control-plane-rebuild", on: controller)
+            try await lab.kubectl("-n sample get secret password")
+        }
+    }
+}

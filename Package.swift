@@ -112,7 +112,9 @@ let package = Package(
         library("BackupStore", ["ClusterModel", "EtcdSnapshot", "LocalFiles", crypto, system, subprocess]),
         .target(
             name: "ClusterSteps",
-            dependencies: ["BackupStore", "ClusterModel", "EtcdSnapshot", "RemoteShell", "RunEngine", "YAMLParser", crypto],
+            dependencies: [
+                "BackupStore", "ClusterModel", "EtcdSnapshot", "RemoteShell", "RunEngine", "YAMLParser", crypto,
+            ],
             swiftSettings: strict,
             plugins: ["EmbedFiles"]
         ),

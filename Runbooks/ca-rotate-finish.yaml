@@ -1,12 +1,35 @@
-# The second half of a CA rotation, after ca-rotate. Its plan lists what still depends on the old authorities.
 format: 1
 runbook: ca-rotate-finish
-summary: Drop the old certificate authorities, once people and workloads have followed.
+summary: "Finish a CA rotation: remove the old CAs."
+group: certificates
+useWhen: After `ca-rotate`, when all pods and kubeconfigs trust the new CA.
+impact: OLD KUBECONFIGS STOP WORKING. The API stays up. Clients reconnect their watches when an API server restarts.
+description: >-
+  Switches the API servers' certificates, removes the old CAs, deletes their keys, and takes a backup. The plan lists what still
+  depends on the old CAs.
+prerequisites:
+  - "`ca-rotate` has finished."
+  - All pods were restarted since, and all users have new kubeconfigs.
+examples:
+  - purpose: List what still uses the old CAs.
+    flags: "--dry-run"
+  - purpose: Finish the rotation.
+failures:
+  - code: 4
+    cause: Pods or kubeconfigs still depend on the old CAs.
+    fix: Restart or replace them, or add `--force`.
+  - code: [5, 14]
+    cause: A component or a node did not come back.
+    fix: Read its log on the host, then run the command that the message names.
+rollback: None. A new run continues where the last one stopped.
+seeAlso: Docs/Certificates.md
+
 inputs:
   force:
     type: boolean
     default: false
-    summary: "true: go on although some have not followed; they may lose access"
+    summary: Continue although some clients still use the old CAs. They may lose access.
+
 stages:
   - name: Ready
     on: controller

@@ -1,13 +1,41 @@
-# The first half of a CA rotation. Afterwards old and new authorities both work, for as long as people and workloads need to follow.
-# ca-rotate-finish is the second half.
 format: 1
 runbook: ca-rotate
-summary: Bring in new certificate authorities beside the old ones; clients notice nothing.
+summary: "Start a CA rotation: add new CAs beside the old ones."
+group: certificates
+useWhen: A CA expires soon, or its key has leaked.
+impact: >-
+  The API stays up. Clients reconnect their watches when an API server restarts. Each control plane restarts twice. Old
+  kubeconfigs keep working until `ca-rotate-finish`.
+description: >-
+  Takes a backup, and creates new CAs. All nodes first trust them, and then use them, with new keys. Afterwards, restart your
+  pods, hand out new kubeconfigs, and run `ca-rotate-finish`.
+prerequisites:
+  - The cluster works, and all clocks are right.
+  - The masters have the keys of the CAs.
+  - The inventory has every node.
+instead:
+  - if: only the certificates expire, and not the CAs
+    run: certificates-renew
+  - if: the CA of an external etcd must change
+    run: etcd-ca-rotate
+examples:
+  - purpose: Start the rotation.
+failures:
+  - code: 4
+    cause: The cluster is not healthy, or a node has not finished the previous phase.
+    fix: Fix the cause that the message names, and start again.
+  - code: [5, 14]
+    cause: A component or a node did not come back.
+    fix: Read its log on the host, then run the command that the message names.
+rollback: "None, and none is needed: the old CAs still work. A new run continues where the last one stopped."
+seeAlso: Docs/Certificates.md
+
 inputs:
   force:
     type: boolean
     default: false
-    summary: "true: go on although nodes are not in the inventory; logs and exec will fail there"
+    summary: Continue although nodes are missing from the inventory. `kubectl logs` and `exec` will fail on them.
+
 stages:
   - name: Ready
     on: controller

@@ -1,20 +1,49 @@
-# Brings a cluster back whose certificates have expired or are damaged. It needs SSH only, and changes only what cannot work.
 format: 1
 runbook: certificates-recover
-summary: Bring the cluster back after certificates have expired or were damaged.
+summary: Repair a cluster whose certificates have expired or are damaged.
+group: recovery
+useWhen: "You see `x509: certificate has expired`, or a certificate file is damaged."
+impact: No data is lost. Only components that cannot work are restarted.
+description: Corrects clocks, and replaces certificates and CAs that have expired or are damaged. It needs SSH, but no API.
+prerequisites:
+  - The masters have kubeadm.
+  - The masters, or a backup, have the keys of the CAs.
+instead:
+  - if: the certificates are still valid
+    run: certificates-renew
+examples:
+  - purpose: Repair all nodes.
+  - purpose: Use certificates that an external CA has signed.
+    flags: "--folder requests"
+failures:
+  - code: 4
+    cause: A synchronised clock differs from this machine's.
+    fix: Check this machine's clock.
+  - code: 4
+    cause: The key of the CA is missing.
+    fix: Get signed certificates with `certificates-request`, and add `--folder`.
+  - code: 10
+    cause: A host is down.
+    fix: Add `--without HOST`.
+  - code: 13
+    cause: The masters are repaired, but a worker is not.
+    fix: Start again when that worker answers.
+  - code: 14
+    cause: A node is not Ready.
+    fix: Fix the cause that the message names, then run `rollbook resume RUN`.
+rollback: Not needed. The old files are in `/var/lib/rollbook-host/certificates/RUN`.
+seeAlso: Docs/Certificates.md
+
 inputs:
   names:
-    type: strings
-    default: []
-    summary: more names or addresses that the API servers' certificates must have
+    shared: true
   identity:
-    type: file
-    default: ""
-    summary: the age identity file on the controller, for an encrypted backup
+    shared: true
   folder:
     type: folder
     default: ""
-    summary: for an external CA, the folder of certificates-request, with the signed certificates
+    summary: "For an external CA: the folder of `certificates-request`, with the signed certificates."
+
 stages:
   # First, so that no certificate is issued by a wrong clock.
   - name: Clocks

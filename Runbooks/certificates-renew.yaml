@@ -1,17 +1,43 @@
-# Renews the certificates that kubeadm manages, on one master after another, while clients go on: `rollbook run certificates-renew`.
-# Nothing is done on a master whose certificates are all good for longer than `within`, so it may run every night; the plan tells when it
-# will be due.
-#
-# A master is out of the load balancers meanwhile, for its API server and the etcd below it are restarted: clients keep the certificate that
-# they began with. The old files stay on the master, in /var/lib/rollbook-host/certificates/RUN.
+# The components are restarted because they keep the client certificates that they started with.
 format: 1
 runbook: certificates-renew
-summary: Renew certificates before they expire, one master at a time, without interrupting clients.
+summary: Renew certificates before they expire, one master at a time.
+group: certificates
+useWhen: Certificates expire soon. You can run it every night, because it does nothing until one is due.
+impact: The API stays up. Clients reconnect their watches when an API server restarts.
+description: >-
+  Takes a master out of the load balancers, and renews the certificates that kubeadm manages. Restarts etcd, the API server, the
+  controller manager and the scheduler one by one, and puts the master back.
+prerequisites:
+  - The masters have kubeadm and the keys of the CAs.
+instead:
+  - if: certificates have already expired
+    run: certificates-recover
+  - if: an external CA signs your certificates
+    run: certificates-request
+  - if: a CA expires soon
+    run: ca-rotate
+examples:
+  - purpose: Show which certificate expires first.
+    flags: "--dry-run --verbose"
+  - purpose: Renew what expires within 60 days.
+    flags: "--within 60d"
+failures:
+  - code: 4
+    cause: A host's clock is behind its certificates.
+    fix: Set the clock first.
+  - code: [5, 14]
+    cause: A component did not start with its new certificate. The master stays out of the load balancers.
+    fix: Read its log on the host, then run the command that the message names.
+rollback: >-
+  Not needed, because old and new certificates are both valid. The old files are in `/var/lib/rollbook-host/certificates/RUN`.
+seeAlso: Docs/Certificates.md
+
 inputs:
   within:
     type: duration
     default: 30d
-    summary: "only where a certificate ends within this time"
+    summary: Renew only on masters where a certificate expires within this time.
   names:
     type: strings
     choices:
@@ -27,7 +53,9 @@ inputs:
       - controller-manager.conf
       - scheduler.conf
     default: []
-    summary: "only these, as kubeadm calls them: apiserver, admin.conf and so on; none for all"
+    flag: certificates
+    summary: Renew only these, by kubeadm's names; by default, all.
+
 stages:
   # A certificate that is issued by a wrong clock is rejected by the other hosts.
   - name: Ready

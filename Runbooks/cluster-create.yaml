@@ -1,70 +1,105 @@
-# Makes a highly available cluster of the inventory's bare hosts. A host with traces of any cluster refuses the run, and is never reset.
-#
 # Source: kubernetes.io "Creating Highly Available Clusters with kubeadm".
 format: 1
 runbook: cluster-create
-summary: Create a cluster from bare hosts, from the container runtime to the first proven backup.
+summary: Create a highly available cluster on empty hosts.
+group: nodes
+useWhen: You have new hosts, and no cluster yet.
+impact: >-
+  Installs packages and changes system settings on all hosts. If a host has files from an earlier cluster, Rollbook stops, and
+  never resets that host.
+description: >-
+  Prepares the hosts, configures the load balancers, and starts an external etcd if the inventory has one. Runs kubeadm, applies
+  a CNI plugin, and tests the pod network, a Service, DNS and a backup.
+prerequisites:
+  - The hosts have a supported system, and no files of any cluster.
+  - This machine has the manifest of a CNI plugin.
+instead:
+  - if: the cluster exists, and you want more nodes
+    run: node-join
+examples:
+  - purpose: Create a cluster with flannel.
+    flags: "--version 1.34.3 --cni-manifest kube-flannel.yml"
+  - purpose: Create one without kube-proxy.
+    flags: "--version 1.34.3 --cni-manifest cilium.yaml --skip-phases addon/kube-proxy"
+failures:
+  - code: 4
+    cause: A host has files from an earlier cluster.
+    fix: Reinstall it, or remove it from the inventory.
+  - code: 4
+    cause: A Kubernetes binary refuses one of your settings. No cluster was created.
+    fix: Run `rollbook abandon RUN`, fix the cause, and start again.
+  - code: 5
+    cause: kubeadm failed.
+    fix: >-
+      Fix the cause, then run `rollbook resume RUN --retry STEP`. The step first cleans up its own attempt, and removes an etcd
+      learner that it added.
+  - code: 14
+    cause: A node is not Ready, or pods cannot reach each other, a Service or DNS.
+    fix: Look at the pods of the CNI plugin, kube-proxy and CoreDNS, then run `rollbook resume RUN`.
+rollback: None. Rollbook never deletes a cluster.
+seeAlso: Docs/Creation.md
+
 inputs:
   version:
     type: kubernetesVersion
     required: true
-    summary: the version of Kubernetes
+    summary: The version of Kubernetes.
   network:
     type: file
     default: kube-flannel.yml
-    summary: the rendered manifest of a CNI, on the controller
+    flag: cni-manifest
+    summary: The rendered manifest of a CNI plugin, on this machine.
   endpoint:
     type: dnsName
     default: ""
-    summary: the DNS name of the API, by default api.CLUSTER.internal; nodes that cannot resolve it get it in /etc/hosts
+    flag: control-plane-endpoint
+    summary: The DNS name of the API; by default, api.CLUSTER.internal. Nodes that cannot resolve it get it in /etc/hosts.
   repository:
-    type: url
-    default: ""
-    summary: a mirror of the Kubernetes packages
+    shared: true
   registry:
     type: registry
     default: registry.k8s.io
-    summary: where the Kubernetes images come from
+    flag: image-repository
+    summary: The registry of the Kubernetes images.
   etcdImageTag:
     type: imageTag
     default: ""
-    summary: the tag of etcd's image, if not kubeadm's default; it stays pinned in upgrades
+    summary: The tag of etcd's image, if not kubeadm's default. It stays pinned in upgrades.
   corednsImageTag:
     type: imageTag
     default: ""
-    summary: the same for CoreDNS
+    summary: The tag of CoreDNS's image, if not kubeadm's default. It stays pinned in upgrades.
   kubelet:
     type: file
     default: ""
-    summary: a file with keys of the KubeletConfiguration
+    flag: kubelet-config
+    summary: A file with keys of the KubeletConfiguration.
   settings:
     type: file
     default: ""
-    summary: a file of settings, as for control-plane-settings
+    summary: A file with settings, as for `control-plane-settings`.
   dnsDomain:
     type: dnsName
     default: cluster.local
-    summary: the domain of the names of Services
+    flag: service-dns-domain
+    summary: The domain of the names of Services.
   names:
-    type: strings
-    default: []
-    summary: more names and addresses for the API's certificate
+    shared: true
   encryptSecrets:
     type: boolean
     default: true
-    summary: "false: make no key, and store Secrets as they are unless the settings say otherwise"
+    summary: Do not create a key, so that Secrets are not encrypted unless the settings say so.
   auditLog:
     type: boolean
     default: true
-    summary: "false: no audit log but what the settings describe"
+    summary: Do not write an audit log, unless the settings describe one.
   skipPhases:
     type: strings
     default: []
-    summary: "phases of kubeadm init to leave out; for a CNI that replaces it: addon/kube-proxy"
+    summary: Phases of `kubeadm init` to skip.
   ignorePreflightErrors:
-    type: strings
-    default: []
-    summary: kubeadm's own checks that may fail
+    shared: true
+
 stages:
   - name: Prepare the hosts
     on: masters:workers:etcd

@@ -1,29 +1,60 @@
-# Makes the control plane again from a backup, on bare hosts, when all masters are gone: `--set backup=ID --set confirm=CLUSTER`.
-# The inventory names the new masters, under the old names and addresses or others. Workers reconnect, and keep the pods that the backup knows.
 format: 1
 runbook: control-plane-rebuild
-summary: Rebuild all masters on bare hosts, from a backup.
+summary: Rebuild all masters on new or reinstalled hosts, from a backup.
+group: recovery
+useWhen: All masters are lost.
+impact: >-
+  DATA LOSS: all writes after the backup are lost. Workers reconnect, and keep the pods that the backup knows; newer pods are
+  stopped.
+description: >-
+  Tests the backup, and installs its version on the new masters. Gives them the old masters' files, new certificates and etcd's
+  data. Updates the load balancers, starts the control plane, restarts the workers' kubelets, and takes a backup.
+prerequisites:
+  - The inventory names the new masters, with the old names and addresses or others. They have no files of any cluster.
+  - No old master is running.
+  - etcd ran as static pods on the masters, and the backup has the keys of the CAs.
+  - This machine has `bubblewrap`.
+instead:
+  - if: a master is left, but etcd has no quorum
+    run: etcd-restore
+  - if: the other masters still work
+    run: master-replace
+examples:
+  - purpose: Rebuild the cluster prod.
+    flags: "--backup latest --confirm prod"
+  - purpose: Rebuild at new addresses.
+    flags: "--backup latest --confirm prod --powered-off master1,master2,master3"
+failures:
+  - code: 4
+    cause: A master still has files of a cluster.
+    fix: Use `etcd-restore`, and then `master-replace` for the lost ones.
+  - code: 4
+    cause: An old master could still be running.
+    fix: Switch it off, and name it in `--powered-off`.
+  - code: 5
+    cause: Packages or images are not available.
+    fix: Fix the repository or the registry, then run the command that the message names.
+  - code: 14
+    cause: The API works, but a node is not Ready.
+    fix: Run `rollbook health`, then `rollbook resume RUN`.
+rollback: None. The hosts were empty before.
+seeAlso: Docs/Recovery.md
+
 inputs:
   backup:
-    type: backupId
+    shared: true
     required: true
-    summary: the id of the backup, from rollbook backups list; or latest, for the newest good one
   confirm:
-    type: string
-    default: "no"
-    summary: the cluster's id, to confirm that you want this
+    shared: true
   identity:
-    type: file
-    default: ""
-    summary: the age identity file on the controller, for an encrypted backup
+    shared: true
   poweredOff:
     type: strings
     default: []
-    summary: the old masters whose addresses no new one has; you have made sure that they are off for good
+    summary: Old masters that you have switched off for good, and whose addresses no new master has.
   repository:
-    type: url
-    default: ""
-    summary: a mirror of the Kubernetes packages
+    shared: true
+
 stages:
   - name: Prove the backup
     on: controller

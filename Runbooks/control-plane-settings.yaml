@@ -1,38 +1,64 @@
-# Changes the control plane, the kubelets and kube-proxy: `--set file=settings.yaml`. A node that does not work with the settings rolls
-# back, and the run stops there. A stage for which the file has no section is left out. `--set adopt=true` makes kubeadm keep what
-# all masters got by hand.
 format: 1
 runbook: control-plane-settings
-summary: Apply a file of settings to the control plane, kubelets and kube-proxy, with automatic rollback.
+summary: Change settings of the control plane, kubelets and kube-proxy.
+group: configuration
+useWhen: You want other flags, OIDC, an audit policy, or other settings of kubelets or kube-proxy.
+impact: >-
+  The API stays up. Clients reconnect their watches when an API server restarts. New kubelet settings can drain nodes, so that
+  their pods move.
+description: >-
+  Edits manifests and files on one master at a time, restarts what has changed, and records the settings in `kubeadm-config`.
+  Then changes kubelets and kube-proxy. If a node does not work with the settings, it is rolled back, and the run stops.
+prerequisites:
+  - The cluster works.
+instead:
+  - if: you want a new encryption key
+    run: encryption-rotate
+examples:
+  - purpose: Apply a file of settings.
+    flags: "--settings settings.yaml"
+  - purpose: Make kubeadm keep the flags that were added by hand.
+    flags: "--adopt"
+failures:
+  - code: 3
+    cause: The file is not valid.
+    fix: Fix the line that the message names.
+  - code: 4
+    cause: The file would replace encryption keys, so Secrets would be unreadable.
+    fix: Remove that part, and use `encryption-rotate`.
+  - code: 4
+    cause: kubeadm refuses a key or a value for the kubelet.
+    fix: Correct it in the file.
+  - code: 5
+    cause: A component did not work with the settings, and was rolled back.
+    fix: Run `rollbook abandon RUN`, fix the cause, and start again.
+rollback: Run it again with the old values.
+seeAlso: Docs/Settings.md
+
 inputs:
   file:
     type: file
     default: ""
-    summary: the file of wanted settings
+    flag: settings
+    summary: The file with the settings.
   adopt:
     type: boolean
     default: false
-    summary: "true: write the flags and volumes that all masters got by hand to kubeadm-config"
+    summary: Write the flags and volumes that all masters got by hand into `kubeadm-config`.
   timeout:
     type: duration
     default: 1m
-    summary: how long a component may take to serve, once the old one has stopped
+    summary: How long a component may take to work, after the old one has stopped.
   acceptLoss:
-    type: strings
-    default: []
-    summary: flags of the API server whose values may be dropped, by the names that the refusal gives
+    shared: true
+    summary: Flags of the API server whose values may be dropped. The refusal gives their names.
   drainTimeout:
-    type: duration
-    default: 10m
-    summary: how long the pods of one node may take to leave
+    shared: true
   deleteLocalData:
-    type: boolean
-    default: false
-    summary: "true: evict pods with emptyDir volumes too; the data in these volumes is lost"
+    shared: true
   allowUnmanaged:
-    type: boolean
-    default: false
-    summary: "true: delete pods that have no controller to recreate them"
+    shared: true
+
 stages:
   # This is also the way back from a wrong setting, so what that has broken does not keep it from starting.
   - name: Ready

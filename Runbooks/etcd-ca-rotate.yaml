@@ -1,9 +1,30 @@
-# Gives an external etcd that Rollbook has created a new authority, and all its members and API servers new keys.
-#
-# Its clients are known, so this takes one run. With etcd on the masters, ca-rotate includes its authority.
+# All clients of this CA are known, so one run is enough.
 format: 1
 runbook: etcd-ca-rotate
-summary: Replace the authority of an external etcd, one host at a time.
+summary: Replace the CA of an external etcd, one host at a time.
+group: certificates
+useWhen: The CA of an external etcd expires soon, or its key has leaked.
+impact: >-
+  The API stays up. Clients reconnect their watches when an API server restarts. Each member and each API server restarts twice.
+description: Makes members and API servers trust a new CA, gives them new keys, removes the old CA, and takes a backup.
+prerequisites:
+  - Rollbook has created this etcd.
+  - All members and all masters are healthy.
+instead:
+  - if: etcd runs on the masters
+    run: ca-rotate
+examples:
+  - purpose: Replace the CA.
+failures:
+  - code: 4
+    cause: A host is left out, and would be locked out of etcd.
+    fix: Bring it back, or replace it first.
+  - code: 5
+    cause: An API server did not work with its new files, and was rolled back.
+    fix: Fix the cause, then run `rollbook resume RUN --retry STEP`.
+rollback: "Not needed: etcd works in every phase. A new run continues an abandoned one."
+seeAlso: Docs/Creation.md
+
 stages:
   - name: Ready
     on: controller

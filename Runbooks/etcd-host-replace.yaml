@@ -1,14 +1,39 @@
-# Makes a bare host a member of an external etcd that Rollbook has created: `--set host=etcd2`. A member with its name and
-# address leaves the list first, so that quorum never counts a dead voter and a new one together.
+# A member with the same name and address leaves the list first, so that quorum never counts a dead voter and a new one together.
 format: 1
 runbook: etcd-host-replace
-summary: Make a reinstalled or new host a member of an external etcd.
+summary: Replace a lost host of an external etcd.
+group: recovery
+useWhen: A host of an external etcd was reinstalled, or is new.
+impact: No outage, and no data is lost. If the address is new, the API servers restart one at a time.
+description: >-
+  Prepares the host, takes a snapshot, and removes an old member with the same name and address. Sets the host up like the other
+  members, adds it, and updates the API servers. Take a backup afterwards, because the one of this run lacks the new member.
+prerequisites:
+  - Rollbook has created this etcd.
+  - The other members are healthy.
+instead:
+  - if: the host still has etcd, and only its data is lost
+    run: etcd-member-replace
+examples:
+  - purpose: Replace etcd2.
+    flags: "--host etcd2"
+failures:
+  - code: 4
+    cause: The host has a member, or the data of one.
+    fix: Use `etcd-member-replace`. If an abandoned run has added the member, use `etcd-endpoints`.
+  - code: 4
+    cause: The old member is listed with another address.
+    fix: Run `etcd-member-remove` with the old inventory first.
+rollback: "`rollbook abandon RUN` removes a member that never started."
+seeAlso: Docs/Creation.md
+
 inputs:
   host:
     type: host
     among: etcd
     required: true
-    summary: the bare host
+    summary: The new or reinstalled host.
+
 stages:
   - name: Prepare the host
     on: "${inputs.host}"

@@ -1,21 +1,63 @@
-# Removes a broken etcd member from the cluster and adds it again with no data, on the same host: `--set host=master2`.
 # The order is the one that etcd recommends (remove first, then add as a learner), so quorum never needs more voters than are
 # alive. The member list is changed through the first healthy one of the other members.
 format: 1
 runbook: etcd-member-replace
-summary: Replace an etcd member whose data, disk or host was lost, while the others keep serving.
+summary: Replace an etcd member that has lost its data, on the same host.
+group: recovery
+useWhen: One member's data is lost or damaged, its host is up, and etcd has quorum.
+impact: No outage, and no data is lost. With three members, no other member may fail until the run ends.
+description: >-
+  Takes a backup from the other members, and takes the master out of the load balancers. Removes the member and moves its data
+  aside. Adds it again as a learner, promotes it, and compares the keys.
+prerequisites:
+  - The host answers, and still has its manifest or unit of etcd.
+  - All other members are healthy voters, and have quorum without this one.
+instead:
+  - if: the master was reinstalled, or you replace it with a new host
+    run: master-replace
+  - if: the host of an external etcd was reinstalled
+    run: etcd-host-replace
+  - if: the host is down, and will stay down for some time
+    run: etcd-member-remove
+  - if: etcd has no quorum, and one member still answers
+    run: etcd-save-member
+examples:
+  - purpose: Replace a member that does not start.
+    flags: "--host master2 --reason dead"
+failures:
+  - code: 4
+    cause: The member works, or has data, which does not fit the reason.
+    fix: If you still want to replace it, use `--reason bad-disk`.
+  - code: 4
+    cause: Another member is not healthy, so quorum is at risk.
+    fix: Repair that member first.
+  - code: 4
+    cause: A member is still a learner, because an earlier replacement did not finish.
+    fix: Find that run with `rollbook runs`, and resume it.
+  - code: 4
+    cause: The inventory and the member list have different addresses.
+    fix: Compare them with `etcdctl member list`, and correct the inventory.
+  - code: [5, 14]
+    cause: The new member does not catch up.
+    fix: Read its log on the host, then run `rollbook resume RUN`.
+rollback: >-
+  Until the promotion, `rollbook abandon RUN` removes the learner. The old data is never started again. It stays in a folder
+  whose name ends with `.before-RUN`; delete it after a day.
+seeAlso: Docs/Etcd.md
+
 inputs:
   host:
     type: host
     among: masters:workers:etcd
     formerly: member
     required: true
-    summary: the host whose etcd member is replaced
+    summary: The host of the member.
   reason:
     type: choice
     choices: [dead, bad-disk, new-host]
     required: true
-    summary: "dead: its etcd does not work; bad-disk: replace it even if it works; new-host: it has no data"
+    summary: "`dead`: its etcd does not work. `bad-disk`: replace it even if it works. `new-host`: it has no data."
+
 stages:
   # The others have quorum and are healthy, no other change is under way, and the member matches the inventory.
   - name: Ready

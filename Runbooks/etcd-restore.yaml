@@ -1,27 +1,71 @@
-# Restores a backup on every etcd member: `--set backup=ID --set confirm=CLUSTER`. Use it when quorum is lost for good, or when
-# the data is wrong on all members. Everything written since the backup is lost.
-# Until the API servers are started again, `rollbook abandon RUN` puts everything back; only encryption keys that were added for reading stay.
 format: 1
 runbook: etcd-restore
-summary: Restore all of etcd from a verified backup.
+summary: Restore all of etcd from a backup; later writes are lost.
+group: recovery
+useWhen: etcd has lost quorum for good, or its data is wrong on all members.
+impact: >-
+  OUTAGE: the API is down during the restore. DATA LOSS: all writes after the backup are lost. Pods that the backup knows keep
+  running; newer pods are stopped.
+description: >-
+  Tests the backup, and copies its data to every member. Blocks clients, stops all API servers and etcd, and swaps the data.
+  Starts etcd, compares it with the backup, starts the API servers, and restarts every kubelet.
+prerequisites:
+  - All masters and etcd hosts answer, or are switched off.
+  - This machine has `bubblewrap`.
+instead:
+  - if: "a member still answers: save its newer data first, and restore that"
+    run: etcd-save-member
+  - if: only one member is broken, and etcd has quorum
+    run: etcd-member-replace
+  - if: only some objects or a namespace are lost
+    run: objects-restore
+  - if: all masters are lost or were reinstalled
+    run: control-plane-rebuild
+examples:
+  - purpose: Read what you would lose.
+    flags: "--backup latest --dry-run"
+  - purpose: Restore the cluster prod.
+    flags: "--backup latest --confirm prod"
+  - purpose: Restore without master3, which you have switched off.
+    flags: "--backup 20261121T021500Z-9f3a12c4 --confirm prod --powered-off master3"
+failures:
+  - code: 4
+    cause: You have not confirmed the restore.
+    fix: Read in the plan what you will lose, then add `--confirm` with the id of the cluster.
+  - code: 4
+    cause: The backup is encrypted.
+    fix: Add `--identity FILE`.
+  - code: 9
+    cause: The backup cannot be restored. Nothing was changed.
+    fix: Use the next older backup.
+  - code: 10
+    cause: A host does not answer, and could still serve the old data.
+    fix: Bring it back. If it is lost, switch it off and add `--powered-off HOST`.
+  - code: 12
+    cause: There is no space for the new data, here or on a host. Nothing was stopped.
+    fix: Free space, then run `rollbook resume RUN`.
+  - code: 13
+    cause: etcd is restored, but a kubelet could not be restarted.
+    fix: Run `systemctl restart kubelet` on that node.
+  - code: [5, 14]
+    cause: An etcd member does not stop, or does not start.
+    fix: Read its log on the host, then run `rollbook resume RUN`.
+rollback: >-
+  Until the first API server starts, `rollbook abandon RUN` puts the old data back. After that, it only starts what is still
+  stopped. Encryption keys that were added for reading stay.
+seeAlso: Docs/Recovery.md
+
 inputs:
   backup:
-    type: backupId
+    shared: true
     required: true
-    summary: the id of the backup, from rollbook backups list; or latest, for the newest good one
   confirm:
-    type: string
-    default: "no"
-    summary: the cluster's id, to confirm that you want this
+    shared: true
   identity:
-    type: file
-    default: ""
-    summary: the age identity file on the controller, for an encrypted backup
+    shared: true
   poweredOff:
-    type: string
-    default: ""
-    leavesOut: poweredOff
-    summary: "hosts that are certainly powered off, and are left out; separated by commas"
+    shared: true
+
 stages:
   # Before anything is touched, this backup is restored into a temporary etcd and must belong to this cluster.
   - name: Prove the backup

@@ -1,15 +1,35 @@
-# Saves the data of one etcd member as a backup set, with or without quorum: `--set host=master1`. Use it when the other
-# members are gone for good and this one has newer data than the last backup; then give the new set to etcd-restore.
 format: 1
 runbook: etcd-save-member
-summary: Save the data of one etcd member as a backup, with or without quorum.
+summary: Save the data of one etcd member as a backup, even without quorum.
+group: recovery
+useWhen: etcd has lost quorum for good, and one member still answers. Its data is newer than your last backup.
+impact: No host is changed.
+description: >-
+  Saves a snapshot of the member, and its host's configuration, as a backup. Restore that backup with `etcd-restore`; `rollbook
+  health` prints the command. The backup is marked as degraded, so `latest` does not select it.
+prerequisites:
+  - The member's process answers.
+instead:
+  - if: etcd has quorum
+    run: nightly-backup
+examples:
+  - purpose: Save the member on master1.
+    flags: "--host master1"
+failures:
+  - code: [4, 5]
+    cause: The member does not answer.
+    fix: Try another member. If none answers, restore the last backup with `etcd-restore`.
+rollback: Not needed.
+seeAlso: Docs/Etcd.md
+
 inputs:
   host:
     type: hosts
     among: masters:workers:etcd
     formerly: member
     required: true
-    summary: the host whose etcd member is saved
+    summary: The host of the member.
+
 stages:
   - name: New backup set
     on: controller

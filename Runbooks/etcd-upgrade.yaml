@@ -1,28 +1,49 @@
-# Upgrades etcd alone, to a later patch or to the next minor: `--set version=3.6.5`. One member at a time, the leader last.
-# A member that does not come up goes back to what it had. rolling-upgrade needs no run of this before it.
-#
 # Source: etcd's guides "Upgrade etcd from v3.5 to v3.6" and "from v3.6 to v3.7".
 format: 1
 runbook: etcd-upgrade
-summary: Upgrade etcd to a newer patch or the next minor version, member by member, while it keeps serving.
+summary: Upgrade etcd alone, member by member, while it stays up.
+group: upgrade
+useWhen: You want a newer patch or the next minor version of etcd, also of an external etcd.
+impact: The API stays up. Clients reconnect their watches when an API server restarts.
+description: >-
+  Takes a backup. Restarts one member after another with the new etcd, the leader last. If the next minor version needs a
+  certain patch release, installs that first. Updates `kubeadm-config`, and ends with a backup.
+prerequisites:
+  - All etcd members are healthy.
+  - The registry has the image. If etcd is a systemd unit, each etcd host has the new binaries in a folder.
+instead:
+  - if: you also upgrade Kubernetes, which includes stacked etcd
+    run: rolling-upgrade
+examples:
+  - purpose: Upgrade static pods.
+    flags: "--version 3.6.5"
+  - purpose: Upgrade systemd units.
+    flags: "--version 3.6.5 --binaries /opt/etcd-3.6.5"
+failures:
+  - code: 5
+    cause: A member did not start with the new version, and was rolled back.
+    fix: Read its log on the host, then run the command that the message names.
+rollback: A member that does not start is rolled back automatically.
+seeAlso: Docs/Etcd.md
+
 inputs:
   version:
     type: imageTag
     required: true
-    summary: "the version of etcd, such as 3.6.5, or the whole tag of its image"
+    summary: The version of etcd, such as 3.6.5, or the whole tag of its image.
   etcdPatch:
-    type: imageTag
-    default: ""
-    summary: the patch release on the way to the next minor; by default the first that is enough and that the registry has
+    shared: true
   programs:
     type: string
     default: ""
-    summary: "where etcd is a systemd unit: a folder on every etcd host with the new etcd, etcdctl and etcdutl"
+    flag: binaries
+    summary: "If etcd is a systemd unit: the folder on each etcd host with the new etcd, etcdctl and etcdutl."
   pin:
     type: choice
     choices: [keep, set, remove]
     default: keep
-    summary: "etcd's tag in kubeadm-config. keep: one that is pinned becomes the new one, and none is made"
+    summary: What happens to etcd's image tag in `kubeadm-config`. `keep` updates a pinned tag, and does not add one.
+
 stages:
   - name: Ready
     on: controller

@@ -1,23 +1,45 @@
-# Takes one thing away at a time, and measures what clients notice. Each host arms its own way back before the fault, and no fault starts
-# before the cluster is whole again. The budget is in `drills:` of the inventory.
 format: 1
 runbook: failover-drill
-summary: Try the failover with real faults that heal themselves, and measure what clients notice.
+summary: Test the failover with real faults, and measure what clients notice.
+group: maintenance
+useWhen: Every month, to prove that the cluster survives the loss of a host.
+impact: The faults are real. Clients can notice gaps of some seconds.
+description: >-
+  Causes one fault at a time, and measures the gap against the limits in `drills:` of the inventory. The next fault starts only
+  when the cluster is healthy again.
+prerequisites:
+  - The cluster can survive the loss of that part, and has a VIP.
+  - The masters have python3. Hosts that are cut off have nft.
+examples:
+  - purpose: Try all faults.
+  - purpose: Stop only the proxy and one API server.
+    flags: "--faults proxy,apiserver --duration 20s"
+failures:
+  - code: 4
+    cause: The cluster would not survive the fault.
+    fix: Run `rollbook health`.
+  - code: 13
+    cause: A gap was longer than its limit.
+    fix: Read the gaps with `rollbook show RUN`, and check the timings of the load balancers.
+rollback: Not needed. Each host ends its fault with a timer, even if Rollbook is stopped.
+seeAlso: Docs/Drills.md
+
 inputs:
   faults:
     type: strings
     choices: [proxy, keepalived, holder, apiserver, etcd, kubelet, master]
     default: []
-    summary: "proxy, keepalived, holder, apiserver, etcd, kubelet, master; none for all"
+    summary: The faults to cause; by default, all.
   host:
     type: host
     among: masters:etcd
     default: ""
-    summary: the master to drill, by default the one that leads etcd
+    summary: The master to test; by default, etcd's leader.
   duration:
     type: duration
     default: 30s
-    summary: how long each fault lasts
+    summary: How long each fault lasts.
+
 stages:
   - name: The proxy stops
     on: loadBalancers

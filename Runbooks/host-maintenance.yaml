@@ -1,33 +1,53 @@
-# Installs security updates, upgrades the container runtime, and reboots where that is needed. A host is drained before anything on it
-# restarts; one with nothing to do is not touched; one that does not come back stops the run.
 format: 1
 runbook: host-maintenance
-summary: Patch all hosts and reboot those that need it, while the cluster keeps serving.
+summary: Install security updates, and reboot the hosts that need it.
+group: maintenance
+useWhen: Every month, or when there are security updates.
+impact: >-
+  The API stays up. Clients reconnect their watches when an API server restarts. Nodes are drained, so their pods move. When the
+  VIP moves, clients can notice a gap of a second.
+description: >-
+  Installs security updates and patches of the container runtime, and reboots where needed: masters, then workers, etcd hosts
+  and load balancers. A host with nothing to do stays in service. A host that does not come back stops the run.
+prerequisites:
+  - The control plane and all etcd members are healthy.
+  - HAProxy has an admin socket.
+instead:
+  - if: you want a new minor version of containerd
+    run: runtime-upgrade
+examples:
+  - purpose: Patch all hosts.
+  - purpose: Patch the workers, only at night.
+    flags: "--on workers --between 22:00-05:00"
+failures:
+  - code: 14
+    cause: The maintenance window has closed.
+    fix: Run `rollbook resume --runbook host-maintenance` in the next window.
+  - code: 14
+    cause: A PodDisruptionBudget blocks a drain.
+    fix: Add replicas or relax the PodDisruptionBudget, then run `rollbook resume RUN`.
+  - code: [5, 6, 14]
+    cause: An update or a reboot failed. That host stays out of service, and later hosts are unchanged.
+    fix: Look at its console, then run the command that the message names.
+rollback: "`rollbook abandon RUN` puts the host back into service. Packages are not downgraded."
+seeAlso: Docs/Nodes.md
+
 inputs:
   between:
-    type: window
-    default: ""
-    summary: "a daily window, such as 22:00-05:00, in the inventory's time zone"
+    shared: true
   needs:
-    type: duration
-    default: 30m
-    summary: the part of the window that must be left to start a host
+    shared: true
   rebootTimeout:
     type: duration
     default: 15m
-    summary: how long a host may take to come back
+    summary: How long a host may take to come back after a reboot.
   drainTimeout:
-    type: duration
-    default: 10m
-    summary: how long the pods of one node may take to leave
+    shared: true
   deleteLocalData:
-    type: boolean
-    default: false
-    summary: "true: evict pods with emptyDir volumes too; the data in these volumes is lost"
+    shared: true
   allowUnmanaged:
-    type: boolean
-    default: false
-    summary: "true: delete pods that have no controller to recreate them"
+    shared: true
+
 stages:
   - name: Masters
     on: masters

@@ -1,8 +1,42 @@
-# Replaces a master that is dead or was reinstalled: `--set host=master1`. The inventory names the new host in its place, under the same
-# name or another. The old member leaves etcd first, so that the quorum never counts a dead voter and a new one together.
+# The old member leaves etcd first, so that quorum never counts a dead voter and a new one together.
 format: 1
 runbook: master-replace
-summary: Replace a dead or reinstalled master with a bare host.
+summary: Replace a lost master with a new or reinstalled host.
+group: recovery
+useWhen: One master is lost or was reinstalled, and the others work.
+impact: No outage, and no data is lost.
+description: >-
+  Prepares the new host. Removes the old etcd member and the old Node, with its labels and taints. Joins the new host, and
+  updates the load balancers.
+prerequisites:
+  - The inventory has the new host in place of the old one, under the same name or another.
+  - The new host has no files of any cluster.
+  - The other masters are healthy.
+instead:
+  - if: only the data of the master's etcd is lost
+    run: etcd-member-replace
+  - if: all masters are lost
+    run: control-plane-rebuild
+  - if: the old master still works
+    run: node-remove
+examples:
+  - purpose: Replace master2.
+    flags: "--host master2"
+failures:
+  - code: 4
+    cause: The old master is still Ready.
+    fix: Wait until it is NotReady, or use `node-remove`.
+  - code: 11
+    cause: The reinstalled host has a new host key.
+    fix: Run `rollbook hosts scan`, compare the key, and run `rollbook hosts trust`.
+  - code: 5
+    cause: kubeadm failed.
+    fix: >-
+      Fix the cause, then run `rollbook resume RUN --retry STEP`. The step first cleans up its own attempt, and removes an etcd
+      learner that it added.
+rollback: None, once the old member is removed.
+seeAlso: Docs/Nodes.md
+
 inputs:
   host:
     type: host
@@ -10,19 +44,15 @@ inputs:
     mayBeGone: true
     formerly: old
     required: true
-    summary: the name of the master that is gone
+    summary: The name of the master that is lost.
   ignorePreflightErrors:
-    type: strings
-    default: []
-    summary: kubeadm's own checks that may fail
+    shared: true
   repository:
-    type: url
-    default: ""
-    summary: a mirror of the Kubernetes packages, for hosts with another package manager than the masters
+    shared: true
+    summary: A mirror of the Kubernetes packages, for a host with another package manager than the masters.
   acceptLoss:
-    type: strings
-    default: []
-    summary: settings made by hand that a new master may lack, by the names that the refusal gives
+    shared: true
+
 stages:
   - name: Prepare the new host
     on: masters

@@ -1,20 +1,47 @@
-# Joins every host that is in the inventory and not in the cluster, with the cluster's own version, repository and registry.
 format: 1
 runbook: node-join
-summary: Join the masters and workers of the inventory that are not in the cluster yet.
+summary: Join the new masters and workers of the inventory to the cluster.
+group: nodes
+useWhen: You have added hosts to the inventory.
+impact: Clients notice nothing. A new master also becomes an etcd member, unless etcd is external.
+description: >-
+  Joins every host that is not in the cluster yet, with the cluster's version, package repository and registry. Adds new masters
+  to the load balancers, and new workers to the ingress.
+prerequisites:
+  - The new hosts have no files of any cluster.
+  - For a new master, all etcd members are healthy voters.
+  - No CA rotation is in progress.
+instead:
+  - if: the new host replaces a lost master
+    run: master-replace
+examples:
+  - purpose: Join all new hosts.
+  - purpose: Join only worker3.
+    flags: "--on worker3"
+failures:
+  - code: 4
+    cause: A host has files of a cluster, or an old member or Node has its name.
+    fix: Run the command that the message names.
+  - code: 5
+    cause: kubeadm failed.
+    fix: >-
+      Fix the cause, then run `rollbook resume RUN --retry STEP`. The step first cleans up its own attempt, and removes an etcd
+      learner that it added.
+  - code: 14
+    cause: A new node is not Ready.
+    fix: Fix the cause that the message names, then run `rollbook resume RUN`.
+rollback: Use `node-remove`.
+seeAlso: Docs/Nodes.md
+
 inputs:
   ignorePreflightErrors:
-    type: strings
-    default: []
-    summary: kubeadm's own checks that may fail
+    shared: true
   repository:
-    type: url
-    default: ""
-    summary: a mirror of the Kubernetes packages, for hosts with another package manager than the masters
+    shared: true
+    summary: A mirror of the Kubernetes packages, for hosts with another package manager than the masters.
   acceptLoss:
-    type: strings
-    default: []
-    summary: settings made by hand that a new master may lack, by the names that the refusal gives
+    shared: true
+
 stages:
   # Only where a single master gets company.
   - name: One address for all masters

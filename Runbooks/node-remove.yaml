@@ -1,38 +1,63 @@
-# Takes one master or worker out of the cluster: `--set host=worker3`. For a host that is dead, add `--set dead=true`.
 format: 1
 runbook: node-remove
-summary: Drain a node, take it out of etcd, the API and the load balancers, and clean it.
+summary: Drain a master or worker, and remove it from the cluster.
+group: nodes
+useWhen: You no longer need a node, or it is lost and will not be replaced.
+impact: The node's pods move to other nodes. Its certificates and Kubernetes configuration are deleted.
+description: Drains the node, removes it from etcd, the API and the load balancers, and cleans the host.
+prerequisites:
+  - The host is still in the inventory, and the API works.
+  - To remove a master, the cluster has more than two.
+instead:
+  - if: a new host takes the place of a lost master
+    run: master-replace
+examples:
+  - purpose: Remove a worker.
+    flags: "--host worker3"
+  - purpose: Remove a worker that is lost.
+    flags: "--host worker3 --dead"
+failures:
+  - code: 4
+    cause: You gave `--dead`, but the kubelet still reports.
+    fix: Start again without `--dead`.
+  - code: 10
+    cause: The host does not answer.
+    fix: Bring it back. If it is lost, add `--dead`.
+  - code: 14
+    cause: A PodDisruptionBudget blocks a drain.
+    fix: Add replicas or relax the PodDisruptionBudget, then run `rollbook resume RUN`.
+  - code: 14
+    cause: No other node has room for the evicted pods.
+    fix: Make room and run `rollbook resume RUN`, or abandon the run and start again with `--no-wait-for-pods`.
+rollback: Until the Node is deleted, `rollbook abandon RUN` puts it back. After that, use `node-join`.
+seeAlso: Docs/Nodes.md
+
 inputs:
   host:
     type: host
     among: masters:workers
     required: true
-    summary: the master or worker; it must still be in the inventory
+    summary: The master or worker.
   dead:
     type: boolean
     default: false
     leavesOut: host
-    summary: "true: it does not answer and never will; it is neither drained nor cleaned"
+    summary: The host is lost. It is neither drained nor cleaned.
   drainTimeout:
-    type: duration
-    default: 10m
-    summary: how long its pods may take to leave
+    shared: true
   deleteLocalData:
-    type: boolean
-    default: false
-    summary: "true: evict pods with emptyDir volumes too; the data in these volumes is lost"
+    shared: true
   allowUnmanaged:
-    type: boolean
-    default: false
-    summary: "true: delete pods that have no controller to recreate them"
+    shared: true
   abandonVolumes:
     type: boolean
     default: false
-    summary: "true: go on although PersistentVolumes in use have their only copy on it; their pods also need waitForPods=false"
+    summary: Continue although a PersistentVolume in use exists only on this node. Also add `--no-wait-for-pods`.
   waitForPods:
     type: boolean
     default: true
-    summary: "false: go on although its evicted pods do not run elsewhere"
+    summary: Continue even if the evicted pods do not run elsewhere.
+
 stages:
   - name: Watch what clients notice
     purpose: preparation

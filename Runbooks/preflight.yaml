@@ -1,21 +1,47 @@
-# Checks whether every host is ready for Kubernetes, and says exactly what is wrong if not. Changes nothing without
-# `--set fix=true`.
 format: 1
 runbook: preflight
-summary: Check that every host is ready for Kubernetes; with fix=true, fix what is safe to fix.
+summary: Check that every host is ready for Kubernetes, and fix what is safe.
+group: maintenance
+useWhen: Before you create, extend or upgrade a cluster, and once a week.
+impact: Without `--fix`, no setting is changed. With it, the plan shows each change.
+description: >-
+  Checks each host as it is now, and as it will be after the next boot. A failed check does not stop the others. `--only CHECK`
+  and `--skip CHECK` select checks.
+prerequisites:
+  - Rollbook can log in to the hosts, and become root. It needs neither etcd nor the API.
+examples:
+  - purpose: Only check.
+    flags: "--dry-run"
+  - purpose: Also check that a version can be installed.
+    flags: "--version 1.34.3 --dry-run"
+  - purpose: Fix what is safe to fix.
+    flags: "--fix"
+failures:
+  - code: [4, 5, 13]
+    cause: Checks have failed, or hosts do not answer.
+    fix: Run the command of each finding, then check again.
+  - code: 10
+    cause: No host answers.
+    fix: Run `rollbook hosts scan`.
+rollback: >-
+  Edit `/etc/sysctl.d/zz-rollbook.conf`, `/etc/modules-load.d/90-rollbook.conf` and the comments in `/etc/fstab`. To turn a
+  check or its fix off, use `preflight:` in the inventory.
+seeAlso: Docs/Preflight.md
+
 inputs:
   fix:
     type: boolean
     default: false
-    summary: "true: fix what is safe to fix; the plan shows what"
+    summary: Fix what is safe to fix.
   version:
     type: kubernetesVersion
     default: ""
-    summary: "the Kubernetes version to install next: checks that it is available"
+    summary: Also check that this version of Kubernetes is available.
   measureDisk:
     type: boolean
     default: false
-    summary: "true: a run tests how fast etcd's disk is, with writes beside its data for 5 s at most"
+    summary: Test the speed of etcd's disk. The run writes beside etcd's data for at most 5 s.
+
 stages:
   - checks: all
     with: { fix: "${inputs.fix}", version: "${inputs.version}", measure: "${inputs.measureDisk}" }

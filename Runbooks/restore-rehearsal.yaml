@@ -1,16 +1,35 @@
-# Does all that etcd-restore does before its outage, on the real hosts, and cleans up. Clients notice nothing, so it can run from cron.
 format: 1
 runbook: restore-rehearsal
-summary: Rehearse etcd-restore without an outage, and tell what it would lose.
+summary: Test that a backup can be restored, without an outage.
+group: backup
+useWhen: Every week, to know that `etcd-restore` will work when you need it.
+impact: Clients notice nothing. Each etcd host holds a temporary copy of the data.
+description: >-
+  Does all that `etcd-restore` does before its outage, on the real hosts, and cleans up. Lets Kubernetes read the backup.
+  Reports what a restore would lose now, and how long its outage would be.
+prerequisites:
+  - All masters and etcd hosts answer.
+  - This machine has `bubblewrap`.
+examples:
+  - purpose: Test the newest good backup.
+  - purpose: Test an encrypted backup.
+    flags: "--identity /root/backup-key.txt"
+failures:
+  - code: [4, 10, 12]
+    cause: A real restore would be refused, or would lack space.
+    fix: Do what the message says, before you need the restore.
+  - code: 9
+    cause: The backup cannot be restored, or Kubernetes cannot read it.
+    fix: Take a new backup, and test that one.
+rollback: Not needed. Nothing stays on the hosts.
+seeAlso: Docs/Recovery.md
+
 inputs:
   backup:
-    type: backupId
-    default: latest
-    summary: the id of the backup, from rollbook backups list; by default the newest good one
+    shared: true
   identity:
-    type: file
-    default: ""
-    summary: the age identity file on the controller, for an encrypted backup
+    shared: true
+
 stages:
   - name: Prove the backup
     on: controller

@@ -1,7 +1,3 @@
-# Upgrades the cluster: `--set version=1.34.3`, or `1.34` for its newest patch. A plan is for one minor; the runs for later ones
-# follow by themselves. Masters come first, then workers. Whatever is already done on a node is skipped, so a half-upgraded cluster
-# gets a shorter plan.
-#
 # A kubelet must never be newer than an API server it talks to. Where the masters' kubelets go through the VIP, all API servers
 # are therefore upgraded in a pass of their own. A new minor version of the kubelet restarts every static pod of its node,
 # including etcd, so the kubelets' pass takes each master out of the load balancers as well. In each pass, the master that leads
@@ -10,57 +6,81 @@
 # Source: kubernetes.io "Upgrading kubeadm clusters", "Version Skew Policy".
 format: 1
 runbook: rolling-upgrade
-summary: Upgrade Kubernetes to a newer patch or minor version, node by node, while it keeps serving.
+summary: Upgrade Kubernetes node by node, while the cluster stays up.
+group: upgrade
+useWhen: You want a newer patch or minor version of Kubernetes.
+impact: >-
+  The API stays up. Clients reconnect their watches when an API server restarts. Nodes are drained, so their pods move. After
+  the first master is upgraded, a rollback needs an outage and loses later writes.
+description: >-
+  For each minor version on the way, in a run of its own: checks compatibility, takes a backup, downloads, tests the new API
+  server on the backup, and prepares etcd. Then upgrades the masters one by one, and the workers: one first, then a fifth at a
+  time. Ends with a backup. Skips what is already done.
+prerequisites:
+  - All nodes, API servers and etcd members are healthy.
+  - HAProxy has an admin socket.
+  - The masters have kubectl and `admin.conf`.
+instead:
+  - if: you only want to know whether the upgrade will work
+    run: upgrade-rehearsal
+examples:
+  - purpose: Read the plan.
+    flags: "--version 1.34 --dry-run"
+  - purpose: Upgrade to the newest patch of 1.34.
+    flags: "--version 1.34 --drain-timeout 5m"
+  - purpose: Upgrade only at night.
+    flags: "--version 1.34.3 --between 22:00-05:00"
+failures:
+  - code: 4
+    cause: A check has refused the upgrade.
+    fix: Do what each finding says, then start again.
+  - code: 5
+    cause: kubeadm or the package manager failed on a node.
+    fix: Read the output with `rollbook show`. Fix the cause, then run `rollbook resume RUN --retry STEP`.
+  - code: 14
+    cause: A PodDisruptionBudget blocks a drain.
+    fix: Add replicas or relax the PodDisruptionBudget, then run `rollbook resume RUN`.
+  - code: 14
+    cause: The maintenance window has closed.
+    fix: Run `rollbook resume --runbook rolling-upgrade` in the next window.
+rollback: >-
+  `rollbook abandon RUN` rolls back kubelets, drains and package repositories. To roll back a control plane, use
+  `upgrade-rollback`.
+seeAlso: Docs/Upgrade.md
+
 inputs:
   version:
     type: kubernetesVersion
     required: true
     laterHops: then
-    summary: the version to upgrade every node to; a minor, such as 1.34, stands for its newest patch
+    summary: The version of Kubernetes. A minor version, such as 1.34, means its newest patch.
   then:
-    type: strings
-    default: []
-    summary: the versions to go on to afterwards, if you choose the patches on the way yourself
+    shared: true
   between:
-    type: window
-    default: ""
-    summary: "a daily window, such as 22:00-05:00, in the inventory's time zone"
+    shared: true
   needs:
-    type: duration
-    default: 30m
-    summary: the part of the window that must be left to start a hop or a node
+    shared: true
+    summary: Start the next minor version or node only if this much of the window is left.
   ignore:
-    type: strings
-    default: []
-    summary: findings of upgrade.compatible that do not stop the upgrade, by the names in their brackets
+    shared: true
   rehearse:
     type: boolean
     default: true
-    summary: "false: the new API server is not tried on the backup first"
+    summary: Do not test the new API server on the backup first.
   drainTimeout:
-    type: duration
-    default: 10m
-    summary: how long the pods of one node may take to leave
+    shared: true
   deleteLocalData:
-    type: boolean
-    default: false
-    summary: "true: evict pods with emptyDir volumes too; the data in these volumes is lost"
+    shared: true
   allowUnmanaged:
-    type: boolean
-    default: false
-    summary: "true: delete pods that have no controller to recreate them"
+    shared: true
   ignorePreflightErrors:
-    type: strings
-    default: []
-    summary: "kubeadm's own checks that may fail; without CoreDNS: CoreDNSUnsupportedPlugins,CoreDNSMigration"
+    shared: true
+    summary: kubeadm's preflight checks that may fail. Without CoreDNS, name CoreDNSUnsupportedPlugins,CoreDNSMigration.
   acceptLoss:
-    type: strings
-    default: []
-    summary: settings made by hand that may be lost, by the names that the refusal gives
+    shared: true
   etcdPatch:
-    type: imageTag
-    default: ""
-    summary: the patch release of etcd on the way to its next minor; by default the first that is enough and that the registry has
+    shared: true
+
 stages:
   # First, so that the backup is made in the window too.
   - name: The window

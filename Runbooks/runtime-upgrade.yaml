@@ -1,47 +1,69 @@
-# Upgrades containerd: `--set version=2.1`. Each node is drained once, and goes through all releases on its way. One that does not
-# run pods afterwards goes back to its old containerd, and the run stops there.
-#
 # Source: containerd's RELEASES.md, "Upgrade Path" and "Daemon Configuration".
 format: 1
 runbook: runtime-upgrade
-summary: Upgrade containerd on drained nodes, with a test pod and a way back, while the cluster keeps serving.
+summary: Upgrade containerd node by node, with automatic rollback.
+group: upgrade
+useWhen: You want a newer containerd, or the next version of Kubernetes needs one.
+impact: >-
+  The API stays up. Clients reconnect their watches when an API server restarts. Each node is drained once, so its pods move.
+description: >-
+  Drains a node, installs each release on the way, and starts a test pod. Workers come first, then masters. If a node cannot run
+  pods afterwards, it gets its old containerd back, and the run stops.
+prerequisites:
+  - containerd comes from apt or dnf, and a repository has the new version.
+  - The control plane and all etcd members are healthy.
+  - HAProxy has an admin socket.
+instead:
+  - if: you only want security patches
+    run: host-maintenance
+examples:
+  - purpose: Upgrade to the newest patch of containerd 2.1.
+    flags: "--version 2.1"
+failures:
+  - code: 4
+    cause: The repositories lack a release on the way.
+    fix: Add a repository that has it, or add `--skip-releases`.
+  - code: 4
+    cause: A setting in `config.toml` would be lost. No node was changed.
+    fix: Change the file and run `rollbook resume RUN`, or start again with `--accept-loss`.
+  - code: 5
+    cause: A node was rolled back, and is still drained.
+    fix: Fix the cause and run `rollbook resume RUN`, or run `rollbook abandon RUN`.
+  - code: 5
+    cause: The rollback failed, and the node runs no pods.
+    fix: Read `journalctl -u containerd` there, then run `rollbook resume RUN`.
+  - code: 14
+    cause: A PodDisruptionBudget blocks a drain.
+    fix: Add replicas or relax the PodDisruptionBudget, then run `rollbook resume RUN`.
+rollback: A node is rolled back automatically if the new containerd fails. There is no later rollback.
+seeAlso: Docs/Runtime.md
+
 inputs:
   version:
     type: string
     required: true
-    summary: the version of containerd; a release, such as 2.1, stands for its newest patch
+    summary: The version of containerd. A release, such as 2.1, means its newest patch.
   skipReleases:
     type: boolean
     default: false
-    summary: "true: skip releases that the repositories lack, although containerd does not support that"
+    summary: Skip releases that the repositories lack. containerd does not support that.
   acceptLoss:
-    type: strings
-    default: []
-    summary: settings and features that may be lost, by the names that the refusal gives
+    shared: true
   timeout:
     type: duration
     default: 3m
-    summary: how long a node's pods may take to run again
+    summary: How long a node's pods may take to run again.
   between:
-    type: window
-    default: ""
-    summary: "a daily window, such as 22:00-05:00, in the inventory's time zone"
+    shared: true
   needs:
-    type: duration
-    default: 30m
-    summary: the part of the window that must be left to start a node
+    shared: true
   drainTimeout:
-    type: duration
-    default: 10m
-    summary: how long the pods of one node may take to leave
+    shared: true
   deleteLocalData:
-    type: boolean
-    default: false
-    summary: "true: evict pods with emptyDir volumes too; the data in these volumes is lost"
+    shared: true
   allowUnmanaged:
-    type: boolean
-    default: false
-    summary: "true: delete pods that have no controller to recreate them"
+    shared: true
+
 stages:
   # On all nodes before the first one changes, so that no finding comes halfway.
   - name: Download and compare

@@ -1,28 +1,38 @@
-# Does all that rolling-upgrade does before it changes a node, on any day before the window. Clients notice nothing.
-#
-# The downloads stay on the nodes, so from then on `plan rolling-upgrade` has the new programs judge the flags.
 format: 1
 runbook: upgrade-rehearsal
-summary: Download an upgrade, let its programs judge the settings, and start its API server on a new backup.
+summary: Test an upgrade in advance, without upgrading any node.
 hops: first
+group: upgrade
+useWhen: Some days before an upgrade.
+impact: Clients notice nothing. The downloaded packages and images stay on the nodes.
+description: >-
+  Downloads the upgrade, takes a backup, tests your flags with the new binaries, and starts the new API server on the backup.
+  Afterwards, the plan of `rolling-upgrade` also uses the new binaries.
+prerequisites:
+  - This machine can verify a backup at level 4, which needs `bubblewrap`.
+examples:
+  - purpose: Test the upgrade to 1.34.
+    flags: "--version 1.34"
+failures:
+  - code: 4
+    cause: The upgrade would be refused.
+    fix: List all findings with `rollbook plan rolling-upgrade --version VERSION`.
+rollback: Not needed.
+seeAlso: Docs/Upgrade.md
+
 inputs:
   version:
     type: kubernetesVersion
     required: true
     laterHops: then
-    summary: as for rolling-upgrade
+    summary: The version of Kubernetes. Only the first minor version on the way is tested.
   then:
-    type: strings
-    default: []
-    summary: as for rolling-upgrade
+    shared: true
   ignore:
-    type: strings
-    default: []
-    summary: as for rolling-upgrade
+    shared: true
   ignorePreflightErrors:
-    type: strings
-    default: []
-    summary: as for rolling-upgrade
+    shared: true
+
 stages:
   - name: Download
     on: masters:workers

@@ -1,28 +1,63 @@
-# Puts the whole cluster back to where it was before a run of rolling-upgrade: `--set confirm=CLUSTER`. An older
-# control plane cannot read what a newer one has written, so this is etcd-restore with the old programs: it is an outage, and
-# everything written since the backup is lost.
-# Until the API servers are started again, `rollbook abandon RUN` puts everything back as it was.
 format: 1
 runbook: upgrade-rollback
-summary: Go back to before an upgrade, with its backup; everything written since is lost.
+summary: Roll back an upgrade with its backup; later writes are lost.
+group: upgrade
+useWhen: An upgrade has left the cluster unusable, and you cannot finish it.
+impact: "OUTAGE: the API is down during the rollback. DATA LOSS: all writes since the start of the upgrade are lost."
+description: >-
+  Puts back the packages, kubelet files and manifests from before the upgrade, and restores the upgrade's first backup. An older
+  control plane cannot read what a newer one has written, so the restore cannot be left out. Ends with a backup.
+prerequisites:
+  - All masters and etcd hosts answer, or are switched off.
+  - Your repository and registry still have the old packages and images.
+  - This machine has `bubblewrap`.
+instead:
+  - if: the cluster works, and you can fix what stopped the upgrade
+    run: rolling-upgrade
+examples:
+  - purpose: Read what you would lose.
+    flags: "--dry-run"
+  - purpose: Roll back the last upgrade of the cluster prod.
+    flags: "--confirm prod"
+failures:
+  - code: 4
+    cause: You have not confirmed the restore.
+    fix: Read in the plan what you will lose, then add `--confirm` with the id of the cluster.
+  - code: 4
+    cause: The backup is encrypted.
+    fix: Add `--identity FILE`.
+  - code: 9
+    cause: The backup cannot be restored. Nothing was changed.
+    fix: Use the next older backup.
+  - code: 10
+    cause: A host does not answer, and could still serve the old data.
+    fix: Bring it back. If it is lost, switch it off and add `--powered-off HOST`.
+  - code: 12
+    cause: There is no space for the new data, here or on a host. Nothing was stopped.
+    fix: Free space, then run `rollbook resume RUN`.
+  - code: 13
+    cause: etcd is restored, but a kubelet could not be restarted.
+    fix: Run `systemctl restart kubelet` on that node.
+  - code: [5, 14]
+    cause: An etcd member does not stop, or does not start.
+    fix: Read its log on the host, then run `rollbook resume RUN`.
+rollback: >-
+  Until the first API server starts, `rollbook abandon RUN` puts the old data back. After that, it only starts what is still
+  stopped. Encryption keys that were added for reading stay.
+seeAlso: Docs/Upgrade.md
+
 inputs:
   backup:
-    type: backupId
+    shared: true
     default: before-upgrade
-    summary: the backup that the upgrade made first, which has the id of its run; by default that of the last upgrade
+    summary: The backup that the upgrade made first, which has the id of its run. The default means the last upgrade.
   confirm:
-    type: string
-    default: "no"
-    summary: the cluster's id, to confirm that you want this
+    shared: true
   identity:
-    type: file
-    default: ""
-    summary: the age identity file on the controller, for an encrypted backup
+    shared: true
   poweredOff:
-    type: string
-    default: ""
-    leavesOut: poweredOff
-    summary: "hosts that are certainly powered off, and are left out; separated by commas"
+    shared: true
+
 # The stages without a comment are those of etcd-restore, which gives their reasons.
 stages:
   - name: Prove the backup

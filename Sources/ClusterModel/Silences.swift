@@ -4,7 +4,9 @@
 package enum HealthPart: String, Sendable, Hashable, CaseIterable {
     case host, unseen, clock, certificates, vip, runtime, kubelet, unit, node, cordon, capacity, scheduler, version,
         restarts
+    case reinstalled
     case etcd
+    case etcdData = "etcd-data"
     case etcdLeader = "etcd-leader"
     case etcdMembers = "etcd-members"
     case etcdSpace = "etcd-space"

@@ -21,5 +21,5 @@ extension SkewRules {
     /// What `KubernetesRelease.firstRefusingContainerd` needs.
     package static let nextContainerd = ProgramVersion(2, 0, 0)
     package static let wayToNextContainerd =
-        "rollbook plan runtime-upgrade --set version=\(nextContainerd.release), or a later release"
+        "rollbook plan runtime-upgrade --version \(nextContainerd.release), or a later release"
 }

@@ -1,6 +1,5 @@
 import ArgumentParser
 import ClusterModel
-import ShippedRunbooks
 
 /// The program: parses the command line, runs one command, and ends with a documented exit code.
 package enum Rollbook {
@@ -13,12 +12,19 @@ package enum Rollbook {
     static func run(_ arguments: [String]) async -> ExitCode {
         // Also what is left of a command line that the runtime could not read (no descriptor for it, say): never a success.
         guard !arguments.isEmpty else {
-            Terminal.error(RootCommand.helpMessage())
+            Terminal.error(HelpText.overview)
             Terminal.error("rollbook: usage: a command is missing. Nothing was done. Next: rollbook --help")
             return .usage
         }
+        var arguments = arguments
         do {
-            try RootCommand.checkName(arguments.first)
+            let line = try RunbookLine(arguments)
+            if let text = try HelpRequest(arguments, line).answer() {
+                Terminal.answer(text)
+                return .done
+            }
+            try RootCommand.checkName(in: arguments)
+            arguments = line?.forParser ?? arguments
             var command = try RootCommand.parseAsRoot(arguments)
             if var asynchronous = command as? any AsyncParsableCommand {
                 try await asynchronous.run()
@@ -55,37 +61,5 @@ package enum Rollbook {
             Terminal.error(text.hasPrefix("Error: ") ? "rollbook: usage: " + text.dropFirst(7) : text)
             return .usage
         }
-    }
-}
-
-struct RootCommand: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(
-        commandName: "rollbook",
-        abstract:
-            "Operations runbooks for highly available Kubernetes clusters: plans, journaled runs, verified backups.",
-        discussion: "Exit codes are a stable API (Docs/ExitCodes.md). Treat any unknown code as a failure.",
-        version: Version.program,
-        subcommands: [
-            PlanCommand.self, RunCommand.self, ApplyCommand.self, ResumeCommand.self, AbandonCommand.self,
-            ResolveCommand.self, RunsCommand.self,
-            ShowCommand.self,
-            JournalCommand.self, BackupsCommand.self, RunbooksCommand.self, InventoryCommand.self, HostsCommand.self,
-            FactsCommand.self, HealthCommand.self, AdviseCommand.self, BundleCommand.self, MonitoringCommand.self,
-            KubeconfigCommand.self, ScheduleCommand.self,
-            SchemaCommand.self, VersionCommand.self,
-            ManualCommand.self, UnitsCommand.self,
-        ]
-    )
-
-    /// The parser only says "unexpected argument" of a mistyped command.
-    static func checkName(_ name: String?) throws(OperatorMessage) {
-        guard let name, !name.hasPrefix("-"), name != "help" else { return }
-        let known = configuration.subcommands.compactMap { $0.configuration.commandName }
-        guard !known.contains(name) else { return }
-        if ShippedRunbooks.all[name] != nil {
-            throw OperatorMessage(.usage, at: name, "this is a runbook, not a command", next: "rollbook plan \(name)")
-        }
-        let hint = nearest(to: name, among: known).map { "; did you mean '\($0)'?" } ?? ""
-        throw OperatorMessage(.usage, at: name, "no such command\(hint)", next: "rollbook --help")
     }
 }

@@ -4,7 +4,6 @@ struct WireReader: Sendable {
 
     init(_ bytes: some Sequence<UInt8>) { rest = ArraySlice(bytes) }
 
-
     /// What was not read yet.
     var remaining: [UInt8] { Array(rest) }
 

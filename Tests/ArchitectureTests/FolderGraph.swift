@@ -29,7 +29,8 @@ struct FolderGraph {
             }
         }
         for (path, text) in scripts {
-            for line in text.split(separator: "\n") where line.hasPrefix(". ") && scripts[String(line.dropFirst(2))] != nil {
+            for line in text.split(separator: "\n")
+            where line.hasPrefix(". ") && scripts[String(line.dropFirst(2))] != nil {
                 add(String(line), of: Self.folder(of: String(line.dropFirst(2))), usedIn: path)
             }
         }
@@ -76,14 +77,17 @@ struct FolderGraph {
         for (path, lines) in files {
             var isInExtension = false
             for (line, all) in zip(lines, words[path] ?? []) {
-                for (keyword, name) in zip(all, all.dropFirst()) where ["func", "var", "let", "case"].contains(keyword) {
+                for (keyword, name) in zip(all, all.dropFirst()) where ["func", "var", "let", "case"].contains(keyword)
+                {
                     counts["." + name, default: 0] += 1
                 }
                 let own = all.drop { ["package", "final", "static", "mutating", "indirect"].contains($0) }
                 guard let keyword = own.first, let name = own.dropFirst().first else { continue }
                 if !line.hasPrefix(" ") {
                     isInExtension = keyword == "extension"
-                    if ["struct", "enum", "class", "actor", "protocol"].contains(keyword) { owners[name] = folder(of: path) }
+                    if ["struct", "enum", "class", "actor", "protocol"].contains(keyword) {
+                        owners[name] = folder(of: path)
+                    }
                 } else if isInExtension, !line.hasPrefix("     "), ["func", "var", "let"].contains(keyword) {
                     if !standardMembers.contains(name) { owners["." + name] = folder(of: path) }
                 }
@@ -94,7 +98,9 @@ struct FolderGraph {
 
     /// Members that the modules below all others declare.
     private static let otherModules: Set<String> = {
-        let below = SourceTree.sources.filter { !["ClusterSteps", "Manifests", "RollbookCLI", "RunEngine"].contains($0.module) }
+        let below = SourceTree.sources.filter {
+            !["ClusterSteps", "Manifests", "RollbookCLI", "RunEngine"].contains($0.module)
+        }
         return Set(
             below.flatMap(\.code).map(words).flatMap { all in
                 zip(all, all.dropFirst()).filter { ["func", "var", "let", "case"].contains($0.0) }.map { "." + $0.1 }

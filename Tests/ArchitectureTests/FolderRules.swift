@@ -3,7 +3,9 @@ import Testing
 @Suite("The folders inside a module")
 struct FolderRules {
     /// Of ClusterSteps, from the bottom up; Sources/README.md says what each is for.
-    private static let layers = ["Basics", "Access", "Components", "Operations", "Lifecycle", "Diagnostics", FolderGraph.top]
+    private static let layers = [
+        "Basics", "Access", "Components", "Operations", "Lifecycle", "Diagnostics", FolderGraph.top,
+    ]
 
     @Test("use each other in one direction only", arguments: ["ClusterSteps", "Manifests", "RollbookCLI", "RunEngine"])
     func cycles(module: String) throws {
@@ -27,7 +29,8 @@ struct FolderRules {
     @Test(
         "a cycle is found by any kind of use",
         arguments: [
-            ("let b = Second()", ""), ("let b = 1.ofSecondFolder", ""), ("let b = Script.runIt", ""), ("", ". B/run-it.sh"),
+            ("let b = Second()", ""), ("let b = 1.ofSecondFolder", ""), ("let b = Script.runIt", ""),
+            ("", ". B/run-it.sh"),
         ]
     )
     func finds(code: String, script: String) {

@@ -44,8 +44,8 @@ struct ChangesSinceBackupTests {
     @Test("programs that cannot work with the backup are refused, each with its way out")
     func refusedVersions() throws {
         for (found, next) in [
-            (try versions(apiServer: "1.32.9"), "rolling-upgrade --set version=1.33.4"),
-            (try versions(etcd: "3.5.21"), "etcd-upgrade --set version=3.6.5"),
+            (try versions(apiServer: "1.32.9"), "rolling-upgrade --version 1.33.4"),
+            (try versions(etcd: "3.5.21"), "etcd-upgrade --version 3.6.5"),
             (try versions(kubelet: "1.34.1"), "install the package kubelet 1.33.4 on a"),
         ] {
             #expect(

@@ -119,7 +119,7 @@ struct EtcdMemberGateTests {
     func newHost() async throws {
         let full = try await replaceable("new-host", stop("master2"))
         #expect(full.closed?.event == "there is data in /var/lib/etcd, so this is not a new host")
-        #expect(full.closed?.next == "--set reason=bad-disk keeps that data aside")
+        #expect(full.closed?.next == "--reason bad-disk keeps that data aside")
         let empty = try await replaceable("new-host") { trial, etcd in
             stop("master2")(trial, etcd)
             etcd.change { $0.sites[1].data = nil }
@@ -147,7 +147,7 @@ struct EtcdMemberGateTests {
             #expect(
                 closed?.event.hasPrefix("there is neither a manifest nor a unit of etcd on its host; kubeadm") == true
             )
-            #expect(closed?.next == "rollbook run master-replace --set host=master2")
+            #expect(closed?.next == "rollbook run master-replace --host master2")
         }
     }
 
@@ -197,7 +197,7 @@ struct EtcdMemberGateTests {
         check(
             try await replaceable("dead", lose("master2")),
             "its host cannot be reached",
-            "rollbook run etcd-member-remove --set host=master2"
+            "rollbook run etcd-member-remove --host master2"
         )
         check(
             try await replaceable("bad-disk") { _, etcd in
@@ -242,7 +242,7 @@ struct EtcdMemberGateTests {
         let there = try await gate("etcd.removable", ["member": .string("master2")])
         #expect(there.closed?.event == "its host answers")
         #expect(
-            there.closed?.next == "rollbook run etcd-member-replace --set host=master2 --set reason=dead"
+            there.closed?.next == "rollbook run etcd-member-replace --host master2 --reason dead"
         )
         let two = try await gate("etcd.removable", ["member": .string("master2")], masters: 2, lose("master2"))
         #expect(two.closed?.event.contains("no leader") == true)

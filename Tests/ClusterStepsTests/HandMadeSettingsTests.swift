@@ -147,7 +147,7 @@ struct HandMadeSettingsTests {
         #expect(refusal.contains("master1, master2, master3: kube-apiserver would lose --oidc-client-id=k8s"))
         #expect(refusal.contains("worker1: kubelet would get maxPods: 200 in place of maxPods: 250"))
         #expect(
-            refusal.contains("adopt=true") && refusal.contains("acceptLoss=apiServer.oidc-client-id,kubelet.maxPods")
+            refusal.contains("--adopt") && refusal.contains("--accept-loss apiServer.oidc-client-id,kubelet.maxPods")
         )
         #expect(try await gate(["kubelet.maxPods"]).closed != nil)
         #expect(try await gate(["kubelet.maxpods"]).closed?.description.contains("maxpods") == false)

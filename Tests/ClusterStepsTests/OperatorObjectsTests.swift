@@ -187,7 +187,7 @@ struct OperatorObjectsTests {
         let lines = try ObjectPlan(saved, live: cluster([]), overwrites: false).entries.map(\.line).asText
         for words in [
             "priorityclasses.scheduling.k8s.io/high: create; deployments.apps/web needs it", "secrets/gone: is missing",
-            "--set objects=clusterrolebindings.rbac.authorization.k8s.io/web",
+            "--objects clusterrolebindings.rbac.authorization.k8s.io/web",
         ] { #expect(lines.contains(words), "\(words): \(lines)") }
         #expect(!lines.contains("extra"))
         let changed = try object("deployments.apps/Deployment/web", "spec: { replicas: 3 }")

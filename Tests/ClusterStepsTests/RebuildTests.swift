@@ -64,7 +64,7 @@ struct RebuildTests {
     @Test("it is refused while an old master may be serving")
     func serving() async throws {
         let cluster = try moved()
-        #expect(refusal(try await plan(cluster)).contains("poweredOff=master3"))
+        #expect(refusal(try await plan(cluster)).contains("--powered-off master3"))
         #expect(refusal(try await plan(cluster, ["poweredOff": "master3,master1"])).contains("no such master"))
         let old = try #require(Self.before.hosts(in: .master).last).clusterAddress
         func answering(_ command: RemoteCommand, with text: String, on names: [String]) async throws -> String {

@@ -89,7 +89,7 @@ struct RestoreRunbookCrashTests {
             return try await world.trial.execute(plan, on: journal, services: try world.services())
         }
         let unsaid = try await Self.runbook.plan(in: world, without: ["master3"]).obstacles
-        let next = "--set confirm=sample --set poweredOff=master3"
+        let next = "--confirm sample --powered-off master3"
         #expect(unsaid.map(\.code) == [.refused] && "\(unsaid)".contains(next), "\(unsaid)")
 
         let off = ["poweredOff": "master3"]

@@ -60,7 +60,7 @@ struct UpgradeReadinessTests {
         let (findings, remarks) = try await judged(to: "1.32.13", "1.33.4", "1.34.3")
         #expect(findings == [])
         #expect(
-            remarks.contains("upgrade-rehearsal --set version=1.34.3") && remarks.contains("1.32.13, 1.33.4, 1.34.3")
+            remarks.contains("upgrade-rehearsal --version 1.34.3") && remarks.contains("1.32.13, 1.33.4, 1.34.3")
         )
     }
 

@@ -121,7 +121,7 @@ struct ClusterOfKind {
         let minor = version.dropFirst().split(separator: ".").prefix(2).joined(separator: ".")
         let repository = "repository=http://packages.lab/core:/stable:/v\(minor)/\(packages)/"
         let rebuild = ["control-plane-rebuild", "backup=latest", repository]
-        let mistyped = try await controller.run(rebuild + ["confirm=prod"], code: 4, saying: "--set confirm=lab")
+        let mistyped = try await controller.run(rebuild + ["confirm=prod"], code: 4, saying: "--confirm lab")
         #expect(!"\(mistyped)".contains("rollbook resume"), "\(mistyped)")
         try await controller.run(rebuild + ["confirm=lab"])
     }

@@ -126,7 +126,7 @@ extension LabSuite {
             let without = ["--without", "master3"]
             let unconfirmed = try await drill.process("etcd-restore", "backup=\(backup)", "confirm=lab", more: without)
                 .run()
-            #expect(unconfirmed.code == 4 && unconfirmed.errors.contains("poweredOff=master3"), "\(unconfirmed)")
+            #expect(unconfirmed.code == 4 && unconfirmed.errors.contains("--powered-off master3"), "\(unconfirmed)")
             try await restore(
                 "quorum lost, master3 gone",
                 drill.process("etcd-restore", "backup=\(backup)", "confirm=lab", "poweredOff=master3", more: without)
@@ -329,7 +329,7 @@ extension LabSuite {
             let unsaid = try await drill.process("etcd-restore", "backup=\(backup)").run()
             #expect(unsaid.code == 4 && unsaid.errors.contains("its cluster's name was not typed"), "\(unsaid)")
             let wrong = try await drill.process("etcd-restore", "backup=\(backup)", "confirm=prod").run()
-            #expect(wrong.code == 4 && wrong.errors.contains("--set confirm=lab"), "\(wrong)")
+            #expect(wrong.code == 4 && wrong.errors.contains("--confirm lab"), "\(wrong)")
             let none = try await drill.process("etcd-restore", "backup=20200101T000000Z-00000000", "confirm=lab").run()
             #expect(none.code != 0 && none.errors.contains("20200101T000000Z-00000000"), "\(none)")
             let garbage = try await drill.process("etcd-restore", "backup=yesterday", "confirm=lab").run()
@@ -345,7 +345,7 @@ extension LabSuite {
             #expect(bare.code == 0 && bare.output.contains(/take etcd 3\.[0-9.]+ from master1/), "\(bare)")
             let withoutIsolation = try await drill.controller.bash(
                 """
-                exec unshare --mount sh -c 'mount --bind /dev/null /usr/bin/bwrap && exec "$ROLLBOOK" plan etcd-restore --set backup=latest'
+                exec unshare --mount sh -c 'mount --bind /dev/null /usr/bin/bwrap && exec "$ROLLBOOK" plan etcd-restore --backup latest'
                 """
             )
             #expect(withoutIsolation.code == 4, "\(withoutIsolation)")

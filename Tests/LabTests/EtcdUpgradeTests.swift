@@ -46,7 +46,7 @@ extension LabSuite {
         @Test("what cannot work is refused by the plan")
         func refused() async throws {
             let drill = try await EtcdDrill()
-            let lacking = drill.topology == .stacked ? "the registry does not have" : "--set programs="
+            let lacking = drill.topology == .stacked ? "the registry does not have" : "--binaries "
             let cases = [
                 ("3.5.9", 4, "downgrade"), ("3.7.1", 4, "one minor at a time"), ("3.5.98", 4, lacking),
                 ("3.6", 2, "all three numbers"),

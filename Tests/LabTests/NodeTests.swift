@@ -101,7 +101,7 @@ extension LabSuite {
             let controller = try Controller()
             try await lab.apply("network.yaml")
             try await lab.run("reinstall", "master1")
-            try await controller.run(["node-join", lenient], code: 4, saying: "master-replace --set host=master1")
+            try await controller.run(["node-join", lenient], code: 4, saying: "master-replace --host master1")
             try await Clients.undisturbed(by: "master-replace") {
                 let took = try await ContinuousClock().measure {
                     try await controller.run(["master-replace", "host=master1", lenient])

@@ -115,7 +115,7 @@ extension LabSuite {
             #expect(try await onMaster(word) == "shop-canary-4711")
             try await expectNoSecret(in: controller, first, second)
 
-            try await controller.run(["objects-restore"], code: 2, saying: "--set namespace=")
+            try await controller.run(["objects-restore"], code: 2, saying: "--namespace ")
             try await controller.run(
                 ["objects-restore", "namespace=shpo"],
                 code: 2,
@@ -139,7 +139,7 @@ extension LabSuite {
             let file = "/etc/kubernetes/pki/ca.crt"
             try await onMaster("cp -p \(file) /root/ca; cat /etc/kubernetes/pki/front-proxy-ca.crt /root/ca >\(file)")
             let inputs = ["objects-restore", "namespace=sample", "objects=cm/moved"]
-            try await controller.run(inputs, code: 11, saying: "--set otherCA=true")
+            try await controller.run(inputs, code: 11, saying: "--other-ca")
             #expect(try await onMaster("kubectl -n sample get configmap moved --ignore-not-found") == "")
             try await controller.run(inputs + ["otherCA=true"])
             try await onMaster("cat /root/ca >\(file); kubectl -n sample delete configmap moved")

@@ -128,7 +128,7 @@ extension LabSuite {
                 )
             }
             let inputs = ["control-plane-rebuild", "backup=latest", "confirm=lab", repository]
-            try await controller.run(inputs, code: 4, saying: "--set poweredOff=master3")
+            try await controller.run(inputs, code: 4, saying: "--powered-off master3")
             try await controller.run(inputs + ["poweredOff=master3"], code: 4, saying: "master3 is not powered off")
             try await lab.run("fault", "power", "off", "master3")
             try await controller.run(inputs + ["poweredOff=master3"])

@@ -49,7 +49,7 @@ extension LabSuite {
             try await controller.run(
                 rollback,
                 code: 4,
-                saying: "rollbook run upgrade-rollback --set backup=\(upgrade) --set confirm=lab"
+                saying: "rollbook run upgrade-rollback --backup \(upgrade) --confirm lab"
             )
             try await controller.abandonLast()
             let answer = try await controller.run(rollback + ["confirm=lab"], saying: "all of that is lost")

@@ -8,10 +8,10 @@ struct CommandWordsTests {
     @Test(
         "never ends with 0 without it",
         arguments: [
-            "run rolling-upgrade --version 1.34 --yes", "plan rolling-upgrade --version 1.34",
+            "run nightly-backup --version 1.34 --yes", "plan rolling-upgrade --version",
             "run node-remove -h worker1",
             "run nightly-backup --yes --help", "backups verify --level 3 --version", "journal",
-            "run rolling-upgrade --version=1.34 --yes", "run node-remove -host m1", "run nightly-backup -yh",
+            "run nightly-backup --version=1.34 --yes", "run node-remove -host m1", "run nightly-backup -yh",
         ]
     )
     func refused(line: String) async {

@@ -1,4 +1,6 @@
 import Foundation
+import RunEngine
+import TestSupport
 import Testing
 
 @testable import RollbookCLI
@@ -8,12 +10,11 @@ struct DocumentTests {
     /// Asked of the parser once; that takes a while.
     private static let program = Result { try CommandDescription.program() }
 
-    /// Names of the inputs of a shipped runbook, from its text.
-    static func inputs(of runbook: String) -> Set<String>? {
-        let file = MarkdownDocument.root.appending(path: "Runbooks/\(runbook).yaml")
-        guard !runbook.contains("/"), let text = try? String(contentsOf: file, encoding: .utf8) else { return nil }
-        let lines = text.split(separator: "\n").drop { $0 != "inputs:" }.prefix { $0 != "stages:" }
-        return Set(lines.compactMap { $0.wholeMatch(of: #/ {2}([A-Za-z0-9]+):/#).map { String($0.1) } })
+    private static let runbooks = Result { try RunbookSource.shipped() }
+
+    /// The inputs of a shipped runbook; nil for any other name.
+    static func inputs(of runbook: String) -> [RunbookInput]? {
+        try? runbooks.get().first { $0.name == runbook }?.inputs
     }
 
     @Test("every link leads to a file and a heading that are there")
@@ -50,16 +51,15 @@ struct DocumentTests {
         }
     }
 
-    @Test("the operator guide has a part for every shipped runbook, and names all inputs")
-    func guide() throws {
-        let guide = try #require(MarkdownDocument.all.first { $0.path == "Docs/Guide.md" })
-        let folder = MarkdownDocument.root.appending(path: "Runbooks").path
-        let books = try FileManager.default.contentsOfDirectory(atPath: folder).filter { $0.hasSuffix(".yaml") }
-        #expect(books.count > 5)
-        let named = Set(guide.code.map(\.text))
-        for book in books.map({ String($0.dropLast(".yaml".count)) }) {
-            #expect(guide.anchors.contains(book), "\(book)")
-            for input in Self.inputs(of: book) ?? [] { #expect(named.contains(input), "\(book): \(input)") }
+    @Test("the reference of runbooks and commands is what their help says; ROLLBOOK_RECORD=1 updates it")
+    func reference() throws {
+        let pages = [
+            "Runbooks": ReferencePages.page(of: try Self.runbooks.get()),
+            "Commands": ReferencePages.page(of: try Self.program.get()),
+        ]
+        for (name, text) in pages {
+            let page = GoldenFile(MarkdownDocument.root.appending(path: "Docs/\(name).md"))
+            #expect(try page.difference(from: Array(text.utf8)) == nil)
         }
     }
 
@@ -108,7 +108,13 @@ struct DocumentTests {
             ("rollbook run mine.yaml --set anything=1", nil),
             ("rollbook upgrade", "'rollbook' has no subcommand 'upgrade'"),
             ("rollbook backups lst", "'backups' has no subcommand 'lst'"),
-            ("rollbook plan a --nonsense", "'plan' has no option --nonsense"),
+            ("rollbook plan preflight --nonsense", "'plan' has no option --nonsense"),
+            ("rollbook run rolling-upgrade --version 1.34 --no-rehearse --drain-timeout 5m", nil),
+            (
+                "rollbook run rolling-upgrade --drain-timeout soon",
+                "--drain-timeout: 'soon' is not a valid duration, such as 90s, 10m or 2h"
+            ),
+            ("rollbook run etcd-restore --version 1.34", "'run' has no option --version"),
             ("rollbook backups --nonsense", "'backups' has no option --nonsense"),
             ("rollbook plan a --format yaml", "--format does not take yaml"),
             ("rollbook plan a --format", "--format needs a value"),

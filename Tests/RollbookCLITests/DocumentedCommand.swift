@@ -1,4 +1,5 @@
 import Foundation
+import RunEngine
 
 @testable import RollbookCLI
 
@@ -46,7 +47,7 @@ struct DocumentedCommand {
     /// What is wrong with it; `inputs` answers which inputs a shipped runbook has, nil for other names.
     func problems(
         in program: CommandDescription,
-        inputs: (String) -> Set<String>?
+        inputs: (String) -> [RunbookInput]?
     ) -> [String] {
         var rest = words.dropFirst()
         var command = program
@@ -69,7 +70,7 @@ struct DocumentedCommand {
         _ rest: ArraySlice<String>,
         _ command: CommandDescription,
         _ known: [CommandDescription.Argument],
-        _ inputs: (String) -> Set<String>?
+        _ inputs: (String) -> [RunbookInput]?
     ) -> [String] {
         var (rest, found, places, set): (ArraySlice<String>, [String], [String], [String]) = (rest, [], [], [])
         // What follows `--` is for another program.
@@ -82,6 +83,12 @@ struct DocumentedCommand {
             let pieces = word.split(separator: "=", maxSplits: 1).map(String.init)
             if pieces[0] == "--generate-completion-script" {
                 rest = rest.dropFirst()
+                continue
+            }
+            if RunbookLine.commands.contains(where: { $0.configuration.commandName == command.commandName }),
+                command.option(spelled: pieces[0]) == nil, word != "--help", let book = places.first
+            {
+                found += problems(ofInput: pieces, &rest, among: inputs(book), command)
                 continue
             }
             guard let option = known.first(where: { $0.names?.contains { $0.spelled == pieces[0] } == true }) else {
@@ -105,9 +112,28 @@ struct DocumentedCommand {
                 "'\(command.commandName)' takes \(positions.count) arguments, not \(places.joined(separator: ", "))"
             )
         }
-        if let book = places.first, let names = inputs(book) {
+        if let book = places.first, let names = inputs(book)?.map(\.name) {
             found += set.filter { !names.contains($0) && $0 != "…" }.map { "\(book) has no input \($0)" }
         }
         return found
+    }
+
+    /// `inputs` is nil for a runbook that is not shipped, whose flags are not known.
+    private func problems(
+        ofInput pieces: [String],
+        _ rest: inout ArraySlice<String>,
+        among inputs: [RunbookInput]?,
+        _ command: CommandDescription
+    ) -> [String] {
+        let input = inputs?.first { $0.usage.split(separator: " ").first == pieces[0][...] }
+        let hasValue = input?.type != .boolean && pieces.count == 1 && rest.first?.hasPrefix("-") == false
+        let value = hasValue ? rest.popFirst() : pieces.dropFirst().first
+        guard inputs != nil else { return [] }
+        guard let input else { return ["'\(command.commandName)' has no option \(pieces[0])"] }
+        // Capitals and dots stand for what the reader fills in.
+        guard let value, !value.contains(/^[A-Z]|[A-Z]{2}|X|…|[$]/), let problem = input.problem(with: value) else {
+            return []
+        }
+        return ["\(pieces[0]): \(problem)"]
     }
 }

@@ -77,14 +77,23 @@ final class FirstHourTests {
     @Test("an input that is empty by default is not shown as a required one")
     func emptyDefault() throws {
         let runbook = try RunbookSource(surroundings, registry: .shipped).find("control-plane-rebuild").runbook
-        let lines = RunbooksShowCommand.inputLines(of: runbook)
-        #expect(lines.contains { $0.contains("repository (url, default none)") }, "\(lines)")
-        #expect(lines.contains { $0.contains(" backup (") && $0.contains(", required)") }, "\(lines)")
+        let flags = try #require(RunbookPage(runbook).sections.first { $0.title == "Flags" }).items
+        #expect(flags.filter { $0.text.hasSuffix("Required.") }.map(\.term) == ["--backup ID"])
+        #expect(flags.contains { $0.term == "--package-repository URL" && !$0.text.contains("Default") })
     }
 
-    @Test("a runbook in place of a command leads to its plan")
-    func runbookAsCommand() {
-        let refusal = #expect(throws: OperatorMessage.self) { try RootCommand.checkName("preflight") }
-        #expect(refusal?.next == "rollbook plan preflight")
+    @Test(
+        "a runbook or a task in place of a command leads to the right one",
+        arguments: [
+            ("preflight", "rollbook plan preflight"), ("preflight --fix --yes", "rollbook plan preflight --fix"),
+            ("upgrade 1.34", "rollbook run rolling-upgrade --version 1.34"),
+            ("upgrade apply v1.34.3", "rollbook run rolling-upgrade --version 1.34.3"),
+            ("backup", "rollbook run nightly-backup"), ("backup list", "rollbook backups list"),
+            ("restore", "rollbook health"),
+        ]
+    )
+    func runbookAsCommand(line: String, next: String) {
+        let refusal = #expect(throws: OperatorMessage.self) { try RootCommand.checkName(in: line.words) }
+        #expect(refusal?.code == .usage && refusal?.next?.split(separator: " prints ").first == next[...])
     }
 }

@@ -10,8 +10,13 @@ struct ManualTests {
     @Test("the program and every command has a page that names all its options")
     func complete() throws {
         let program = try CommandDescription.program()
-        let pages = Dictionary(uniqueKeysWithValues: ManualPage.all(of: program).map { ($0.name, $0.text) })
-        #expect(pages.count == program.shownSubcommands.count + 1)
+        let pages = Dictionary(
+            uniqueKeysWithValues: ManualPage.all(of: program, runbooks: try RunbookSource.shipped()).map {
+                ($0.name, $0.text)
+            }
+        )
+        #expect(pages.count == program.shownSubcommands.count + 1 + 34)
+        #expect(pages["rollbook-etcd-restore.1"]?.contains("\\-\\-powered\\-off") == true)
         #expect(pages["rollbook-manual.1"] == nil, "what is hidden has no page")
         let run = try #require(pages["rollbook-run.1"])
         for word in [
@@ -40,7 +45,7 @@ struct ManualTests {
 
     @Test("groff renders every page without a warning", .enabled(if: hasGroff))
     func renders() throws {
-        for page in ManualPage.all(of: try .program()) {
+        for page in ManualPage.all(of: try .program(), runbooks: try RunbookSource.shipped()) {
             let process = Process()
             let (input, output, errors) = (Pipe(), Pipe(), Pipe())
             process.executableURL = URL(filePath: "/usr/bin/groff")

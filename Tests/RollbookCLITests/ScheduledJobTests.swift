@@ -50,7 +50,13 @@ final class ScheduledJobTests {
             asksOnTerminal: false
         )
         let places = ScheduledJob.Places(program: program, inventory: inventory)
-        return try ScheduledJob(runbook: runbook, inputs: inputs, answers: answers, places: places, surroundings)
+        return try ScheduledJob(
+            runbook: runbook,
+            inputs: GivenInputs(values: inputs),
+            answers: answers,
+            places: places,
+            surroundings
+        )
     }
 
     private func units(_ words: [String]) -> ScheduledUnits {

@@ -24,9 +24,9 @@ struct InputReader {
             }
             guard let declaration = Section(entry.value, path: "inputs.\(entry.key)", log: top.log) else { continue }
             // A declaration with mistakes still declares its name: uses of it are then not reported as well.
-            inputs.append(
-                read(declaration, name: entry.key) ?? RunbookInput(name: entry.key, type: .string, isRequired: true)
-            )
+            let isShared = declaration.boolean("shared")?.value == true
+            let input = isShared ? readShared(declaration, name: entry.key) : read(declaration, name: entry.key)
+            inputs.append(input ?? RunbookInput(name: entry.key, type: .string, isRequired: true))
             marks.append((entry.key, entry.keyMark))
         }
         for (input, (_, mark)) in zip(inputs, marks) { checkNames(in: input, at: mark, top.log) }
@@ -37,6 +37,12 @@ struct InputReader {
             let isTaken = inputs.contains { $0.name == former || ($0.formerName == former && $0.name != input.name) }
             if isTaken || !isInputName(former) {
                 log.error("'inputs.\(input.name).formerly' must be an input name that no other input has", at: mark)
+            }
+        }
+        if let flag = input.declaredFlag {
+            let isTaken = inputs.contains { $0.name != input.name && $0.flags.contains(flag) }
+            if isTaken || RunbookInput.reservedFlags.contains(flag) {
+                log.error("'inputs.\(input.name).flag': --\(flag) has another meaning already", at: mark)
             }
         }
         if let later = input.laterHops {
@@ -84,14 +90,16 @@ struct InputReader {
         let formerName = section.string("formerly")?.value
         let leavesOut = section.string("leavesOut")?.value
         let laterHops = section.string("laterHops")?.value
-        section.finish()
-        if let required, required.value, written != nil {
+        let flag = section.string("flag")
+        if let flag, flag.value.wholeMatch(of: /[a-z][a-z0-9]*(-[a-z0-9]+)*/) == nil {
             log.error(
-                "'\(section.path)' is required, so its default is never used",
-                at: section.keyMark("default"),
-                suggestion: "remove 'required' or 'default'"
+                "'\(section.name("flag"))' must have lower-case letters, digits and '-'",
+                at: flag.mark,
+                suggestion: "write it without the leading dashes, such as drain-timeout"
             )
         }
+        section.finish()
+        checkRequired(required, in: section)
         guard let type else { return nil }
         let defaultText = written.flatMap { readDefault($0, section.name("default"), type, form, log) }
         var input = RunbookInput(
@@ -105,7 +113,47 @@ struct InputReader {
         input.leavesOut = leavesOut
         input.laterHops = laterHops
         input.form = form
+        input.declaredFlag = flag?.value
         return input
+    }
+
+    /// A runbook may require a shared input, or give it another default or summary.
+    private func readShared(_ section: Section, name: String) -> RunbookInput? {
+        let required = section.boolean("required")
+        let summary = section.string("summary")?.value.trimmedEnd
+        let written = section.node("default")
+        section.finish()
+        checkRequired(required, in: section)
+        guard let shared = SharedInputs.all.first(where: { $0.name == name }) else {
+            let names = SharedInputs.all.map(\.name).sorted()
+            let hint = nearest(to: name, among: names).map { "did you mean '\($0)'?" }
+            section.log.error(
+                "there is no shared input '\(name)'",
+                at: section.keyMark("shared"),
+                suggestion: hint ?? "the shared inputs are \(names.joined(separator: ", "))"
+            )
+            return nil
+        }
+        let own = written.flatMap { readDefault($0, section.name("default"), shared.type, shared.form, section.log) }
+        let isRequired = required?.value ?? false
+        var input = RunbookInput(
+            name: name,
+            type: shared.type,
+            isRequired: isRequired,
+            defaultValue: isRequired ? nil : own ?? shared.defaultValue,
+            summary: summary ?? shared.summary
+        )
+        (input.form, input.leavesOut, input.declaredFlag) = (shared.form, shared.leavesOut, shared.declaredFlag)
+        return input
+    }
+
+    private func checkRequired(_ required: Located<Bool>?, in section: Section) {
+        guard required?.value == true, section.has("default") else { return }
+        section.log.error(
+            "'\(section.path)' is required, so its default is never used",
+            at: section.keyMark("default"),
+            suggestion: "remove 'required' or 'default'"
+        )
     }
 
     private func readDefault(

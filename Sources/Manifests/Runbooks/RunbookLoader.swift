@@ -59,6 +59,7 @@ package enum RunbookLoader {
                 )
             }
         }
+        let help = RunbookHelp(top)
         top.finish()
         guard let name, let summary else { return nil }
         var runbook = Runbook(
@@ -70,6 +71,7 @@ package enum RunbookLoader {
         )
         runbook.report = report
         runbook.hops = hops
+        runbook.help = help
         return runbook
     }
 }

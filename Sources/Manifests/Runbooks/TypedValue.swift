@@ -5,7 +5,7 @@ import RunEngine
 struct TypedValue {
     let json: JSONValue
 
-    /// The form of `--set name=value`: the text itself, list items joined with commas.
+    /// The form on the command line: the text itself, list items joined with commas.
     var inputText: String {
         switch json {
         case .bool(let value): String(value)

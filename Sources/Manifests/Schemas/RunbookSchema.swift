@@ -18,14 +18,52 @@ enum RunbookSchema {
                 .words(Runbook.Hops.allCases.map(\.rawValue)),
                 "first: no run follows for the later hops."
             ),
-            SchemaField("inputs", .entries(.mapping(input)), "The values that can be set with --set name=value."),
+            SchemaField(
+                "inputs",
+                .entries(.either([.mapping(input), .mapping(sharedInput)])),
+                "The values that flags can set."
+            ),
             SchemaField(
                 "stages",
                 .list(.either([.mapping(stage(catalogue: catalogue)), .mapping(checks(catalogue.allChecks))])),
                 required: true,
                 "In the order in which they run."
             ),
-        ]
+        ] + help
+    }
+
+    private static let help = [
+        SchemaField("group", .text, "Its heading in the list of runbooks."),
+        SchemaField("useWhen", .text, "When an operator should choose it."),
+        SchemaField("impact", .text, "What clients notice, and what is lost."),
+        SchemaField("description", .text, "What it does."),
+        SchemaField("prerequisites", .list(.text), "What must be true before it starts."),
+        SchemaField("instead", .list(.mapping(alternative)), "Other runbooks, and when they are the better choice."),
+        SchemaField("examples", .list(.either([.text, .mapping(example)])), "Flags for rollbook run NAME."),
+        SchemaField("failures", .list(.mapping(failure)), "What to do when it stops."),
+        SchemaField("rollback", .text, "How to undo it."),
+        SchemaField("seeAlso", .text, "A page or an address with more to read."),
+    ]
+
+    private static let alternative = [
+        SchemaField("if", .text, required: true, "The situation."),
+        SchemaField("run", .text, required: true, "The name of the other runbook."),
+    ]
+
+    private static let example = [
+        SchemaField("flags", .text, "What follows the runbook's name."),
+        SchemaField("purpose", .text, "What it is for."),
+    ]
+
+    private static let failure = [
+        SchemaField("code", .either([.number(0...255), .list(.number(0...255))]), required: true, "The exit code."),
+        SchemaField("cause", .text, required: true, "What has happened."),
+        SchemaField("fix", .text, required: true, "What to do."),
+    ]
+
+    private static var sharedInput: [SchemaField] {
+        [SchemaField("shared", .raw(["const": .bool(true)]), required: true, "Takes the shared input of this name.")]
+            + input.filter { ["required", "default", "summary"].contains($0.key) }
     }
 
     static let input = [
@@ -36,8 +74,14 @@ enum RunbookSchema {
         SchemaField("among", .text, "A selector: the hosts that a host or hosts may name."),
         SchemaField("mayBeGone", .boolean, "Whether a host may also be one that the inventory no longer has."),
         SchemaField("minimum", .raw(["type": .string("integer")]), "The least value of an integer."),
-        SchemaField("summary", .text, "One sentence for runbooks show."),
-        SchemaField("formerly", .text, "An earlier name that --set still accepts."),
+        SchemaField("summary", .text, "One sentence for the runbook's help."),
+        SchemaField(
+            "flag",
+            .text(pattern: "^[a-z][a-z0-9]*(-[a-z0-9]+)*$"),
+            "Its flag, if that does not follow from the name."
+        ),
+        SchemaField("shared", .raw(["const": .bool(false)]), "With true, it takes the shared input of this name."),
+        SchemaField("formerly", .text, "An earlier name that still works."),
         SchemaField("leavesOut", .text, "The input whose hosts are left out, as by --without, when this one is set."),
         SchemaField(
             "laterHops",

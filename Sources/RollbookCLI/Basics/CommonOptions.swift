@@ -51,19 +51,6 @@ struct StateOptionsWith<Format: AnswerFormat>: ParsableArguments {
     var verbose = false
 }
 
-/// `--set name=value`, repeatable.
-struct InputOptions: ParsableArguments {
-    @Option(
-        name: .customLong("set"),
-        help: ArgumentHelp("Value of a runbook input; may be repeated.", valueName: "name=value")
-    )
-    var assignments: [String] = []
-
-    func values() throws -> [String: String] {
-        try assigned(assignments, "--set")
-    }
-}
-
 /// `--answer name=yes`, repeatable: questions of `confirm` steps answered beforehand.
 struct AnswerOptions: ParsableArguments {
     @Option(

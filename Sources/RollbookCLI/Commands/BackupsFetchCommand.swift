@@ -173,8 +173,8 @@ struct BackupsFetchCommand: AsyncParsableCommand {
         Terminal.answer("Inventory, host keys and login keys: \(folder)")
         let cluster = published.manifest.cluster
         Terminal.answer(
-            "To restore: rollbook run etcd-restore -i \(folder)/inventory.yaml --set backup=\(published.id) "
-                + "--set confirm=\(cluster) --set identity=\(key)"
+            "To restore: rollbook run etcd-restore -i \(folder)/inventory.yaml --backup \(published.id) "
+                + "--confirm \(cluster) --identity \(key)"
         )
     }
 }

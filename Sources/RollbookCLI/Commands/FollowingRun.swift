@@ -42,11 +42,7 @@ struct FollowingRun: Codable, Sendable {
     /// For the journal of the run before it, so that `resume` goes on as `run` would have.
     var note: Note { get throws { Note(kind: Self.noteKind, detail: try JSONValue(encoding: self)) } }
 
-    private var command: String { (["rollbook", "run"] + request.map(Self.quoted)).joined(separator: " ") }
-
-    private static func quoted(_ word: String) -> String {
-        word.wholeMatch(of: /[A-Za-z0-9_=:,.\/-]+/) == nil ? "'\(word.replacing("'", with: "'\\''"))'" : word
-    }
+    private var command: String { (["rollbook", "run"] + request.map(\.asShellWord)).joined(separator: " ") }
 
     func announce() {
         Terminal.error(

@@ -7,7 +7,7 @@ import Glibc
 struct ManualCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "manual",
-        abstract: "Write manual pages of the program and its commands.",
+        abstract: "Write manual pages of the program, its commands and its runbooks.",
         shouldDisplay: false
     )
 
@@ -15,7 +15,7 @@ struct ManualCommand: ParsableCommand {
 
     func run() throws {
         let folder = try Surroundings.current().absolute(output)
-        for page in ManualPage.all(of: try .program()) {
+        for page in ManualPage.all(of: try .program(), runbooks: try RunbookSource.shipped()) {
             let path = "\(folder)/\(page.name)"
             do {
                 try Data(page.text.utf8).write(to: URL(filePath: path), options: .atomic)

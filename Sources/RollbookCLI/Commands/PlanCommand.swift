@@ -11,7 +11,7 @@ struct PlanCommand: AsyncParsableCommand {
         abstract: "Show what a runbook would do now; changes nothing on any host.",
         discussion: """
             Exit code 0: it can be executed; 13: a part of it is blocked; 10: no host can be reached. With --check, 15: there is
-            something to do.
+            something to do. Each runbook has flags of its own: rollbook plan NAME --help.
             """
     )
 
@@ -28,13 +28,14 @@ struct PlanCommand: AsyncParsableCommand {
 
     func run() async throws {
         let surroundings = try Surroundings.current()
+        let entry = try RunbookSource(surroundings, registry: .shipped).find(runbook)
+        let given = try inputs.given(to: entry.runbook)
         let context = try ClusterContext.load(cluster, surroundings)
         let view = RunView(cluster.state, surroundings)
         // Who executes the plan may be somebody else, on a terminal: `apply` looks for them.
         let person = PersonAtTerminal(planningOnly: surroundings, answers: try answers.answers())
         let session = try RunSession(context, stateOption: cluster.state.stateDir, view: view, person: person)
-        let entry = try session.source.find(runbook)
-        let plan = try await session.plan(entry, inputs: try inputs.values(), scope: scope, checks: checks)
+        let plan = try await session.plan(entry, inputs: given, scope: scope, checks: checks)
         await context.connections.close()
         let bytes = try plan.bytes()
         let id = ContentHash(of: bytes).text

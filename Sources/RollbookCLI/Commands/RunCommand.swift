@@ -9,7 +9,9 @@ import Synchronization
 struct RunCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "run",
-        abstract: "Plan a runbook, show the plan, ask, and execute exactly that plan."
+        abstract: "Plan a runbook, show the plan, ask, and execute exactly that plan.",
+        discussion:
+            "Each runbook has flags of its own: rollbook run NAME --help. To list all runbooks: rollbook runbooks."
     )
 
     @Argument(help: "Runbook name, or a YAML file.") var runbook: String
@@ -21,6 +23,7 @@ struct RunCommand: AsyncParsableCommand {
     @OptionGroup var ownership: OwnershipOptions
     @OptionGroup var progress: ProgressOptions
     @Flag(name: .shortAndLong, help: "Do not ask.") var yes = false
+    @Flag(help: "Only show the plan, like rollbook plan; change nothing.") var dryRun = false
     @Option(
         help: ArgumentHelp(
             "Fail unless a disk or share is mounted here, such as that of the state folder.",
@@ -30,6 +33,12 @@ struct RunCommand: AsyncParsableCommand {
     var requireMount: String?
 
     func run() async throws {
+        guard !dryRun else {
+            var plan = try PlanCommand.parse(["--", runbook])
+            (plan.cluster, plan.inputs, plan.answers) = (cluster, inputs, answers)
+            (plan.scope, plan.checks) = (scope, checks)
+            return try await plan.run()
+        }
         try await runOneHop()?.start(cluster, progress, asks: !yes)
     }
 
@@ -42,6 +51,7 @@ struct RunCommand: AsyncParsableCommand {
             try RunbookSource(surroundings, registry: .shipped).find(runbook)
         }
         start.known = (entry.runbook.name, entry.runbook.report)
+        let given = try await start.reportingFailure { try inputs.given(to: entry.runbook) }
         let session = try await start.reportingFailure { try self.session(surroundings) }
         let run = session.newRunID()
         let report = session.notifier(for: run, entry.runbook.name, entry.runbook.report, action: "run")
@@ -49,7 +59,6 @@ struct RunCommand: AsyncParsableCommand {
         try await report.follow(since: began, asks: !yes) {
             try session.lock(for: run, runbook: entry.runbook.name)
         } work: {
-            let given = try inputs.values()
             let plan =
                 try await yes
                 ? session.planPatiently(entry, inputs: given, scope: scope, checks: checks)
@@ -76,7 +85,7 @@ struct RunCommand: AsyncParsableCommand {
                 .refused,
                 "there is no terminal to ask for confirmation",
                 state: "Nothing was contacted",
-                next: "rollbook run \(runbook) --yes"
+                next: "add --yes to the same command"
             )
         }
         if let requireMount { try MountPoints.require(surroundings.absolute(requireMount)) }

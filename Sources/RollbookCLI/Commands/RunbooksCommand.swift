@@ -6,8 +6,8 @@ import RunEngine
 struct RunbooksCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "runbooks",
-        abstract: "List and show runbooks.",
-        subcommands: [RunbooksListCommand.self, RunbooksShowCommand.self],
+        abstract: "List, show and check runbooks.",
+        subcommands: [RunbooksListCommand.self, RunbooksShowCommand.self, RunbooksCheckCommand.self],
         defaultSubcommand: RunbooksListCommand.self
     )
 }
@@ -19,30 +19,37 @@ struct RunbooksListCommand: ParsableCommand {
 
     func run() throws {
         let source = RunbookSource(try Surroundings.current(), registry: .shipped)
-        var table = Table(("RUNBOOK", .left), ("FROM", .left), ("SUMMARY", .left))
-        var entries: [JSONValue] = []
+        var entries: [RunbookSource.Entry] = []
+        var failure: CommandEnding?
         for name in source.names {
-            let entry = try source.find(name)
-            table.add(name, entry.path ?? "built in", entry.runbook.summary)
-            entries.append(
-                .object([
-                    "name": .string(name), "from": .string(entry.path ?? "built in"),
-                    "summary": .string(entry.runbook.summary), "digest": .string(entry.runbook.digest),
-                ])
-            )
+            // One file with a mistake must not hide the other runbooks in an emergency.
+            do { entries.append(try source.find(name)) } catch let ending as CommandEnding { failure = ending }
         }
         if state.format == .json {
-            try JSONAnswer.print(.object(["v": .integer(1), "runbooks": .array(entries)]))
+            try JSONAnswer.print(.object(["v": .integer(1), "runbooks": .array(entries.map(json))]))
         } else {
-            Terminal.answer(table.text)
+            var runbooks = entries.map(\.runbook)
+            // A file is found by its own name, whatever its first lines say.
+            for index in runbooks.indices { runbooks[index].name = entries[index].name }
+            let files = entries.reduce(into: [String: String]()) { $0[$1.name] = $1.ownPath }
+            Terminal.answer(HelpText.list(runbooks, files: files))
         }
+        if let failure { throw failure }
+    }
+
+    private func json(of entry: RunbookSource.Entry) -> JSONValue {
+        .object([
+            "name": .string(entry.name), "from": .string(entry.path ?? "built in"),
+            "summary": .string(entry.runbook.summary), "digest": .string(entry.runbook.digest),
+            "group": entry.runbook.help.group.map(JSONValue.string) ?? .null,
+        ])
     }
 }
 
 struct RunbooksShowCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "show",
-        abstract: "Show a runbook's inputs and stages."
+        abstract: "Show a runbook's help and stages."
     )
 
     @Argument(help: "Runbook name, or a YAML file.") var name: String
@@ -54,8 +61,8 @@ struct RunbooksShowCommand: ParsableCommand {
         if source { return try Terminal.machineAnswer(String(decoding: entry.bytes, as: UTF8.self)) }
         let runbook = entry.runbook
         if state.format == .json { return try JSONAnswer.print(json(of: runbook)) }
-        var lines = ["\(runbook.name): \(runbook.summary)", "  from    \(entry.path ?? "built in")"]
-        lines += Self.inputLines(of: runbook)
+        Terminal.answer(HelpText.text(of: RunbookPage(runbook, calledAs: name.asShellWord)))
+        var lines = ["", "Stages (\(entry.path ?? "built in")):"]
         for (index, stage) in runbook.stages.enumerated() {
             lines.append("\(index + 1). \(stage.name)  on \(stage.selector)")
             if let include = stage.include { lines.append("   include \(include)") }
@@ -65,18 +72,23 @@ struct RunbooksShowCommand: ParsableCommand {
         Terminal.answer(lines.map(\.escapedForTerminal).joined(separator: "\n"))
     }
 
-    static func inputLines(of runbook: Runbook) -> [String] {
-        runbook.inputs.map { input in
-            let value = input.defaultValue ?? ""
-            let need = input.isRequired ? "required" : "default \(value.isEmpty ? "none" : value)"
-            return "  input   \(input.name) (\(input.typeWord), \(need)) \(input.summary ?? "")"
-        }
+    private func json(of input: RunbookInput) -> JSONValue {
+        .object([
+            "name": .string(input.name), "usage": .string(input.usage), "type": .string(input.typeWord),
+            "flag": RunbookInput.reservedFlags.contains(input.flag) ? .null : .string("--\(input.flag)"),
+            "required": .bool(input.isRequired), "default": text(input.defaultValue), "summary": text(input.summary),
+        ])
     }
+
+    private func text(_ value: String?) -> JSONValue { value.map(JSONValue.string) ?? .null }
 
     private func json(of runbook: Runbook) -> JSONValue {
         .object([
             "v": .integer(1), "name": .string(runbook.name), "summary": .string(runbook.summary),
-            "digest": .string(runbook.digest),
+            "digest": .string(runbook.digest), "inputs": .array(runbook.inputs.map(json)),
+            "group": text(runbook.help.group), "useWhen": text(runbook.help.useWhen),
+            "impact": text(runbook.help.impact),
+            "examples": .array(runbook.help.examples.map { .string($0.flags) }),
             "stages": .array(
                 runbook.stages.map { stage in
                     .object([

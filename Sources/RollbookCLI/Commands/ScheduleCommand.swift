@@ -47,9 +47,10 @@ struct ScheduleCommand: ParsableCommand {
         guard DailyWindow.minuteOfDay(at) != nil else {
             throw OperatorMessage(.usage, at: "--at \(at)", "is not a time of day", next: "write it as 02:15")
         }
+        let entry = try RunbookSource(try Surroundings.current(), registry: .shipped).find(runbook)
         let job = try ScheduledJob(
             runbook: runbook,
-            inputs: try inputs.values(),
+            inputs: try inputs.given(to: entry.runbook),
             answers: try answers.answers(),
             places: places,
             try Surroundings.current()
@@ -58,8 +59,8 @@ struct ScheduleCommand: ParsableCommand {
     }
 
     private func frequent(_ places: ScheduledJob.Places) throws -> (ScheduledJob, ScheduledUnits.Rhythm) {
-        guard runbook == "health", at == nil, inputs.assignments.isEmpty, answers.assignments.isEmpty else {
-            throw OperatorMessage(.usage, at: "--every", "is for health alone, without --at, --set or --answer")
+        guard runbook == "health", at == nil, inputs.isEmpty, answers.assignments.isEmpty else {
+            throw OperatorMessage(.usage, at: "--every", "is for health alone, without --at, inputs or --answer")
         }
         // The alert on stale metrics waits for ten minutes.
         guard let minutes = (1...5).first(where: { .minutes($0) == every.flatMap(parseDuration) }) else {

@@ -46,7 +46,7 @@ struct RunSession: Sendable {
     /// Makes the plan of a run that nobody watches: gates that are closed are looked at again before they refuse it.
     func planPatiently(
         _ entry: RunbookSource.Entry,
-        inputs: [String: String],
+        inputs: GivenInputs,
         scope: ScopeOptions,
         checks: CheckOptions
     ) async throws -> Plan {
@@ -62,7 +62,7 @@ struct RunSession: Sendable {
     /// Makes the plan; hosts are only read.
     func plan(
         _ entry: RunbookSource.Entry,
-        inputs: [String: String],
+        inputs: GivenInputs,
         scope: ScopeOptions,
         checks: CheckOptions
     ) async throws -> Plan {
@@ -78,10 +78,10 @@ struct RunSession: Sendable {
         )
         let find: @Sendable (String) throws -> Runbook = { [source] in try source.find($0).runbook }
         let skipped = try checks.skipped(of: try WholeRunbook(entry.runbook, including: find).kinds)
-        let views = try self.views(inputs: inputs)
-        let request = Planner.Request(
+        let views = try self.views(inputs: inputs.values)
+        var request = Planner.Request(
             runbook: entry.runbook,
-            inputs: inputs,
+            inputs: inputs.values,
             bindings: bindings(of: entry),
             program: Version.build,
             moment: surroundings.time.now,
@@ -93,6 +93,7 @@ struct RunSession: Sendable {
                 try await localBackups.find(alias, without: without, facts.reader(of: context.cluster))
             }
         )
+        request.flags = inputs.flags
         func made(of cluster: Cluster) async throws -> Plan {
             let planner = Planner(cluster: cluster, registry: registry, facts: facts, views: views, includes: find)
             return try await planner.plan(request)

@@ -7,7 +7,7 @@ import RunEngine
 /// Files that steps name: beside their runbook, or in the current folder when the name comes from the command line.
 struct RunbookFolder: RunbookFiles {
     let surroundings: Surroundings
-    /// The values of `--set`.
+    /// The values of inputs from the command line.
     var given: Set<String> = []
 
     func path(of name: String, namedIn runbook: SourceLocation) throws -> String {

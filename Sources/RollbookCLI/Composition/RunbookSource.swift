@@ -1,4 +1,5 @@
 import ClusterModel
+import ClusterSteps
 import FoundationEssentials
 import Manifests
 import RunEngine
@@ -32,6 +33,9 @@ struct RunbookSource: Sendable {
         /// The file's text.
         let bytes: [UInt8]
 
+        /// Nil for a built-in runbook, and for an unchanged copy of one.
+        var ownPath: String? { bytes == ShippedRunbooks.all[name] ? nil : path }
+
         /// Whether its name leads to it in any folder and any environment.
         var isFoundFromAnywhere: Bool {
             let installed = "\(RunbookSource.systemFolder)/\(name).yaml"
@@ -40,9 +44,16 @@ struct RunbookSource: Sendable {
         }
     }
 
+    /// The runbooks that are built in, by name, whatever files this machine has.
+    static func shipped() throws -> [Runbook] {
+        try ShippedRunbooks.all.sorted { $0.key < $1.key }.map { name, bytes in
+            try RunbookLoader.load(bytes, path: "\(name).yaml\(builtInMark)", catalogue: StepRegistry.shipped)
+        }
+    }
+
     /// Finds a runbook by name, or reads the file that is named.
     func find(_ name: String) throws -> Entry {
-        if name.contains("/") || name.hasSuffix(".yaml") {
+        if name.contains("/") || name.hasSuffix(".yaml") || name.hasSuffix(".yml") {
             var entry = try entry(name, try ManifestFile.read(name), path: name)
             entry.isNamedFile = true
             return entry

@@ -25,7 +25,7 @@ struct ScheduledJob {
 
     init(
         runbook name: String,
-        inputs: [String: String],
+        inputs: GivenInputs,
         answers: [String: Bool],
         places: Places,
         _ surroundings: Surroundings
@@ -35,7 +35,12 @@ struct ScheduledJob {
         let whole = try WholeRunbook(entry.runbook) { try Self.included($0, from: source) }
         let here = try JobConditions(places, surroundings)
         if let cluster = here.cluster {
-            try whole.check(inputs: inputs, in: cluster, files: RunbookFolder(surroundings: surroundings))
+            try whole.check(
+                inputs: inputs.values,
+                flags: inputs.flags,
+                in: cluster,
+                files: RunbookFolder(surroundings: surroundings)
+            )
         }
         try Self.requireAnswers(answers, to: whole)
 
@@ -44,7 +49,8 @@ struct ScheduledJob {
             [here.program, "run", file ?? name, "--yes", "--quiet", "--inventory", here.inventory] + here.stateOption
         let mount = here.mount
         if let mount { words += ["--require-mount", mount] }
-        for (name, value) in Self.withDefaultPaths(inputs, of: whole).sorted(by: { $0.key < $1.key }) {
+        // Every release understands --set, and the job may be meant for another machine.
+        for (name, value) in Self.withDefaultPaths(inputs.values, of: whole).sorted(by: { $0.key < $1.key }) {
             let form = whole.inputs.first { $0.name == name || $0.formerName == name }?.form
             let isPath = (form == .file || form == .folder) && !value.isEmpty
             words += ["--set", "\(name)=\(isPath ? surroundings.absolute(value) : value)"]

@@ -107,7 +107,7 @@ struct MonitoringFiles {
             "etcd:", "  flags: { listen-metrics-urls: \(url.quoted) }",
         ]
         return [
-            "# rollbook run control-plane-settings --set file=settings.yaml", "format: 1",
+            "# rollbook run control-plane-settings --settings settings.yaml", "format: 1",
             "# These two keep asking the API server who may read their metrics.",
             "scheduler:", "  flags: { bind-address: \(address.quoted) }",
             "controllerManager:", "  flags: { bind-address: \(address.quoted) }",

@@ -12,20 +12,25 @@ struct InputValues: Sendable {
     /// For references of an included stage to inputs that the including runbook lacks.
     private var includedDefaults: [String: String] = [:]
 
+    /// The flags that the operator typed, by the names of their inputs.
+    private let flags: [String: String]
+
     /// The values for a runbook and those that it includes, each of the form that its input asks for.
     init(
         _ runbook: WholeRunbook,
         given: [String: String],
+        flags: [String: String] = [:],
         in cluster: Cluster,
         files: (any InputFiles)?
     ) throws(OperatorMessage) {
-        try self.init(declared: runbook.inputs, given: given)
+        try self.init(declared: runbook.inputs, given: given, flags: flags)
         for input in runbook.inputs + runbook.includedInputs { try checkForm(of: input, given, cluster, files) }
         for input in runbook.inputs { _ = try namedHops(of: input) }
     }
 
     /// - Throws: `OperatorMessage` with code `usage` for an unknown, missing or ill-typed input.
-    init(declared: [RunbookInput], given: [String: String]) throws(OperatorMessage) {
+    init(declared: [RunbookInput], given: [String: String], flags: [String: String] = [:]) throws(OperatorMessage) {
+        self.flags = flags
         let names = declared.map(\.name)
         for name in given.keys.sorted()
         where !names.contains(name) && !declared.contains(where: { $0.formerName == name }) {
@@ -37,8 +42,7 @@ struct InputValues: Sendable {
             let name = try Self.givenName(of: input, in: given)
             if let value = given[name] ?? input.defaultValue {
                 if !input.isNotGiven(value), let flaw = input.flaw(of: value) {
-                    let place =
-                        given[name] == nil ? "the runbook's default of \(name)" : "--set \(name)"
+                    let place = given[name] == nil ? "the runbook's default of \(name)" : place(of: name)
                     throw OperatorMessage(.usage, at: place, flaw)
                 }
                 values[input.name] = input.type.canonical(value)
@@ -48,7 +52,7 @@ struct InputValues: Sendable {
                     .usage,
                     at: input.name,
                     "the runbook needs this input",
-                    next: "add --set \(input.name)=…"
+                    next: "add \(input.usage)"
                 )
             }
         }
@@ -58,6 +62,9 @@ struct InputValues: Sendable {
             leftOut += hosts.map { (String($0), source) }
         }
     }
+
+    /// An input as the operator typed it.
+    func place(of name: String) -> String { flags[name] ?? "--set \(name)" }
 
     private func checkForm(
         of input: RunbookInput,
@@ -71,7 +78,7 @@ struct InputValues: Sendable {
         // A file that the runbook itself names lies beside it, where its step looks.
         let files = given[name] == nil ? nil : files
         guard let problem = form.flaw(of: value) ?? form.absence(of: value, in: cluster, files) else { return }
-        let place = given[name] == nil ? "the runbook's default of \(name)" : "--set \(name)"
+        let place = given[name] == nil ? "the runbook's default of \(name)" : place(of: name)
         throw OperatorMessage(.usage, at: place, problem, state: "Nothing was contacted")
     }
 
@@ -107,7 +114,7 @@ struct InputValues: Sendable {
             guard let version = WantedVersion(text), version.minor > named[named.count - 1].minor else {
                 throw OperatorMessage(
                     .usage,
-                    at: "--set \(later)",
+                    at: place(of: later),
                     "'\(text)' is not a version of a later minor than \(named[named.count - 1])",
                     state: "Nothing was contacted"
                 )
@@ -234,9 +241,10 @@ extension WholeRunbook {
     /// Refuses the values that a plan would refuse before it asks any host.
     package func check(
         inputs given: [String: String],
+        flags: [String: String],
         in cluster: Cluster,
         files: any InputFiles
     ) throws(OperatorMessage) {
-        _ = try InputValues(self, given: given, in: cluster, files: files)
+        _ = try InputValues(self, given: given, flags: flags, in: cluster, files: files)
     }
 }

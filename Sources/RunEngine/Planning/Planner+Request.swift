@@ -5,6 +5,8 @@ extension Planner {
     package struct Request: Sendable {
         package let runbook: Runbook
         package let inputs: [String: String]
+        /// The flags by which inputs were given, by the inputs' names: an error names what the operator typed.
+        package var flags: [String: String] = [:]
         package let bindings: PlanBindings
         package let program: String
         package let moment: UTCMoment

@@ -32,7 +32,13 @@ package struct Planner: Sendable {
     ///   what hosts say or fail to say never throws but becomes part of the plan.
     package func plan(_ request: Request) async throws -> Plan {
         let whole = try WholeRunbook(request.runbook, including: includes)
-        var inputs = try InputValues(whole, given: request.inputs, in: cluster, files: request.files)
+        var inputs = try InputValues(
+            whole,
+            given: request.inputs,
+            flags: request.flags,
+            in: cluster,
+            files: request.files
+        )
         let without = try request.without + hostsLeftOut(by: inputs)
         try await inputs.pinBackups(of: whole) { try await request.findBackup($0, without) }
         for input in whole.inputs { try await findHops(of: input, in: &inputs, without: without) }
@@ -128,7 +134,7 @@ package struct Planner: Sendable {
         try inputs.leftOut.map { name, input in
             if let host = cluster.hosts.first(where: { $0.isCalled(name) }) { return host.name }
             let hint = nearest(to: name, among: cluster.hosts.map(\.name.text)).map { "; did you mean '\($0)'?" } ?? ""
-            throw OperatorMessage(.usage, at: "--set \(input)", "the inventory has no host \(name)\(hint)")
+            throw OperatorMessage(.usage, at: inputs.place(of: input), "the inventory has no host \(name)\(hint)")
         }
     }
 

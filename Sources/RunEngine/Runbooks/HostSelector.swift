@@ -44,6 +44,9 @@ package struct HostSelector: Sendable, Hashable {
     /// The names a selector may use besides host names.
     package static let groups = ["all", "controller", "etcd", "loadBalancers", "masters", "workers"]
 
+    /// The names in it that are not groups, and so must be hosts.
+    package var hostNames: [String] { terms.map(\.base).filter { !Self.groups.contains($0) } }
+
     /// The picked hosts in inventory order; `controller` picks none (see `picksController`).
     package func hosts(in cluster: Cluster) throws(Problem) -> [Host] {
         var picked: Set<HostName> = []

@@ -1,5 +1,5 @@
 extension ParameterType {
-    /// Whether a text given with `--set` can be a value of this type.
+    /// Whether a text from the command line can be a value of this type.
     package func accepts(_ text: String) -> Bool {
         switch self {
         case .string, .strings, .script: true

@@ -4,7 +4,7 @@ package import ClusterModel
 ///
 /// The typed form of a YAML file, not yet bound to a cluster.
 package struct Runbook: Sendable, Hashable {
-    package let name: String
+    package var name: String
     package let summary: String
     package let inputs: [RunbookInput]
     package let stages: [RunbookStage]
@@ -12,6 +12,7 @@ package struct Runbook: Sendable, Hashable {
     package let digest: String
     package var report = Report.none
     package var hops = Hops.all
+    package var help = RunbookHelp()
 
     /// Which hops are run, if an input has `laterHops`.
     package enum Hops: String, Sendable, Hashable, CaseIterable { case all, first }
@@ -34,7 +35,7 @@ package struct Runbook: Sendable, Hashable {
     }
 }
 
-/// A value an operator may give with `--set name=value`.
+/// A value that an operator may give with its flag, or with `--set name=value`.
 package struct RunbookInput: Sendable, Hashable {
     package let name: String
     package let type: ParameterType
@@ -49,6 +50,8 @@ package struct RunbookInput: Sendable, Hashable {
     package var laterHops: String?
     /// What a value must be beyond its type.
     package var form: InputForm?
+    /// Its flag without the dashes, where that does not follow from the name.
+    package var declaredFlag: String?
 
     package init(
         name: String,
@@ -71,6 +74,11 @@ package struct RunbookInput: Sendable, Hashable {
     func flaw(of value: String) -> String? {
         guard laterHops != nil else { return type.accepts(value) ? nil : "'\(value)' is not \(type.expectation)" }
         return WantedVersion(value) == nil ? "'\(value)' is not \(type.expectation), or a minor such as 1.34" : nil
+    }
+
+    /// Why a value is not of its type and form, as far as that is known without a cluster; nil when it is.
+    package func problem(with value: String) -> String? {
+        isNotGiven(value) ? nil : flaw(of: value) ?? form?.flaw(of: value)
     }
 
     /// Whether a value stands for none: the empty text, where that is the default.

@@ -155,7 +155,7 @@ struct ControlPlaneReadyGate: Gate {
         guard !state.version.isEmpty else {
             return [Obstacle("its API server does not report a version", next: log("kube-apiserver"))]
         }
-        let upgrade = "rollbook plan rolling-upgrade --set version=\(version?.description ?? state.version)"
+        let upgrade = "rollbook plan rolling-upgrade --version \(version?.description ?? state.version)"
         var found: [Obstacle] = []
         if let version, state.version != version.description {
             found.append(Obstacle("its API server is \(state.version), not \(version)", next: upgrade))

@@ -39,7 +39,7 @@ struct AuthorityFollowedGate: Gate {
             return .refused(
                 .refusal(
                     "these may know only the old authority: \(behind.joined(separator: "; "))",
-                    next: "restart or update them; --set force=true goes on without them"
+                    next: "restart or update them; --force goes on without them"
                 )
             )
         }

@@ -18,7 +18,7 @@ struct AuthorityReachGate: Gate {
         let harm =
             "kubectl logs, exec and port-forward will fail on nodes that are not in the inventory: \(unknown.listed)"
         guard force else {
-            return .refused(.refusal(harm, next: "add them; or --set force=true, and replace them after this run"))
+            return .refused(.refusal(harm, next: "add them; or --force, and replace them after this run"))
         }
         return .open(detail: "forced", remarks: [harm])
     }

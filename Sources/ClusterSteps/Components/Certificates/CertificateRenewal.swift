@@ -30,10 +30,21 @@ extension CheckCertificates {
             if let remedy = ofExternalEtcd(files, isLate: isLate) { return remedy }
             if hasAuthority { return isLate ? Self.recover : "rollbook run ca-rotate" }
             if managed.contains(where: { !value.authorities.contains($0.authority) }) {
-                return "rollbook run certificates-request --set folder=requests"
+                return "rollbook run certificates-request --folder requests"
             }
             if !managed.isEmpty { return isLate ? Self.recover : "rollbook run certificates-renew" }
             return files.first.map { ofOther($0.path, isLate: isLate) } ?? certificates.first.map(ofServed)
+        }
+
+        /// Whether `certificates-recover` can replace these expired ones: some are of kubeadm or the kubelet, and their CA can sign.
+        func isRepairedByRecovery(_ expired: [HostCertificates.Certificate]) -> Bool {
+            let known = KubeadmCertificate.all(in: paths)
+            let managed = known.filter { leaf in expired.contains { $0.path == leaf.path } }
+            let others =
+                known.map { "\(paths.pki)/\($0.authority).crt" } + [Self.rotated, "\(paths.kubernetes)/kubelet.conf"]
+            guard ofExternalEtcd(expired, isLate: true) == nil else { return false }
+            guard managed.allSatisfy({ value.authorities.contains($0.authority) }) else { return false }
+            return !managed.isEmpty || expired.contains { others.contains($0.path) }
         }
 
         /// Nil unless all of them belong to an etcd that runs apart from the API servers.
@@ -74,7 +85,7 @@ extension CheckCertificates {
             // A master shows that its CA is external; then nothing in the cluster signs for kubelets.
             let isMaster = value.certificates.contains { $0.path == "\(paths.pki)/apiserver.crt" }
             if isMaster, !value.authorities.contains("ca") {
-                return "rollbook run certificates-request --set folder=requests"
+                return "rollbook run certificates-request --folder requests"
             }
             return isLate
                 ? Self.recover

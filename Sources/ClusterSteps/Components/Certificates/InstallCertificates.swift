@@ -27,7 +27,7 @@ struct InstallCertificates: RepeatableStep, SigningFolderStep {
             }
             throw OperatorMessage.refusal(
                 "there are no certificates below \(folder)/\(target.name)",
-                next: "rollbook run certificates-request --set folder=\(folder)"
+                next: "rollbook run certificates-request --folder \(folder)"
             )
         }
         let new = try await signed.new(of: leaves, on: target.name, facts)

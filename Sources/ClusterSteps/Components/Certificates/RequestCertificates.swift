@@ -50,7 +50,7 @@ struct RequestCertificates: RepeatableStep, SigningFolderStep {
             try context.service((any OperatorFiles).self).write(request, to: file)
         }
         return StepNote(
-            "put each signed NAME.crt beside its NAME.csr, then: rollbook run certificates-install --set folder=\(folder)"
+            "put each signed NAME.crt beside its NAME.csr, then: rollbook run certificates-install --folder \(folder)"
         )
     }
 }

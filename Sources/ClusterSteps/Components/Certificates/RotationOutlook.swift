@@ -12,7 +12,7 @@ struct RotationOutlook {
         if let external = state.authorities.first(where: { state.isExternal($0.name) }) {
             return .refusal(
                 "\(external.name).key is not on this master (external CA)",
-                next: "rollbook run certificates-request --set folder=requests"
+                next: "rollbook run certificates-request --folder requests"
             )
         }
         if let name = state.intermediates.first {

@@ -54,12 +54,12 @@ struct SigningFolder {
         guard path.isEmpty else {
             return .refusal(
                 "\(external), and there is no \(file(of: leaf, on: host)).crt",
-                next: "have its request signed; rollbook run certificates-request --set folder=\(path) writes it"
+                next: "have its request signed; rollbook run certificates-request --folder \(path) writes it"
             )
         }
         return .refusal(
             external,
-            next: "rollbook run certificates-request --set folder=requests, then this again with --set folder=requests"
+            next: "rollbook run certificates-request --folder requests, then this again with --folder requests"
         )
     }
 }

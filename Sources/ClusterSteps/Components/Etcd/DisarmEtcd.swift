@@ -37,7 +37,7 @@ struct DisarmEtcd: Step {
             "etcd also raised the alarm \(other), and only all of them can be taken away",
             state: "Nothing was changed",
             next: host.map {
-                "replace that member first: rollbook run etcd-member-replace --set host=\($0) --set reason=bad-disk"
+                "replace that member first: rollbook run etcd-member-replace --host \($0) --reason bad-disk"
             }
                 ?? "find that member's host: rollbook facts --only etcd.status"
         )

@@ -28,7 +28,7 @@ struct RemovableGate: Gate {
                         at: member,
                         "its host answers",
                         state: "Nothing was changed",
-                        next: "rollbook run etcd-member-replace --set host=\(member) --set reason=dead"
+                        next: "rollbook run etcd-member-replace --host \(member) --reason dead"
                     )
                 )
             }

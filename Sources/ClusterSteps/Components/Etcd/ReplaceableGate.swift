@@ -35,7 +35,7 @@ struct ReplaceableGate: Gate {
         do { found = try await facts.read(EtcdInstallation(paths: facts.cluster.paths), on: host.name) } catch {
             return closed(
                 "its host cannot be reached: \(error.message.event)",
-                next: "rollbook run etcd-member-remove --set host=\(member), and this again when the host is back"
+                next: "rollbook run etcd-member-remove --host \(member), and this again when the host is back"
             )
         }
         let view = try await EtcdSurvivors(facts, of: host)
@@ -56,12 +56,12 @@ struct ReplaceableGate: Gate {
             return closed(
                 "its etcd works (revision \(own.revision)); it is not dead",
                 next:
-                    "look again: rollbook facts --only etcd.status; with --set reason=bad-disk it is replaced all the same"
+                    "look again: rollbook facts --only etcd.status; with --reason bad-disk it is replaced all the same"
             )
         case .newHost where found.hasData:
             return closed(
                 "there is data in \(found.dataDirectory), so this is not a new host",
-                next: "--set reason=bad-disk keeps that data aside"
+                next: "--reason bad-disk keeps that data aside"
             )
         default: break
         }
@@ -81,13 +81,13 @@ struct ReplaceableGate: Gate {
         guard cluster.topology == .stacked else {
             return (
                 "there is neither a manifest nor a unit of etcd on its host",
-                "rollbook run etcd-host-replace --set host=\(host.name), if Rollbook has created this etcd. Else set up etcd "
+                "rollbook run etcd-host-replace --host \(host.name), if Rollbook has created this etcd. Else set up etcd "
                     + "there as on the other hosts (unit, environment file, certificates) and leave it stopped; then this again"
             )
         }
         return (
             "there is neither a manifest nor a unit of etcd on its host; kubeadm makes them when the master joins again",
-            "rollbook run master-replace --set host=\(host.name)"
+            "rollbook run master-replace --host \(host.name)"
         )
     }
 }

@@ -58,7 +58,7 @@ struct ConfigureMetrics: BalancerStep {
         if let rival = others.first(where: { $0.binds.contains { $0.covers(port) } }) {
             throw OperatorMessage.refusal(
                 "\(rival.kind) \(rival.name) has port \(port)",
-                next: "--set metricsPort=ANOTHER"
+                next: "--metrics-port ANOTHER"
             )
         }
         files[own ?? files.end(of: cluster.paths.haproxy)] = section(on: host)

@@ -61,7 +61,7 @@ struct ConfigureProxy: BalancerStep {
         guard templateText == nil else {
             throw OperatorMessage.refusal(
                 "the template would replace a configuration written by hand",
-                next: "--set overwrite=true"
+                next: "--overwrite"
             )
         }
         var proxy = old

@@ -53,7 +53,7 @@ struct ConfigureVRRP: BalancerStep {
             guard templateText == nil else {
                 throw OperatorMessage.refusal(
                     "the template would replace a configuration written by hand",
-                    next: "--set overwrite=true"
+                    next: "--overwrite"
                 )
             }
             if let fault = review().faults.first { throw OperatorMessage.refusal(fault, next: FailoverReview.remedy) }
@@ -79,7 +79,7 @@ struct ConfigureVRRP: BalancerStep {
         if let fault = review().faults.first {
             throw OperatorMessage.refusal(
                 "in the new configuration \(fault)",
-                next: "fix it in a template: --set keepalived=FILE"
+                next: "fix it in a template: --keepalived-template FILE"
             )
         }
         return try BalancerEdit(own.files, saying: meaning, otherwise: .noop("its configuration is up to date"))

@@ -3,7 +3,7 @@ import RunEngine
 
 /// Why the VIP would not leave a load balancer whose proxy has died, or would be on two at once.
 struct FailoverReview {
-    static let remedy = "rollbook plan load-balancers-configure --set overwrite=true"
+    static let remedy = "rollbook plan load-balancers-configure --overwrite"
     /// Seconds from which a check counts as slow; clients commonly time out then.
     static let slow = 10
 

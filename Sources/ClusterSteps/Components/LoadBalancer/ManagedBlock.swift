@@ -93,7 +93,7 @@ extension BalancerFiles {
         throw OperatorMessage.refusal(
             "Rollbook's block in \(managed.path) is marked '\(owner.cluster)', but \(what)",
             next:
-                "if another inventory has that id, change cluster.id here; if the block is this cluster's: --set overwrite=true"
+                "if another inventory has that id, change cluster.id here; if the block is this cluster's: --overwrite"
         )
     }
 
@@ -107,7 +107,7 @@ extension BalancerFiles {
         let lost = changed.map { $0.words.joined(separator: " ") }.joined(separator: " | ")
         throw OperatorMessage.refusal(
             "Rollbook's block in \(managed.path) was changed by hand; a run would do this: \(lost)",
-            next: "\(place), or drop it with --set overwrite=true"
+            next: "\(place), or drop it with --overwrite"
         )
     }
 

@@ -97,7 +97,7 @@ package struct VRRPConfiguration {
         guard settings != nil || template != nil || peer?.instance?.unicastPeers.isEmpty != false else {
             throw OperatorMessage.refusal(
                 "the other load balancers use unicast_peer",
-                next: "add this host there, and give it a template: --set keepalived=FILE"
+                next: "add this host there, and give it a template: --keepalived-template FILE"
             )
         }
         var own = ["state BACKUP", "nopreempt", "interface \(interface ?? "")", "priority \(priority)"]

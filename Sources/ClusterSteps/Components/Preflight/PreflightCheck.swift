@@ -90,7 +90,7 @@ extension PreflightCheck {
 
     /// The command that shows what the check would change on a host, asks, and changes it.
     static func fixing(_ host: Host) -> String {
-        "rollbook run preflight --on \(host.name) --only \(name) --set fix=true"
+        "rollbook run preflight --on \(host.name) --only \(name) --fix"
     }
 
     /// A finding that this step does not fix, as severe as the inventory says.

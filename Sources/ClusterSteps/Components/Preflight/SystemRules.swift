@@ -20,7 +20,7 @@ struct SystemRules {
         else { return nil }
         return Obstacle(
             "kubeadm \(CheckOS.refusingOldKernels) refuse kernels older than \(CheckOS.leastKernel)",
-            next: "boot a newer kernel, or --set ignorePreflightErrors=SystemVerification"
+            next: "boot a newer kernel, or --ignore-preflight-errors SystemVerification"
         )
     }
 
@@ -30,7 +30,7 @@ struct SystemRules {
         guard system.cgroup == 1, !isAllowed else { return nil }
         return Obstacle(
             "Kubernetes 1.\(KubernetesRelease.firstWithoutCgroupV1) refuses cgroup v1",
-            next: "\(system.wayToCgroupV2); or \(wayToAllow), and --set ignorePreflightErrors=SystemVerification"
+            next: "\(system.wayToCgroupV2); or \(wayToAllow), and --ignore-preflight-errors SystemVerification"
         )
     }
 

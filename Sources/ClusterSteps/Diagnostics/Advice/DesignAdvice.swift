@@ -30,7 +30,7 @@ struct DesignAdvice {
         let next =
             cluster.topology == .external
             ? "add or remove a member by hand, and in the inventory"
-            : voters > 7 ? "rollbook plan node-remove --set host=MASTER" : Self.addHosts
+            : voters > 7 ? "rollbook plan node-remove --host MASTER" : Self.addHosts
         return Self.outcome(read, isMet: [3, 5, 7].contains(voters), next: next)
     }
 
@@ -165,7 +165,7 @@ struct DesignAdvice {
         guard let oldest = tags.compactMap({ KubernetesVersion($0) }).min() else {
             throw .refusal("no master shows its version")
         }
-        let upgrade = "rollbook plan rolling-upgrade --set version=1.\(oldest.minor + 1).PATCH"
+        let upgrade = "rollbook plan rolling-upgrade --version 1.\(oldest.minor + 1).PATCH"
         guard let support = KubernetesSupport(of: oldest) else {
             return Self.outcome(
                 "\(oldest), whose dates this build does not know",
@@ -182,6 +182,6 @@ struct DesignAdvice {
 extension String {
     /// The command that applies a settings file with this line.
     static func settingsRun(with line: String) -> String {
-        "put '\(line)' into a settings file, then: rollbook plan control-plane-settings --set file=FILE"
+        "put '\(line)' into a settings file, then: rollbook plan control-plane-settings --settings FILE"
     }
 }

@@ -111,7 +111,7 @@ struct SecurityAdvice {
             }
         }
         let next =
-            "take the audit lines of the example in Docs/Settings.md, then: rollbook plan control-plane-settings --set file=FILE"
+            "take the audit lines of the example in Docs/Settings.md, then: rollbook plan control-plane-settings --settings FILE"
         return silent.map { .remark(read: $0, next: next) } ?? .met(read: "a policy and a log on every master")
     }
 

@@ -50,7 +50,7 @@ struct DrillFault: ConsequentialStep {
         if fault.silencesNode(host), duration > Self.longestSilence {
             throw OperatorMessage.refusal(
                 "after about five minutes without its kubelet, the pods of \(host.name) would be evicted",
-                next: "--set duration=\(Self.longestSilence.brief), or less"
+                next: "--duration \(Self.longestSilence.brief), or less"
             )
         }
         if fault.cutsOff { try await facts.require("nft", on: host.name) }

@@ -123,7 +123,7 @@ struct PrepareSettings: RepeatableStep {
         guard !objection.isEmpty else { return }
         throw refusal(
             "kubeadm refuses this host: \(objection.joined(separator: " "))",
-            remedy: "fix that or add --set ignorePreflightErrors=NAME",
+            remedy: "fix that or add --ignore-preflight-errors NAME",
             context
         )
     }

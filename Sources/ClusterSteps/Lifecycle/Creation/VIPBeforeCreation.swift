@@ -49,7 +49,7 @@ struct VIPBeforeCreation: ChangingFact {
                 "nothing would carry the VIP \(vip): the inventory has no load balancers, and nothing answers there",
                 next:
                     "list loadBalancers, which may be the masters. For one outside of the inventory that does not answer "
-                    + "yet, take cluster.vip out, and name it: --set endpoint=NAME"
+                    + "yet, take cluster.vip out, and name it: --control-plane-endpoint NAME"
             )
         }
         // One that is left out may be the holder.

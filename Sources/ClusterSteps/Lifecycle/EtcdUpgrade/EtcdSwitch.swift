@@ -75,7 +75,7 @@ struct EtcdSwitch {
         guard folder.hasPrefix("/") else {
             throw OperatorMessage.refusal(
                 "its etcd is the program \(program.path), and no new one is named",
-                next: "unpack etcd \(version) on every etcd host, and add --set programs=/THAT/FOLDER"
+                next: "unpack etcd \(version) on every etcd host, and add --binaries /THAT/FOLDER"
             )
         }
         for name in ["etcd", "etcdctl", "etcdutl"] where program.offered[name] != version.description {

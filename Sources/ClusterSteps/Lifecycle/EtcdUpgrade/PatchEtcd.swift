@@ -39,7 +39,7 @@ struct PatchEtcd: RepeatableStep {
             guard needsPatch else { return nil }
             throw OperatorMessage.refusal(
                 "it has etcd \(installed.version), and \(next.release) needs \(least) or a later patch first",
-                next: "rollbook run etcd-upgrade --set version=\(least) --set programs=/THAT/FOLDER"
+                next: "rollbook run etcd-upgrade --version \(least) --binaries /THAT/FOLDER"
             )
         }
         let tag =
@@ -78,7 +78,7 @@ struct PatchEtcd: RepeatableStep {
         }
         throw OperatorMessage.refusal(
             "etcd needs \(least) before its next minor, and the registry has no such tag of \(name)",
-            next: "put \(least) or a later patch into it, or name its tag: --set etcdPatch=TAG"
+            next: "put \(least) or a later patch into it, or name its tag: --etcd-patch TAG"
         )
     }
 

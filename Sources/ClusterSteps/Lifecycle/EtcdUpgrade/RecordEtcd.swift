@@ -56,7 +56,7 @@ struct RecordEtcd: RepeatableStep {
         guard version.minor > own.minor else { return }
         throw OperatorMessage.refusal(
             "kubeadm \(kubernetes.release) would give a new master etcd \(own), which cannot join members of \(version.release)",
-            next: "let rolling-upgrade bring \(version.release); or pin it in kubeadm-config: --set pin=set"
+            next: "let rolling-upgrade bring \(version.release); or pin it in kubeadm-config: --pin set"
         )
     }
 
@@ -107,7 +107,7 @@ struct RecordEtcd: RepeatableStep {
         }
         let caveat = "no tag is pinned: while kubeadm's own etcd is older, upgrades do not renew etcd's certificates"
         guard changes.isEmpty else { return .change(changes + [PlannedChange(caveat)]) }
-        return .warning(caveat, next: "schedule certificates-renew, or add --set pin=set")
+        return .warning(caveat, next: "schedule certificates-renew, or add --pin set")
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {

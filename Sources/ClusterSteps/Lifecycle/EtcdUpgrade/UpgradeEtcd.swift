@@ -50,7 +50,7 @@ struct UpgradeEtcd: RepeatableStep {
         guard new.minor - old.minor <= 1 else {
             throw .refusal(
                 "it has etcd \(old), and etcd goes one minor at a time",
-                next: "first: rollbook run etcd-upgrade --set version=3.\(old.minor + 1).PATCH"
+                next: "first: rollbook run etcd-upgrade --version 3.\(old.minor + 1).PATCH"
             )
         }
         guard !SkewRules.corruptingEtcd.contains(new) else {

@@ -29,7 +29,7 @@ struct InstallEtcd: RepeatableStep {
         guard part.flags["initial-advertise-peer-urls"] == "https://" + host.clusterAddress.withPort(2380) else {
             throw OperatorMessage.refusal(
                 "the member on \(peer.name) is not at port 2380 of its address in the inventory, so its manifest cannot be used",
-                next: "set \(host.name) up by hand, then: rollbook run etcd-member-replace --set reason=new-host"
+                next: "set \(host.name) up by hand, then: rollbook run etcd-member-replace --reason new-host"
             )
         }
         var pod = BlockYAML(try part.applied(toManifest: text))
@@ -59,7 +59,7 @@ struct InstallEtcd: RepeatableStep {
         guard let manifest = texts[path], let kubelet = texts[Self.kubeletFile] else {
             throw OperatorMessage.refusal(
                 "\(peer.name) has no \(Self.kubeletFile) to copy",
-                next: "set \(target.name) up by hand, then: rollbook run etcd-member-replace --set reason=new-host"
+                next: "set \(target.name) up by hand, then: rollbook run etcd-member-replace --reason new-host"
             )
         }
         return (peer, try Self.manifest(manifest, of: peer, for: target.requiredHost), kubelet)
@@ -70,7 +70,7 @@ struct InstallEtcd: RepeatableStep {
         guard facts.cluster.topology == .external, !host.isNode else {
             throw OperatorMessage.refusal(
                 "it is not a host of an external etcd",
-                next: "rollbook run master-replace --set host=\(host.name)"
+                next: "rollbook run master-replace --host \(host.name)"
             )
         }
         try await NewMember.requireBare(host.name, orUnused: true, facts)

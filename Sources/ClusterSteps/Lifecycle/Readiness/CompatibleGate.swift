@@ -62,7 +62,7 @@ struct CompatibleGate: Gate {
         if !isJudgedByPrograms, present != nil {
             readiness.remark(
                 "no program of \(readiness.destination) has judged the control plane's flags yet; a run's rehearsal does that before "
-                    + "any change, and so does: rollbook run upgrade-rehearsal --set version=\(readiness.destination)"
+                    + "any change, and so does: rollbook run upgrade-rehearsal --version \(readiness.destination)"
             )
         }
         if hops.count > 1 { readiness.remark("the way, with one run for each: \(hops.map(\.description).listed)") }

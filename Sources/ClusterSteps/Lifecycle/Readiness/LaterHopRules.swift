@@ -27,7 +27,7 @@ struct LaterHopRules {
             readiness.refuse(
                 "etcd",
                 "kubeadm \(destination.release) needs etcd \(required), and kubeadm-config pins \(pinned.release)",
-                next: "rollbook run etcd-upgrade --set version=\(required).PATCH --set pin=remove"
+                next: "rollbook run etcd-upgrade --version \(required).PATCH --pin remove"
             )
         }
         let repository = try await facts.read(KubernetesRepository(), on: api.master.name)

@@ -3,7 +3,7 @@ import RunEngine
 
 /// The flags of the control plane and the feature gates of all programs, judged by the table and by the destination's own programs.
 struct UsedSettings {
-    static let apply = "rollbook run control-plane-settings --set file=FILE"
+    static let apply = "rollbook run control-plane-settings --settings FILE"
     private static let components: [ControlPlaneSettings.Component] = [.apiServer, .controllerManager, .scheduler]
 
     /// The ClusterConfiguration in kubeadm-config.

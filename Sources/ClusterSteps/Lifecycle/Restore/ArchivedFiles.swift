@@ -20,7 +20,7 @@ extension FactReader {
                 .refused,
                 at: id.text,
                 "it is encrypted",
-                next: "--set identity=/path/of/the/age/identity"
+                next: "--identity /path/of/the/age/identity"
             )
         }
         do {

@@ -38,7 +38,7 @@ struct VersionsSinceBackup {
                 "backup \(backup) is of Kubernetes \(saved), and the API server of \(older.host) is \(older.version): "
                     + "it may be unable to read what a newer one has written",
                 next: "\(otherBackup), which is from before the upgrade; "
-                    + "for this one, first run rolling-upgrade --set version=\(saved) on the restored cluster"
+                    + "for this one, first run rolling-upgrade --version \(saved) on the restored cluster"
             )
         }
         let newer = kubelets.filter { $0.version.minor > saved.minor }
@@ -67,7 +67,7 @@ struct VersionsSinceBackup {
         throw .refusal(
             "backup \(backup) is of etcd \(savedEtcd), and \(older.host) has etcd \(older.version), which cannot open its data",
             next: "\(otherBackup), which is from before etcd's upgrade; "
-                + "for this one, first run etcd-upgrade --set version=\(savedEtcd) on the restored cluster"
+                + "for this one, first run etcd-upgrade --version \(savedEtcd) on the restored cluster"
         )
     }
 }

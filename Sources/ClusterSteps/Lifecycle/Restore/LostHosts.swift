@@ -44,16 +44,16 @@ struct LostHosts {
                 // After another runbook, the programs on it need not fit the cluster any more.
                 runbook == "etcd-restore"
                     ? "  \(host.name) comes back when it is switched on, alone, with: rollbook run etcd-member-replace "
-                        + "--set host=\(host.name) --set reason=dead"
-                    : "  \(host.name) must be installed again, and comes back with: rollbook run master-replace --set host=\(host.name)"
+                        + "--host \(host.name) --reason dead"
+                    : "  \(host.name) must be installed again, and comes back with: rollbook run master-replace --host \(host.name)"
             }
     }
 
     /// The command that restores a backup without them, and without one more.
     func command(_ backup: String, losing more: Host? = nil) -> String {
         let all = (hosts + (more.map { [$0] } ?? [])).map(\.name.text)
-        return "rollbook run \(runbook) --set backup=\(backup) --set confirm=\(target.cluster.id)"
-            + (all.isEmpty ? "" : " --set poweredOff=\(all.joined(separator: ","))")
+        return "rollbook run \(runbook) --backup \(backup) --confirm \(target.cluster.id)"
+            + (all.isEmpty ? "" : " --powered-off \(all.joined(separator: ","))")
     }
 
     /// Why a restore cannot begin: a host that nobody left out cannot be reached; nil when all can.
@@ -84,10 +84,10 @@ struct LostHosts {
         if let name = said.subtracting(hosts.map(\.name.text)).min() {
             throw OperatorMessage(
                 .usage,
-                at: "poweredOff=\(name)",
+                at: "--powered-off \(name)",
                 "it is not a master or an etcd host",
                 state: "Nothing was changed",
-                next: "take it out of poweredOff, and use --without \(name)"
+                next: "take it out of --powered-off, and use --without \(name)"
             )
         }
         if let host = hosts.first(where: { !said.contains($0.name.text) }) {

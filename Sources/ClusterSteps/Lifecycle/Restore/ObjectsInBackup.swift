@@ -17,7 +17,7 @@ struct ObjectsInBackup {
                 .refused,
                 at: backup,
                 "it is encrypted",
-                next: "--set identity=/path/of/the/age/identity"
+                next: "--identity /path/of/the/age/identity"
             )
         }
         api = try await KubernetesAPI.chosen(UnboundFacts(facts))

@@ -60,7 +60,7 @@ struct OpenRebuild: ConsequentialStep {
         if let left = facts.cluster.hosts(in: .master).first(where: { target.without.contains($0.name) }) {
             throw OperatorMessage.refusal(
                 "\(left.name) is left out, and may still serve",
-                next: "take it out of the inventory, and name it in poweredOff"
+                next: "take it out of the inventory, and name it in --powered-off"
             )
         }
         try await requireBareMasters(plane, facts)
@@ -114,7 +114,7 @@ struct OpenRebuild: ConsequentialStep {
         if let unknown = poweredOff.first(where: { name in !elsewhere.contains { $0.node == name } }) {
             throw OperatorMessage(
                 .usage,
-                at: "poweredOff=\(unknown)",
+                at: "--powered-off \(unknown)",
                 "the backup has no such master at an address that the inventory lacks",
                 state: "Nothing was changed"
             )
@@ -128,7 +128,7 @@ struct OpenRebuild: ConsequentialStep {
                 throw OperatorMessage.refusal(
                     "the old master \(old.node) (\(old.address)) may still be running, and serve the workers",
                     next:
-                        "switch it off for good, then add --set poweredOff=\(elsewhere.map(\.node).joined(separator: ","))"
+                        "switch it off for good, then add --powered-off \(elsewhere.map(\.node).joined(separator: ","))"
                 )
             }
             let found = await RemoteAnswer(from: old.address, in: cluster).asked(by: witnesses, facts)
@@ -245,7 +245,7 @@ struct OpenRebuild: ConsequentialStep {
         guard confirm == context.cluster.id.text else {
             throw OperatorMessage.refusal(
                 "a rebuild loses all that was written since the backup, and the cluster's name was not typed",
-                next: "add --set confirm=\(context.cluster.id)"
+                next: "add --confirm \(context.cluster.id)"
             )
         }
         let facts = await context.freshFacts(readingAhead: self.facts(on: context.target))

@@ -71,7 +71,7 @@ struct OpenRestore: Step {
                     .refused,
                     at: backup,
                     "it is encrypted",
-                    next: "--set identity=/path/of/the/age/identity"
+                    next: "--identity /path/of/the/age/identity"
                 )
             )
         }
@@ -101,7 +101,7 @@ struct OpenRestore: Step {
             if let newest = health.newestWithoutQuorum, newest.status.revision > best.facts.revision {
                 lines.append(
                     "  \(newest.host) still has its data, at revision \(newest.status.revision): to restore that, save it first "
-                        + "(rollbook run etcd-save-member --set host=\(newest.host)), then restore the backup it makes"
+                        + "(rollbook run etcd-save-member --host \(newest.host)), then restore the backup it makes"
                 )
             }
             if Quorum.holds(healthy: health.healthy.count, of: health.voters) {

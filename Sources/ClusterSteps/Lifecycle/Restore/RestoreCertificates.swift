@@ -28,7 +28,7 @@ struct RestoreCertificates: RepeatableStep {
             return .warning("there is no backup to take \(paths.listed) from")
         }
         guard backup.archives.allSatisfy({ $0.file.encryption == .none }) || !identity.isEmpty else {
-            return .warning("backup \(backup.id) is encrypted, and is not used", next: "--set identity=FILE")
+            return .warning("backup \(backup.id) is encrypted, and is not used", next: "--identity FILE")
         }
         guard await isOfThisCluster(backup, facts, target) else {
             return .warning("backup \(backup.id) has another CA, and is not used")

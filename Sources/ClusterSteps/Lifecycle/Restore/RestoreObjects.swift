@@ -45,7 +45,7 @@ struct RestoreObjects: RepeatableStep {
                 at: backup,
                 error.message.event,
                 state: "Nothing was changed",
-                next: "if that cluster is gone, and this one was created in its place, add --set otherCA=true"
+                next: "if that cluster is gone, and this one was created in its place, add --other-ca"
             )
         }
     }

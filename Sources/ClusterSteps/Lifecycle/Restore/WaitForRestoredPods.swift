@@ -85,7 +85,7 @@ struct WaitForRestoredPods: RepeatableStep {
             lacking.map { "\($0.text): \(reason(for: $0, events))" }.joined(separator: "; "),
             state: "The restored objects stay, and Kubernetes keeps trying",
             next: "kubectl -n \(namespace) get events; remove the cause, then run objects-restore again to check "
-                + "(for slow pods, with --set timeout=15m)"
+                + "(for slow pods, with --timeout 15m)"
         )
     }
 

@@ -21,7 +21,7 @@ package enum LastUpgrade {
         let runs = Set(lists.flatMap(\.runs)).sorted()
         let rolledBack = Set(lists.flatMap { $0.rolledBack ?? [] })
         let byID =
-            "name the backup with --set backup=ID; it has the id of the upgrade's run: rollbook runs --runbook rolling-upgrade"
+            "name the backup with --backup ID; it has the id of the upgrade's run: rollbook runs --runbook rolling-upgrade"
         // A rollback marks all runs from the upgrade's on, and then leaves a record of its own.
         if runs.count > 1, rolledBack.contains(runs[runs.count - 2]) {
             throw OperatorMessage.refusal(

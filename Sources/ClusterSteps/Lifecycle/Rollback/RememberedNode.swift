@@ -71,7 +71,7 @@ extension FactReader {
                 "\(master) has no record of what it ran when backup \(run) was made",
                 next: versions.isEmpty
                     ? "name the backup of a rolling-upgrade, which has that run's id\(others)"
-                    : "it was left out, or has joined since: switch it off, and add --set poweredOff=\(master)"
+                    : "it was left out, or has joined since: switch it off, and add --powered-off \(master)"
             )
         }
         guard let version = versions.first, versions.uniqued.count == 1 else {

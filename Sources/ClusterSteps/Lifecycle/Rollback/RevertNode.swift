@@ -34,7 +34,7 @@ struct RevertNode: RepeatableStep {
             }
             throw OperatorMessage.refusal(
                 "it was not in that upgrade, and its kubelet \(own) will be newer than the API servers",
-                next: "afterwards: rollbook run node-remove --set host=\(target.name), then node-join"
+                next: "afterwards: rollbook run node-remove --host \(target.name), then node-join"
             )
         }
         let kubeadm = try await facts.read(KubeadmState(paths: facts.cluster.paths), on: target.name).process

@@ -74,7 +74,7 @@ struct KubernetesRoutes: RouteFinder {
                 at: master.text,
                 "the newest patch of 1.\(minor) is not known: curl there finds no kubeadm in \(address)",
                 state: "Nothing was changed",
-                next: "name every hop: --set version=FIRST --set then=SECOND,THIRD"
+                next: "name every hop: --version FIRST --then SECOND,THIRD"
             )
         }
         return newest

@@ -55,7 +55,7 @@ struct UpgradeReadyGate: Gate {
         }
         let patched = patchesEtcd ? inPlan.map(\.text) : []
         if let (why, first) = skew.etcdRefusal(to: target, pinned: configured.pinnedEtcd, patched: Set(patched)) {
-            findings.refuse(why, next: "rollbook run etcd-upgrade --set version=\(first)", isFinal: true)
+            findings.refuse(why, next: "rollbook run etcd-upgrade --version \(first)", isFinal: true)
         }
         if let tag = configured.etcdImageTag {
             findings.remark("kubeadm-config pins etcd's image to \(tag), so etcd is not upgraded")

@@ -49,7 +49,7 @@ struct RotateEncryptionKey: RepeatableStep {
             !text.isEmpty, !text.contains("encryption-provider-config")
         else { return [] }
         return [
-            "  kubeadm-config lacks --encryption-provider-config: rollbook run control-plane-settings --set adopt=true"
+            "  kubeadm-config lacks --encryption-provider-config: rollbook run control-plane-settings --adopt"
         ]
     }
 

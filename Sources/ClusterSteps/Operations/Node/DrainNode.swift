@@ -227,13 +227,21 @@ struct DrainAnswer {
     var refusal: OperatorMessage? {
         guard let complaint, code != 0 else { return nil }
         if complaint.contains("use --delete-emptydir-data to override") {
-            return OperatorMessage(.refused, complaint, next: "if that may be lost: deleteLocalData: true")
+            return OperatorMessage(
+                .refused,
+                complaint,
+                next: "if that data may be lost, add --delete-emptydir-data (in a step: deleteLocalData: true)"
+            )
         }
         // A DaemonSet's pod whose DaemonSet is gone is called so.
         if complaint.contains("use --force to override")
             || (complaint.contains("daemonsets.apps") && complaint.contains("not found"))
         {
-            return OperatorMessage(.refused, complaint, next: "if they may be gone for good: allowUnmanaged: true")
+            return OperatorMessage(
+                .refused,
+                complaint,
+                next: "if they may be lost, add --allow-unmanaged (in a step: allowUnmanaged: true)"
+            )
         }
         return complaint.contains("(NotFound): nodes") ? OperatorMessage(.refused, complaint) : nil
     }

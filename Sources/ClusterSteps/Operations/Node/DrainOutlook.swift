@@ -60,7 +60,7 @@ struct DrainOutlook: Sendable {
                 .refused,
                 "pods would lose the data in their emptyDir volumes: \(Self.list(local))",
                 state: "Nothing was changed",
-                next: "if that may be lost: deleteLocalData: true"
+                next: "if that data may be lost, add --delete-emptydir-data (in a step: deleteLocalData: true)"
             )
         }
         if !unmanaged.isEmpty, !allowUnmanaged {
@@ -68,7 +68,7 @@ struct DrainOutlook: Sendable {
                 .refused,
                 "these pods have no controller and would not be recreated: \(Self.list(unmanaged))",
                 state: "Nothing was changed",
-                next: "delete them, or if they may be gone for good: allowUnmanaged: true"
+                next: "delete them, or if they may be lost, add --allow-unmanaged (in a step: allowUnmanaged: true)"
             )
         }
         if let (pod, budgets) = contested.first {

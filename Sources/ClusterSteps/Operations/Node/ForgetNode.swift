@@ -36,7 +36,7 @@ struct ForgetNode: RepeatableStep {
             throw OperatorMessage.refusal(
                 "the volumes of \(Self.list(claims)) are only on \(host), so their pods could run nowhere else",
                 next:
-                    "move their data first; or if it may be left behind: --set abandonVolumes=true --set waitForPods=false"
+                    "move their data first; or if it may be left behind: --abandon-volumes --no-wait-for-pods"
             )
         }
         return claims
@@ -62,7 +62,7 @@ struct ForgetNode: RepeatableStep {
         guard isGone else {
             throw OperatorMessage.refusal(
                 "\(host) is still a node",
-                next: "if it has just died, wait a minute; else: rollbook run node-remove --set host=\(host)"
+                next: "if it has just died, wait a minute; else: rollbook run node-remove --host \(host)"
             )
         }
         return found

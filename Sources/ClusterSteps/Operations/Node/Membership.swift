@@ -63,7 +63,7 @@ struct Membership {
         return etcd.members.first { $0 != member && ($0.isLearner || !healthy.contains($0.id)) }.map {
             .refusal(
                 "the etcd member \($0.name.isEmpty ? $0.hexID : $0.name) is not a healthy voter",
-                next: "bring it back, or: rollbook run master-replace --set host=\($0.name)"
+                next: "bring it back, or: rollbook run master-replace --host \($0.name)"
             )
         }
     }
@@ -73,7 +73,7 @@ struct Membership {
         guard node != nil || member != nil else { return obstacle }
         let command =
             host.has(.master)
-            ? "master-replace --set host=\(host.name)" : "node-remove --set host=\(host.name) --set dead=true"
+            ? "master-replace --host \(host.name)" : "node-remove --host \(host.name) --dead"
         return .refusal("the cluster still knows an earlier \(host.name)", next: "rollbook run \(command)")
     }
 

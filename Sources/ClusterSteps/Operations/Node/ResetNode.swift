@@ -60,7 +60,7 @@ struct ResetNode: RepeatableStep {
             {
                 throw OperatorMessage.refusal(
                     "its etcd.service, at \(installed.peerURL), is not the member \(member.name) of this cluster",
-                    next: "put the member's manifest back, or: rollbook run etcd-member-remove --set host=\(host.name)"
+                    next: "put the member's manifest back, or: rollbook run etcd-member-remove --host \(host.name)"
                 )
             }
             return true

@@ -55,7 +55,7 @@ extension ClusterObject {
             return "with \(dataSource.field), its operator may overwrite the live data; change it yourself"
         }
         if isOf("configmaps"), controller != nil, !isNamed {
-            return "its controller writes it; overwrite=true replaces it only if you name it in objects"
+            return "its controller writes it; --overwrite replaces it only if you name it in --objects"
         }
         guard isOf("statefulsets.apps") else { return nil }
         let deletesClaims = [value, live].contains {

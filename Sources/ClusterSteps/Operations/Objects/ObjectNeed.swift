@@ -64,7 +64,7 @@ extension ClusterObject {
     ///
     /// Nil for one that is brought back.
     var reasonToOnlyName: String? {
-        let command = "--set objects=\(label) restores it"
+        let command = "--objects \(label) restores it"
         if isOf("nodes") { return "it has left the cluster since the backup" }
         if resource.group == "rbac.authorization.k8s.io", !resource.isNamespaced {
             return "it gives rights in the whole cluster: \(command)"

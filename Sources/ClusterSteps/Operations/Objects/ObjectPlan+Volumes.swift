@@ -57,7 +57,7 @@ extension ObjectPlan {
                     "one from the \($0["kind"]?.text ?? "source") \($0["name"]?.text ?? ""), and waits until that exists"
                 }
                 entries[claim].warning =
-                    "its volume \(name) is gone (if its storage was kept, first restore it with --set objects=pv/\(name)): it gets "
+                    "its volume \(name) is gone (if its storage was kept, first restore it with --objects pv/\(name)): it gets "
                     + (source ?? "a new, EMPTY one")
             }
         }
@@ -109,7 +109,7 @@ extension ObjectPlan {
             throw .refusal(
                 "the volume \(volume.name) of \(claim.label) is being deleted",
                 next:
-                    "when it is gone, and if its storage was kept, restore it with --set objects=pv/\(volume.name); then plan again"
+                    "when it is gone, and if its storage was kept, restore it with --objects pv/\(volume.name); then plan again"
             )
         }
         guard holder["uid"] != nil else { return .same }

@@ -104,7 +104,7 @@ struct ObjectPlan {
         let difference = ObjectDifference(from: ClusterObject(live, of: object.resource).overwriting(live), to: wanted)
         if difference.paths.isEmpty { return .same }
         if let why = object.reasonToKeep(live) { return .differs(in: difference.paths, why: why) }
-        guard overwrites else { return .differs(in: difference.paths, why: "overwrite=true would replace it") }
+        guard overwrites else { return .differs(in: difference.paths, why: "--overwrite would replace it") }
         return .overwrite(wanted, diff: difference.lines(hidingValues: object.isOf("secrets")))
     }
 
@@ -119,7 +119,7 @@ struct ObjectPlan {
         if isComing { return }
         throw .refusal(
             "the cluster no longer serves \(object.resource.fullName) in \(object.resource.apiVersion), the version of \(object.label)",
-            next: "restore the others with --set objects=…, and convert this one by hand: rollbook backups export"
+            next: "restore the others with --objects …, and convert this one by hand: rollbook backups export"
         )
     }
 }

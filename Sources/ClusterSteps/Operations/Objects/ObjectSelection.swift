@@ -18,7 +18,7 @@ package struct ObjectSelection: Sendable, Hashable {
             throw OperatorMessage(
                 .usage,
                 "it is not said what to restore",
-                next: "--set namespace=NAME, and for single objects --set objects=deploy/web"
+                next: "--namespace NAME, and for single objects --objects deploy/web"
             )
         }
         guard namespace.isEmpty || namespace.wholeMatch(of: /[a-z0-9]([a-z0-9-]*[a-z0-9])?/) != nil else {
@@ -176,7 +176,7 @@ package struct ObjectSelection: Sendable, Hashable {
                     .usage,
                     at: "objects=\(name.type)/\(name.name)",
                     "it is in a namespace",
-                    next: "add --set namespace=NAME"
+                    next: "add --namespace NAME"
                 )
             }
             let collection = resource.path(in: resource.isNamespaced ? namespace : nil)
@@ -195,7 +195,7 @@ package struct ObjectSelection: Sendable, Hashable {
                 at: id.text,
                 "\(what) cannot be read from it: \(why)",
                 next:
-                    "name the objects that can be read with --set objects=…; rollbook backups verify \(id) --level 4 tells which cannot"
+                    "name the objects that can be read with --objects …; rollbook backups verify \(id) --level 4 tells which cannot"
             )
         }
     }

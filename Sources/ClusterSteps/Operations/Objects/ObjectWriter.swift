@@ -74,7 +74,7 @@ struct ObjectWriter {
             )
         }
         if object.isOf("secrets"), let saved = object.forCreating["data"], try await read(object)["data"] != saved {
-            return .refused("something else has just made it, with other values; overwrite=true would replace it")
+            return .refused("something else has just made it, with other values; --overwrite would replace it")
         }
         guard object.isDefaultAccount else {
             return .done(remark: "something else has just made it, so the backup's was not used")

@@ -41,7 +41,7 @@ struct PrepareRuntime: RepeatableStep {
             throw OperatorMessage.refusal(
                 "containerd does not support the step from \(jump.from.release) to \(jump.to.release), "
                     + "and its repositories have no way around it",
-                next: "add a repository that has the releases between, or --set skipReleases=true"
+                next: "add a repository that has the releases between, or --skip-releases"
             )
         }
         guard let last = route.steps.last else { return }
@@ -59,7 +59,7 @@ struct PrepareRuntime: RepeatableStep {
         let names = (acceptLoss + refused.map(\.name)).uniqued.joined(separator: ",")
         throw OperatorMessage.refusal(
             "with containerd \(version), \(refused.map(\.text).joined(separator: "; "))",
-            next: "\(next); or go on without: --set acceptLoss=\(names)"
+            next: "\(next); or go on without: --accept-loss \(names)"
         )
     }
 

@@ -40,7 +40,7 @@ enum RuntimeWork {
             guard other == version else {
                 throw OperatorMessage.refusal(
                     "its upgrade to containerd \(other) was cut off, and has to end first",
-                    next: "rollbook run runtime-upgrade --set version=\(other) --on \(host)"
+                    next: "rollbook run runtime-upgrade --version \(other) --on \(host)"
                 )
             }
             self = .unfinished

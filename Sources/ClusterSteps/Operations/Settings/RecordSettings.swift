@@ -23,7 +23,7 @@ struct RecordSettings: RepeatableStep {
                 .usage,
                 at: "file",
                 "the runbook needs this input",
-                next: "--set file=FILE, or --set adopt=true"
+                next: "--settings FILE, or --adopt"
             )
         }
         return try ControlPlaneSettings.completing(parameters, at: location, views)

@@ -16,7 +16,7 @@ struct SettingsHazards {
             throw OperatorMessage.refusal(
                 "without --\(flag)=\(lost), the tokens that pods have now would be refused",
                 next: "give the flag both: [\((wanted + [lost]).listed)]; "
-                    + "once all tokens are renewed: --set acceptLoss=apiServer.\(flag)"
+                    + "once all tokens are renewed: --accept-loss apiServer.\(flag)"
             )
         }
     }

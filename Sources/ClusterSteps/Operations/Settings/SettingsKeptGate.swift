@@ -67,7 +67,7 @@ struct SettingsKeptGate: Gate {
             .refused,
             findings.joined(separator: "; "),
             state: "Nothing was changed",
-            next: (refused.map(\.next).uniqued + ["or go on without: --set acceptLoss=\(names)"]).joined(
+            next: (refused.map(\.next).uniqued + ["or go on without: --accept-loss \(names)"]).joined(
                 separator: "; "
             )
         )
@@ -108,7 +108,7 @@ struct SettingsKeptGate: Gate {
     }
 
     private static func remedy(for loss: HandMadeSettings.Loss, in found: HandMadeSettings) -> String {
-        if found.adoption(of: loss) != nil { return "rollbook run control-plane-settings --set adopt=true" }
+        if found.adoption(of: loss) != nil { return "rollbook run control-plane-settings --adopt" }
         let place = loss.setting.component == nil ? "the ConfigMap kubelet-config" : "a settings file for all masters"
         let patch = "a kubeadm patch, whose folder paths.patches of the inventory names"
         if case .field = loss.setting.content, loss.setting.component != nil { return "keep it in \(patch)" }

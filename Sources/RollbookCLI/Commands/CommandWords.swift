@@ -23,33 +23,25 @@ struct CommandWords {
         (self.commands, self.rest) = (commands, rest)
     }
 
+    /// Whether the parser answers this option, in every command.
+    static func isBuiltIn(_ word: String) -> Bool {
+        ["--help", "--help-hidden", "--experimental-dump-help"].contains(word)
+    }
+
     /// Why the parser's own answer is an error here; nil if the operator has asked for just that answer.
     var refusalOfEarlyExit: OperatorMessage? {
         let command = (["rollbook"] + commands).joined(separator: " ")
         if rest.isEmpty { return refusal(at: command, "a subcommand is missing", next: "\(command) --help") }
-        if rest == ["--version"] || rest == ["--experimental-dump-help"]
-            || rest[0].hasPrefix("--generate-completion-script")
-        {
-            return nil
-        }
-        if let place = rest.firstIndex(where: { $0.hasPrefix("--version") }) {
-            let value = (rest[place].split(separator: "=").dropFirst().map(String.init) + rest.dropFirst(place + 1))
-                .first
-            let input =
-                "for a runbook's input, write --set version=\(value?.hasPrefix("-") == false ? value ?? "" : "VERSION")"
-            let takesInputs = ["plan", "run", "schedule"].contains(commands.first)
-            return refusal(
-                at: "--version",
-                "it only prints the version of Rollbook",
-                next: takesInputs ? input : "leave it out"
-            )
+        if rest == ["--version"] || rest == ["--experimental-dump-help"] { return nil }
+        if rest.contains(where: { $0.hasPrefix("--version") }) {
+            return refusal(at: "--version", "here it only prints the version of Rollbook", next: "\(command) --help")
         }
         guard !asksForHelp else { return nil }
         // The parser also finds an -h in `-host`, `-h=NAME` and `-yh`.
         return refusal(
             at: rest.first { $0.hasPrefix("--help") || $0.prefixMatch(of: /-[a-z]*h/) != nil } ?? command,
             "it only prints the help",
-            next: "leave it out; a host is named with --on or --set host=NAME"
+            next: "leave it out; a host is named with --on or --host"
         )
     }
 

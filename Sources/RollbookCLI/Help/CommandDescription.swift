@@ -2,7 +2,7 @@ import ArgumentParser
 import ClusterModel
 import FoundationEssentials
 
-/// A command as the argument parser describes it: what manual pages are made of.
+/// A command as the argument parser describes it: what manual pages, the reference and completion are made of.
 ///
 /// Source: the JSON of `--experimental-dump-help` of swift-argument-parser, serialization version 0.
 struct CommandDescription: Decodable {
@@ -25,6 +25,18 @@ struct CommandDescription: Decodable {
         let allValues: [String]?
         let abstract: String?
         let discussion: String?
+
+        var takesValue: Bool { kind == "option" }
+
+        /// What it is for, with its values and its default.
+        var explanation: String {
+            var text = abstract ?? discussion ?? ""
+            if let values = allValues, !values.allSatisfy({ text.contains($0) }) {
+                text += " One of \(values.joined(separator: ", "))."
+            }
+            if let defaultValue, kind != "flag" { text += " By default \(defaultValue)." }
+            return text
+        }
     }
 
     let commandName: String
@@ -34,18 +46,16 @@ struct CommandDescription: Decodable {
     let arguments: [Argument]?
     let subcommands: [CommandDescription]?
 
-    /// The whole program.
-    static func program() throws -> CommandDescription {
+    static func of(_ command: any ParsableCommand.Type) throws(OperatorMessage) -> CommandDescription {
         struct Dump: Decodable { let command: CommandDescription }
-        do {
-            _ = try RootCommand.parseAsRoot(["--experimental-dump-help"])
-        } catch {
-            let text = RootCommand.fullMessage(for: error)
-            do { return try JSONDecoder().decode(Dump.self, from: Data(text.utf8)).command } catch {
-                throw OperatorMessage(.fault, "the argument parser describes itself in another form: \(error)")
-            }
+        do { return try JSONDecoder().decode(Dump.self, from: Data(command._dumpHelp().utf8)).command } catch {
+            throw OperatorMessage(.fault, "the argument parser describes itself in another form: \(error)")
         }
-        throw OperatorMessage(.fault, "the argument parser does not describe itself")
+    }
+
+    /// The option or flag that is written as `word`.
+    func option(spelled word: some StringProtocol) -> Argument? {
+        shownArguments.first { $0.names?.contains { $0.spelled == word } == true }
     }
 
     /// Arguments that are shown, without the `--help` and `--version` of every command.

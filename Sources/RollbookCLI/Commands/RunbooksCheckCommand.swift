@@ -1,0 +1,38 @@
+import ArgumentParser
+import ClusterModel
+import ClusterSteps
+import RunEngine
+
+/// `runbooks check FILE…`: finds an author's mistakes, and contacts no host.
+struct RunbooksCheckCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "check",
+        abstract: "Find mistakes in runbooks; contacts no host.",
+        discussion: "Names of hosts are checked against the inventory, if there is one. Exit code 3: there are errors."
+    )
+
+    @Argument(help: "YAML files, or names of runbooks.") var files: [String]
+    @Option(name: [.customShort("i"), .long], help: "Inventory file (else the one that other commands would use).")
+    var inventory: String?
+
+    func run() throws {
+        let surroundings = try Surroundings.current()
+        let path = try? InventoryFinder(surroundings).find(inventory)
+        let cluster = try path.map { try ClusterContext.loadInventory($0, surroundings).cluster }
+        var hasErrors = false
+        for file in files {
+            do {
+                let diagnostics = try RunbookCheck(file, cluster: cluster, surroundings).diagnostics
+                for diagnostic in diagnostics { Terminal.error(diagnostic.rendered) }
+                guard diagnostics.allSatisfy({ $0.severity == .warning }) else { throw CommandEnding(diagnostics) }
+                Terminal.answer("\(file): ok, \(diagnostics.count) \(diagnostics.count == 1 ? "warning" : "warnings")")
+            } catch is CommandEnding {
+                hasErrors = true
+            } catch let failure as any OperatorMessageConvertible {
+                Terminal.error(failure.operatorMessage.description)
+                hasErrors = true
+            }
+        }
+        if hasErrors { throw CommandEnding(code: .invalidInput) }
+    }
+}

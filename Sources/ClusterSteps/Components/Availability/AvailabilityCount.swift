@@ -1,11 +1,11 @@
 package import ClusterModel
 
-/// What was noticed by a client that read and wrote through the VIP all the time.
+/// The results of a client that kept reading and writing through the VIP.
 package struct AvailabilityCount: Codable, Sendable, Hashable {
     package struct Requests: Codable, Sendable, Hashable {
         package let sent: Int
         package let failed: Int
-        /// Between the ends of two successes, in milliseconds; with everything well it is about 200.
+        /// The longest time between two successes, in milliseconds; about 200 in a healthy cluster.
         package let longestGap: Int
 
         package static let none = Requests(sent: 0, failed: 0, longestGap: 0)
@@ -28,9 +28,9 @@ package struct AvailabilityCount: Codable, Sendable, Hashable {
     package private(set) var seconds: Int
     package private(set) var reads: Requests
     package private(set) var writes: Requests
-    /// Reads of an API that something behind the API servers serves; nil where there is none.
+    /// Reads of an aggregated API; nil if the cluster has none.
     package var aggregated: Requests?
-    /// Which one, as `metrics.k8s.io/v1beta1`.
+    /// The name of the aggregated API, such as `metrics.k8s.io/v1beta1`.
     package var aggregatedAPI: String?
     /// The failed requests that no earlier step of the run has in its output; nil for none.
     package var failures: [FailedRequests]?
@@ -48,7 +48,7 @@ package struct AvailabilityCount: Codable, Sendable, Hashable {
     /// Reads what `availability.sh` reports; nil for anything else.
     ///
     /// That is `seconds N`, `read SENT FAILED GAP`, `write SENT FAILED GAP`, perhaps `behind SENT FAILED GAP API`, a line `failed …`
-    /// for each failed request, and `clock MILLISECONDS`. `now` is the controller's time, which the journal has too.
+    /// for each failed request, and `clock MILLISECONDS`. `now` is the admin machine's time, which the journal also uses.
     package init?(_ text: String, at now: UTCMoment) {
         let lines = text.lines
         func words(after head: String) -> [String] {
@@ -69,7 +69,7 @@ package struct AvailabilityCount: Codable, Sendable, Hashable {
         failures = FailedRequests.folded(failed)
     }
 
-    /// The numbers of both, with the failures of this one.
+    /// Adds up the numbers of both counts, and keeps only the failures of `self`.
     func adding(_ other: AvailabilityCount) -> AvailabilityCount {
         var sum = self
         sum.seconds += other.seconds
@@ -84,11 +84,11 @@ package struct AvailabilityCount: Codable, Sendable, Hashable {
 
     package var text: String {
         guard !isEmpty else { return "nothing was measured" }
-        func said(_ requests: Requests, _ word: String) -> String {
+        func summary(_ requests: Requests, _ word: String) -> String {
             let gap = "\(requests.longestGap / 1000).\(requests.longestGap % 1000 / 100) s"
             return "\(requests.failed) of \(requests.sent) \(word) failed, longest gap \(gap)"
         }
-        let behind = aggregated.map { "; \(said($0, "reads of \(aggregatedAPI ?? "an aggregated API")"))" } ?? ""
-        return "\(said(reads, "reads")); \(said(writes, "writes"))\(behind)"
+        let behind = aggregated.map { "; \(summary($0, "reads of \(aggregatedAPI ?? "an aggregated API")"))" } ?? ""
+        return "\(summary(reads, "reads")); \(summary(writes, "writes"))\(behind)"
     }
 }

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// The masters that measure for a run, and what those counted that were relieved: all that no `availability.report` has told yet.
+/// The masters that measure for a run, and the counts of earlier observers, as far as no `availability.report` has covered them.
 struct AvailabilityObservers {
     /// What one master counted until another took over.
     struct Shift: Codable, Sendable {
@@ -31,7 +31,7 @@ struct AvailabilityObservers {
         }
     }
 
-    /// A report on the controller is about every observer; one on a host, about that host.
+    /// A report on the admin machine covers every observer; a report on a host covers only that host.
     static func report(on host: HostName, isAbout observer: HostName) -> Bool {
         host == .controller || host == observer
     }
@@ -41,13 +41,13 @@ extension StepContext {
     /// The transient unit that measures for this run.
     var availabilityUnit: String { MeasureAvailability.unit(of: String(run.short)) }
 
-    /// Ends the measuring on a host, and returns its count.
+    /// Stops the measurement on a host, and returns its count.
     ///
-    /// A count that is lost is no reason to stop a run, so it comes back empty, with a note.
+    /// A lost count must not stop a run, so the result is then an empty count with a note.
     func endMeasuring(on name: HostName, by action: AvailabilityScript) async throws -> AvailabilityCount {
         func lost(_ why: String) -> AvailabilityCount {
             var count = AvailabilityCount.nothing
-            count.note = "what \(name) measured of clients is lost: \(why)"
+            count.note = "the availability measurement of \(name) is lost: \(why)"
             return count
         }
         guard let host = cluster.host(named: name) else { return lost("it is not in the inventory") }

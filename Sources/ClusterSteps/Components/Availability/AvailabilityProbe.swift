@@ -9,24 +9,24 @@ struct AvailabilityProbe: Fact {
     init(_ cluster: Cluster) { kubernetes = cluster.paths.kubernetes }
 
     struct Value: Codable, Sendable, Hashable {
-        /// What it lacks; nil when it can.
+        /// What the host lacks; nil if it can measure.
         let missing: String?
     }
 
     var command: RemoteCommand { RemoteCommand(Script.availabilityProbe, [kubernetes]) }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {
-        let said = answer.text.split(separator: "\n").last.map(String.init) ?? "it does not answer"
-        return Value(missing: said == "well" ? nil : said)
+        let lastLine = answer.text.split(separator: "\n").last.map(String.init) ?? "it does not answer"
+        return Value(missing: lastLine == "well" ? nil : lastLine)
     }
 }
 
-/// What is done with the transient unit that measures, all by one script on its host.
+/// The actions of the script that controls the measuring transient unit on a host.
 enum AvailabilityScript: String {
     case start, look, stop
-    /// Ends it, and prints its count.
+    /// Stops the unit, and prints its count.
     case report
-    /// The same, for a master that another one takes over from.
+    /// Like `report`, for a master that hands the measurement over to another master.
     case relieve
 
     func run(on host: Host, in context: StepContext, for limit: Duration = .zero) async throws -> CommandResult {

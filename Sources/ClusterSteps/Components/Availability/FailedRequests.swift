@@ -7,17 +7,17 @@ package struct FailedRequests: Codable, Sendable, Hashable {
     package enum Kind: String, Codable, Sendable { case read, write, aggregatedRead }
 
     package let kind: Kind
-    /// When the first was sent, by the controller's clock.
+    /// When the first request was sent, by the admin machine's clock.
     package let from: UTCMoment
-    /// When the last had failed.
+    /// When the last request failed.
     package private(set) var until: UTCMoment
     package private(set) var count = 1
     /// The HTTP status; 0 when there was no answer.
     package let status: Int
-    /// What the API server or curl said of the first.
+    /// The error from the API server or curl for the first request.
     package let error: String
 
-    /// With these two, an output stays small enough to stand in the journal itself, where views read it.
+    /// These two limits keep the output small enough to be stored in the journal itself, where views read it.
     private static let mostEntries = 30
     private static let longestError = 120
 
@@ -43,7 +43,7 @@ package struct FailedRequests: Codable, Sendable, Hashable {
         return (status?.message ?? text).words.joined(separator: " ")
     }
 
-    /// One entry for those that follow each other, in the order of time; nil for none.
+    /// Merges consecutive failures into one entry, in order of time; nil if there are none.
     static func folded(_ all: [FailedRequests]) -> [FailedRequests]? {
         var entries: [FailedRequests] = []
         for next in all.sorted(by: { $0.from < $1.from }) {
@@ -71,7 +71,7 @@ package struct FailedRequests: Codable, Sendable, Hashable {
         return "\(count) \(noun)\(count == 1 ? "" : "s") failed in \(tenths / 10).\(tenths % 10) s: \(why)"
     }
 
-    /// Those in the output of a step; none unless it is a step that measures.
+    /// The failures in the output of a step; empty unless the step measures availability.
     package static func recorded(in output: JSONValue, of step: PlannedStep) -> [FailedRequests] {
         switch step.kind {
         case ReportAvailability.kind: (try? output.decode(AvailabilityCount.self))?.failures ?? []

@@ -3,13 +3,13 @@ import RunEngine
 
 /// `availability.measure`: reads and writes through the VIP, as clients of the cluster do, until `availability.report`.
 ///
-/// What a run costs is then counted, not promised. Five requests of each kind a second, each over a connection of its own (what kept
-/// connections lose, a watch for instance, is not seen): a read of the namespace kube-system, and a write of the ConfigMap
-/// `rollbook-availability` there. They come from a transient unit on a master, with the rights of its admin.conf. Its only traces are
+/// This measures the impact of a run. Each second it sends five requests of each kind, each over a new connection (so it misses what
+/// long-lived connections lose, such as a watch): a read of the namespace kube-system, and a write of the ConfigMap
+/// `rollbook-availability` there. They come from a transient unit on a master, with the rights of its admin.conf. The step creates only
 /// the unit, files below `/run`, and that ConfigMap.
 ///
-/// One master measures for a run, however often this step comes. A master that is about to leave service is relieved by another, and
-/// its count goes into the journal, so a reboot loses nothing. That nothing can be measured never stops a run, which may be the repair.
+/// One master measures for a run, however often this step is used. Before that master leaves service, another takes over and the count
+/// is saved in the journal, so a reboot loses nothing. If no master can measure, the run continues, because it may be the repair.
 struct MeasureAvailability: Step {
     static let kind = "availability.measure"
     static let summary = "Start counting failed reads and writes through the VIP"
@@ -17,15 +17,15 @@ struct MeasureAvailability: Step {
     static let reversal = Reversal.undoable
     var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, changesHost: false, purpose: .preparation) }
 
-    @Parameter("a host that is about to leave service: a master other than this one measures") var except = ""
-    @Parameter("how long it goes on, unless a later step renews or ends it") var limit = Duration.minutes(12 * 60)
+    @Parameter("a host that is about to leave service; another master measures instead") var except = ""
+    @Parameter("how long to measure, unless a later step extends or stops it") var limit = Duration.minutes(12 * 60)
 
     struct Output: Codable, Sendable {
-        /// Of the transient unit.
+        /// The name of the transient unit.
         let unit: String
         var observer: HostName?
         var relieved: AvailabilityObservers.Shift?
-        /// Why nothing measures, or why a count is lost.
+        /// Why no host measures, or why a count is lost.
         var note: String?
 
         /// Journals of earlier releases name no observer: it was the step's host.
@@ -50,7 +50,7 @@ struct MeasureAvailability: Step {
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         guard let vip = target.cluster.vip else { return .noop("the inventory names no VIP to measure through") }
-        // Where another master can stand in, the plan relies on none of them.
+        // If another master can take over, the plan does not depend on any single master.
         let facts: any FactReader = isOnOwnHost(target) ? facts : UnboundFacts(facts)
         var reasons: [String] = []
         for host in candidates(target) {
@@ -77,7 +77,7 @@ struct MeasureAvailability: Step {
     }
 
     private static func unmeasured(_ reasons: [String]) -> String {
-        "what clients notice cannot be measured: \(reasons.first ?? "every master was left out")"
+        "API availability cannot be measured: \(reasons.first ?? "every master was left out")"
     }
 
     func perform(_ context: StepContext) async throws -> Output {
@@ -91,7 +91,7 @@ struct MeasureAvailability: Step {
                 reasons.append(reason)
                 continue
             case .fromNothing where atWork.contains(host.name):
-                output.note = "what \(host.name) measured of clients before it was restarted is lost"
+                output.note = "\(host.name) was restarted, and its earlier availability measurement is lost"
             case .fromNothing, .renewed: break
             }
             output.observer = host.name
@@ -101,7 +101,7 @@ struct MeasureAvailability: Step {
             output.note = Self.unmeasured(reasons)
             return output
         }
-        // Only now, so that no moment goes unmeasured.
+        // Stop the old observer after the new one has started, so that the measurement has no gap.
         if let leaving = atWork.first(where: { $0.text == except && $0 != observer }) {
             let count = try await context.endMeasuring(on: leaving, by: .relieve)
             output.relieved = AvailabilityObservers.Shift(observer: leaving, count: count)
@@ -124,7 +124,7 @@ struct MeasureAvailability: Step {
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
         guard !(try AvailabilityObservers(context).atWork.contains { $0.text == except }) else {
-            return .notDone(detail: "\(except) is not relieved yet")
+            return .notDone(detail: "no other master has taken over from \(except) yet")
         }
         for host in await reachable(candidates(context.target), context) {
             guard try await AvailabilityScript.look.run(on: host, in: context).succeeded else { continue }
@@ -133,10 +133,10 @@ struct MeasureAvailability: Step {
                 detail: "\(host.name) measures"
             )
         }
-        return .notDone(detail: "nothing measures")
+        return .notDone(detail: "no master is measuring")
     }
 
-    /// On every master, for an interrupted step may have started it on another; where that fails, it ends at its limit.
+    /// Stops the unit on every master, since an interrupted step may have started it on any; if that fails, the unit ends at its limit.
     func undo(_ output: Output, _ context: StepContext) async throws {
         let masters = context.target.present(context.cluster.hosts(in: .master))
         for host in await reachable(masters + candidates(context.target).filter { !masters.contains($0) }, context) {

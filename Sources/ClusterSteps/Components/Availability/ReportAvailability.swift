@@ -1,9 +1,9 @@
 package import ClusterModel
 package import RunEngine
 
-/// `availability.report`: ends what `availability.measure` began, and says what clients of the VIP have noticed.
+/// `availability.report`: stops the measurement of `availability.measure`, and reports the failures that clients of the VIP saw.
 ///
-/// On the controller it is about all masters that measured; on a host, about that host.
+/// On the admin machine, the step covers all masters that measured; on a host, it covers only that host.
 package struct ReportAvailability: Step {
     package static let kind = "availability.report"
     package static let summary = "Report which reads and writes through the VIP failed, and the longest gap"
@@ -16,7 +16,7 @@ package struct ReportAvailability: Step {
 
     package func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         guard target.cluster.vip != nil else { return .noop("the inventory names no VIP to measure through") }
-        return .change([PlannedChange("stop counting, and say what failed")])
+        return .change([PlannedChange("stop counting, and report the failed requests")])
     }
 
     package func perform(_ context: StepContext) async throws -> Output {

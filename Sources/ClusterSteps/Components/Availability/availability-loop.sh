@@ -1,5 +1,5 @@
 # $1 folder, $2 server, $3 an aggregated API or nothing. Logs a line at the end of each request, until the moment in FOLDER/until:
-# `MILLISECONDS r|w|a STATUS SECONDS`, and what was said if it failed.
+# `MILLISECONDS r|w|a STATUS SECONDS`, and the error message if the request failed.
 folder=$1
 server=$2
 behind=$3

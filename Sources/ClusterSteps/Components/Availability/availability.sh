@@ -1,6 +1,6 @@
-# $1 action, $2 unit, $3 kubeadm's folder, $4 server, $5 the loop, $6 where files live meanwhile, $7 the seconds until it ends unasked.
+# $1 action, $2 unit, $3 kubeadm's folder, $4 server, $5 the loop, $6 folder for temporary files, $7 time limit in seconds.
 #
-# Asked as clients do, without any proxy: where admin.conf has a name, the certificates need not have the VIP's address.
+# Connects as clients do, without a proxy. If admin.conf has a DNS name, the certificates may lack the VIP's address.
 . Basics/file-writing.sh
 . Access/Kubernetes/api-endpoint.sh
 . Access/Kubernetes/aggregated-apis.sh
@@ -32,7 +32,7 @@ write_credentials() {
 }
 
 start() {
-    # The hosts of a batch all come here at once.
+    # The steps of all hosts in a batch run this at the same time.
     mkdir -p "$folder" && exec 9<"$folder" && flock -w 50 9 || exit 1
     echo $(($(date +%s%3N) + seconds * 1000)) | replace "$folder/until" || exit 1
     ! systemctl is-active -q "$unit" || exit 0
@@ -56,7 +56,7 @@ start() {
     systemd-run -q --unit="$unit" --property=Nice=5 /bin/sh "$folder/loop" "$folder" "$server" "$behind"
 }
 
-# The time between an end at its limit and a new start is neither measured nor a gap.
+# If the loop stopped at its limit, the time until the next start is not measured and does not count as a gap.
 count() {
     sort -n "$folder/log" | awk -v behind="$(cat "$folder/behind" 2>/dev/null)" '
         function end_stretch(kind) {
@@ -78,7 +78,7 @@ count() {
         }'
 }
 
-# The count stays, for a controller that lost the answer.
+# Keep the count, in case the admin machine did not receive the answer.
 keep_count() {
     systemctl stop "$unit" 2>/dev/null
     if [ -f "$folder/log" ]; then
@@ -105,7 +105,7 @@ stop)
     ;;
 report | relieve)
     keep_count
-    # The master that relieves this one writes the same ConfigMap.
+    # The master that takes over writes the same ConfigMap.
     [ "$action" = relieve ] || delete_config_map
     rm -rf -- "$folder"
     cat "$folder.count"

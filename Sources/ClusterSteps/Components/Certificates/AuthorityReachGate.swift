@@ -1,14 +1,14 @@
 import ClusterModel
 import RunEngine
 
-/// `ca.reaches-nodes`: every node is in the inventory, and so will be given the new authority.
+/// `ca.reaches-nodes`: every node is in the inventory, and so will be given the new CA.
 ///
-/// Any other kubelet would turn the API servers away once they have their new client certificates.
+/// A kubelet outside the inventory would reject the API servers once they have their new client certificates.
 struct AuthorityReachGate: Gate {
     static let kind = "ca.reaches-nodes"
     static let summary = "Every node of the cluster is in the inventory"
 
-    @Parameter("true: name those that are not, and go on") var force = false
+    @Parameter("true: list the nodes that are not in the inventory, and continue") var force = false
 
     func facts(in cluster: Cluster) -> [FactRequest] { KubernetesAPI.facts(in: cluster) }
 
@@ -18,7 +18,7 @@ struct AuthorityReachGate: Gate {
         let harm =
             "kubectl logs, exec and port-forward will fail on nodes that are not in the inventory: \(unknown.listed)"
         guard force else {
-            return .refused(.refusal(harm, next: "add them; or --force, and replace them after this run"))
+            return .refused(.refusal(harm, next: "add them; or use --force, and replace them after this run"))
         }
         return .open(detail: "forced", remarks: [harm])
     }

@@ -1,10 +1,10 @@
 import ClusterModel
 import RunEngine
 
-/// `ca.settled`: no rotation is under way; kubeadm would write files that know only one of the two authorities.
+/// `ca.settled`: no rotation is under way; kubeadm would write files that trust only one of the two CAs.
 struct AuthoritySettledGate: Gate {
     static let kind = "ca.settled"
-    static let summary = "No rotation of the authorities is under way"
+    static let summary = "No CA rotation is under way"
 
     func facts(in cluster: Cluster) -> [FactRequest] {
         cluster.hosts(in: .master).map { FactRequest(RotationState(cluster.paths), on: $0.name) }

@@ -1,7 +1,7 @@
 package import ClusterModel
 import RunEngine
 
-/// The certificate of the masters and etcd hosts that ends first, authorities included.
+/// The certificate of the masters and etcd hosts that expires first, CAs included.
 package struct CertificateExpiry: Codable, Sendable, Hashable {
     package let host: HostName
     package let path: String
@@ -11,18 +11,18 @@ package struct CertificateExpiry: Codable, Sendable, Hashable {
     /// The command that renews it.
     package let next: String
 
-    /// Days before the end at which a notification goes out.
+    /// Days before expiry on which a notification is sent.
     private static let reminders: [Int64] = [30, 14, 7, 3, 1, 0]
 
     /// The last reminder that is due; nil while none is.
     package var reminder: Int64? { Self.reminders.last { daysLeft <= $0 } }
 
     package var text: String {
-        let when = daysLeft > 0 ? "ends in \(daysLeft) day\(daysLeft == 1 ? "" : "s")" : "has expired"
+        let when = daysLeft > 0 ? "expires in \(daysLeft) day\(daysLeft == 1 ? "" : "s")" : "has expired"
         return "\(path) on \(host) \(when) (\(end.date)); renew with: \(next)"
     }
 
-    /// Leaves out the kubelet's, which may be short-lived and renews itself.
+    /// Ignores the kubelet's certificate, which may be short-lived and is renewed automatically.
     static func first(of masters: [(host: Host, value: HostCertificates.Value)], _ paths: ClusterPaths) -> Self? {
         masters.flatMap { host, found in
             let chains = (found.others ?? []).filter { !CheckCertificates.isDispensable($0) }
@@ -45,6 +45,6 @@ package struct CertificateExpiry: Codable, Sendable, Hashable {
         }.min { $0.end < $1.end }
     }
 
-    /// What the backup of a run has noted, from the output of any of its steps.
+    /// Reads the expiry that a backup recorded, from the output of any step of its run.
     package static func noted(in output: JSONValue) -> Self? { try? output["certificates"]?.decode(Self.self) }
 }

@@ -15,7 +15,7 @@ extension CheckCertificates {
         static let recover = "rollbook run certificates-recover"
         private static let rotated = "/var/lib/kubelet/pki/kubelet-client-current.pem"
 
-        /// The next thing to do about several: the clock first, then authorities, then kubeadm's certificates, then the rest.
+        /// The next action for several certificates: the clock first, then CAs, then kubeadm's certificates, then the rest.
         func remedy(for certificates: [HostCertificates.Certificate]) -> String? {
             let files = certificates.filter { $0.place != .served }
             if certificates.contains(where: { ($0.notBefore ?? value.now) > value.now }) {
@@ -36,7 +36,7 @@ extension CheckCertificates {
             return files.first.map { ofOther($0.path, isLate: isLate) } ?? certificates.first.map(ofServed)
         }
 
-        /// Whether `certificates-recover` can replace these expired ones: some are of kubeadm or the kubelet, and their CA can sign.
+        /// Whether `certificates-recover` can replace these certificates: some are kubeadm's or the kubelet's, and their CA can sign.
         func isRepairedByRecovery(_ expired: [HostCertificates.Certificate]) -> Bool {
             let known = KubeadmCertificate.all(in: paths)
             let managed = known.filter { leaf in expired.contains { $0.path == leaf.path } }
@@ -47,7 +47,7 @@ extension CheckCertificates {
             return !managed.isEmpty || expired.contains { others.contains($0.path) }
         }
 
-        /// Nil unless all of them belong to an etcd that runs apart from the API servers.
+        /// Returns nil unless all the certificates belong to an external etcd.
         private func ofExternalEtcd(_ files: [HostCertificates.Certificate], isLate: Bool) -> String? {
             func has(_ name: String) -> Bool { value.certificates.contains { $0.path == "\(paths.pki)/\(name).crt" } }
             let isStacked = has("apiserver") && has("etcd/server")
@@ -65,13 +65,13 @@ extension CheckCertificates {
             case kubeletPort where isUnverified(certificate):
                 "rm /var/lib/kubelet/pki/kubelet.crt /var/lib/kubelet/pki/kubelet.key && systemctl restart kubelet"
             case kubeletPort:
-                "kubectl get csr, and kubectl certificate approve NAME for the one of this node (signer kubernetes.io/kubelet-serving)"
+                "kubectl get csr, and kubectl certificate approve NAME for this node's request (signer kubernetes.io/kubelet-serving)"
             case 2379, 2380: CheckCertificates.restart("etcd")
             default: CheckCertificates.restart("kube-apiserver")
             }
         }
 
-        /// The kubelet renews its own, unless `kubelet.conf` has one embedded.
+        /// The kubelet renews its own certificate, unless the certificate is embedded in `kubelet.conf`.
         private func ofOther(_ path: String, isLate: Bool) -> String {
             guard path == Self.rotated || path.hasSuffix("/kubelet.conf") else {
                 return "get a new \(path) from its issuer"
@@ -82,14 +82,14 @@ extension CheckCertificates {
             if path != Self.rotated, rotates {
                 return "kubeadm init phase kubelet-finalize all (makes \(path) use \(Self.rotated))"
             }
-            // A master shows that its CA is external; then nothing in the cluster signs for kubelets.
+            // A master without ca.key has an external CA, so nothing in the cluster signs kubelet certificates.
             let isMaster = value.certificates.contains { $0.path == "\(paths.pki)/apiserver.crt" }
             if isMaster, !value.authorities.contains("ca") {
                 return "rollbook run certificates-request --folder requests"
             }
             return isLate
                 ? Self.recover
-                : "systemctl restart kubelet, then journalctl -u kubelet (it should have renewed it automatically)"
+                : "systemctl restart kubelet, then journalctl -u kubelet (automatic renewal has not happened)"
         }
     }
 }

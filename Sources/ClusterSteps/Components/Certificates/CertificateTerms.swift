@@ -1,9 +1,9 @@
 import ClusterModel
 import RunEngine
 
-/// The kind of key and the lifetimes that kubeadm issues with; its own defaults unless they are set.
+/// The key type and the lifetimes that kubeadm uses for new certificates; kubeadm's defaults unless they are configured.
 struct CertificateTerms: Codable, Sendable, Hashable {
-    /// As kubeadm's `encryptionAlgorithm` has it.
+    /// A value of kubeadm's `encryptionAlgorithm`.
     var key = "RSA-2048"
     var leafHours = 365 * 24
     var authorityHours = 3650 * 24
@@ -24,14 +24,14 @@ struct CertificateTerms: Codable, Sendable, Hashable {
         authorityHours = try configuration["caCertificateValidityPeriod"].map(Self.hours) ?? authorityHours
     }
 
-    /// Goes by certificates in use, for when no API server can tell.
+    /// Derives the terms from the certificates in use, for when no API server is available.
     init(authority: IssuingMaster.Sample?, leaf: IssuingMaster.Sample?) {
         key = (leaf ?? authority)?.key ?? key
         leafHours = leaf?.hours ?? leafHours
         authorityHours = authority?.hours ?? authorityHours
     }
 
-    /// A duration of Go, such as `8760h0m0s`, rounded up.
+    /// Converts a Go duration, such as `8760h0m0s`, to hours, rounded up.
     private static func hours(_ text: String) throws -> Int {
         guard let parts = text.wholeMatch(of: /(?:(\d{1,7})h)?(?:(\d{1,9})m)?(?:(\d{1,11})(?:\.\d+)?s)?/),
             case let seconds = zip([parts.1, parts.2, parts.3], [3600, 60, 1]).map({ (Int($0 ?? "") ?? 0) * $1 })
@@ -46,7 +46,7 @@ struct CertificateTerms: Codable, Sendable, Hashable {
         return (seconds + 3599) / 3600
     }
 
-    /// The nearest terms that this kubeadm can issue with.
+    /// The closest terms that this version of kubeadm supports.
     func possible(for kubeadm: KubernetesVersion) -> Self {
         var terms = kubeadm.minor < Self.firstConfigurableMinor ? Self() : self
         let lacksCurve = kubeadm.minor < Self.firstMinorWithP384 && key.hasPrefix("ECDSA")

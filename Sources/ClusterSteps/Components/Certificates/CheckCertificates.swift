@@ -3,7 +3,7 @@ import RunEngine
 
 /// `preflight.certificates`: every certificate is valid by the host's own clock, for long enough, and is the one in use.
 ///
-/// Looked at are the certificates in files, those within kubeconfigs, and those that apiserver, kubelet and etcd answer with.
+/// The check covers certificates in files and in kubeconfigs, and those that the API server, the kubelet and etcd serve.
 /// Sources: kubernetes.io "Certificate Management with kubeadm"; kubelet's rotation begins when 70 to 90 % of the life is over.
 struct CheckCertificates: PreflightCheck {
     static let name = "certificates"
@@ -50,7 +50,7 @@ struct CheckCertificates: PreflightCheck {
         let stale = Self.stale(in: value)
         let worst = graver.isEmpty ? lighter : graver
         let findings = Self.grouped(worst) + stale.map(\.finding)
-        let more = graver.isEmpty || lighter.isEmpty ? "" : "; \(lighter.count) more end soon"
+        let more = graver.isEmpty || lighter.isEmpty ? "" : "; \(lighter.count) more expire soon"
         guard findings.isEmpty else {
             let text = findings.joined(separator: "; ") + more
             let remedy = worst.isEmpty ? stale.first?.remedy : Self.remedy(for: worst.map(\.1), renewal)
@@ -86,7 +86,7 @@ struct CheckCertificates: PreflightCheck {
 
     /// What is wrong with a certificate at a moment.
     ///
-    /// Those the kubelet renews by itself may have short lives, so for them the limits are shares of it: 30 and 7 days of a
+    /// Certificates that the kubelet renews may be short-lived, so their limits are fractions of the lifetime: 30 and 7 days of a
     /// year are about a tenth and a thirtieth.
     static func trouble(with certificate: HostCertificates.Certificate, at now: UTCMoment) -> Trouble? {
         guard let begin = certificate.notBefore, let end = certificate.notAfter else { return .unreadable }
@@ -98,14 +98,14 @@ struct CheckCertificates: PreflightCheck {
         return left < min(warnBelow, life / 10) ? .ends(days(now, end)) : nil
     }
 
-    /// A kubelet without serverTLSBootstrap signs its own serving certificate, which nobody verifies.
+    /// A kubelet without serverTLSBootstrap signs its own serving certificate, which no client verifies.
     static func isUnverified(_ certificate: HostCertificates.Certificate) -> Bool {
         certificate.port == kubeletPort && certificate.issuer.contains("-ca@")
     }
 
-    /// Nothing uses a leftover.
+    /// Whether the cluster works without this certificate, as with an unused file.
     ///
-    /// A file of CAs may keep an old one beside the one in use.
+    /// A CA bundle may keep an old CA next to the one in use.
     static func isDispensable(_ certificate: HostCertificates.Certificate) -> Bool {
         let isFurtherCA = certificate.place == .chain && certificate.path.contains(/(\/|-)ca[.]\w+$/)
         return certificate.place == .leftover || isFurtherCA
@@ -120,7 +120,7 @@ struct CheckCertificates: PreflightCheck {
 
     static let kubeletPort = 10250
 
-    /// Processes that use another certificate than the one in their file.
+    /// Processes that use a different certificate from the one in their file.
     static func stale(in value: HostCertificates.Value) -> [(process: String, finding: String, remedy: String)] {
         let files = Dictionary(
             value.certificates.filter { $0.place == .file }.map { ($0.path, $0) },
@@ -132,7 +132,7 @@ struct CheckCertificates: PreflightCheck {
                 let old = one.notAfter, let new = file.notAfter
             else { return nil }
             let when =
-                old == new ? "another certificate than" : "a certificate that ends \(old.date), not \(new.date) as"
+                old == new ? "another certificate than" : "a certificate that expires \(old.date), not \(new.date) as"
             let process = port == 2379 || port == 2380 ? "etcd" : port == kubeletPort ? "kubelet" : "kube-apiserver"
             return (
                 process,
@@ -144,7 +144,7 @@ struct CheckCertificates: PreflightCheck {
             (
                 process: client.process,
                 finding:
-                    "\(client.process) runs since before \(client.kubeconfig) was changed and still uses the old one",
+                    "\(client.process) started before \(client.kubeconfig) was changed and still uses the old one",
                 remedy: restart(client.process)
             )
         }
@@ -153,12 +153,12 @@ struct CheckCertificates: PreflightCheck {
 
     /// The kubelet starts a container again when its process has ended; restarting the kubelet does not restart it.
     ///
-    /// The path keeps an application's etcd or API server out of it.
+    /// The path in the pattern excludes an application's own etcd or API server.
     static func restart(_ process: String) -> String {
         process == "kubelet" ? "systemctl restart kubelet" : "pkill -f '^\(process) .*/kubernetes/'"
     }
 
-    /// One text for all that have the same trouble.
+    /// One finding for all certificates that have the same problem.
     private static func grouped(_ found: [(Trouble, HostCertificates.Certificate)]) -> [String] {
         var order: [String] = []
         var names: [String: [String]] = [:]

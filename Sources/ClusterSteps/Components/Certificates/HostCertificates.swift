@@ -1,11 +1,11 @@
 package import ClusterModel
 package import RunEngine
 
-/// Every certificate of a host that Kubernetes or etcd uses, as it lies in files and as it is served.
+/// Every certificate of a host that Kubernetes or etcd uses, both in files and as served.
 package struct HostCertificates: Fact {
     package static let name = "host.certificates"
 
-    /// Folder of certificates, and the one of kubeconfigs and manifests.
+    /// The folder of certificates, and the folder of kubeconfigs and manifests.
     package let pki: String
     package let kubernetes: String
     /// Where etcd listens for its peers; empty to look at files only.
@@ -23,27 +23,27 @@ package struct HostCertificates: Fact {
             case file
             /// Within a kubeconfig.
             case kubeconfig
-            /// What a process answers with.
+            /// Served by a process.
             case served
-            /// Behind the first one of a file: an intermediate CA, or a further one that is trusted.
+            /// After the first certificate of a file: an intermediate CA, or another trusted CA.
             case chain
-            /// In a file among kubeadm's that nothing names.
+            /// In a file in kubeadm's folder that no configuration refers to.
             case leftover
         }
 
         package let place: Place
-        /// The file; of a served one, the file it should be.
+        /// The file; for a served certificate, the file that it should match.
         package let path: String
-        /// Of a served one only.
+        /// Only for a served certificate.
         package let port: Int?
-        /// nil together when there is something that cannot be read as a certificate.
+        /// Both dates are nil if the content cannot be read as a certificate.
         package let notBefore: UTCMoment?
         package let notAfter: UTCMoment?
         package let fingerprint: String
         package let issuer: String
     }
 
-    /// A process that keeps in memory what was in its kubeconfig when it began.
+    /// A process that keeps in memory what was in its kubeconfig when it started.
     package struct Client: Codable, Sendable, Hashable {
         package let process: String
         package let kubeconfig: String
@@ -53,19 +53,19 @@ package struct HostCertificates: Fact {
 
     package struct Value: Codable, Sendable, Hashable {
         package let hasOpenSSL: Bool
-        /// The host's own clock: what its processes judge by.
+        /// The host's own clock, which its processes use to check validity.
         package let now: UTCMoment
         package let certificates: [Certificate]
         /// Files that a kubeconfig or a manifest names and that do not exist, with what names them.
         package let missing: [String: String]
         package let clients: [Client]
-        /// Names of the authorities whose key is here, such as `ca` and `etcd/ca`: without it nothing is renewed here.
+        /// Names of the CAs whose key is here, such as `ca` and `etcd/ca`: without it nothing is renewed here.
         package let authorities: [String]
-        /// A renewal was started here and its end not seen: something may still run with the old ones; nil for none.
+        /// The run of an unfinished renewal here, after which processes may still use the old certificates; nil for none.
         package var unfinished: String?
-        /// Kubeconfigs of people that are copies of admin.conf, with the same certificate; nil for none.
+        /// Users' kubeconfigs that are copies of admin.conf, with the same certificate; nil for none.
         package var copies: [String]?
-        /// Those of the places `chain` and `leftover`, which no renewal replaces; nil for none.
+        /// Certificates with the place `chain` or `leftover`, which no renewal replaces; nil for none.
         package var others: [Certificate]?
     }
 
@@ -82,7 +82,7 @@ package struct HostCertificates: Fact {
         let output = try SectionedOutput(complete: answer)
         guard let now = Int64(try output.line("now")) else { throw IncompleteAnswer(section: "now") }
         let served = Self.certificates(try output.lines("served")).sorted { ($0.port ?? 0) < ($1.port ?? 0) }
-        // Earlier programs recorded neither part.
+        // Earlier releases recorded neither part.
         let copies = (try? output.lines("copies")) ?? []
         let missing = try output.rows("missing").filter { $0.count == 2 }.map { ($0[0], $0[1]) }
         let inFiles = Self.certificates(try output.lines("files"))
@@ -102,7 +102,7 @@ package struct HostCertificates: Fact {
         )
     }
 
-    /// Each process once, and the one that began last: a container that is being replaced may still be there.
+    /// Keeps only the newest instance of each process, because a container that is being replaced may still be there.
     private static func clients(_ rows: [[String]]) -> [Client] {
         var found: [String: Client] = [:]
         for row in rows {
@@ -112,11 +112,11 @@ package struct HostCertificates: Fact {
         return found.values.sorted { $0.process < $1.process }
     }
 
-    /// Heads (`file PATH`, `kubeconfig PATH`, `served PORT PATH` and so on), each followed by what openssl said, or by nothing.
+    /// Parses headings (`file PATH`, `kubeconfig PATH`, `served PORT PATH` and so on), each followed by openssl's output, if any.
     private static func certificates(_ lines: [String]) -> [Certificate] {
         var found: [Certificate] = []
         var head: (place: Certificate.Place, path: String, port: Int?)?
-        var said: [Substring: String] = [:]
+        var fields: [Substring: String] = [:]
         func close() {
             guard let head else { return }
             found.append(
@@ -124,10 +124,10 @@ package struct HostCertificates: Fact {
                     place: head.place,
                     path: head.path,
                     port: head.port,
-                    notBefore: said["notBefore"].flatMap(moment),
-                    notAfter: said["notAfter"].flatMap(moment),
-                    fingerprint: said.first { $0.key.hasSuffix("ingerprint") }?.value ?? "",
-                    issuer: said["issuer"] ?? ""
+                    notBefore: fields["notBefore"].flatMap(moment),
+                    notAfter: fields["notAfter"].flatMap(moment),
+                    fingerprint: fields.first { $0.key.hasSuffix("ingerprint") }?.value ?? "",
+                    issuer: fields["issuer"] ?? ""
                 )
             )
         }
@@ -135,13 +135,13 @@ package struct HostCertificates: Fact {
             let words = line.split(separator: " ", maxSplits: 1)
             if words.count == 2, let place = Certificate.Place(rawValue: String(words[0])) {
                 close()
-                said = [:]
+                fields = [:]
                 let rest = words[1].split(separator: " ", maxSplits: 1)
                 head =
                     place == .served && rest.count == 2
                     ? (place, String(rest[1]), Int(rest[0])) : (place, String(words[1]), nil)
             } else if let equals = line.firstIndex(of: "=") {
-                said[line[..<equals]] = String(line[line.index(after: equals)...])
+                fields[line[..<equals]] = String(line[line.index(after: equals)...])
             }
         }
         close()
@@ -159,6 +159,6 @@ package struct HostCertificates: Fact {
         return UTCMoment("\(words[3])-\(padded("\(month + 1)"))-\(padded(words[1]))T\(words[2])Z")
     }
 
-    /// Nothing is ever changed because of it, and its clock is another at every reading.
+    /// Plans are not bound to this fact: no change is based on it, and its clock differs at every reading.
     package func bound(_ value: Value) throws -> JSONValue? { nil }
 }

@@ -1,18 +1,18 @@
 import ClusterModel
 import RunEngine
 
-/// `certificates.install`: installs certificates that an external authority has signed, and restarts the control plane.
+/// `certificates.install`: installs certificates that an external CA has signed, and restarts the control plane.
 ///
-/// Each is checked on its master when the plan is made, so one wrong file refuses the run before any master changes.
+/// The plan checks each certificate on its master, so a wrong file blocks the run before any master changes.
 struct InstallCertificates: RepeatableStep, SigningFolderStep {
     static let kind = "certificates.install"
     static let summary = "Check and install externally signed certificates on a master"
     static let stepClass = StepClass.guarded
     var traits: StepTraits { StepTraits(Self.stepClass, isDisruptive: true) }
 
-    @Parameter("on the controller, with HOST/AUTHORITY/NAME.crt") var folder: String
+    @Parameter("on the admin machine, with HOST/CA/NAME.crt") var folder: String
 
-    /// A request without its certificate counts too, so that it is missed.
+    /// A request without its certificate counts too, so that the missing certificate is reported.
     private func offered(_ facts: any FactReader, for host: HostName) throws -> [KubeadmCertificate] {
         try KubeadmCertificate.all(in: facts.cluster.paths).filter { leaf in
             try [".csr", ".crt"].contains { try SigningFolder(path: folder).has($0, of: leaf, on: host, facts) }
@@ -23,7 +23,7 @@ struct InstallCertificates: RepeatableStep, SigningFolderStep {
         let (signed, leaves) = (SigningFolder(path: folder), try offered(facts, for: target.name))
         guard !leaves.isEmpty else {
             if try signed.has(".crt", of: .kubelet(in: facts.cluster.paths), on: target.name, facts) {
-                return .noop("only its kubelet has a new certificate")
+                return .noop("only the kubelet has a new certificate")
             }
             throw OperatorMessage.refusal(
                 "there are no certificates below \(folder)/\(target.name)",
@@ -31,12 +31,12 @@ struct InstallCertificates: RepeatableStep, SigningFolderStep {
             )
         }
         let new = try await signed.new(of: leaves, on: target.name, facts)
-        guard !new.isEmpty else { return .noop("they are installed already") }
+        guard !new.isEmpty else { return .noop("the certificates are already installed") }
         try await facts.requireRestartablePods(on: target.name)
         let hasKubeadm = try await facts.read(IssuingMaster(facts.cluster.paths), on: target.name).kubeadm != nil
         let install = PlannedChange(
             "install \(new.listed), then restart the control plane, one component at a time",
-            diff: hasKubeadm ? [] : ["  only openssl has checked them: there is no kubeadm on this master"]
+            diff: hasKubeadm ? [] : ["  checked with openssl only: there is no kubeadm on this master"]
         )
         return .change([install] + (try await StaticPodReaders.changes(on: target.name, facts)))
     }

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// What kubeadm must be told to issue certificates on a master, read from that master's files alone.
+/// The settings that kubeadm needs to issue certificates on a master, read only from that master's files.
 struct IssuingMaster: ChangingFact {
     static let name = "certificates.issuer"
 
@@ -11,9 +11,9 @@ struct IssuingMaster: ChangingFact {
 
     /// How a certificate in use was issued.
     struct Sample: Codable, Sendable, Hashable {
-        /// Nil for a kind that kubeadm cannot make.
+        /// Nil for a key type that kubeadm cannot create.
         let key: String?
-        /// Nil where its dates do not tell what lifetime was asked for.
+        /// Nil if the certificate's dates do not show which lifetime was requested.
         let hours: Int?
 
         private static let keys = [
@@ -27,7 +27,7 @@ struct IssuingMaster: ChangingFact {
                 return nil
             }
             key = Self.keys["\(row[0]) \(row[1])"]
-            // kubeadm backdates by five minutes. Up to 1.30, a leaf began with its CA, and so at any odd second.
+            // kubeadm backdates by five minutes. Up to 1.30, a leaf had its CA's start time, so its lifetime is irregular.
             let (whole, odd) = (end - Int(start)).quotientAndRemainder(dividingBy: 3600)
             let wasChosen = whole >= 24 && (odd == 0 || (270...305).contains(odd))
             hours = wasChosen ? whole : nil
@@ -35,10 +35,10 @@ struct IssuingMaster: ChangingFact {
     }
 
     struct Value: Codable, Sendable, Hashable {
-        /// Nil where it is not installed.
+        /// Nil if kubeadm is not installed.
         let kubeadm: KubernetesVersion?
         let node: String
-        /// What the API server advertises; these and the following are empty where the files do not say.
+        /// The address that the API server advertises; this and the following fields are empty if the files lack them.
         let address: String
         let port: String
         /// `ADDRESS:PORT` in the administrators' kubeconfigs.

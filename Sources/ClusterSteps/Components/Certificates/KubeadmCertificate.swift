@@ -2,17 +2,17 @@ import ClusterModel
 
 /// A certificate that `kubeadm certs renew` renews.
 ///
-/// Source: `certsphase.GetDefaultCertList` and `renewal.NewManager` of kubeadm; authorities and the kubelet's own are not among them.
+/// Source: `certsphase.GetDefaultCertList` and `renewal.NewManager` of kubeadm; CAs and the kubelet's certificate are not included.
 struct KubeadmCertificate: Hashable {
     /// What kubeadm calls it.
     let name: String
-    /// The authority that signs it, as `HostCertificates.Value.authorities` has it.
+    /// The CA that signs it, as `HostCertificates.Value.authorities` has it.
     let authority: String
     let path: String
 
     static let ofEtcdMember = ["etcd-server", "etcd-peer", "etcd-healthcheck-client"]
 
-    /// The kubelet's client certificate, which it renews alone unless the CA is external.
+    /// The kubelet's client certificate, which the kubelet renews automatically unless the CA is external.
     static func kubelet(in paths: ClusterPaths) -> KubeadmCertificate {
         KubeadmCertificate(name: "kubelet", authority: "ca", path: "\(paths.kubernetes)/kubelet.conf")
     }

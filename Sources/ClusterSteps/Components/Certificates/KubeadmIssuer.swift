@@ -1,15 +1,15 @@
 import ClusterModel
 import RunEngine
 
-/// The kubeadm of a master, as the one that issues certificates: it knows subjects and usages of its version.
+/// Issues certificates with a master's kubeadm, which knows the subjects and usages for its version.
 ///
-/// It is given a configuration of its own, because left alone it asks the API, and takes its defaults if that is down.
+/// kubeadm gets an explicit configuration. Otherwise it asks the API, and uses its defaults if the API is down.
 struct KubeadmIssuer {
     let master: Host
     let found: IssuingMaster.Value
     private let version: KubernetesVersion
     private let cluster: Cluster
-    /// Those of the certificates in use, until `follow` is called.
+    /// The terms of the certificates in use, until `follow` is called.
     private(set) var terms: CertificateTerms
     /// `ADDRESS:PORT` for new kubeconfigs.
     var endpoint: String
@@ -26,7 +26,7 @@ struct KubeadmIssuer {
         guard let version = found.kubeadm else {
             throw OperatorMessage.refusal(
                 "\(master.name) has no kubeadm to issue certificates with",
-                next: "install the package kubeadm of the cluster's version there"
+                next: "install the kubeadm package of the cluster's version on that master"
             )
         }
         self.master = master
@@ -43,7 +43,7 @@ struct KubeadmIssuer {
         terms = try CertificateTerms(configuration: BlockYAML(configuration)).possible(for: version)
     }
 
-    /// For `kubeadm-apart.sh`; with `apiNames`, it can also make an API server's certificate from nothing.
+    /// For `kubeadm-apart.sh`; with `apiNames`, kubeadm can also create an API server's certificate from scratch.
     func configuration(apiNames: [String]? = nil) -> String {
         func list(_ names: [String]) -> String { "[\(names.map { BlockYAML.quoted($0.lowercased()) }.uniqued.listed)]" }
         let apiVersion = version.kubeadmFormat
@@ -65,7 +65,7 @@ struct KubeadmIssuer {
         return (lines + terms.lines(for: version)).joined(separator: "\n")
     }
 
-    /// A new kubeconfig; it passes through the controller's memory only.
+    /// Issues a new kubeconfig, which the admin machine holds only in memory.
     func kubeconfig(user: String, group: String, hours: Int? = nil, _ context: StepContext) async throws -> String {
         let command = kubeconfigCommand(
             user: user,
@@ -83,7 +83,7 @@ struct KubeadmIssuer {
 }
 
 extension IssuingMaster.Value {
-    /// `ADDRESS:PORT` for new kubeconfigs: what the master's own have, else what the inventory says.
+    /// `ADDRESS:PORT` for new kubeconfigs: from the master's own kubeconfigs, or else from the inventory.
     func endpoint(of master: Host, in cluster: Cluster) -> String {
         guard endpoint.isEmpty else { return endpoint }
         return cluster.vip?.withPort(cluster.loadBalancerPort) ?? master.clusterAddress.withPort(cluster.apiPort)

@@ -1,15 +1,15 @@
 import ClusterModel
 import RunEngine
 
-/// What each of a master's leaves needs in order to work again: a pure function of what the host showed.
+/// The repair that each leaf certificate of a master needs: a pure function of the host's facts.
 struct LeafRepairs {
     /// As `recover-certificates.sh` takes them.
     enum Way: String {
-        /// kubeadm issues it with the subject and names that it has.
+        /// kubeadm issues the certificate again with its existing subject and names.
         case renew
-        /// kubeadm issues it with its own subject and names.
+        /// kubeadm issues the certificate with kubeadm's default subject and names.
         case create
-        /// A kubeconfig that only needs today's ca.crt.
+        /// A kubeconfig that only needs the current ca.crt.
         case trust
     }
 
@@ -17,7 +17,7 @@ struct LeafRepairs {
     private(set) var own: [(name: String, way: Way)] = []
     /// What only an external CA can sign.
     private(set) var external: [PKIState.Certificate] = []
-    /// The names of the API server's certificate, if it is made from nothing.
+    /// The names of the API server's certificate, if it is created from scratch.
     private(set) var apiNames: [String]?
 
     var issues: Bool { own.contains { $0.way != .trust } }
@@ -43,7 +43,7 @@ struct LeafRepairs {
 }
 
 extension StepContext {
-    /// Does what the step's master can do alone; its old files are kept as in a renewal.
+    /// Performs the repairs that need no external CA; the master's old files are saved as in a renewal.
     func perform(_ repairs: LeafRepairs) async throws {
         let issuer = repairs.issues ? try await KubeadmIssuer(on: target.requiredHost, facts) : nil
         let configuration = issuer?.configuration(apiNames: repairs.apiNames) ?? ""

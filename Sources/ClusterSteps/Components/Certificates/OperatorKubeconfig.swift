@@ -1,7 +1,7 @@
 package import ClusterModel
 package import RunEngine
 
-/// A kubeconfig for a person, with a client certificate that ends soon; no host keeps anything of it.
+/// A kubeconfig for an operator, with a short-lived client certificate; no host keeps a copy.
 package struct OperatorKubeconfig: Sendable {
     /// kubeadm binds this group to cluster-admin from 1.29 on; unlike `system:masters`, it is subject to RBAC.
     package static let administrators = "kubeadm:cluster-admins"
@@ -10,7 +10,7 @@ package struct OperatorKubeconfig: Sendable {
     package let server: String
     package let issuer: HostName
 
-    /// Has the first master that answers, and has the authority's key, issue it.
+    /// Issues the kubeconfig on the first master that answers and has the CA's key.
     package init(
         user: String,
         groups: [String],
@@ -23,7 +23,7 @@ package struct OperatorKubeconfig: Sendable {
         if groups.contains(Self.administrators), let version = kubeadm.found.kubeadm, version.minor < 29 {
             throw OperatorMessage.refusal(
                 "Kubernetes \(version.release) gives the group \(Self.administrators) no rights",
-                next: "--group GROUP, with one that has a ClusterRoleBinding"
+                next: "--group GROUP, with a group that has a ClusterRoleBinding"
             )
         }
         let command = kubeadm.kubeconfigCommand(user: user, groups: groups, lifetime: lifetime)
@@ -48,8 +48,8 @@ package struct OperatorKubeconfig: Sendable {
         }
         throw unseen.first
             ?? OperatorMessage.refusal(
-                "no master has the cluster's authority and its key",
-                next: "rollbook health; with an external CA, ask that for a certificate"
+                "no master has the cluster's CA and its key",
+                next: "rollbook health; with an external CA, request a certificate from that CA"
             )
     }
 

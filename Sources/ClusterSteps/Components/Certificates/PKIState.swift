@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// Whether each certificate of a node can be read, fits its key and is signed by its authority.
+/// Whether each certificate of a node can be read, matches its key and is signed by its CA.
 struct PKIState: ChangingFact {
     static let name = "certificates.state"
 
@@ -14,15 +14,15 @@ struct PKIState: ChangingFact {
             case sound, unreadable, mismatched, foreign, distrusting
             /// A kubeconfig that lacks a part, although its certificate and key are there.
             case incomplete
-            /// The kubelet's, which was changed without the restart that must follow.
+            /// The kubelet's certificate, which was changed without the required restart.
             case unloaded
             /// A kubeconfig with other entries or credentials than kubeadm gives it.
             case handMade = "hand-made"
-            /// An authority whose key is not on this host.
+            /// A CA whose key is not on this host.
             case external
         }
 
-        /// As kubeadm calls it; `ca`, `front-proxy-ca` and `etcd/ca` for authorities.
+        /// As kubeadm calls it; `ca`, `front-proxy-ca` and `etcd/ca` for CAs.
         let name: String
         let authority: String
         let condition: Condition
@@ -32,7 +32,7 @@ struct PKIState: ChangingFact {
 
         var isDamaged: Bool { [.unreadable, .mismatched, .incomplete].contains(condition) }
 
-        /// Whether only another certificate helps.
+        /// Whether the certificate must be replaced.
         func isUnusable(at now: UTCMoment) -> Bool {
             guard condition != .handMade else { return false }
             return [.unreadable, .mismatched, .foreign].contains(condition) || end <= now || start > now
@@ -42,13 +42,13 @@ struct PKIState: ChangingFact {
             switch condition {
             case .handMade: nil
             case .unreadable: "\(name) cannot be read"
-            case .mismatched: "\(name) does not fit its key"
+            case .mismatched: "\(name) does not match its key"
             case _ where end <= now: "\(name) expired on \(end.date)"
             case _ where start > now: "\(name) is not valid before \(start.date)"
             case .foreign: "\(name) is not signed by \(authority)"
             case .incomplete: "\(path) is incomplete"
             case .unloaded: "the kubelet was not restarted"
-            case .distrusting: "\(name) has another authority than ca.crt"
+            case .distrusting: "\(name) trusts a different CA from ca.crt"
             case .sound, .external: nil
             }
         }
@@ -58,7 +58,7 @@ struct PKIState: ChangingFact {
         let certificates: [Certificate]
         /// The CAs that another CA has signed.
         let intermediates: [String]
-        /// The name in the kubelet's certificate, or else the one that it is started with.
+        /// The name in the kubelet's certificate, or else the name that the kubelet is started with.
         let node: String
         /// The names and addresses in the API server's certificate.
         let names: [String]
@@ -71,14 +71,14 @@ struct PKIState: ChangingFact {
         var authorities: [Certificate] { certificates.filter { $0.name == $0.authority } }
         var leaves: [Certificate] { certificates.filter { $0.name != $0.authority && $0.name != "kubelet" } }
 
-        /// Those of these names and addresses that the API server's certificate does not have.
+        /// The wanted names and addresses that the API server's certificate lacks.
         func lacking(_ wanted: [String]) -> [String] {
             Set(wanted).sorted().filter { name in
                 !name.isEmpty && !names.contains { $0.lowercased() == name.lowercased() || IPAddress.areSame($0, name) }
             }
         }
 
-        /// Whether the key of this authority is kept elsewhere.
+        /// Whether the key of this CA is kept elsewhere.
         func isExternal(_ authority: String) -> Bool { self[authority]?.condition == .external }
     }
 
@@ -116,7 +116,7 @@ extension ClusterPaths {
 }
 
 extension FactReader {
-    /// The controller's time; a host's own clock may be the problem.
+    /// The admin machine's time; a host's own clock may be the problem.
     var now: UTCMoment { get throws { try view((any TimeSource).self).now } }
 
     func certificates(on host: HostName) async throws -> PKIState.Value {

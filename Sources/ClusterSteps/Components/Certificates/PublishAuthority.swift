@@ -2,17 +2,17 @@ import ClusterModel
 import RunEngine
 import FoundationEssentials
 
-/// `ca.publish`: writes a master's authorities to the ConfigMaps that Kubernetes does not keep up to date.
+/// `ca.publish`: writes a master's CAs to the ConfigMaps that Kubernetes does not keep up to date.
 ///
 /// Joining nodes read `cluster-info`. Extension API servers read `extension-apiserver-authentication`, to which API servers only ever add.
 struct PublishAuthority: RepeatableStep {
     static let kind = "ca.publish"
-    static let summary = "Publish the current authorities for joining nodes and extension API servers"
+    static let summary = "Publish the current CAs for joining nodes and extension API servers"
     static let stepClass = StepClass.idempotent
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         target.isFirst
-            ? .change([PlannedChange("update the authorities in cluster-info and extension-apiserver-authentication")])
+            ? .change([PlannedChange("update the CAs in cluster-info and extension-apiserver-authentication")])
             : .noop("one master is enough")
     }
 

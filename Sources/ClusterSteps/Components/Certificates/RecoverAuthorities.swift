@@ -1,13 +1,13 @@
 import ClusterModel
 import RunEngine
 
-/// `certificates.recover-authorities`: replaces a master's expired or damaged authorities.
+/// `certificates.recover-authorities`: replaces a master's expired or damaged CAs.
 ///
-/// Another master's good one is copied. Without one, the old certificate is signed again with new dates, so that whatever it
-/// signed and is still valid keeps working. Masters take turns, so only the first signs one.
+/// The step copies a valid CA from another master. If there is none, it signs the old certificate again with new dates, so that the
+/// valid certificates of that CA keep working. Masters take turns, so only the first master signs.
 struct RecoverAuthorities: RepeatableStep {
     static let kind = "certificates.recover-authorities"
-    static let summary = "Replace a master's expired or damaged authorities"
+    static let summary = "Replace a master's expired or damaged CAs"
     static let stepClass = StepClass.idempotent
     var subjects: [StepSubject] { [.thing("damaged certificates")] }
 
@@ -31,7 +31,7 @@ struct RecoverAuthorities: RepeatableStep {
                     next: "put a valid \(authority.path) on one master"
                 )
             }
-            // Signed by itself, it would be cut off from its root, and clients that trust the root would reject it.
+            // A self-signed intermediate CA would no longer chain to its root, and clients that trust the root would reject it.
             if source == nil, state.intermediates.contains(authority.name) {
                 throw OperatorMessage.refusal(
                     "\(problem), and another CA has signed it",
@@ -45,11 +45,11 @@ struct RecoverAuthorities: RepeatableStep {
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let changes = try await repairs(facts, on: target).map { _, problem, source in
             PlannedChange(
-                "the authority \(problem): "
-                    + (source.map { "copy that of \($0.name)" } ?? "install a new one with the same key, for ten years")
+                "the CA \(problem): "
+                    + (source.map { "copy it from \($0.name)" } ?? "install a new one with the same key, for ten years")
             )
         }
-        return changes.isEmpty ? .noop("its authorities are valid") : .change(changes)
+        return changes.isEmpty ? .noop("its CAs are valid") : .change(changes)
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
@@ -66,7 +66,7 @@ struct RecoverAuthorities: RepeatableStep {
         return StepNote(isNew ? "ca.crt is new: hand out kubeconfigs again, and restart pods that use the API" : nil)
     }
 
-    /// A renewed CA starts by its host's clock, which may be a minute ahead; the next master would not take it before.
+    /// A renewed CA is valid from its host's time, which may be a minute ahead; until then the next master would reject the CA.
     private func waitUntilValid(_ names: [String], _ context: StepContext) async throws {
         try await context.wait(
             within: .seconds(90),

@@ -1,19 +1,19 @@
 import ClusterModel
 import RunEngine
 
-/// `certificates.recover`: has kubeadm issue again those of a master's certificates that no client would accept; needs no API.
+/// `certificates.recover`: uses kubeadm to reissue a master's certificates that no client would accept; needs no API.
 ///
-/// Servers load a new certificate while they run. Only components that are down, or cut off by a certificate that they hold in memory, are
-/// restarted, so all masters can do this at once; etcd needs that to regain its quorum.
+/// Servers load a new certificate while they run. The step restarts only components that are down or hold an unusable certificate in
+/// memory, so all masters can run it at once; etcd needs that to regain its quorum.
 struct RecoverCertificates: RepeatableStep {
     static let kind = "certificates.recover"
     static let summary = "Issue a master's expired or damaged certificates again, without the API"
     static let stepClass = StepClass.guarded
 
     @Parameter("more names or addresses that the API server's certificate must have") var names: [String] = []
-    @Parameter("for an external CA: on the controller, with HOST/AUTHORITY/NAME.crt") var folder = ""
+    @Parameter("for an external CA: on the admin machine, with HOST/CA/NAME.crt") var folder = ""
 
-    /// The step that takes damaged files from a backup before this one.
+    /// The earlier step that restores damaged files from a backup.
     static let restoringKind = "certificates.restore"
     /// In the list of what is still to be restarted, this stands for the other static pods that mount a kubeconfig.
     private static let otherPods = "others"
@@ -32,13 +32,13 @@ struct RecoverCertificates: RepeatableStep {
 
     func facts(on target: StepTarget) -> [FactRequest] { target.certificateFacts }
 
-    /// Where clients connect by name, the certificate needs no VIP.
+    /// If clients connect by name, the certificate does not need the VIP.
     private func missingNames(_ state: PKIState.Value, _ cluster: Cluster) -> [String] {
         let wanted = names + [state.endpoint, IPAddress(state.endpoint) == nil ? "" : cluster.vip ?? ""]
         return state.lacking(wanted)
     }
 
-    /// Those that an external CA must have signed.
+    /// The certificates that an external CA must have signed.
     private func signed(_ repairs: LeafRepairs, _ paths: ClusterPaths) -> [KubeadmCertificate] {
         KubeadmCertificate.all(in: paths).filter { leaf in repairs.external.contains { $0.name == leaf.name } }
     }
@@ -57,7 +57,7 @@ struct RecoverCertificates: RepeatableStep {
         let repairs = LeafRepairs(state, missing: missing, at: now)
         if let damaged = repairs.external.first(where: \.isDamaged) {
             let event = "\(damaged.problem(at: now) ?? ""), and \(damaged.authority).key is not here (external CA)"
-            let next = "take it from a backup, or have a request of kubeadm certs generate-csr signed"
+            let next = "restore it from a backup, or get a request from kubeadm certs generate-csr signed"
             return .blockedUntil(kind: Self.restoringKind, .refusal(event, next: next))
         }
         if state.isExternal("ca"), let name = missing.first {
@@ -95,7 +95,7 @@ struct RecoverCertificates: RepeatableStep {
             try await context.output(of: paths.command(Script.recoverSigned, [context.run.text] + signed))
         }
         try await context.perform(repairs)
-        // Before the wait for the API: one of them may carry the VIP.
+        // Restart these pods before waiting for the API, because one of them may hold the VIP.
         if try await context.freshFacts().certificates(on: host).pending.contains(Self.otherPods) {
             for reader in try await context.facts.read(StaticPodReaders(paths), on: host) where reader.readsKubeconfig {
                 try await context.restart(reader, waiting: false)

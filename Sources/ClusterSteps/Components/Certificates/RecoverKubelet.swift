@@ -7,19 +7,19 @@ struct RecoverKubelet: RepeatableStep, SigningFolderStep {
     static let summary = "Give a kubelet a new client certificate, without the API"
     static let stepClass = StepClass.idempotent
 
-    @Parameter("for an external CA: on the controller, with HOST/ca/kubelet.crt") var folder = ""
+    @Parameter("for an external CA: on the admin machine, with HOST/ca/kubelet.crt") var folder = ""
 
     func facts(on target: StepTarget) -> [FactRequest] { target.certificateFacts }
 
     private func credential(_ facts: any FactReader, on target: StepTarget) async throws -> KubeletCredential {
         guard try await facts.certificates(on: target.signer.name).isExternal("ca") else {
-            // Refuses a master without kubeadm in the plan.
+            // Makes the plan fail if the master has no kubeadm.
             _ = try await KubeadmIssuer(on: target.signer, facts)
             return .issued
         }
         let state = try await facts.certificates(on: target.name)
         let now = try facts.now
-        // No certificate can be judged by a ca.crt that is broken itself; it is replaced first.
+        // A broken ca.crt cannot verify any certificate, so it is replaced first.
         guard state["ca"]?.problem(at: now) == nil, state["kubelet"]?.isUnusable(at: now) == true else {
             return .unchanged
         }
@@ -34,9 +34,9 @@ struct RecoverKubelet: RepeatableStep, SigningFolderStep {
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let state = try await facts.certificates(on: target.name)
         let now = try facts.now
-        guard let own = state["kubelet"] else { return .noop("it is not a node") }
+        guard let own = state["kubelet"] else { return .noop("this host is not a node") }
         guard let problem = own.problem(at: now) ?? state["ca"]?.problem(at: now) else {
-            if own.condition == .handMade { return .noop("\(own.path) is not of kubeadm's kind, and is left alone") }
+            if own.condition == .handMade { return .noop("\(own.path) is not in kubeadm's format; left unchanged") }
             return .noop("the kubelet's certificate is valid until \(own.end.date)")
         }
         let action =

@@ -3,8 +3,8 @@ package import RunEngine
 
 /// `certificates.renew`: renews the certificates that kubeadm manages on a master, and restarts its control plane one by one.
 ///
-/// Servers read a renewed certificate by themselves, but clients keep the one they began with; so etcd, API server, controller manager
-/// and scheduler are restarted, each proven before the next. As soon as one certificate is due, all are renewed: one restart instead of many.
+/// Servers reload a renewed certificate, but clients keep the one they started with. So etcd, API server, controller manager and
+/// scheduler are restarted, each verified before the next. If one certificate is due, all are renewed, so that one restart is enough.
 /// Source: kubernetes.io "Certificate Management with kubeadm".
 package struct RenewCertificates: Step {
     package static let kind = "certificates.renew"
@@ -15,12 +15,12 @@ package struct RenewCertificates: Step {
     package init() {}
 
     @Parameter("only if a certificate expires within this time") package var within = Duration.days(30)
-    @Parameter("only these, as kubeadm calls them (default all)") package var names: [String] = []
+    @Parameter("only these certificates, by kubeadm's names (default all)") package var names: [String] = []
 
     package struct Output: Codable, Sendable {
-        /// The first end of those that kubeadm manages there.
+        /// The earliest expiry of the certificates that kubeadm manages on the master.
         package let firstEnd: UTCMoment?
-        /// Kubeconfigs of people that still have the old certificate.
+        /// Users' kubeconfigs that still have the old certificate.
         package let copies: [String]
     }
 
@@ -55,7 +55,7 @@ package struct RenewCertificates: Step {
         }
         if let problem = outlook.clockProblem { return .blocked(problem) }
         guard outlook.isDue else {
-            if let remark = outlook.others { return .warning("\(outlook.summary). Not renewed here: \(remark)") }
+            if let note = outlook.others { return .warning("\(outlook.summary). Not renewed here: \(note)") }
             return .noop(outlook.summary)
         }
         if let obstacle = outlook.obstacle { return .blocked(obstacle) }
@@ -91,7 +91,7 @@ package struct RenewCertificates: Step {
             throw OperatorMessage(
                 .stepFailed,
                 "its certificates were renewed, but \(old.finding)",
-                state: "The previous ones are in /var/lib/rollbook-host/certificates/\(context.run)",
+                state: "The previous certificates are in /var/lib/rollbook-host/certificates/\(context.run)",
                 next: old.remedy
             )
         }

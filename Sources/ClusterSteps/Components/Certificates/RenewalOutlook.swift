@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// What there is to renew on a master, and what stands in the way: a pure function of what the host showed.
+/// What needs renewal on a master, and what blocks the renewal: a pure function of the host's facts.
 struct RenewalOutlook {
     /// The kubeconfig of root, which is renewed with admin.conf when it is a copy of it.
     static let ownCopy = "/root/.kube/config"
@@ -9,7 +9,7 @@ struct RenewalOutlook {
     private let found: HostCertificates.Value
     private let paths: ClusterPaths
     private let limit: Duration
-    /// Those that are wanted and there, with the first end first.
+    /// The requested certificates that exist, earliest expiry first.
     private let wanted: [(managed: KubeadmCertificate, certificate: HostCertificates.Certificate)]
 
     /// `withEtcdClient` also counts the certificate for an external etcd, which this host's kubeadm leaves alone.
@@ -30,7 +30,7 @@ struct RenewalOutlook {
                 next: "one or more of \(all.map(\.name).joined(separator: ", "))"
             )
         }
-        // With etcd on hosts of its own its authority is none of kubeadm's.
+        // kubeadm does not manage the CA of an external etcd.
         let runsEtcd = found.certificates.contains { $0.path == "\(paths.pki)/etcd/server.crt" }
         let managed = Set(all.filter { runsEtcd || withEtcdClient || $0.authority != "etcd/ca" }.map(\.path))
         self.found = found
@@ -53,7 +53,7 @@ struct RenewalOutlook {
         return (first.certificate.notAfter ?? found.now).seconds - found.now.seconds < seconds
     }
 
-    /// Which ends first and when, and from when on it would be renewed.
+    /// Which certificate expires first and when, and from which date it would be renewed.
     var summary: String {
         if let run = found.unfinished { return "its renewal by run \(run) did not finish" }
         guard let first = wanted.first else {
@@ -62,7 +62,7 @@ struct RenewalOutlook {
         guard let end = first.certificate.notAfter else {
             return "\(first.managed.name) cannot be read as a certificate"
         }
-        let text = "the first, \(first.managed.name), \(end > found.now ? "ends" : "ended") on \(end.date)"
+        let text = "the first, \(first.managed.name), \(end > found.now ? "expires" : "expired") on \(end.date)"
         return isDue ? text : "\(text), and is due from \(UTCMoment(seconds: end.seconds - seconds).date) on"
     }
 
@@ -70,7 +70,7 @@ struct RenewalOutlook {
         OperatorMessage(.refused, event, state: "Nothing was changed", next: next)
     }
 
-    /// Why nothing here can be judged, nor issued; nil when the host's clock may be right.
+    /// Why certificates cannot be checked or issued on this host; nil if the host's clock may be right.
     var clockProblem: OperatorMessage? {
         let early = found.certificates.first { $0.place != .served && ($0.notBefore ?? found.now) > found.now }
         return early.map { early in
@@ -81,7 +81,7 @@ struct RenewalOutlook {
         }
     }
 
-    /// Why nothing must be renewed as things are.
+    /// What blocks the renewal now.
     var obstacle: OperatorMessage? {
         if let broken = wanted.first(where: { $0.certificate.notAfter == nil }) {
             return refused(
@@ -93,7 +93,7 @@ struct RenewalOutlook {
         if let first = unsigned.first {
             let names = unsigned.map(\.managed.name).joined(separator: ", ")
             return refused(
-                "the key of the authority \(first.managed.authority) is not on this host (external CA), so kubeadm cannot renew \(names)",
+                "the key of the CA \(first.managed.authority) is not on this host (external CA), so kubeadm cannot renew \(names)",
                 "rollbook run certificates-request --folder requests"
             )
         }
@@ -104,14 +104,14 @@ struct RenewalOutlook {
             }
             guard end <= found.now else { continue }
             return refused(
-                "the authority \(path) ended on \(end.date): no client would accept what it signs",
+                "the CA \(path) expired on \(end.date): no client would accept what it signs",
                 "rollbook run certificates-recover"
             )
         }
         return nil
     }
 
-    /// What health says of a host's certificates, with the command that renews them; nil while all are good for 30 days.
+    /// The finding of `health` about a host's certificates, with the command that renews them; nil if all are valid for 30 days.
     static func finding(
         _ found: HostCertificates.Value,
         _ paths: ClusterPaths,
@@ -130,9 +130,9 @@ struct RenewalOutlook {
         return ("certificates: \(outlook.summary)", remedy)
     }
 
-    /// Certificates that kubeadm does not renew and that need somebody, with the command that helps; nil for none.
+    /// Certificates that kubeadm does not renew and that need attention, with the command that fixes them; nil for none.
     var others: String? {
-        // A step of its own renews the one for an external etcd, or says why it cannot.
+        // A separate step renews the client certificate for an external etcd, or reports why it cannot.
         let known = Set(KubeadmCertificate.all(in: paths).map(\.path))
         let troubled = found.certificates.filter { certificate in
             certificate.place != .served && !known.contains(certificate.path)
@@ -147,7 +147,7 @@ struct RenewalOutlook {
         return list.followed(by: remedy)
     }
 
-    /// What an operator should know besides.
+    /// Additional warnings for the operator.
     var remarks: [String] {
         let copies = (found.copies ?? []).map { copy in
             copy == Self.ownCopy

@@ -3,7 +3,7 @@ import RunEngine
 
 /// Scripts around `kubeadm certs renew` on its own host.
 ///
-/// What is begun is noted there until all of it is done.
+/// A marker on the host records a renewal from its start until it is complete.
 enum RenewalScript {
     static func renewal(_ names: [String], in paths: ClusterPaths, run: String) -> RemoteCommand {
         RemoteCommand(Script.renewCertificates, [run, paths.pki, paths.kubernetes] + (names.isEmpty ? ["all"] : names))

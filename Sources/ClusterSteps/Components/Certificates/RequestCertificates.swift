@@ -3,19 +3,19 @@ import RunEngine
 
 /// Where steps leave files for the operator; the composition root provides it.
 package protocol OperatorFiles: Sendable {
-    /// Writes a file on the controller, with its folders.
+    /// Writes a file on the admin machine, and creates its folders.
     func write(_ text: String, to path: String) throws
 }
 
-/// `certificates.request`: writes a signing request for each of a node's certificates, for an authority whose key is elsewhere.
+/// `certificates.request`: writes a signing request for each of a node's certificates, for a CA whose key is elsewhere.
 ///
-/// The requests are for the keys in use, so nothing waits on the node for the answer.
+/// The requests are for the keys in use, so no new key has to be stored on the node until they are signed.
 struct RequestCertificates: RepeatableStep, SigningFolderStep {
     static let kind = "certificates.request"
-    static let summary = "Write signing requests for a node's certificates to the controller"
+    static let summary = "Write signing requests for a node's certificates to the admin machine"
     static let stepClass = StepClass.read
 
-    @Parameter("on the controller; gets HOST/AUTHORITY/NAME.csr") var folder: String
+    @Parameter("on the admin machine; receives HOST/CA/NAME.csr") var folder: String
 
     func facts(on target: StepTarget) -> [FactRequest] { target.certificateFacts }
 
@@ -31,15 +31,15 @@ struct RequestCertificates: RepeatableStep, SigningFolderStep {
         if try !target.requiredHost.has(.master),
             case .couldNotLook(let why) = await facts.look(at: PKIState(paths), on: target.name)
         {
-            return .warning("its kubelet gets no request: \(why.event)", next: why.next)
+            return .warning("no signing request for the kubelet: \(why.event)", next: why.next)
         }
         let state = try await facts.certificates(on: target.name)
         let names = requested(state, paths).map(\.name)
         let left = state.certificates.filter { $0.name != $0.authority && !names.contains($0.name) }
-        let remarks = left.map { "\($0.path) gets no request: it is damaged, or not of kubeadm's kind" }
-        guard !names.isEmpty else { return remarks.first.map { .warning($0) } ?? .noop("it is not a node") }
+        let notes = left.map { "\($0.path) gets no request: it is damaged, or not in kubeadm's format" }
+        guard !names.isEmpty else { return notes.first.map { .warning($0) } ?? .noop("this host is not a node") }
         let what = names.count == 1 ? "a signing request" : "\(names.count) signing requests"
-        return .change([PlannedChange("write \(what) below \(folder)/\(target.name)", diff: remarks.map { "  \($0)" })])
+        return .change([PlannedChange("write \(what) below \(folder)/\(target.name)", diff: notes.map { "  \($0)" })])
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {

@@ -1,10 +1,10 @@
 import ClusterModel
 import RunEngine
 
-/// `certificates.review`: names the certificates of a worker or a load balancer that end soon; renewing them is up to their issuers.
+/// `certificates.review`: lists the certificates of a worker or a load balancer that expire soon; their issuers must renew them.
 struct ReviewCertificates: RepeatableStep {
     static let kind = "certificates.review"
-    static let summary = "Name the certificates of a kubelet or a load balancer that end soon"
+    static let summary = "List the certificates of a kubelet or a load balancer that expire soon"
     static let stepClass = StepClass.read
 
     func facts(on target: StepTarget) -> [FactRequest] { CheckCertificates().facts(on: target) }

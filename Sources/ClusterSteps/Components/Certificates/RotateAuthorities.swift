@@ -1,18 +1,18 @@
 import ClusterModel
 import RunEngine
 
-/// `ca.rotate`: takes a node through one phase of a rotation of the authorities of Kubernetes, the front proxy and etcd.
+/// `ca.rotate`: takes a node through one phase of a rotation of the CAs of Kubernetes, the front proxy and etcd.
 ///
-/// The phase is noted on the node, beside the certificates. So backups include it, and any controller can continue days later.
+/// The node records its phase next to the certificates. So backups include the phase, and any admin machine can continue days later.
 struct RotateAuthorities: RepeatableStep, ConsequentialStep {
     static let kind = "ca.rotate"
     static let summary = "Take a node through one phase of a CA rotation"
     static let stepClass = StepClass.guarded
-    static let reversal = Reversal.irreversible(reason: "a CA rotation only goes forward; run the same runbook again")
+    static let reversal = Reversal.irreversible(reason: "a CA rotation has no rollback; run the same runbook again")
 
-    @Parameter("the phase; they run in this order") var phase: RotationPhase
+    @Parameter("the phase; phases run in this order") var phase: RotationPhase
 
-    var notice: String? { phase == .serve ? "kubeconfigs and pods that know only the old CA stop working" : nil }
+    var notice: String? { phase == .serve ? "kubeconfigs and pods that trust only the old CA stop working" : nil }
 
     func facts(on target: StepTarget) -> [FactRequest] {
         [FactRequest(RotationState(target.cluster.paths), on: target.name)]
@@ -20,7 +20,7 @@ struct RotateAuthorities: RepeatableStep, ConsequentialStep {
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let done = try await facts.read(RotationState(facts.cluster.paths), on: target.name)
-        guard done.map({ $0 < phase }) ?? (phase <= .issue) else { return .noop("it is past this phase") }
+        guard done.map({ $0 < phase }) ?? (phase <= .issue) else { return .noop("this node is past this phase") }
         let host = try target.requiredHost
         if let absent = facts.cluster.nodes.first(where: { target.without.contains($0.name) }),
             let needed = phase.prerequisite(of: absent)
@@ -34,24 +34,24 @@ struct RotateAuthorities: RepeatableStep, ConsequentialStep {
             }
         }
         var action = ""
-        var remarks: [String] = []
+        var warnings: [String] = []
         switch phase {
         case .create:
             let state = try await facts.certificates(on: host.name)
             let outlook = RotationOutlook(state: state, issuer: try await issuer(on: host, facts), now: try facts.now)
             if let obstacle = outlook.obstacle { return .blocked(obstacle) }
-            (action, remarks) = (outlook.summary, outlook.remarks)
-        case .accept: action = "trust the new authorities beside the old ones"
+            (action, warnings) = (outlook.summary, outlook.remarks)
+        case .accept: action = "trust the new CAs in addition to the old ones"
         case .issue where host.has(.master):
             let terms = try await issuer(on: host, facts).terms
-            action = "use new \(terms.ofLeaves); the API server's certificate still comes from the old authority"
-        case .issue: action = "use a new key, with a certificate of the new authority"
+            action = "use new \(terms.ofLeaves); the API server's certificate still comes from the old CA"
+        case .issue: action = "use a new key, with a certificate of the new CA"
         case .serve:
-            action = "serve a certificate of the new authority: clients that know only the old one FAIL from here on"
-        case .drop: action = "stop trusting the old authorities"
+            action = "serve a certificate of the new CA: clients that trust only the old CA FAIL from here on"
+        case .drop: action = "stop trusting the old CAs"
         case .clear: action = "delete what is left of the rotation, including old keys"
         }
-        guard !components.isEmpty else { return .change([PlannedChange(action, diff: remarks.map { "  \($0)" })]) }
+        guard !components.isEmpty else { return .change([PlannedChange(action, diff: warnings.map { "  \($0)" })]) }
         try await facts.require("openssl", on: host.name)
         guard host.has(.master) else { return .change([PlannedChange("\(action); restart kubelet")]) }
         try await facts.requireRestartablePods(on: host.name)
@@ -59,7 +59,7 @@ struct RotateAuthorities: RepeatableStep, ConsequentialStep {
         return .change([PlannedChange("\(action); restart \((components + ["kubelet"]).listed)")] + readers)
     }
 
-    /// `serve` goes by the certificate that `issue` has made, and so needs no API.
+    /// `serve` takes its terms from the certificate that `issue` created, so it needs no API.
     private func issuer(on master: Host, _ facts: any FactReader) async throws -> KubeadmIssuer {
         var issuer = try await KubeadmIssuer(on: master, facts)
         guard phase == .create || phase == .issue else { return issuer }
@@ -68,9 +68,9 @@ struct RotateAuthorities: RepeatableStep, ConsequentialStep {
         return issuer
     }
 
-    /// Those that must restart: etcd loads new certificates while it runs, but not new authorities.
+    /// The components that must restart: etcd loads new certificates while it runs, but not new CAs.
     ///
-    /// An API server would load its client certificate too, but fail the `kubectl logs` that makes it notice.
+    /// An API server would also reload its client certificate, but the `kubectl logs` that triggers the reload would fail.
     private var components: [String] {
         switch phase {
         case .accept, .drop: StaticPodRestart.components
@@ -100,7 +100,7 @@ struct RotateAuthorities: RepeatableStep, ConsequentialStep {
         )
         return StepNote(
             phase == .issue
-                ? "old and new authorities are both trusted; rollbook plan ca-rotate-finish lists who must follow" : nil
+                ? "old and new CAs are both trusted; rollbook plan ca-rotate-finish lists what needs the new CA" : nil
         )
     }
 

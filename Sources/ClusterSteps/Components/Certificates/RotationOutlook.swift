@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// What a rotation would make of a master's authorities, and what stands in its way: a pure function of what the host showed.
+/// What a rotation would do to a master's CAs, and what blocks it: a pure function of the host's facts.
 struct RotationOutlook {
     let state: PKIState.Value
     /// With the terms of kubeadm-config.
@@ -17,11 +17,11 @@ struct RotationOutlook {
         }
         if let name = state.intermediates.first {
             return .refusal(
-                "another CA has signed \(name); a new one would be cut off from it, and from all who trust it",
+                "another CA has signed \(name); clients that trust that CA would reject a self-signed replacement",
                 next: "have that CA sign the same key again, and put the result at \(state[name]?.path ?? name)"
             )
         }
-        // Their subjects and names are carried over.
+        // New certificates copy the subjects and names of the old ones, so the old ones must be intact.
         let damaged = (state.authorities + state.leaves).first(where: \.isDamaged)?.problem(at: now)
         return damaged.map { .refusal($0, next: CheckCertificates.Renewal.recover) }
     }
@@ -29,7 +29,7 @@ struct RotationOutlook {
     var summary: String {
         let terms = issuer.terms
         let end = UTCMoment(seconds: now.seconds + Int64(terms.authorityHours) * 3600)
-        return "store new authorities with \(terms.key) keys, valid until \(end.date); nothing uses them yet"
+        return "store new CAs with \(terms.key) keys, valid until \(end.date); nothing uses them yet"
     }
 
     /// Where the result differs from what is in use, and what is not rotated.
@@ -37,7 +37,7 @@ struct RotationOutlook {
         let terms = issuer.terms
         var remarks: [String] = []
         if let key = issuer.found.authority?.key, key != terms.key {
-            remarks.append("the authority in use has a key of \(key); kubeadm's encryptionAlgorithm decides")
+            remarks.append("the CA in use has a key of \(key); kubeadm's encryptionAlgorithm decides")
         }
         if let hours = issuer.found.leaf?.hours, hours / 24 > terms.leafHours / 24 {
             let (old, new) = (
@@ -48,8 +48,8 @@ struct RotationOutlook {
             )
         }
         remarks += state.certificates.filter { $0.condition == .handMade }.map {
-            "\($0.path) is not of kubeadm's kind: give it new credentials before the rotation is finished"
+            "\($0.path) is not in kubeadm's format: give it new credentials before the rotation is finished"
         }
-        return remarks + ["sa.key stays: whoever has a copy of it can still make tokens"]
+        return remarks + ["sa.key is not rotated: anyone with a copy of it can still create tokens"]
     }
 }

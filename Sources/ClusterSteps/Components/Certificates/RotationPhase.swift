@@ -1,10 +1,10 @@
 import ClusterModel
 import RunEngine
 
-/// How far a node is in a rotation of the authorities; each phase needs the one before on every node.
+/// How far a node is in a CA rotation; each phase requires the previous phase on every node.
 ///
 /// The order is Talos's (`pkg/rotate/pki`). As in Gardener (GEP-18), API servers keep their old certificate until the end, so that
-/// clients which know only the old authority keep working.
+/// clients which trust only the old CA keep working.
 enum RotationPhase: String, ParameterValue, CaseIterable, Comparable {
     case create, accept, issue, serve, drop, clear
 

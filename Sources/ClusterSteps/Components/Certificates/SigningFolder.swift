@@ -1,12 +1,12 @@
 import ClusterModel
 import RunEngine
 
-/// The folder on the controller where requests to an external CA and its answers are: `HOST/AUTHORITY/NAME.csr` and `.crt`.
+/// The folder on the admin machine for requests to an external CA and its signed certificates: `HOST/CA/NAME.csr` and `.crt`.
 struct SigningFolder {
     /// Empty where none was given.
     let path: String
 
-    /// A step's parameters, with `folder` as a whole path.
+    /// A step's parameters, with `folder` as an absolute path.
     static func completed(
         _ parameters: [String: JSONValue],
         at location: SourceLocation,
@@ -17,7 +17,7 @@ struct SigningFolder {
         return parameters.merging(["folder": .string(path)]) { $1 }
     }
 
-    /// Without its extension; made of known names only, never of what a host says.
+    /// The path without its extension; built only from known names, never from a host's output.
     func file(of leaf: KubeadmCertificate, on host: HostName) -> String {
         "\(path)/\(host)/\(leaf.authority.replacing("/", with: "-"))/\(leaf.name)"
     }
@@ -26,7 +26,7 @@ struct SigningFolder {
         try !path.isEmpty && facts.view((any RunbookFiles).self).exists(file(of: leaf, on: host) + ending)
     }
 
-    /// The certificates in a leaf's file; anything else in it, such as a key, stays here.
+    /// The certificates in a leaf's file; anything else in it, such as a key, is not sent to the host.
     func certificate(of leaf: KubeadmCertificate, on host: HostName, _ facts: any FactReader) throws -> String {
         let bytes = try facts.view((any RunbookFiles).self).read(file(of: leaf, on: host) + ".crt")
         let text = String(decoding: bytes, as: UTF8.self).lines.asText
@@ -34,12 +34,12 @@ struct SigningFolder {
         return blocks.map(\.output).joined(separator: "\n")
     }
 
-    /// Names and certificates in turns, as scripts take them.
+    /// Alternating names and certificates, as scripts take them.
     func arguments(for leaves: [KubeadmCertificate], on host: HostName, _ facts: any FactReader) throws -> [String] {
         try leaves.flatMap { [$0.name, try certificate(of: $0, on: host, facts)] }
     }
 
-    /// Has the host check these certificates, and names those that are not in use yet.
+    /// Checks these certificates on the host, and returns the names of those that are not in use yet.
     func new(of leaves: [KubeadmCertificate], on host: HostName, _ facts: any FactReader) async throws -> [String] {
         let command = facts.cluster.paths.command(
             Script.signedCertificates,
@@ -59,12 +59,12 @@ struct SigningFolder {
         }
         return .refusal(
             external,
-            next: "rollbook run certificates-request --folder requests, then this again with --folder requests"
+            next: "rollbook run certificates-request --folder requests, then run this again with --folder requests"
         )
     }
 }
 
-/// A step with the parameter `folder`, which its plan records as a whole path.
+/// A step with the parameter `folder`, which its plan records as an absolute path.
 protocol SigningFolderStep: Step {}
 
 extension SigningFolderStep {
@@ -77,7 +77,7 @@ extension SigningFolderStep {
     }
 }
 
-/// Those of the offered certificates that are not in use yet; reading it fails if one of them is wrong.
+/// The signed certificates that are not in use yet; reading it fails if one of them is wrong.
 struct SignedCertificates: ChangingFact {
     static let name = "certificates.signed"
     let command: RemoteCommand

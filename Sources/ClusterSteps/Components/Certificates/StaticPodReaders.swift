@@ -3,7 +3,7 @@ import RunEngine
 
 /// The containers of a master's other static pods that mount kubeadm's kubeconfigs or certificates.
 ///
-/// Programs such as kube-vip read them once, and would go on with the old ones until those expire.
+/// Programs such as kube-vip read these files once, and would keep using the old certificates until they expire.
 struct StaticPodReaders: ChangingFact {
     static let name = "certificates.readers"
 
@@ -24,13 +24,13 @@ struct StaticPodReaders: ChangingFact {
     func parse(_ answer: ProbeBatch.Answer) throws -> [Reader] {
         let own = ControlPlaneSettings.Component.allCases.map { $0.manifest(in: paths) }
         let texts = try FileTexts(command: command, takesAnyBytes: true).parse(answer)
-        // A file that is no YAML is no pod for the kubelet either.
+        // The kubelet also ignores a file that is not valid YAML.
         let others = texts.filter { !own.contains($0.key) }.sorted { $0.key < $1.key }
         return others.compactMap { try? JSONValue(yaml: $0.value).value(at: "spec") }.flatMap(readers)
     }
 
     private func readers(in pod: JSONValue) -> [Reader] {
-        // The kubelet would not start any other again.
+        // With any other policy, the kubelet would not restart the container.
         guard (pod.value(at: "restartPolicy")?.stringValue ?? "Always") == "Always" else { return [] }
         let volumes = pod.value(at: "volumes")?.arrayValue ?? []
         return (pod.value(at: "containers")?.arrayValue ?? []).compactMap { container in
@@ -54,7 +54,7 @@ struct StaticPodReaders: ChangingFact {
         return Reader(container: name, hostPath: mounted, mountPath: plain(place), readsKubeconfig: readsKubeconfig)
     }
 
-    /// What a plan says of them; nothing where there are none.
+    /// The plan's line about these pods; empty if there are none.
     static func changes(on master: HostName, _ facts: any FactReader) async throws -> [PlannedChange] {
         let names = try await facts.read(Self(facts.cluster.paths), on: master).map(\.container)
         return names.isEmpty
@@ -63,7 +63,7 @@ struct StaticPodReaders: ChangingFact {
 }
 
 extension StepContext {
-    /// Restarts them one by one, each when the one before is up again.
+    /// Restarts these containers one by one, each after the previous one is up again.
     func restartReaders() async throws {
         for reader in try await facts.read(StaticPodReaders(cluster.paths), on: target.name) {
             try await restart(reader, waiting: true)

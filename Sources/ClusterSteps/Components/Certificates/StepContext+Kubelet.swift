@@ -13,7 +13,7 @@ enum KubeletCredential {
 }
 
 extension StepTarget {
-    /// The master whose authority this host follows.
+    /// The master that provides the CA for this host.
     var signer: Host {
         get throws {
             if let master = host?.has(.master) == true ? host : otherMasters.first { return master }
@@ -43,7 +43,7 @@ extension StepContext {
         return try await issuer.kubeconfig(user: "system:node:\(nodeName())", group: "system:nodes", self)
     }
 
-    /// A node says what it is called, and must not get the rights of another one.
+    /// A node reports its own name, and must not get the rights of another node.
     private func nodeName() async throws -> String {
         let node = try await facts.certificates(on: target.name).node
         let isAnother = cluster.hosts.contains { $0.name != target.name && $0.isCalled(node) }
@@ -53,7 +53,7 @@ extension StepContext {
         return node
     }
 
-    /// It is checked again: the file may have changed since the plan.
+    /// Checks the certificate again, because the file may have changed since the plan.
     private func checkedCertificate(in folder: SigningFolder) async throws -> String {
         let leaf = KubeadmCertificate.kubelet(in: cluster.paths)
         _ = try await folder.new(of: [leaf], on: target.name, freshFacts())

@@ -2,9 +2,9 @@ import ClusterModel
 import RunEngine
 
 extension StepContext {
-    /// Restarts static pods of the step's master one by one, each when the one before works.
+    /// Restarts static pods of the step's master one by one, each after the previous one works.
     ///
-    /// The other static pods that mount their files follow.
+    /// The other static pods that mount their files are restarted afterwards.
     func restart(_ components: [String], state: String? = nil) async throws {
         for component in components {
             progress("restarts \(component)")

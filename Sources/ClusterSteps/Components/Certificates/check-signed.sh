@@ -3,7 +3,7 @@
 # It ends the script at the first certificate that the node could not work with.
 . Components/Certificates/leaves.sh
 . Components/Certificates/kubeadm-apart.sh
-# Signers may add to a subject, and order it as they like. Kubernetes reads only these parts.
+# Signers may add parts to a subject, and reorder it. Kubernetes reads only these parts.
 identity_in() { printf '%s\n' "$1" | tr /+ '\n' | grep -E '^(CN|O)=' | sort; }
 # NAME CERTIFICATE server|client
 check_purpose() {
@@ -13,7 +13,7 @@ check_purpose() {
     fail "$1.crt is not a valid $3 certificate of $authority: $reason"
 }
 # NAME CERTIFICATE: Go, and so all of Kubernetes, accepts less than openssl: no SHA-1, for example. kubeadm is written in
-# it, and checks an apiserver.crt that it finds against the first authority of ca.crt, if there is a ca.key.
+# Go, and checks an existing apiserver.crt against the first CA of ca.crt, if there is a ca.key.
 check_with_go() {
     command -v kubeadm >/dev/null || return 0 # the plan says so
     version=$(kubeadm version -o short) || fail "kubeadm cannot be run to check $1.crt"
@@ -29,7 +29,7 @@ check_with_go() {
         printf '%s\n' "$2" >"$apart/pki/apiserver.crt"
         said=$(kubeadm_apart "$configuration" init phase certs apiserver 2>&1) && return 0
     done
-    # Where it cannot read a certificate, kubeadm goes on to issue one.
+    # If kubeadm cannot read a certificate, it tries to issue a new one.
     case $said in *ca.key*) said='it is malformed' ;; esac
     fail "Kubernetes would not accept $1.crt: ${said#*x509: }"
 }

@@ -1,4 +1,4 @@
-# Read-only: objects that do not know the new authority; $1 is the folder of certificates.
+# Read-only: objects that do not trust the new CA; $1 is the folder of certificates.
 . Access/Kubernetes/kubernetes-list.sh
 # A certificate is recognised by a line of its signature.
 mark() { openssl x509 -in "$1" | tail -n 3 | head -n 1; }

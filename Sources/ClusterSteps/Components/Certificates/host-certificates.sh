@@ -2,7 +2,7 @@
 # shellcheck disable=SC2086,SC3013 # lists are split into words on purpose; dash has -ef
 . Access/Kubernetes/manifest-flags.sh
 pki=$1 etc=$2 address=$3
-# openssl spends most of its time on the system's authorities, which are not needed here.
+# openssl spends most of its time on the system's CAs, which are not needed here.
 export SSL_CERT_FILE=/dev/null
 look() { openssl x509 -noout -startdate -enddate -fingerprint -sha256 -issuer 2>/dev/null; }
 option() { manifest_flag "$etc/manifests/$1.yaml" "$2"; }
@@ -31,7 +31,7 @@ is_in_use() {
             grep -rqsF --exclude-dir=tmp -- "/${1##*/}" "$etc/" /var/lib/kubelet/config.yaml ;;
     esac
 }
-# FILE: tells of its first certificate under the head `file`, and of those behind it under `chain`.
+# FILE: prints its first certificate under the heading `file`, and the following ones under `chain`.
 tell() {
     echo "file $1"
     look <"$1"

@@ -1,9 +1,9 @@
-# Read-only: files of a node with a certificate of the old authority. At this point the new one is the first in ca.crt.
+# Read-only: files of a node with a certificate of the old CA. At this point the new one is the first in ca.crt.
 . Components/Certificates/x509.sh
 . Components/Certificates/kubeconfig.sh
 new=$(openssl x509 -in "$pki/ca.crt" -noout -subject_hash)
 signature=$(openssl x509 -in "$pki/ca.crt" | tail -n 3 | head -n 1)
-# KIND FILE CERTIFICATE: one of another cluster does not count.
+# KIND FILE CERTIFICATE: a certificate of another cluster does not count.
 check() {
     verify "$3" "$pki/ca.crt" >/dev/null || return 0
     [ "$(x509 "$3" -noout -issuer_hash)" = "$new" ] || printf 'behind\t%s\t%s\n' "$1" "$2"

@@ -4,5 +4,5 @@
 . Components/Certificates/kubeadm-apart.sh
 sign_apart_with ca "$pki"
 kubeadm_apart "$1" kubeconfig user --client-name "$2" --org "$3" --validity-period "$4" >"$apart/user.conf"
-# kubeadm embeds only the first authority of a bundle.
+# kubeadm embeds only the first CA of a bundle.
 embed "$apart/user.conf" certificate-authority "$(cat "$pki/ca.crt")" && cat "$apart/user.conf"

@@ -2,7 +2,7 @@
 #
 #   clear_apart                            empties it
 #   sign_apart_with AUTHORITY FOLDER       empties it, and links AUTHORITY.crt and .key of that folder into it
-#   kubeadm_apart CONFIGURATION ARGUMENT…  ends the script with kubeadm's complaint if it fails
+#   kubeadm_apart CONFIGURATION ARGUMENT…  ends the script with kubeadm's error if it fails
 #
 # The configuration ends with a ClusterConfiguration that has no `certificatesDir`.
 . Basics/shell-basics.sh

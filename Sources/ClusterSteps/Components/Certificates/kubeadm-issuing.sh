@@ -3,13 +3,13 @@
 #   renew_leaf NAME [FOLDER]   with the subject and the names that it has
 #   create_leaf NAME           with those that kubeadm gives it
 #
-# FOLDER has the authority that signs. Both end the script when they fail.
+# FOLDER has the CA that signs. Both end the script when they fail.
 . Components/Certificates/leaf-writing.sh
 . Components/Certificates/kubeadm-apart.sh
 configuration=$1
 shift
 
-# Until a rotation's phase `serve`, clients of the API server may know only the old authority.
+# Until a rotation's phase `serve`, clients of the API server may trust only the old CA.
 signing_folder() {
     case $1:$(cat "$rotation/phase" 2>/dev/null) in
     apiserver:accept | apiserver:issue)
@@ -21,12 +21,12 @@ signing_folder() {
 apart_file() { file=$(leaf_file "$1") && echo "$apart/pki${file#"$pki"}"; }
 store_issued() {
     issued=$(cat "$(apart_file "$1")") && key=$(cat "$(apart_file "$1" | sed 's/crt$/key/')") || exit 1
-    # kubeadm ends with 0 also where it issued nothing.
+    # kubeadm exits with 0 even if it issued nothing.
     fits "$issued" "$key" || fail "kubeadm did not issue $1"
     store_leaf "$1" "$issued" "$key"
 }
 
-# kubeadm renews kubeconfigs only in /etc/kubernetes, and drops all but one of their authorities; so it makes new ones.
+# kubeadm renews kubeconfigs only in /etc/kubernetes, and drops all but one of their CAs; so it makes new ones.
 issue_kubeconfig() {
     ! is_hand_made "$kubernetes/$1" || return 0
     kubeadm_apart "$configuration" init phase kubeconfig "${1%.conf}" --kubeconfig-dir "$apart" >/dev/null

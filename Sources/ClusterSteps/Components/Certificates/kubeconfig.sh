@@ -6,7 +6,7 @@ field_of() { sed -n "s/^ *$2: *//p" "$1" 2>/dev/null | head -n 1 | tr -d "\"'\r"
 embedded() { field_of "$1" "$2-data" | base64 -d 2>/dev/null; }
 encoded() { printf '%s\n' "$1" | base64 -w 0; }
 
-# Whether it has other clusters or users, or credentials of another kind. Such a file is never written over.
+# Whether a kubeconfig has other clusters or users, or credentials of another kind. Such a file is never overwritten.
 is_hand_made() {
     grep -Eqs '^[{]|^ *(token|tokenFile|exec|auth-provider):' "$1" && return 0
     has_several_entries "$1" && return 0
@@ -19,7 +19,7 @@ has_several_entries() {
     done
     return 1
 }
-# A full disk or a power failure can cut a file off anywhere.
+# A full disk or a power failure can truncate a file anywhere.
 is_complete() {
     for field in server current-context 'client-certificate(-data)?' 'client-key(-data)?'; do
         grep -Eqs "^ *$field: *[^ ]" "$1" || return 1

@@ -1,7 +1,7 @@
 # Writes the leaf certificates and kubeconfigs of a master. Each function ends the script when it fails.
 . Components/Certificates/leaves.sh
 
-# COMMAND…: runs a command that may change admin.conf. If root has a copy of it, that follows.
+# COMMAND…: runs a command that may change admin.conf. If root has a copy of admin.conf, the copy is updated too.
 with_own_copy() {
     copy=/root/.kube/config
     cmp -s "$kubernetes/admin.conf" "$copy" || copy=
@@ -13,7 +13,7 @@ store_leaf() {
     case $1 in
     *.conf) with_own_copy embed "$(leaf_file "$1")" client-certificate "$2" client-key "$3" ;;
     *)
-        # Between these two, an API server keeps its old pair, and a client of etcd has to connect again.
+        # Between these two writes, an API server keeps its old pair, and a client of etcd has to connect again.
         printf '%s\n' "$3" | replace "$(leaf_key_file "$1")" || exit 1
         printf '%s\n' "$2" | replace "$(leaf_file "$1")" 644 || exit 1
         ;;

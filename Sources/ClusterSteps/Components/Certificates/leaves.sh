@@ -32,7 +32,7 @@ leaf_usage() {
     *) echo clientAuth ;;
     esac
 }
-# Whether this node has the leaf's authority. A kubeconfig that is not there was removed on purpose.
+# Whether this node has the leaf's CA. A kubeconfig that is not there was removed on purpose.
 is_used() {
     case " $authorities " in *" $(leaf_authority "$1") "*) ;; *) return 1 ;; esac
     case $1 in *.conf | kubelet) [ -e "$(leaf_file "$1")" ] ;; esac

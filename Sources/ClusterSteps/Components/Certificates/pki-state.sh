@@ -1,4 +1,4 @@
-# Read-only: the fact `certificates.state`, parsed by PKIState. Times are not judged here: the host's clock may be wrong.
+# Read-only: the fact `certificates.state`, parsed by PKIState. Dates are not checked here: the host's clock may be wrong.
 . Components/Certificates/leaves.sh
 # A kubeconfig that names a file instead reads ca.crt itself.
 trusts_authority() {
@@ -34,7 +34,7 @@ echo '[certificates]'
 for name in $authorities; do
     row "$name" "$pki/$name.crt" "$name" "$(cat "$pki/$name.crt")" "$(cat "$pki/$name.key")"
 done 2>/dev/null
-# A worker has only the cluster's authority, and its kubelet.
+# A worker has only the cluster's CA, and its kubelet.
 [ "$authorities" != ca ] || leaves=
 for name in $leaves kubelet; do
     is_used "$name" || continue

@@ -1,14 +1,14 @@
-# $1 run, $2 authority, $3 `new`, or `copy` when another master's follows. Components read authorities only when they start.
+# $1 run, $2 CA, $3 `new`, or `copy` when another master's CA is copied next. Components read CAs only when they start.
 . Components/Certificates/x509.sh
 . Components/Certificates/renewal-folder.sh
 save_certificates
 restart_later kube-apiserver kube-controller-manager kube-scheduler
 [ "$1" != etcd/ca ] || restart_later etcd
 [ "$2" = new ] || exit 0
-# The old certificate is signed again, not made like it: Go finds a certificate's issuer by the bytes of its name, and
+# The old certificate is signed again, not recreated: Go finds a certificate's issuer by the bytes of its name, and
 # openssl would encode the same name in another way than kubeadm did. Its constraints are kept as well.
 renewed=$(openssl x509 -in "$pki/$1.crt" -signkey "$pki/$1.key" -days 3650 2>/dev/null) ||
     fail "openssl cannot sign $pki/$1.crt with $pki/$1.key"
-# The file may go on with other CAs, such as the second one of a rotation.
+# The file may contain more CAs, such as the second CA of a rotation.
 others=$(awk 'ended; /-----END CERTIFICATE-----/ { ended = 1 }' "$pki/$1.crt")
 printf '%s\n' "$renewed" ${others:+"$others"} | replace "$pki/$1.crt"

@@ -1,4 +1,4 @@
-# $1 run, then names and certificates of an external CA in turns.
+# $1 run, then alternating names and certificates from an external CA.
 . Components/Certificates/check-signed.sh
 . Components/Certificates/leaf-writing.sh
 . Components/Certificates/renewal-folder.sh

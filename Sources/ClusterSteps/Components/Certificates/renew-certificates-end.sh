@@ -1,4 +1,4 @@
-# The certificates of three renewals are kept, the newest.
+# Keeps the saved certificates of the three newest renewals.
 # shellcheck disable=SC2012 # these file names have no special characters
 . Components/Certificates/renewal-folder.sh
 

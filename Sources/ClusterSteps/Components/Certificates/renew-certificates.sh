@@ -1,6 +1,6 @@
 # $1 folder of certificates, $2 of kubeconfigs, then names as kubeadm has them.
 #
-# kubeadm ends with 0 also where it renewed nothing, for want of an authority's key or of the file.
+# kubeadm exits with 0 even if it renewed nothing because a CA's key or the file is missing.
 . Components/Certificates/renewal-folder.sh
 
 pki=$1 kubernetes=$2; shift 2

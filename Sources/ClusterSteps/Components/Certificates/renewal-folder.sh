@@ -1,6 +1,6 @@
 # Where a renewal keeps the old certificates and its notes; $1 is the run, and is taken off the arguments.
 #
-# `save_certificates` leaves out the authorities' keys, which should be in as few places as possible.
+# `save_certificates` leaves out the CAs' keys, which should be in as few places as possible.
 # shellcheck disable=SC2034,SC2154 # shares variables with the scripts that include it
 . Basics/file-writing.sh
 own=/var/lib/rollbook-host/certificates

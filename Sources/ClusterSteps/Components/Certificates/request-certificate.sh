@@ -1,6 +1,6 @@
 # Read-only: prints a request for the certificate $1, with the key, subject and names that it has.
 #
-# `kubeadm certs generate-csr` would make new keys, which had to wait on the host for the answer.
+# `kubeadm certs generate-csr` would make new keys, which the host would have to store until the request is signed.
 . Components/Certificates/leaves.sh
 certificate=$(leaf_certificate "$1")
 names=$(names_of "$certificate" | grep . | paste -sd, -)

@@ -7,7 +7,7 @@ pending=/var/lib/rollbook-host/certificates/restart
 are_restarted() {
     for name in $wanted; do is_restarted "$name" "$old_processes" || return 1; done
 }
-# Prints the processes from before, as far as they still are these components.
+# Prints the old processes that still belong to these components.
 old_ones() {
     for name in $wanted; do
         for running in $(processes "$name"); do

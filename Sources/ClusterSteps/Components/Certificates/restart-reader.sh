@@ -1,4 +1,4 @@
-# Ends the container $1 that has the host's $2 at $3, so that the kubelet starts it again with today's files.
+# Stops the container $1 that has the host's $2 at $3, so that the kubelet starts it again with the current files.
 # With $4 `wait`, the new one must come up.
 #
 # A change of the manifest would not do: a kubelet that cannot reach the API replaces no pod, and this one may carry the VIP.
@@ -6,7 +6,7 @@
 . Access/Kubernetes/stuck-kubelet.sh
 container=$1
 mounted=$3
-# One that was down before is not waited for. One that was ended here is, also by the next attempt.
+# Do not wait for a container that was already down. Wait for a container that this script stopped, also in a later attempt.
 ended=/var/lib/rollbook-host/ended-$container
 # The running container still has a file that was deleted since; a new one would not.
 [ -f "$2" ] || [ -n "$(ls -A -- "$2" 2>/dev/null)" ] || exit 0

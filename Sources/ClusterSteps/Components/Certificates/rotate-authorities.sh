@@ -1,6 +1,6 @@
 # Changes a master's files for a phase of a CA rotation. $1 kubeadm's configuration, $2 the phase.
 #
-# Each phase can be repeated from wherever it was cut off.
+# Each phase can be repeated after an interruption at any point.
 # shellcheck disable=SC2154 # the library sets `old` and `new`
 . Components/Certificates/authority-pairs.sh
 . Access/Kubernetes/manifest-editing.sh
@@ -23,7 +23,7 @@ create)
         keep_old "$authority"
         make_new "$authority"
     done
-    # By this, a restore knows that older backups are of this cluster.
+    # With this file, a restore recognises that older backups belong to this cluster.
     digest=$(sha256sum <"$pki/ca.crt" | cut -c1-16)
     replace "$pki/retired/$digest.pem" 644 <"$pki/ca.crt"
     ;;
@@ -39,7 +39,7 @@ issue)
     done
     embed_authority
     sign_with_first_of_bundle
-    # The old authority signs the API server's once more, so that it lasts until the rotation is finished.
+    # The old CA signs the API server's certificate once more, so that it lasts until the rotation is finished.
     for name in $leaves; do
         if is_used "$name"; then renew_leaf "$name"; fi
     done

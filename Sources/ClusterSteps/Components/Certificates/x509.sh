@@ -10,7 +10,7 @@ shift 2
 export SSL_CERT_FILE=/dev/null # the system's authorities are never trusted here
 rotation=$pki/rotation
 kubelet_pem=/var/lib/kubelet/pki/kubelet-client-current.pem
-# There from a change of the kubelet's files until it has been restarted.
+# This marker exists from a change of the kubelet's files until the kubelet has been restarted.
 kubelet_outdated=/var/lib/rollbook-host/kubelet-outdated
 command -v openssl >/dev/null || fail 'openssl is not installed'
 authorities=ca
@@ -40,7 +40,7 @@ finds_issuer() {
     issuers=$(printf '%s\n' "$1" | encoded_names issuer)
     [ -n "$issuers" ] && encoded_names subject <"$2" | grep -qxF -- "$issuers"
 }
-# CERTIFICATE AUTHORITY_FILE [OPTION…]: intermediate authorities may follow the certificate.
+# CERTIFICATE AUTHORITY_FILE [OPTION…]: intermediate CAs may follow the certificate.
 verify() (
     chain=$1
     trusted=$2

@@ -18,7 +18,7 @@ struct RestartComponent: Step {
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let pods = try await facts.read(ControlPlanePods(paths: target.cluster.paths), on: target.name)
         guard pods.placed.contains(component.rawValue) else {
-            return .blocked(OperatorMessage(.refused, "it has no manifest of \(component.rawValue)"))
+            return .blocked(OperatorMessage(.refused, "this master has no manifest for \(component.rawValue)"))
         }
         return pods.obstacle(in: target.cluster.paths).map(Decision.blocked)
             ?? .change([PlannedChange("restart \(component.rawValue), and wait until the API server serves")])

@@ -4,11 +4,11 @@ import RunEngine
 extension StepContext {
     /// Replaces files of a master, and restarts the components whose manifests are among them.
     ///
-    /// The master rolls back without the controller. After a rollback it gets its clients again, and the step fails. Otherwise the
+    /// The master can roll back without the admin machine. After a rollback it gets clients again, and the step fails. Otherwise the
     /// old files stay on the master, until `discardOldFiles` or for 90 days.
     func changeControlPlane(_ files: [String: String], within timeout: Duration) async throws {
         let master = try target.requiredHost
-        // No change here touches a probe, so every attempt sends the same.
+        // No change here touches a probe, so every attempt sends the same URLs.
         let pods = try await facts.read(NodeSettings(cluster.paths), on: master.name).pods
         let probes = pods.compactMap { program, settings in settings.liveness.map { "\(program)=\($0.url(on: master))" }
         }
@@ -31,12 +31,12 @@ extension StepContext {
         return try await !freshFacts().read(FileDigests([staged]), on: target.name).isEmpty
     }
 
-    /// Has this master's changed controller manager lead, and rolls the change back if it does not survive that.
+    /// Makes this master's changed controller manager the leader, and rolls the change back if it fails as leader.
     ///
-    /// A standby starts no controller, so a wrong flag of one shows only in the leader. The others are paused until their lease has
-    /// run out; writing to the lease instead would leave two leaders at work for some seconds.
+    /// A standby starts no controllers, so a wrong controller flag shows only in the leader. The others are paused until their lease has
+    /// expired; writing to the lease instead would leave two active leaders for some seconds.
     ///
-    /// - Returns: a note if it was not proven, because a master that the plan leaves out, and that is not paused, may have led.
+    /// - Returns: a note if the change was not verified, because a master outside the plan was not paused and may have kept the lease.
     func proveControllerManager(within timeout: Duration) async throws -> String? {
         let areAllPaused = target.otherMasters.count == cluster.hosts(in: .master).count - 1
         let seconds = timeout.components.seconds
@@ -56,7 +56,7 @@ extension StepContext {
         try await tellOthers(["restart"])
         switch outcome.exitCode {
         case 0: return nil
-        case 3: return "\(target.name): its kube-controller-manager did not get to lead, so its settings are not proven"
+        case 3: return "\(target.name): its kube-controller-manager did not become leader, so its settings are untested"
         default: throw try await failure(afterRollback: outcome.reason)
         }
     }
@@ -68,7 +68,7 @@ extension StepContext {
             .stepFailed,
             reason,
             state: serves
-                ? "It serves again; masters after it were not touched"
+                ? "It serves again; later masters were not changed"
                 : "It does not serve, and stays out of the load balancers",
             next: "rollbook abandon \(run), fix the cause, and run it again"
         )

@@ -1,4 +1,4 @@
-# Puts a staged change of the control plane in place, and the old files back if a component does not serve with it.
+# Applies a staged change of the control plane, and rolls it back if a component does not serve afterwards.
 #
 # $1 the staged change, $2 seconds for a component to serve once the old one has stopped, then `COMPONENT=URL` of the liveness probes.
 . Components/ControlPlane/control-plane-rollback.sh
@@ -7,7 +7,7 @@ shift
 probes=$(printf '%s\n' "$@")
 earlier_pods=$(ls -d /var/log/pods/kube-system_* 2>/dev/null || echo none)
 
-# COMPONENT: asks as the kubelet does, without credentials. It kills a component that keeps failing this.
+# COMPONENT: probes as the kubelet does, without credentials. The kubelet kills a component that keeps failing this.
 passes_probe() {
     url=$(printf '%s\n' "$probes" | sed -n "s/^$1=//p")
     [ -n "$url" ] && command -v curl >/dev/null || return 0
@@ -22,7 +22,7 @@ serves() {
     esac >/dev/null 2>&1 || return 1
     passes_probe "$1"
 }
-# The kubelet numbers a container's logs from 0. One restart is forgiven: the container may have met its predecessor's
+# The kubelet numbers a container's logs from 0. One restart is allowed: the container may have met its predecessor's
 # port, or an etcd that was starting.
 has_crashed() {
     logs "$1" | grep -q '/[2-9][.]log$' && return 0

@@ -1,4 +1,4 @@
-# Takes a staged change of the control plane back. Defines `roll_back REASON`, `logs`, `last_words`, and `changed`: the components.
+# Rolls back a staged change of the control plane. Defines `roll_back REASON`, `logs`, `last_words`, and `changed`: the components.
 # shellcheck disable=SC2010 # these file names have no special characters
 . Access/Kubernetes/kubectl.sh
 . Access/Kubernetes/static-pod.sh
@@ -24,7 +24,7 @@ last_words() {
 is_stopped() { ! have_one_in_common "$(processes "$1")" "$2"; }
 # REASON
 roll_back() {
-    # With the labels of before, the kubelet would hold back the pods that it has just stopped. A label counts seconds.
+    # With the old labels, the kubelet would hold back the pods that it has just stopped. A label counts seconds.
     sleep 1
     replaced=
     for each in $changed; do

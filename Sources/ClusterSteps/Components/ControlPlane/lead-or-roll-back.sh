@@ -1,7 +1,7 @@
-# Waits until this master's changed controller manager leads, and takes the change back if it does not survive that.
+# Waits until this master's changed controller manager leads, and rolls the change back if it fails as leader.
 #
 # $1 the staged change, $2 seconds for it to take the lease. $3 is `must` if all others are paused meanwhile; with `may`
-# it is no failure that another one keeps the lease, and the exit code is then 3.
+# another master may keep the lease, and the exit code is then 3.
 . Components/ControlPlane/control-plane-rollback.sh
 allowed=$1
 duty=$2
@@ -13,7 +13,7 @@ watched=$(processes $program)
 seen=
 
 has_ended() { [ -z "$watched" ] || [ "$(processes $program)" != "$watched" ]; }
-# The lease names the host. Its last holder may be the process before this one, so it has to be seen to be renewed.
+# The lease names only the host. Its last holder may be the previous process, so wait until the lease is renewed.
 leads() {
     [ "$(manifest_flag "$manifest" leader-elect)" != false ] || return 0
     now=$(K -n "${namespace:-kube-system}" get lease "${lease:-$program}" \

@@ -1,6 +1,6 @@
 # Keeps this master's controller manager from leading. $1 kubeadm's folder, then `pause SECONDS`, or `restart` to end that early.
 #
-# A paused one is killed, never continued: a leader would go on working until it noticed that the lease is gone. The kubelet starts
+# A paused process is killed, never continued: a leader would go on working until it noticed that the lease is gone. The kubelet starts
 # it again. If no `restart` comes, a timer does the same.
 # shellcheck disable=SC2016 # expanded by the inner shell
 kubernetes=$1

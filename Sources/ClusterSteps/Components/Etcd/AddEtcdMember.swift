@@ -3,7 +3,7 @@ import RunEngine
 
 /// `etcd.member-add`: puts a host on the member list, through another member; as a learner unless clients would suffer.
 ///
-/// A learner does not count for quorum, so one that never starts costs nothing (etcd "Learner", 3.4 and later). Source of the
+/// A learner does not count for quorum, so it does no harm if it never starts (etcd "Learner", 3.4 and later). Source of the
 /// order: kubeadm's `join phase control-plane-join etcd`.
 struct AddEtcdMember: MemberStep {
     static let kind = "etcd.member-add"
@@ -15,15 +15,15 @@ struct AddEtcdMember: MemberStep {
     struct Output: Codable, Sendable {
         /// In hex.
         let id: String
-        /// What the new member must be started with: all members, itself among them.
+        /// What the new member must be started with: all members, including itself.
         let initialCluster: String
     }
 
     /// Whether the member votes from the start.
     ///
     /// API servers ask all members of an external etcd in turn, and a learner fails every request that it gets (etcd 12789). A new
-    /// voter takes no request until it has caught up. It is only added where it asks nothing of quorum: the others all work, and as
-    /// many are needed with it as without it. So it can be removed again if it never starts.
+    /// voter takes no request until it has caught up. A voter is added only if quorum does not depend on it: all other members work, and
+    /// the size of the quorum stays the same. So the voter can be removed again if it never starts.
     static func joinsAsVoter(_ view: EtcdSurvivors, in topology: EtcdTopology) -> Bool {
         let others = view.health.members.count { !$0.isLearner && $0 != view.entry }
         let areAllHealthy = view.health.healthyVoters == others
@@ -55,7 +55,7 @@ struct AddEtcdMember: MemberStep {
         if let present, !present.name.isEmpty {
             throw OperatorMessage(
                 .stepFailed,
-                "\(member) is a started member (\(present.hexID)); it was to be removed first"
+                "\(member) is a started member (\(present.hexID)); it must be removed first"
             )
         }
         let list = try await MemberChange.perform(
@@ -68,7 +68,7 @@ struct AddEtcdMember: MemberStep {
 
     private func output(of view: EtcdSurvivors, in list: [EtcdMemberEntry]) throws -> Output {
         guard let entry = try view.entry(in: list) else {
-            throw OperatorMessage(.stepFailed, "etcd said it added \(member), but does not list it")
+            throw OperatorMessage(.stepFailed, "etcd reported that it added \(member), but does not list it")
         }
         let all = list.flatMap { one in
             one.peerURLs.map { "\(one.id == entry.id ? view.name : one.name)=\($0)" }
@@ -88,7 +88,7 @@ struct AddEtcdMember: MemberStep {
         )
     }
 
-    /// Takes a learner off the list, or a voter that never started; one that has voted is part of the cluster, and stays.
+    /// Removes a learner, or a voter that never started; a member that has voted is part of the cluster, and stays.
     func undo(_ output: Output, _ context: StepContext) async throws {
         let view = try await survivors(context)
         guard let entry = try view.entry(in: try await MemberChange.members(context)) else { return }

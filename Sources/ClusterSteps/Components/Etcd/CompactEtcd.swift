@@ -1,22 +1,22 @@
 import ClusterModel
 import RunEngine
 
-/// `etcd.compact`: drops old revisions of keys when etcd has run out of space, so that defragmentation can win any.
+/// `etcd.compact`: drops old revisions of keys when etcd has run out of space, so that defragmentation can free some.
 ///
-/// The API server does this every 5 minutes; only under the alarm NOSPACE it is worth doing by hand. Watchers that lag behind the
-/// revisions that are kept read their objects again, which they are made for. Source: etcd "Maintenance", space quota.
+/// The API server compacts every 5 minutes, so this step is useful only under the alarm NOSPACE. Watchers that lag behind the
+/// kept revisions list their objects again, as they are designed to. Source: etcd "Maintenance", space quota.
 struct CompactEtcd: Step {
     static let kind = "etcd.compact"
     static let summary = "Drop old revisions, only if etcd is out of space"
     static let stepClass = StepClass.guarded
-    static let reversal = Reversal.irreversible(reason: "old revisions of keys are gone for good")
+    static let reversal = Reversal.irreversible(reason: "old revisions of keys are deleted permanently")
 
     @Parameter("how many of the newest revisions are kept") var keep = 100
 
     private var kept: Int { max(0, keep) }
 
     struct Output: Codable, Sendable {
-        /// What is older is gone; 0 when there was nothing as old.
+        /// Older revisions were dropped; 0 if no revision was old enough.
         let revision: Int64
     }
 
@@ -40,11 +40,11 @@ struct CompactEtcd: Step {
             [context.target.cluster.paths.pki, String(kept)]
         )
         let outcome = try await context.guardedOutcome(command, deadline: .seconds(900))
-        let said = outcome.text.split(separator: "\n").last.flatMap { Int64($0) }
-        guard outcome.exitCode == 0, let said else {
+        let revision = outcome.text.split(separator: "\n").last.flatMap { Int64($0) }
+        guard outcome.exitCode == 0, let revision else {
             throw OperatorMessage(.stepFailed, outcome.reason)
         }
-        return Output(revision: said)
+        return Output(revision: revision)
     }
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
@@ -58,7 +58,7 @@ enum OutOfSpace {
         target.cluster.etcdHosts.map { FactRequest(EtcdStatus(pki: target.cluster.paths.pki), on: $0.name) }
     }
 
-    /// What all members say when this target is the one to act: the first healthy one; else the decision that it has nothing to do.
+    /// Returns etcd's health if this target is the first healthy member and so must act; otherwise, the decision for this target.
     static func health(
         _ facts: any FactReader,
         on target: StepTarget
@@ -68,6 +68,6 @@ enum OutOfSpace {
         guard let chosen = health.healthy.first(where: { !$0.status.isLearner })?.host else {
             return (nil, .blocked(OperatorMessage(.refused, "no member of etcd is healthy")))
         }
-        return chosen == target.name ? (health, .noop("")) : (nil, .noop("it is done on \(chosen)"))
+        return chosen == target.name ? (health, .noop("")) : (nil, .noop("runs on \(chosen)"))
     }
 }

@@ -1,7 +1,7 @@
 package import BackupStore
 package import ClusterModel
 
-/// What the kept backups say of the sizes of etcd's databases; read-only.
+/// The sizes of etcd's databases as recorded in the stored backups; read-only.
 package protocol DatabaseHistory: Sendable {
     /// How the member on a host grew; nil when the backups cannot be read, or there are none here.
     func trend(of host: HostName) -> DatabaseTrend?
@@ -14,7 +14,7 @@ package struct DatabaseGrowth: Sendable, Hashable {
 
     package init(_ trend: DatabaseTrend, now space: EtcdSpace) { (self.trend, self.space) = (trend, space) }
 
-    /// Until the quota is reached; nil when that is not in sight, or not known.
+    /// The time until the quota is reached; nil if that is not expected, or not known.
     package var timeLeft: Duration? {
         trend.time(
             from: Int64(clamping: trend.measure == .inUse ? space.inUse : space.bytes),
@@ -27,7 +27,7 @@ package struct DatabaseGrowth: Sendable, Hashable {
         Self.text(of: trend) + ((trend.bytesPerDay ?? 0) > 0 ? "; \(outlook)" : "")
     }
 
-    /// The same without what lies ahead, where the quota is not known.
+    /// Like `text`, but without the forecast, for when the quota is not known.
     package static func text(of trend: DatabaseTrend) -> String {
         let evidence = "over \(trend.backups) backups in \(displayName(trend.span))"
         guard let rate = trend.bytesPerDay else {

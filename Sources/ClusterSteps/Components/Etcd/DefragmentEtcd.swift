@@ -3,13 +3,13 @@ package import RunEngine
 
 /// `etcd.defragment`: rewrites a member's database file so that free pages go back to the file system.
 ///
-/// The member answers nobody meanwhile, so followers come first (`role: followers`), one at a time, and the leader last
-/// (`role: leader`), who hands leadership over before. Whoever leads when its turn comes does that, whatever the plan saw: a
-/// leader that stops answering costs every write. Sources: etcd "Maintenance"; gardener etcd-backup-restore 1052; on its own
-/// endpoint only, never `--cluster`, and with a limit of its own, for after etcdctl's 5 s the server goes on all the same.
+/// The member answers no requests meanwhile, so followers come first (`role: followers`), one at a time, and the leader last
+/// (`role: leader`). Any member that leads at its turn hands leadership over first, whatever the plan saw, because a blocked
+/// leader stops all writes. Sources: etcd "Maintenance"; gardener etcd-backup-restore 1052. The step uses the member's own
+/// endpoint, never `--cluster`, and a longer timeout, because the server continues after etcdctl's default 5 s.
 package struct DefragmentEtcd: Step {
     package static let kind = "etcd.defragment"
-    package static let summary = "Give the free pages of a member's database back to the file system, if it is worth it"
+    package static let summary = "Defragment a member's database, if that frees enough space"
     package static let stepClass = StepClass.guarded
     package var traits: StepTraits { StepTraits(Self.stepClass, isDisruptive: true) }
 
@@ -17,7 +17,7 @@ package struct DefragmentEtcd: Step {
 
     package enum Role: String, ParameterValue, CaseIterable { case followers, leader }
 
-    @Parameter("whose turn it is") package var role: Role
+    @Parameter("which members to defragment") package var role: Role
     @Parameter("minimum gain in MiB") package var gain = 100
     @Parameter("minimum gain in percent of the file") package var share = 20
 
@@ -25,12 +25,12 @@ package struct DefragmentEtcd: Step {
         package let bytesBefore: UInt64
         package let bytesAfter: UInt64
         package let inUseAfter: UInt64
-        /// Whether it led, and handed leadership over first.
+        /// Whether the member led, and handed leadership over first.
         package let handedOver: Bool
     }
 
     /// How long etcd may take; 1 GiB takes some 10 to 30 s.
-    private static let patience = Duration.seconds(300)
+    private static let timeout = Duration.seconds(300)
     /// On a slow disk this much takes a minute, in which etcd answers no probe (etcd PR 16858).
     private static let slowBytes: UInt64 = 2 << 30
 
@@ -48,10 +48,10 @@ package struct DefragmentEtcd: Step {
         let space = EtcdSpace(own, isExhausted: health.isOutOfSpace)
         let history = try? facts.view((any DatabaseHistory).self)
         let grown = history?.trend(of: target.name).map { "; \(DatabaseGrowth($0, now: space).text)" } ?? ""
-        guard !own.isLearner else { return .noop("a learner is left to catch up: \(space.text)\(grown)") }
+        guard !own.isLearner else { return .noop("skipped while the learner catches up: \(space.text)\(grown)") }
         guard own.isLeader == (role == .leader) else {
             return .noop(
-                own.isLeader ? "it leads, so its turn is last: \(space.text)" : "a follower: its turn is before"
+                own.isLeader ? "the leader comes last: \(space.text)" : "a follower, handled before the leader"
             )
         }
         let who = own.isLeader ? "the leader" : "a follower"
@@ -64,7 +64,7 @@ package struct DefragmentEtcd: Step {
         {
             let lack =
                 "\(disk.dataDirectory) has \(byteCount(disk.freeBytes)) free, and the database is written a second time"
-            return .blocked(OperatorMessage(.storage, lack, state: "Nothing was changed", next: "make room there"))
+            return .blocked(OperatorMessage(.storage, lack, state: "Nothing was changed", next: "free disk space"))
         }
         let next = own.isLeader ? Self.successors(of: own).first : nil
         let name = next.flatMap { id in health.statuses.first { $0.status.memberID == id }?.host.text }
@@ -77,7 +77,7 @@ package struct DefragmentEtcd: Step {
                         : ". At this size it may outlast a static pod's livenessProbe (80 s): raise its failureThreshold first"),
                 diff: grown.isEmpty ? [] : ["  its database \(grown.dropFirst(2))"],
                 commands: (next.map { ["etcdctl move-leader \(String($0, radix: 16))"] } ?? [])
-                    + ["etcdctl defrag --command-timeout=\(Self.patience.components.seconds)s"]
+                    + ["etcdctl defrag --command-timeout=\(Self.timeout.components.seconds)s"]
             )
         ])
     }
@@ -86,7 +86,7 @@ package struct DefragmentEtcd: Step {
         space.pays(minimumGain: UInt64(max(0, gain)) << 20, minimumPercent: max(0, share))
     }
 
-    /// Who may lead instead, in the order of the member list; a member that is down refuses to.
+    /// The members that could take over as leader, in member list order; a transfer to a member that is down fails.
     private static func successors(of own: EtcdStatus.Value) -> [UInt64] {
         own.members.filter { !$0.isLearner && !$0.name.isEmpty && $0.id != own.memberID }.map(\.id)
     }
@@ -97,9 +97,9 @@ package struct DefragmentEtcd: Step {
         let others = Self.successors(of: own).map { String($0, radix: 16) }.joined(separator: " ")
         let command = RemoteCommand(
             Script.defragmentEtcd,
-            [context.target.cluster.paths.pki, "\(Self.patience.components.seconds)s", others]
+            [context.target.cluster.paths.pki, "\(Self.timeout.components.seconds)s", others]
         )
-        let outcome = try await context.guarded(command, deadline: Self.patience + .seconds(900))
+        let outcome = try await context.guarded(command, deadline: Self.timeout + .seconds(900))
         var lines: [Substring: Substring] = [:]
         for line in outcome.text.split(separator: "\n") {
             let parts = line.split(separator: " ", maxSplits: 1)
@@ -122,7 +122,7 @@ package struct DefragmentEtcd: Step {
         let own = try await context.freshFacts().read(fact, on: context.target.name)
         guard own.answers else { return .cannotTell(detail: "its etcd does not answer: \(own.problem ?? "")") }
         let space = EtcdSpace(own)
-        guard !pays(space) else { return .notDone(detail: "it would still pay: \(space.text)") }
+        guard !pays(space) else { return .notDone(detail: "there is still space to gain: \(space.text)") }
         let output = Output(
             bytesBefore: space.bytes,
             bytesAfter: space.bytes,

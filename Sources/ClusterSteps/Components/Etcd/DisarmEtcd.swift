@@ -1,10 +1,10 @@
 import ClusterModel
 import RunEngine
 
-/// `etcd.disarm`: takes the alarm NOSPACE away, once every member has space again.
+/// `etcd.disarm`: clears the alarm NOSPACE, once every member has space again.
 ///
-/// Before that etcd would raise it again at once. `alarm disarm` takes every alarm away, so with CORRUPT among them nothing is done:
-/// that member is to be replaced first.
+/// Before that, etcd would raise the alarm again at once. `alarm disarm` clears every alarm, so the step refuses if there is also a
+/// CORRUPT alarm: the corrupt member must be replaced first.
 struct DisarmEtcd: Step {
     static let kind = "etcd.disarm"
     static let summary = "Disarm etcd's alarm NOSPACE once there is space"
@@ -23,7 +23,7 @@ struct DisarmEtcd: Step {
         if let corrupt = Self.otherAlarm(health) { return .blocked(corrupt) }
         return .change([
             PlannedChange(
-                "take the alarm away when every member is below its quota; etcd takes writes from then on",
+                "disarm the alarm when every member is below its quota; etcd then accepts writes again",
                 commands: ["etcdctl alarm disarm"]
             )
         ])
@@ -34,7 +34,7 @@ struct DisarmEtcd: Step {
         let host = health.statuses.first { $0.status.memberID == other.member }?.host
         return OperatorMessage(
             .refused,
-            "etcd also raised the alarm \(other), and only all of them can be taken away",
+            "etcd also raised the alarm \(other), and alarms can only be disarmed all at once",
             state: "Nothing was changed",
             next: host.map {
                 "replace that member first: rollbook run etcd-member-replace --host \($0) --reason bad-disk"

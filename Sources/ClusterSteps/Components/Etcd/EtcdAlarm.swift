@@ -1,4 +1,4 @@
-/// An alarm that a member raised; it holds for the whole cluster until it is disarmed.
+/// An alarm that a member raised; it applies to the whole cluster until it is disarmed.
 package struct EtcdAlarm: Codable, Sendable, Hashable, CustomStringConvertible {
     /// etcd's own name, `NOSPACE` or `CORRUPT`; later releases may add others.
     let kind: String

@@ -1,12 +1,12 @@
 package import ClusterModel
 
-/// A verdict on an etcd cluster from what each member said: pure arithmetic, used by gates and by the backup.
+/// The health of an etcd cluster, computed from the status of each member; used by gates and by the backup.
 package struct EtcdHealth: Sendable, Hashable {
-    /// The difference in revisions up to which members count as equal while they are written to; and as much for every second that may
-    /// lie between their answers.
+    /// Members that are being written to count as equal up to this difference in revisions, plus the same amount for each second
+    /// between their answers.
     private static let allowedRevisionLag: Int64 = 1000
 
-    /// Hosts in inventory order with what their members said.
+    /// Hosts in inventory order with the status of their members.
     package let statuses: [(host: HostName, status: EtcdStatus.Value)]
     /// All members that a member with a leader lists.
     package let members: [EtcdMemberEntry]
@@ -40,20 +40,20 @@ package struct EtcdHealth: Sendable, Hashable {
         members.isEmpty ? statuses.count : members.count { !$0.isLearner }
     }
 
-    /// Learners, dead members and such that were never started are none.
+    /// Excludes learners, dead members and members that were never started.
     package var healthyVoters: Int { healthy.count { !$0.status.isLearner } }
 
     /// How many more members may be lost now; negative when there is no quorum.
     package var spare: Int { Quorum.spare(healthy: healthyVoters, of: voters) }
 
-    /// Why one more member must not be lost now, or nil.
+    /// Why etcd cannot afford to lose another member now, or nil.
     ///
-    /// A cluster of one member has no margin to lose; what takes it away is an interruption, and that is no news.
+    /// A single-member cluster never has a spare member, so an outage is expected when that member stops.
     package var obstacleToLosingOne: String? {
         guard refusals.isEmpty else { return refusals.text }
         guard voters > 1, spare < 1 else { return nil }
         let lacking = degradations.isEmpty ? "" : " (\(degradations.text))"
-        return "no more etcd member can be lost: \(healthyVoters) of \(voters) voters are healthy, "
+        return "etcd cannot lose another member: \(healthyVoters) of \(voters) voters are healthy, "
             + "\(Quorum.needed(voters: voters)) are needed\(lacking)"
     }
 
@@ -62,7 +62,7 @@ package struct EtcdHealth: Sendable, Hashable {
 
     package var highestRevision: Int64 { healthy.map(\.status.revision).max() ?? 0 }
 
-    /// The host of the leader; its member's name when that host says nothing, and nil when nobody leads.
+    /// The host of the leader; its member's name if that host does not answer, and nil if there is no leader.
     package var leaderHost: String? {
         guard let leader = healthy.first?.status.leader else { return nil }
         return healthy.first { $0.status.memberID == leader }?.host.text
@@ -120,7 +120,7 @@ package struct EtcdHealth: Sendable, Hashable {
         return found + alarms.filter(\.isOutOfSpace).map(EtcdProblem.alarm)
     }
 
-    /// A host that takes seconds to answer is asked of other revisions than the rest.
+    /// A host that takes seconds to answer reports its revision at a different time from the others.
     private func allowedLag(of status: EtcdStatus.Value) -> Int64 {
         let newest = healthy.first { $0.status.revision == highestRevision }?.status
         guard let later = newest?.readBetween?.upperBound, let earlier = status.readBetween?.lowerBound else {

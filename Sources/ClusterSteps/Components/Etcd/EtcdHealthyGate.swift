@@ -6,7 +6,7 @@ struct EtcdHealthyGate: Gate {
     static let kind = "etcd.healthy"
     static let summary = "All etcd hosts are healthy voting members of one cluster, and there are no others"
 
-    @Parameter("true: the alarm NOSPACE does not close it") var spaceAlarm = false
+    @Parameter("true: the alarm NOSPACE does not close the gate") var spaceAlarm = false
 
     func facts(in cluster: Cluster) -> [FactRequest] {
         cluster.etcdHosts.map { FactRequest(EtcdStatus(pki: cluster.paths.pki), on: $0.name) }
@@ -16,7 +16,7 @@ struct EtcdHealthyGate: Gate {
         verdict(on: await EtcdHealth.read(facts))
     }
 
-    /// The same of the members that were asked: any other on the member list is one too many.
+    /// The verdict for the members that were asked; any other member on the list closes the gate.
     func verdict(on health: EtcdHealth) -> GateVerdict {
         let full = health.alarms.filter(\.isOutOfSpace).map(EtcdProblem.alarm)
         var found = (health.refusals + health.degradations).filter { !(spaceAlarm && full.contains($0)) }.map(

@@ -34,17 +34,17 @@ struct EtcdInstallation: Fact {
         /// The manifest is kept aside, or the unit is stopped and disabled.
         let isParked: Bool
         let isRunning: Bool
-        /// What starts it works: the kubelet for a static pod.
+        /// Whether the service that starts etcd works: the kubelet, for a static pod.
         let canStart: Bool
         let hasData: Bool
         /// The data directory is a mount point and cannot be renamed.
         let isMountPoint: Bool
-        /// So is the directory of the write-ahead log, which etcd itself renames.
+        /// The directory of the write-ahead log, which etcd itself renames, is a mount point.
         let isLogMountPoint: Bool
         let owner: String
         let freeBytes: Int64
         let dataBytes: Int64
-        /// Programs found on the host that can restore a snapshot.
+        /// Binaries on the host that can restore a snapshot.
         let tools: [String]
         /// The value of `--quota-backend-bytes`; nil if it is not set.
         var quotaBytes: Int64?

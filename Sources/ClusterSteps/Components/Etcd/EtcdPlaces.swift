@@ -2,10 +2,10 @@ package import ClusterModel
 package import RunEngine
 
 extension Cluster {
-    /// The cluster with etcd where its members say they are, as far as they were asked already.
+    /// The cluster with etcd placed on the hosts that its members report, using only facts that were already read.
     ///
-    /// Installers put members on workers, too, and nobody has to repeat that in the inventory: members tell their addresses, and
-    /// hosts have them. Nothing is read for it: a plan that is not about etcd must not wait for etcd.
+    /// Some installers put members on workers. The inventory need not say so, because member addresses can be matched to hosts.
+    /// This reads no new fact: a plan that is not about etcd must not wait for etcd.
     package func placingEtcd(by facts: FactCache) async -> Cluster {
         for host in etcdHosts {
             guard let status = await facts.known(EtcdStatus(pki: paths.pki), on: host.name), !status.members.isEmpty

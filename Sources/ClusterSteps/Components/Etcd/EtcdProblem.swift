@@ -4,7 +4,7 @@ import RunEngine
 /// Something that is wrong with an etcd cluster; decisions look at the case, and only output uses the description.
 package enum EtcdProblem: Sendable, Hashable, CustomStringConvertible {
     case noAnswer(hosts: Int)
-    /// Quorum depends on the members of these hosts, which could not be asked; the reason is the first one's.
+    /// Quorum depends on the members of these hosts, which could not be asked; the reason is that of the first host.
     case couldNotLook([HostName], why: String)
     case noLeader(answering: Int, of: Int)
     case noQuorum(healthy: Int, voters: Int)
@@ -41,7 +41,7 @@ package enum EtcdProblem: Sendable, Hashable, CustomStringConvertible {
         case .splitBrain(let clusters):
             "the members serve \(Set(clusters.values).count) different clusters ("
                 + clusters.map { "\($0) \(String($1, radix: 16))" }.sorted().joined(separator: ", ") + "): split brain"
-        case .differentLeaders: "the members name different leaders"
+        case .differentLeaders: "the members report different leaders"
         case .alarm(let alarm): "etcd raised the alarm \(alarm)"
         case .corruptingVersion(let host, let version):
             "\(host) runs etcd \(version), which can corrupt data (etcd issue 13766)"

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// `etcd.quorum`: one more member of etcd can be lost now, so one may be taken away on purpose.
+/// `etcd.quorum`: one more member of etcd can be lost now, so a run may stop one.
 ///
 /// Counted over voters as the members list them: a dead member and one that was never started are lost already, learners never
 /// count. Source: etcd FAQ "What is failure tolerance?".
@@ -21,7 +21,7 @@ struct EtcdQuorumGate: Gate {
         guard health.voters > 1 else {
             return .open(
                 detail: "the only voter is healthy",
-                remarks: ["while the only member of etcd is away, the cluster is"]
+                remarks: ["the cluster is unavailable while its only etcd member is down"]
             )
         }
         return .open(

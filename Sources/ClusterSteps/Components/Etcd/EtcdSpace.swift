@@ -5,13 +5,13 @@ package struct EtcdSpace: Sendable, Hashable {
     ///
     /// Source: etcd `server/storage/quota.go`, `DefaultQuotaBytes`.
     static let defaultQuota: UInt64 = 2 << 30
-    /// From here on a file is too full to wait for the usual gain.
+    /// From this share of the quota on, a smaller gain justifies a defragmentation.
     static let fullPercent = 70
 
     package let bytes: UInt64
     package let inUse: UInt64
     package let quota: UInt64
-    /// etcd takes no writes until space is won.
+    /// etcd takes no writes until space is freed.
     let isExhausted: Bool
 
     package init(_ status: EtcdStatus.Value, isExhausted: Bool = false) {

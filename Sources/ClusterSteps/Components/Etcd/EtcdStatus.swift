@@ -2,14 +2,14 @@ package import ClusterModel
 import FoundationEssentials
 package import RunEngine
 
-/// What the etcd member on a host says of itself, its peers and its alarms.
+/// What the etcd member on a host reports about itself, its peers and its alarms.
 ///
 /// Sources: `etcdctl -w json endpoint status`, `member list`, `alarm list`. The latter two need quorum and are asked only
-/// when the member knows a leader, for without one they only end after their time limit.
+/// when the member knows a leader, because without a leader they only time out.
 package struct EtcdStatus: Fact {
     package static let name = "etcd.status"
     package let pki: String
-    /// Whether a plan may rely on which member answers; not where the same run may replace it first.
+    /// Whether a plan may rely on which member answers; false if the same run may replace the member first.
     let isReliedOn: Bool
 
     package init(pki: String, isReliedOn: Bool = true) {
@@ -20,7 +20,7 @@ package struct EtcdStatus: Fact {
     package struct Value: Codable, Sendable, Hashable {
         /// Why this member's etcd cannot be asked, or nil when it answers.
         package var problem: String?
-        /// True where the problem is Rollbook's: it found no way to ask, so etcd may be well.
+        /// True if Rollbook found no way to ask etcd, so etcd may be healthy.
         ///
         /// Nil otherwise.
         package var couldNotLook: Bool?
@@ -36,14 +36,14 @@ package struct EtcdStatus: Fact {
         package var raftIndex: UInt64 = 0
         package var raftAppliedIndex: UInt64 = 0
         package var databaseBytes: UInt64 = 0
-        /// What of the file holds data; the rest is free pages that only defragmentation gives back.
+        /// The part of the file that holds data; the rest is free pages that only defragmentation releases.
         package var databaseInUseBytes: UInt64 = 0
         package var version = ""
         package var isLearner = false
         package var errors: [String] = []
         package var members: [EtcdMemberEntry] = []
         package var alarms: [EtcdAlarm] = []
-        /// Between which moments of the controller's uptime it said so, in milliseconds; nil when nobody looked.
+        /// When the member answered, as a range of the admin machine's uptime in milliseconds; nil if the time was not recorded.
         package var readBetween: ClosedRange<Int64>?
 
         package init() {}
@@ -54,7 +54,7 @@ package struct EtcdStatus: Fact {
 
     /// The script's exit code when there is no etcd process.
     ///
-    /// With any other but 0, it did not get as far as asking.
+    /// Any other non-zero code means that the script could not ask etcd.
     private static let doesNotRun = 44
 
     package var command: RemoteCommand { RemoteCommand(Script.etcdStatus, [pki]) }
@@ -62,12 +62,12 @@ package struct EtcdStatus: Fact {
     package func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         var value = Value()
         value.readBetween = answer.window.map { $0.lowerBound.milliseconds...$0.upperBound.milliseconds }
-        // crictl ends with a line of its own, and etcdctl's log lines are JSON; the reason stands between them.
-        let said = String(decoding: answer.errorOutput, as: UTF8.self).split(separator: "\n").last {
+        // crictl ends with a line of its own, and etcdctl's log lines are JSON; the reason is between them.
+        let reason = String(decoding: answer.errorOutput, as: UTF8.self).split(separator: "\n").last {
             !$0.contains("command terminated with exit code") && !$0.hasPrefix("{")
         }.map(String.init)
         guard answer.exitCode == 0 else {
-            value.problem = said ?? "its probe ended with code \(answer.exitCode)"
+            value.problem = reason ?? "its probe ended with code \(answer.exitCode)"
             if answer.exitCode != Self.doesNotRun { value.couldNotLook = true }
             return value
         }
@@ -84,7 +84,7 @@ package struct EtcdStatus: Fact {
         value.quotaBytes = lines["quota"].flatMap { UInt64($0) } ?? 0
         guard let text = lines["status"], !text.isEmpty, let status = try EndpointStatusJSON.list(text).first?.Status
         else {
-            value.problem = said ?? "etcd does not answer"
+            value.problem = reason ?? "etcd does not answer"
             return value
         }
         value.clusterID = status.header.cluster_id

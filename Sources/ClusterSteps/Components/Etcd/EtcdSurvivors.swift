@@ -1,15 +1,15 @@
 import ClusterModel
 import RunEngine
 
-/// The other members while one of them is taken out, put back or looked at from outside.
+/// The view from the other members while one member is removed, added or inspected.
 ///
-/// What is done to a member's place in the cluster is done through another member: the first healthy one in inventory order, so
-/// that plan and run choose the same as long as it stays healthy.
+/// Membership changes go through another member: the first healthy one in inventory order, so
+/// that plan and run choose the same member as long as it stays healthy.
 struct EtcdSurvivors: Sendable {
     let health: EtcdHealth
-    /// What the member list says of the member this is about.
+    /// The entry of the affected member in the member list.
     let entry: EtcdMemberEntry?
-    /// By what name and peer URL it is, or will be, a member: as its host is set up, or as kubeadm would when nobody can look.
+    /// The member's name and peer URL, from its host's configuration, or kubeadm's defaults if the host cannot be read.
     let name: String
     let peerURL: String
 
@@ -34,7 +34,7 @@ struct EtcdSurvivors: Sendable {
         entry = try Self.entry(named: name, at: host.clusterAddress, in: health.members)
     }
 
-    /// Whether this run has taken the member of its host off the list: what its host held of it must not run again.
+    /// Whether this run has removed the host's member from the list; etcd must then not start with the old data.
     ///
     /// - Throws: when a recorded output cannot be read back.
     static func isOff(_ context: StepContext) throws -> Bool {
@@ -59,7 +59,7 @@ struct EtcdSurvivors: Sendable {
     /// The host through which members are changed, or nil when none is healthy.
     var chosen: HostName? { health.healthy.first { !$0.status.isLearner }?.host }
 
-    /// What a member list says of a name and an address; both must agree (etcd itself compares neither).
+    /// Finds the member with this name and address; both must match (etcd itself compares neither).
     static func entry(
         named name: String,
         at address: String,
@@ -68,7 +68,7 @@ struct EtcdSurvivors: Sendable {
         let byAddress = members.filter { $0.peerURLs.contains { IPAddress.areSame($0.hostOfURL, address) } }
         let byName = members.filter { $0.name == name }
         guard byAddress.count <= 1, byName.count <= 1 else {
-            throw OperatorMessage(.refused, at: name, "the member list has it more than once")
+            throw OperatorMessage(.refused, at: name, "the member list has its name or address more than once")
         }
         if let named = byName.first, named != byAddress.first {
             throw OperatorMessage(
@@ -95,7 +95,7 @@ struct EtcdSurvivors: Sendable {
 
     /// Why the member may not be taken out of the cluster now; nil when all others are healthy and keep quorum without it.
     ///
-    /// A second sick member means stop, whatever the arithmetic says: while the list is one shorter, it may be the one too many.
+    /// A second unhealthy member always blocks the removal, even if quorum would hold: the shorter list leaves less margin.
     func obstacle(toRemoving host: Host) -> OperatorMessage? {
         let voters = health.members.count { !$0.isLearner } - (entry.map { $0.isLearner ? 0 : 1 } ?? 0)
         let healthy = health.healthy.count { !$0.status.isLearner }
@@ -114,7 +114,7 @@ struct EtcdSurvivors: Sendable {
                 "bring the others back first: rollbook facts --only etcd.status"
             )
         }
-        // An alarm of the very member that goes away is a reason to replace it.
+        // An alarm of the member that is being removed is a reason to replace it, and does not block.
         let problems = health.refusals + health.degradations.filter { $0.alarm != nil }
         if let first = problems.first(where: { $0.alarm == nil || $0.alarm?.member != entry?.id }) {
             return refuse(first.description, "rollbook facts --only etcd.status")
@@ -128,7 +128,7 @@ struct EtcdSurvivors: Sendable {
         if let learner = health.members.first(where: { $0.isLearner && $0 != entry }) {
             return refuse(
                 "member \(learner.hexID) (\(learner.peerURLs.joined(separator: ","))) is still a learner",
-                "let that replacement end first, or remove it: etcdctl member remove \(learner.hexID)"
+                "let that replacement finish first, or remove the learner: etcdctl member remove \(learner.hexID)"
             )
         }
         let known = Set(health.healthy.map(\.status.memberID))
@@ -147,7 +147,7 @@ struct EtcdSurvivors: Sendable {
 struct EtcdMemberParameter {
     /// The host of that name.
     ///
-    /// - Throws: `OperatorMessage` with code `invalidInput` when it is none of etcd's.
+    /// - Throws: `OperatorMessage` with code `invalidInput` if the host does not run etcd.
     static func host(_ name: String, in cluster: Cluster) throws(OperatorMessage) -> Host {
         if let host = cluster.etcdHosts.first(where: { $0.name.text == name }) { return host }
         throw OperatorMessage(

@@ -3,9 +3,9 @@ import RunEngine
 
 /// `etcd.join`: starts a member that was just added, with nothing in its data directory, and waits until it has caught up.
 ///
-/// It must be started with all members in `--initial-cluster` and the state `existing`: the manifest that kubeadm leaves names
-/// only those of its day, and with an empty directory would make a new cluster of its own that answers and is empty (kubespray
-/// 13261). What kubeadm writes when it joins is written here: the list as `member add` gave it.
+/// The member must start with all members in `--initial-cluster` and the state `existing`. kubeadm's manifest lists only the members
+/// from when it was written, and with an empty directory would create a separate, empty cluster that answers (kubespray
+/// 13261). So this step writes what kubeadm writes during a join: the list that `member add` returned.
 struct JoinEtcd: Step {
     static let kind = "etcd.join"
     static let summary = "Start an added member without data, and wait until it has caught up"
@@ -23,7 +23,7 @@ struct JoinEtcd: Step {
         guard found.form != .none else {
             return .blocked(OperatorMessage(.refused, "there is neither a manifest nor a unit of etcd"))
         }
-        // Said before anything is done: once the member is off the list it has to be put back.
+        // Refuse in the plan: once the member is removed from the list, the run must be able to add it again.
         guard found.fixedCluster.isEmpty else {
             return .blocked(OperatorMessage(.refused, found.fixedCluster, state: "Nothing was changed"))
         }
@@ -42,7 +42,7 @@ struct JoinEtcd: Step {
 
     func perform(_ context: StepContext) async throws -> Output {
         guard let added = try added(context) else {
-            throw OperatorMessage(.stepFailed, "no step of this run has added it as a member")
+            throw OperatorMessage(.stepFailed, "no step of this run has added this host as a member")
         }
         _ = try await EtcdScript.run(
             Script.joinEtcd,
@@ -65,7 +65,7 @@ struct JoinEtcd: Step {
             .compactMap { try? $0.output.decode(AddEtcdMember.Output.self) }.last
     }
 
-    /// What the others have now; the member has caught up when it has that.
+    /// The newest revision of the other members; the new member has caught up when it reaches that revision.
     private func newestRevision(_ context: StepContext) async throws -> Int64 {
         await EtcdHealth.read(context.freshFacts(), except: [context.target.name]).highestRevision
     }
@@ -79,15 +79,15 @@ struct JoinEtcd: Step {
         return .done(output: Output(status), detail: "it answers as member \(added.id)")
     }
 
-    /// Stops a learner, or a voter that never started; one that has voted is part of the cluster, and stays.
+    /// Stops a learner, or a voter that never started; a member that has voted is part of the cluster, and stays.
     ///
-    /// The others' member list decides. That its own etcd does not answer just now is no reason to stop it.
+    /// The other members' list decides. A member is not stopped only because its own etcd does not answer at the moment.
     func undo(_ output: Output, _ context: StepContext) async throws {
         let view = try await EtcdSurvivors(context.freshFacts(), of: try context.target.requiredHost)
         guard !view.health.members.isEmpty else {
             throw OperatorMessage(
                 .stepFailed,
-                "no other member of etcd says whether \(view.name) votes, so it is left running",
+                "no other etcd member reports whether \(view.name) votes, so it is left running",
                 next: "rollbook facts --only etcd.status"
             )
         }

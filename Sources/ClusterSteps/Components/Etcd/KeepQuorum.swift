@@ -1,12 +1,12 @@
 import ClusterModel
 import RunEngine
 
-/// `etcd.keep-quorum`: lets a host's turn go on only if the other members have quorum without its member.
+/// `etcd.keep-quorum`: continues with a host only if the other members have quorum without its member.
 ///
-/// It does not mind how the host's own member is, so it never stands in the way of repairing that one.
+/// The step ignores the health of the host's own member, so it never blocks the repair of that member.
 struct KeepQuorum: RepeatableStep {
     static let kind = "etcd.keep-quorum"
-    static let summary = "Go on only if etcd has quorum without this host's member"
+    static let summary = "Continue only if etcd has quorum without this host's member"
     static let stepClass = StepClass.read
     var traits: StepTraits { StepTraits(Self.stepClass, isDisruptive: true, purpose: .preparation) }
 
@@ -18,9 +18,9 @@ struct KeepQuorum: RepeatableStep {
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let members = target.cluster.etcdHosts.map(\.name)
-        guard members.contains(target.name) else { return .noop("it has no etcd member") }
+        guard members.contains(target.name) else { return .noop("this host has no etcd member") }
         guard members.count > 1 else {
-            return .warning("it has the only etcd member: the cluster stops when that does")
+            return .warning("this host has the only etcd member: the cluster is unavailable while it is down")
         }
         if let obstacle = await obstacle(UnboundFacts(facts), target) {
             return .blocked(.refusal(obstacle, next: Diagnosis.etcdMembers))
@@ -29,8 +29,8 @@ struct KeepQuorum: RepeatableStep {
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
-        // An election passes within seconds.
-        try await context.wait(within: .minutes(1), failure: "etcd cannot do without it", next: Diagnosis.etcdMembers) {
+        // An election finishes within seconds.
+        try await context.wait(within: .minutes(1), failure: "etcd needs this member", next: Diagnosis.etcdMembers) {
             await obstacle(context.freshFacts(readingAhead: facts(on: context.target)), context.target)
         }
         return StepNote()

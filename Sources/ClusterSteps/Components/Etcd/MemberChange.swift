@@ -2,9 +2,9 @@ import ClusterModel
 import FoundationEssentials
 import RunEngine
 
-/// A step that changes the member list for the sake of one `member`: done on the first healthy other one, the rest have nothing to do.
+/// A step that changes the member list for one `member`; it runs on the first other healthy member, and the rest have nothing to do.
 protocol MemberStep: Step {
-    /// The host it is about, as runbooks give it.
+    /// The host of the affected member, as runbooks give it.
     var member: String { get }
     /// Decides on the survivor that is to act.
     func decide(_ view: EtcdSurvivors, about host: Host, in cluster: Cluster) throws -> Decision
@@ -17,13 +17,13 @@ extension MemberStep {
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let host = try EtcdMemberParameter.host(member, in: target.cluster)
-        guard target.name != host.name else { return .noop("it is done through another member") }
+        guard target.name != host.name else { return .noop("runs on another member") }
         let view = try await EtcdSurvivors(facts, of: host)
         guard let chosen = view.chosen else {
             return .blocked(OperatorMessage(.refused, "no other member of etcd is healthy"))
         }
         return chosen == target.name
-            ? try decide(view, about: host, in: target.cluster) : .noop("it is done on \(chosen)")
+            ? try decide(view, about: host, in: target.cluster) : .noop("runs on \(chosen)")
     }
 
     /// The others' view of the member, as the step's own host has it.
@@ -32,7 +32,7 @@ extension MemberStep {
     }
 }
 
-/// What those steps do on their host.
+/// The actions of a `MemberStep` on its host.
 enum MemberChange {
     /// Runs a script on the step's host that ends with the member list, and returns that list.
     static func perform(

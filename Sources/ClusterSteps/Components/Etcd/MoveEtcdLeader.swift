@@ -3,9 +3,9 @@ import RunEngine
 
 /// `etcd.move-leader`: hands leadership to another healthy voter before its holder is stopped.
 ///
-/// Without it the others notice only after an election timeout, and writes wait meanwhile. `move-leader` has to be asked of the
-/// leader itself. A move is not free either: a write that is proposed at that moment may be dropped, and fails seconds later. So where
-/// masters take turns the leader comes last, and leadership goes to one that has had its turn: it moves once.
+/// Otherwise the others notice only after an election timeout, and writes wait meanwhile. `move-leader` must be sent to the
+/// leader. A move has a cost too: a write that is proposed at that moment may be dropped, and fails seconds later. So if masters
+/// take turns, the leader comes last and hands over to a member that has had its turn. Leadership then moves only once.
 struct MoveEtcdLeader: Step {
     static let kind = "etcd.move-leader"
     static let summary = "Hand etcd's leadership to another member"
@@ -16,7 +16,7 @@ struct MoveEtcdLeader: Step {
         false
 
     struct Output: Codable, Sendable {
-        /// The host of the leader afterwards; empty when it was none of this host's business any more.
+        /// The host of the leader afterwards; empty if this host no longer led, or had no successor.
         let leader: String
     }
 
@@ -41,7 +41,7 @@ struct MoveEtcdLeader: Step {
         if own.couldNotLook == true {
             return .warning("whether it leads etcd cannot be determined: \(own.problem ?? "")")
         }
-        guard own.answers else { return .noop("its etcd does not answer, so it leads nothing") }
+        guard own.answers else { return .noop("its etcd does not answer, so it is not the leader") }
         guard own.isLeader else { return .noop("it is not the leader") }
         guard let next = Self.successor(await .read(facts, except: [target.name]), of: target.name) else {
             return .noop("there is no other healthy voter to lead")
@@ -54,7 +54,7 @@ struct MoveEtcdLeader: Step {
         ])
     }
 
-    /// The first healthy voter; in a stage where hosts take `turns` the one whose turn was just before, or, for the first, is the last.
+    /// The first healthy voter; if hosts take `turns`, prefers the previous host, or the last host if this host is the first.
     private static func successor(
         _ health: EtcdHealth,
         of host: HostName,
@@ -80,8 +80,8 @@ struct MoveEtcdLeader: Step {
         let outcome = try await context.guardedOutcome(command, deadline: .seconds(60))
         let after = try await context.freshFacts().read(fact, on: context.target.name)
         guard !after.isLeader else {
-            let said = outcome.errorText.split(separator: "\n").last.map(String.init) ?? "code \(outcome.exitCode)"
-            throw OperatorMessage(.stepFailed, "it still leads: \(said)")
+            let why = outcome.errorText.split(separator: "\n").last.map(String.init) ?? "code \(outcome.exitCode)"
+            throw OperatorMessage(.stepFailed, "it still leads: \(why)")
         }
         return Output(leader: next.host.text)
     }

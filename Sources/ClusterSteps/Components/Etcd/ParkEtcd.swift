@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// `etcd.park`: stops etcd on a host in order, so that nothing starts it again.
+/// `etcd.park`: stops etcd on a host cleanly, and keeps it from being started again.
 ///
 /// A static pod's manifest is moved out of the kubelet's folder, to `/var/lib/rollbook-host/parked/` (never beside the others: the
 /// kubelet runs every file there whatever it is called, kubeadm 2823); a unit is stopped and disabled. Done when no process of
@@ -17,7 +17,7 @@ struct ParkEtcd: Step {
         let wasRunning: Bool
     }
 
-    /// The line with which park-etcd.sh tells that it found a process; operation records keep it.
+    /// The line with which park-etcd.sh reports that it found a process; operation records keep it.
     private static let foundRunning = "was running"
 
     func facts(on target: StepTarget) -> [FactRequest] {
@@ -94,7 +94,7 @@ struct ParkEtcd: Step {
         )
     }
 
-    /// Starts it again, unless it was no member any more: its old data must not come back.
+    /// Starts etcd again, unless its member was removed: the old data must not come back.
     func undo(_ output: Output, _ context: StepContext) async throws {
         guard output.wasRunning, try !EtcdSurvivors.isOff(context) else { return }
         if let host = context.target.host, let view = try? await EtcdSurvivors(context.facts, of: host),

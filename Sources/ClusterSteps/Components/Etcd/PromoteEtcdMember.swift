@@ -7,7 +7,7 @@ import RunEngine
 struct PromoteEtcdMember: MemberStep {
     static let kind = "etcd.member-promote"
     static let summary = "Make a learner a voting member once it has caught up"
-    /// A voter stays one when the run is abandoned: taking it out is a replacement of its own.
+    /// A voter stays a voter when the run is abandoned, because removing it is a separate replacement.
     ///
     /// A promotion that failed must not keep the learner from being taken off the list again.
     static let reversal = Reversal.nothingToUndo
@@ -48,7 +48,7 @@ struct PromoteEtcdMember: MemberStep {
                 deadline: .seconds(700)
             ) : try await MemberChange.members(context)
         guard let after = try view.entry(in: list), !after.isLearner else {
-            throw OperatorMessage(.stepFailed, "etcd said it promoted \(member), but lists it as a learner")
+            throw OperatorMessage(.stepFailed, "etcd reported that it promoted \(member), but lists it as a learner")
         }
         return Output(id: after.hexID, voters: list.count { !$0.isLearner })
     }

@@ -3,8 +3,8 @@ import RunEngine
 
 /// `etcd.removable`: the member of a host that was lost may be taken off the member list.
 ///
-/// Only of a host that cannot be reached, or that was recreated and has no etcd: elsewhere its etcd has to be stopped first, and
-/// etcd-member-replace does that. A host that was recreated is joined by kubeadm, which waits for ever (up to 1.32) while its old
+/// The host must be unreachable, or reinstalled and without etcd. On any other host etcd must be stopped first, and
+/// etcd-member-replace does that. kubeadm joins a reinstalled host, and waits for ever (up to 1.32) while the host's old
 /// member is on the list (kubeadm 1432).
 struct RemovableGate: Gate {
     static let kind = "etcd.removable"
@@ -17,11 +17,11 @@ struct RemovableGate: Gate {
 
     func evaluate(_ facts: any FactReader) async throws -> GateVerdict {
         let host = try EtcdMemberParameter.host(member, in: facts.cluster)
-        var isBare = false
+        var isEmptyHost = false
         do {
             let found = try await facts.read(EtcdInstallation(paths: facts.cluster.paths), on: host.name)
-            isBare = found.form == .none && !found.isRunning
-            if !isBare {
+            isEmptyHost = found.form == .none && !found.isRunning
+            if !isEmptyHost {
                 return .closed(
                     OperatorMessage(
                         .refused,
@@ -33,7 +33,7 @@ struct RemovableGate: Gate {
                 )
             }
         } catch  where error.message.code == .unreachable {
-            // Only silence means lost: another host key, or an answer that cannot be read, is somebody who answers.
+            // Only an unreachable host counts as lost. A different host key or an unreadable answer means that a machine is there.
         } catch {
             return .closed(error.message)
         }
@@ -43,7 +43,7 @@ struct RemovableGate: Gate {
         return .open(
             detail: "\(view.health.healthy.count) other members are healthy; of \(voters) that are left "
                 + "\(Quorum.tolerated(voters: voters)) may fail",
-            remarks: isBare ? ["its host answers, and has no etcd: neither a manifest nor a unit nor a process"] : []
+            remarks: isEmptyHost ? ["its host answers, and has no etcd: no manifest, unit or process"] : []
         )
     }
 }

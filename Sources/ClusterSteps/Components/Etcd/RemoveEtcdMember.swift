@@ -3,9 +3,9 @@ import RunEngine
 
 /// `etcd.member-remove`: takes a member off the member list, through another member.
 ///
-/// First removed, then added: with the dead one still listed, etcd would need more voters than are alive, and refuses (etcd FAQ,
+/// Remove first, then add: with the dead member still listed, etcd would need more voters than are alive, and refuses (etcd FAQ,
 /// "Should I add a member before removing an unhealthy member?"). The id is found by name and peer address together, and given in
-/// hex; a name is no argument for `member remove`.
+/// hex; `member remove` does not accept a name.
 struct RemoveEtcdMember: MemberStep {
     static let kind = "etcd.member-remove"
     static let summary = "Take a member off etcd's member list"
@@ -41,7 +41,7 @@ struct RemoveEtcdMember: MemberStep {
         if let obstacle = view.obstacle(toRemoving: host) { throw obstacle }
         let left = try await MemberChange.perform(Script.removeEtcdMember, [entry.hexID, String(entry.id)], context)
         guard try view.entry(in: left) == nil else {
-            throw OperatorMessage(.stepFailed, "etcd said it removed \(entry.hexID), but still lists it")
+            throw OperatorMessage(.stepFailed, "etcd reported that it removed \(entry.hexID), but still lists it")
         }
         return Output(id: entry.hexID, left: left.count)
     }

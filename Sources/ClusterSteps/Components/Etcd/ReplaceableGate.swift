@@ -1,13 +1,13 @@
 import ClusterModel
 import RunEngine
 
-/// `etcd.replaceable`: a member may be taken out of the cluster now, and put back from nothing.
+/// `etcd.replaceable`: a member may be taken out of the cluster now, and added again without data.
 ///
-/// Sources: etcd FAQ (quorum while members change), `server.go` `strictReconfigCheck`; a member that is well is not replaced
-/// because somebody mistyped a name.
+/// Sources: etcd FAQ (quorum while members change), `server.go` `strictReconfigCheck`; a healthy member must not be replaced
+/// because of a mistyped name.
 struct ReplaceableGate: Gate {
     static let kind = "etcd.replaceable"
-    static let summary = "A member can be taken out and put back without endangering the others"
+    static let summary = "A member can be removed and added again without endangering the others"
 
     enum Reason: String, ParameterValue, CaseIterable {
         /// Its etcd does not work, and its host does.
@@ -19,7 +19,7 @@ struct ReplaceableGate: Gate {
     }
 
     @Parameter("the host of the etcd member") var member: String
-    @Parameter("why it is replaced") var reason: Reason
+    @Parameter("why the member is replaced") var reason: Reason
 
     func facts(in cluster: Cluster) -> [FactRequest] {
         cluster.etcdHosts.map { FactRequest(EtcdStatus(pki: cluster.paths.pki), on: $0.name) }
@@ -35,12 +35,12 @@ struct ReplaceableGate: Gate {
         do { found = try await facts.read(EtcdInstallation(paths: facts.cluster.paths), on: host.name) } catch {
             return closed(
                 "its host cannot be reached: \(error.message.event)",
-                next: "rollbook run etcd-member-remove --host \(member), and this again when the host is back"
+                next: "rollbook run etcd-member-remove --host \(member), and run this again when the host is back"
             )
         }
         let view = try await EtcdSurvivors(facts, of: host)
         guard found.form != .none else {
-            let (what, next) = obstacleOfBareHost(host, in: facts.cluster)
+            let (what, next) = obstacleOfEmptyHost(host, in: facts.cluster)
             return closed(what, next: next)
         }
         if let obstacle = view.obstacle(toRemoving: host) { return .closed(obstacle) }
@@ -56,7 +56,7 @@ struct ReplaceableGate: Gate {
             return closed(
                 "its etcd works (revision \(own.revision)); it is not dead",
                 next:
-                    "look again: rollbook facts --only etcd.status; with --reason bad-disk it is replaced all the same"
+                    "look again: rollbook facts --only etcd.status; to replace it anyway, use --reason bad-disk"
             )
         case .newHost where found.hasData:
             return closed(
@@ -73,8 +73,8 @@ struct ReplaceableGate: Gate {
         )
     }
 
-    /// What a host that was recreated lacks, and who makes it.
-    private func obstacleOfBareHost(
+    /// What a reinstalled host lacks, and how to create it.
+    private func obstacleOfEmptyHost(
         _ host: Host,
         in cluster: Cluster
     ) -> (what: String, next: String) {
@@ -82,7 +82,7 @@ struct ReplaceableGate: Gate {
             return (
                 "there is neither a manifest nor a unit of etcd on its host",
                 "rollbook run etcd-host-replace --host \(host.name), if Rollbook has created this etcd. Else set up etcd "
-                    + "there as on the other hosts (unit, environment file, certificates) and leave it stopped; then this again"
+                    + "there as on the other hosts (unit, environment file, certificates) and leave it stopped; then run this again"
             )
         }
         return (

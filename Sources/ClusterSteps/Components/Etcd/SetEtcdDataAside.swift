@@ -1,11 +1,11 @@
 import ClusterModel
 import RunEngine
 
-/// `etcd.set-aside`: renames a stopped member's data, so that it can start from nothing, or from a backup; never deletes it.
+/// `etcd.set-aside`: renames a stopped member's data, so that it can start empty, or from a backup; never deletes it.
 ///
-/// A data directory that is a mount point cannot be renamed ("Device or resource busy"): then what is in it is moved within its
-/// file system. The old data keeps its owner and mode, and its name tells the run. A log in a directory of its own goes with it: one
-/// without the other is of no use, and neither is new data beside an old log.
+/// A data directory that is a mount point cannot be renamed ("Device or resource busy"), so its content is moved within its
+/// file system. The old data keeps its owner and mode, and its name contains the run. A separate log directory is renamed too:
+/// the data and its log are useless without each other, and new data cannot use an old log.
 struct SetEtcdDataAside: Step {
     static let kind = "etcd.set-aside"
     static let summary = "Rename the data of a stopped member; nothing is deleted"
@@ -31,8 +31,8 @@ struct SetEtcdDataAside: Step {
             return .blocked(
                 OperatorMessage(
                     .refused,
-                    "its write-ahead log's directory \(found.walDirectory) is a mount point, which neither this program nor etcd "
-                        + "can rename: a member that starts from nothing could not make its log there",
+                    "its write-ahead log's directory \(found.walDirectory) is a mount point, which neither Rollbook nor etcd "
+                        + "can rename: a member without data could not create its log there",
                     state: "Nothing was changed",
                     next:
                         "stop this member, move its log into a folder \(found.walDirectory)/wal, set --wal-dir to that, start it"
@@ -54,20 +54,20 @@ struct SetEtcdDataAside: Step {
     }
 
     func perform(_ context: StepContext) async throws -> Output {
-        let said = try await EtcdScript.run(
+        let printed = try await EtcdScript.run(
             Script.setEtcdDataAside,
             with: [context.run.text],
             in: context,
             deadline: .seconds(120)
         )
-        return Output(path: said.split(separator: "\n").last.map(String.init) ?? "")
+        return Output(path: printed.split(separator: "\n").last.map(String.init) ?? "")
     }
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
         .notDone(detail: "setting data aside again changes nothing")
     }
 
-    /// Puts it back, unless the run has taken the member it belongs to off the list: then it is of no use to anybody's etcd.
+    /// Moves the data back, unless the run has removed its member from the list, which makes the data useless.
     func undo(_ output: Output, _ context: StepContext) async throws {
         guard !output.path.isEmpty, try !EtcdSurvivors.isOff(context) else { return }
         _ = try await EtcdScript.run(

@@ -3,8 +3,8 @@ import RunEngine
 
 /// `etcd.snapshot-ready`: etcd has one leader and quorum, no alarm, one cluster id, and its members are at one revision.
 ///
-/// `snapshot save` succeeds without a leader and then stores old data without a word, so this is asked before every backup.
-/// What the inventory's `whenDegraded` allows (a member down while quorum holds) opens the gate with a remark.
+/// `snapshot save` succeeds without a leader and then silently stores old data, so every backup checks this gate first.
+/// What the inventory's `whenDegraded` allows (a member down while quorum holds) opens the gate with a warning.
 struct SnapshotReadyGate: Gate {
     static let kind = "etcd.snapshot-ready"
     static let summary = "etcd can be trusted to give a current snapshot"

@@ -70,7 +70,7 @@ struct StartEtcd: Step {
         return peers
     }
 
-    /// Reads the host's member until it knows a leader and all of it is as `wanted`.
+    /// Polls the host's member until it knows a leader, has no errors, and `isReady` reports no problem.
     static func waitForLeader(
         _ context: StepContext,
         until isReady: (EtcdStatus.Value) -> String? = { _ in nil }

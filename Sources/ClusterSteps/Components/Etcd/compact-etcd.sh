@@ -1,6 +1,6 @@
 # $1 revisions to keep.
 #
-# Somebody else's later compaction is as good.
+# A newer compaction by another client also counts as success.
 . Components/Etcd/etcd-access.sh
 
 revision=$(E -w json endpoint status | tr -d '\n' | sed -n 's/.*"revision":\([0-9]*\).*/\1/p')

@@ -1,7 +1,7 @@
 # $1 time limit of defrag, $2 members that may lead instead, in hex.
 #
-# When the limit passes etcd goes on by itself: it is not asked again, but waited for until it answers. It answers no probe meanwhile,
-# and the kubelet starts kubeadm's again after 80 s.
+# After the timeout etcd continues, so the script does not ask again, but waits until etcd answers. etcd answers no probe meanwhile,
+# and the kubelet restarts kubeadm's etcd after 80 s.
 . Components/Etcd/etcd-access.sh
 
 patience=$1; others=$2

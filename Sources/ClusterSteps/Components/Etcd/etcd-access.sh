@@ -1,4 +1,4 @@
-# The one answer to "which etcd is the cluster's", and how it is asked: the shell functions of every etcd fact and step.
+# Finds the cluster's etcd on a host and defines how to query it: the shell functions of every etcd fact and step.
 #
 # A host may have more than one etcd: for events, of an application, of a cluster within the cluster. The cluster's is the one that
 # the static pod's manifest `etcd.yaml` (also where Rollbook parked it) or the unit `etcd.service` describes; its process is known
@@ -6,7 +6,7 @@
 # then its environment, or its configuration file, which makes etcd ignore the rest. What the host's shells export has no effect.
 #
 # `etcdctl` is taken from the container where etcd runs in one, else from the host. It is started in the namespaces of etcd's process,
-# which needs no client of the container runtime. That runs a program of the container with the host's privileges, so it is done only
+# which needs no client of the container runtime. That runs a binary of the container with the host's privileges, so it is done only
 # where the process writes this host's database. Any other container is entered with `crictl exec`, which confines it. Never with
 # `-s`: the sync form drops the output that matters when a member is down (cri-tools 431, and recordings of a kubeadm cluster).
 #
@@ -107,10 +107,10 @@ unit)
         fixed="its unit gives --initial-cluster as a flag, which nothing else overrides; move it to an environment file"
     elif [ "$source" = "$unit" ]; then fixed="its unit has no environment file for --initial-cluster"; fi ;;
 esac
-# Does the same for a running process.
+# Like `tell`, for a running process.
 of() { root=$1/root; args=$(tr '\0' '\n' <"$1/cmdline"); envs=$(tr '\0' '\n' <"$1/environ"); tell; } 2>/dev/null
 # Prints the process of this installation: it has this host's data directory, or else the member's own peer URL. Where nothing is
-# installed in a way that is known: the only etcd in the host's own network that listens where the API server is told to look.
+# installed in a way that is known: the only etcd in the host's own network that listens where the API server is configured to connect.
 process() {
     near=; alone=; known=$peer; case $peer in *'$('* | *//localhost:* | *//127.*) known= ;; esac
     servers=$(api_server_etcd)

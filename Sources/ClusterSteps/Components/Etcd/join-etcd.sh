@@ -1,6 +1,6 @@
 # Starts etcd as a new member of an existing cluster. $1 run, $2 all members as `--initial-cluster` wants them.
 #
-# The file as it was is kept in the folder of parked manifests.
+# The original file is saved in the folder of parked manifests.
 . Components/Etcd/installed-etcd.sh
 . Access/Kubernetes/manifest-editing.sh
 

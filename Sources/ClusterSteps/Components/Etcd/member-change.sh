@@ -1,4 +1,4 @@
-# `again ARGS…`: etcdctl, repeated for up to a minute while etcd wants all members to be heard of first.
+# `again ARGS…`: etcdctl, repeated for up to a minute while etcd waits for contact with all members.
 #
 # After a start or promotion etcd refuses changes for about 5 s (its HealthInterval). Source: etcd's `server.go`,
 # `strictReconfigCheck`, and recordings.

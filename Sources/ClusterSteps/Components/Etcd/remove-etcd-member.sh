@@ -1,6 +1,6 @@
 # $1 id in hex, $2 in decimal as the alarm list has it.
 #
-# An alarm outlives the member that raised it; when no other member has one, it is rolled back. (CORRUPT keeps all clients
+# An alarm outlives the member that raised it; if no other member has an alarm, it is disarmed. (CORRUPT keeps all clients
 # out until then.)
 . Components/Etcd/member-change.sh
 

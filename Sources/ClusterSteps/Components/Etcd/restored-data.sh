@@ -1,13 +1,13 @@
-# Where a restore makes a member's data: beside the old, in the same file system, so that it takes its place by a rename.
+# Where a restore creates a member's data: next to the old data, in the same file system, so that a rename puts it in place.
 #
-# A log in a directory of its own (`--wal-dir`) is made beside that. Both bear a mark with the run's name: only what has it may be
-# replaced or taken away. In the log it has a name that etcd passes over in silence (`checkWalNames`).
+# A separate log (`--wal-dir`) is created next to the old log. Both get a marker with the run's name, and only marked data may be
+# replaced or removed. In the log, the marker has a name that etcd silently ignores (`checkWalNames`).
 #
 # `RUN` is the run:
 #
 # - `beside RUN` says in `new` where the folder `member` is made, and in `log` the log, if it has a place of its own;
 # - `forget RUN` removes what was made there;
-# - `withdraw RUN` does so, too, when it has taken the old data's place already.
+# - `withdraw RUN` also removes the new data if it has already replaced the old data.
 . Components/Etcd/installed-etcd.sh
 
 [ -n "$data" ] || { echo 'it is not known where its etcd keeps its data' >&2; exit 1; }

@@ -1,6 +1,6 @@
 # $1 where the old data is; it stays there when etcd runs on other data meanwhile.
 #
-# What a restore by the same run had begun to put in its place goes: it bears the run's mark, and the backup has it.
+# Removes what a restore of the same run had started to put in its place: that data has the run's marker, and is in the backup.
 . Components/Etcd/restored-data.sh
 
 aside=$1; run=${aside##*.before-}; [ -e "$aside" ] || exit 0

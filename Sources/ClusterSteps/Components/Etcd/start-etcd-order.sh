@@ -1,7 +1,7 @@
 # Waits until the members with the peer URLs `$@` serve their peers, for 20 s in all.
 #
 # With its initial corruption check, which kubeadm turns on, a member asks the others for their hash before it serves. One that
-# started at the same moment has its port open and answers nobody yet, for it asks, too: each waits 7 s for each other. Three
+# started at the same moment has its port open but does not answer yet, because it is asking too: each waits 7 s for each other. Three
 # took 14.5 s together, and 0.5 s one after another (etcd `embed.StartEtcd`, `InitialCheck`).
 . Components/Etcd/installed-etcd.sh
 

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Whom a host of a cluster must be able to dial, and what for.
+/// The hosts and ports that a host of a cluster must be able to connect to, and why.
 ///
 /// | from | to | port |
 /// |---|---|---|
@@ -66,7 +66,7 @@ extension DialPlan {
         return balancers.isEmpty ? cluster.hosts(in: .master) : balancers
     }
 
-    /// The TCP ports of a host that other hosts dial, and from where: their plans, turned round.
+    /// The TCP ports of a host that other hosts dial, and from where: the reverse of their plans.
     static func callers(of host: Host, in cluster: Cluster) -> [(port: Int, addresses: [IPAddress])] {
         let mayHoldVIP = holders(in: cluster).contains(host)
         var callers: [Int: [IPAddress]] = [:]

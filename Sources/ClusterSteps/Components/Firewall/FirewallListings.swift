@@ -44,7 +44,7 @@ struct FirewalldListing {
         return items
     }
 
-    /// The zones in use, that of the default last.
+    /// The zones in use, with the default zone last.
     func firewall(default name: String) -> HostFirewall {
         var seen = Set<String>()
         let read = zones.filter { seen.insert($0.name).inserted }.map { item in
@@ -116,9 +116,9 @@ struct FirewalldListing {
 
     /// `rule family="ipv4" source address="10.0.0.0/24" port port="2379-2380" protocol="tcp" accept`.
     ///
-    /// Nil for what is about no traffic of a cluster, and for `NOT` and MAC addresses, whose senders are not known here.
+    /// Nil for a rule that is unrelated to cluster traffic, and for `NOT` and MAC addresses, whose senders are not known here.
     private func rule(_ text: String) -> (priority: Int, rule: HostFirewall.Rule)? {
-        // Values in quotes may hold anything, a log's prefix the word accept.
+        // Values in quotes may hold anything, for example the word accept in a log prefix.
         let pieces = text.split(separator: "\"", omittingEmptySubsequences: false).map(String.init)
         var element = ""
         var values: [String: String] = [:]
@@ -164,7 +164,7 @@ struct FirewalldListing {
 extension HostFirewall {
     /// Where VRRP is sent to.
     ///
-    /// A rule for these is how ufw lets it in: only its newest releases know the protocol.
+    /// ufw admits VRRP through a rule for these addresses, because only its newest releases know the protocol.
     static let vrrpGroups = (v4: "224.0.0.18", v6: "ff02::12")
 
     fileprivate static func common(_ sources: [String], _ destinations: [String]) -> [String]? {
@@ -210,7 +210,7 @@ extension HostFirewall {
         return isMulticast(destination) && groups.contains { range(destination)?.contains($0) == true }
     }
 
-    /// None for all; nil for a rule about no traffic of a cluster.
+    /// Empty for all ports; nil for a rule that is unrelated to cluster traffic.
     private static func ufwPorts(_ name: String, _ ports: String, to destination: String) -> [PortRange]? {
         if isMulticast(destination) { return isForVRRP(destination) ? [PortRange(all: .vrrp)] : nil }
         if name == "any", ports == "any" { return [] }
@@ -226,7 +226,7 @@ extension HostFirewall {
 
 /// ufw's rules about all that is forwarded from or to a range.
 ///
-/// Those for one port, interface or pair of ranges are left out: they stay in force before a new rule, as their author wants.
+/// Rules for one port, interface or pair of ranges are left out: they keep their priority over a new rule, as intended.
 private struct UFWRoutes {
     private(set) var allowedFrom: [String] = []
     private(set) var allowedTo: [String] = []

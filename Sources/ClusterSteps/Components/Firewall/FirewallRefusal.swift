@@ -1,9 +1,9 @@
 import ClusterModel
 import RunEngine
 
-/// Refuses a new host that firewalls would keep from its cluster: it would fail minutes later, when `kubeadm init` cannot be undone.
+/// Refuses a new host if firewalls would block its cluster traffic: it would fail minutes later, when `kubeadm init` cannot be undone.
 ///
-/// Only what is sent to or by that host counts. What the others need of each other works, whatever their rules seem to say.
+/// Only traffic to or from that host counts. Traffic between the other hosts already works, whatever their rules seem to say.
 struct FirewallRefusal {
     /// The check of `preflight` whose severity in the inventory also decides here.
     static let check = "firewall"
@@ -34,7 +34,7 @@ struct FirewallRefusal {
             if let failure = state.firewalldFailure(on: host.name) { throw failure }
             let closed = state.closed(among: needs)
             guard closed.isEmpty else {
-                throw refusal("the firewall of \(host.name) does not let \(list(closed)) in from it")
+                throw refusal("the firewall of \(host.name) does not let \(list(closed)) in from this host")
             }
         }
     }

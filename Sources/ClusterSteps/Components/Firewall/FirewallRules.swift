@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// The rules that a running firewall lacks, in its own words.
+/// The rules that a running firewall lacks, in that firewall's syntax.
 struct FirewallRules {
     private typealias Need = NeededTraffic.Need
 
@@ -17,7 +17,7 @@ struct FirewallRules {
     /// firewalld 2 asks no policy about a packet between two interfaces without a zone, as those of a CNI are.
     ///
     /// So the pods' range becomes a source of the default zone, where its packets belong already, unless the operator has given
-    /// them one.
+    /// them a zone.
     private let unbound: [CIDR]
 
     init(_ firewall: HostFirewall, interface: String?, needs: [NeededTraffic.Need], pods: [CIDR], forwards: Bool) {
@@ -40,7 +40,7 @@ struct FirewallRules {
     var isEmpty: Bool { closed.isEmpty && unforwarded.isEmpty }
     var mayReload: Bool { firewall.program == .firewalld && !unforwarded.isEmpty }
 
-    /// Refuses where a rule of ufw denies what is needed: a new rule would come after it, or take its place.
+    /// Refuses if a ufw rule denies needed traffic: a new rule would come after that rule, or replace it.
     func requireNoDenial() throws {
         guard firewall.program == .ufw else { return }
         let deniedRoutes = (firewall.deniedRoutes ?? []).compactMap(HostFirewall.range)
@@ -74,7 +74,7 @@ struct FirewallRules {
 
     var change: PlannedChange {
         PlannedChange(
-            "have \(firewall.program.rawValue) let this in, now and after a boot",
+            "allow this traffic in \(firewall.program.rawValue), now and after a reboot",
             diff: description.map { "+ \($0)" },
             commands: calls.flatMap(Self.shown)
         )

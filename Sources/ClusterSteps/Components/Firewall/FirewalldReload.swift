@@ -1,18 +1,18 @@
 import ClusterModel
 import RunEngine
 
-/// What the reload would change that firewalld needs for a new policy.
+/// What a reload would change; firewalld needs a reload for a new policy.
 struct FirewalldReload: ChangingFact {
     static let name = "host.firewalld-reload"
 
     struct Value: Codable, Sendable, Hashable {
-        /// Then there is no reload.
+        /// If the policy exists, no reload is needed.
         let hasPolicy: Bool
         /// Every zone has a target, so a listing without a line has failed.
         let isListed: Bool
-        /// Rules that run and are not permanent, as `public ports: 2222/tcp`.
+        /// Runtime rules that are not permanent, such as `public ports: 2222/tcp`.
         let unsaved: [String]
-        /// Permanent rules that do not run.
+        /// Permanent rules that are not active.
         let unloaded: [String]
         /// A reload empties iptables too, whoever wrote its rules.
         let emptiesIptables: Bool
@@ -40,14 +40,14 @@ struct FirewalldReload: ChangingFact {
             if emptiesIptables, let foreignRules, foreignRules > 0 {
                 throw OperatorMessage.refusal(
                     "firewalld needs a reload, which would delete rules of iptables that are not its own",
-                    next: "iptables-save shows them; if they may go, make the policy yourself, as Docs/Hosts.md says"
+                    next: "iptables-save shows them; if unneeded, create the policy yourself, as Docs/Hosts.md says"
                 )
             }
         }
 
         var changes: [PlannedChange] {
             guard !hasPolicy else { return [] }
-            let flush = emptiesIptables ? "; that empties iptables, where it puts only its own rules back" : ""
+            let flush = emptiesIptables ? "; that flushes iptables, and firewalld restores only its own rules" : ""
             return [PlannedChange("reload firewalld for the policy \(FirewallRules.policy)" + flush)]
         }
 

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// A firewall that runs on a host: who may send to which port, as far as its rules tell.
+/// A firewall that runs on a host: who may send to which port, as far as its rules show.
 struct HostFirewall: Codable, Sendable, Hashable {
     enum Program: String, Codable, Sendable, Hashable { case firewalld, ufw }
 
@@ -31,12 +31,12 @@ struct HostFirewall: Codable, Sendable, Hashable {
         }
     }
 
-    /// What becomes of connections; the first rule about one decides.
+    /// Accepts or refuses connections; the first matching rule decides.
     struct Rule: Codable, Sendable, Hashable {
         let accepts: Bool
-        /// None for all.
+        /// Empty for all ports.
         let ports: [PortRange]
-        /// Addresses and ranges as the firewall writes them; none for everybody.
+        /// Addresses and ranges as the firewall writes them; empty for all sources.
         let sources: [String]
 
         func isAbout(_ traffic: Traffic, from address: IPAddress) -> Bool {
@@ -50,7 +50,7 @@ struct HostFirewall: Codable, Sendable, Hashable {
         let name: String
         let sources: [String]
         let interfaces: [String]
-        /// What becomes of connections that no rule is about.
+        /// Whether the zone accepts connections that match no rule.
         let accepts: Bool
         let rules: [Rule]
 
@@ -60,7 +60,7 @@ struct HostFirewall: Codable, Sendable, Hashable {
     }
 
     let program: Program
-    /// Those in use; the last is for what no other is for.
+    /// The zones in use; the last is the default zone.
     let zones: [Zone]
     /// The ranges that have a rule to forward from them, and one to forward to them; nil for none.
     var forwarded: [String]?
@@ -71,13 +71,13 @@ struct HostFirewall: Codable, Sendable, Hashable {
         zone(of: address, through: interface)?.admits(traffic, from: address) ?? false
     }
 
-    /// The zone of connections from an address: that of the address goes before that of the interface.
+    /// The zone of connections from an address: a zone for the address has priority over a zone for the interface.
     func zone(of address: IPAddress, through interface: String?) -> Zone? {
         zones.first { $0.sources.contains { HostFirewall.range($0)?.contains(address) ?? false } }
             ?? zones.first { zone in interface.map(zone.interfaces.contains) ?? false } ?? zones.last
     }
 
-    /// `10.0.0.1`, `10.0.0.0/16`, `10.0.0.1/16` and `10.0.0.0/255.255.0.0`; nil for what is no address, such as a MAC.
+    /// `10.0.0.1`, `10.0.0.0/16`, `10.0.0.1/16` and `10.0.0.0/255.255.0.0`; nil for anything else, such as a MAC.
     static func range(_ text: String) -> CIDR? {
         let parts = text.split(separator: "/", maxSplits: 1).map(String.init)
         guard let address = parts.first.flatMap(IPAddress.init) else { return nil }

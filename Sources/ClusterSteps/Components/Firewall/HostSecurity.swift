@@ -9,7 +9,7 @@ struct HostSecurity: Fact {
     init(of host: Host) { address = IPAddress(host.clusterAddress)?.description ?? host.clusterAddress }
 
     struct Value: Codable, Sendable, Hashable {
-        /// Those that are running.
+        /// The firewalls that are running.
         let firewalls: [HostFirewall]
         /// True if firewalld could not load its rules, and else nil.
         let hasFailedFirewalld: Bool?
@@ -34,7 +34,7 @@ struct HostSecurity: Fact {
             guard hasFailedFirewalld == true else { return nil }
             return .refusal(
                 "firewalld on \(host) has failed to load its rules",
-                next: "on \(host): journalctl -u firewalld; correct what it names, and firewall-cmd --reload"
+                next: "on \(host): journalctl -u firewalld; fix the errors, then firewall-cmd --reload"
             )
         }
 

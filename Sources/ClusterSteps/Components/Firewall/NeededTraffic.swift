@@ -31,7 +31,7 @@ struct NeededTraffic {
         sources.flatMap { source in traffic.map { Need(traffic: $0, source: source) } }
     }
 
-    /// Without this, a creation or a join fails for certain.
+    /// Traffic without which creating a cluster or joining a host always fails.
     var vital: [Need] {
         var all = DialPlan.callers(of: host, in: cluster).flatMap { port, addresses in
             needs([.tcp(port)], from: addresses.map(CIDR.init(only:)))
@@ -45,7 +45,7 @@ struct NeededTraffic {
         return all
     }
 
-    /// Without this, every load balancer takes the VIP.
+    /// The VRRP traffic without which every load balancer takes the VIP.
     var advertisements: [Need] {
         guard host.has(.loadBalancer), let vip = cluster.vip.flatMap(IPAddress.init) else { return [] }
         let balancers = cluster.hosts(in: .loadBalancer)
@@ -82,9 +82,9 @@ extension CIDR {
 }
 
 extension HostFirewall {
-    /// Those that it keeps out, each once and in order.
+    /// The needs that this firewall blocks, each once and in order.
     ///
-    /// A range is judged by its two ends.
+    /// A range is checked by its first and last address.
     func closed(among needs: [NeededTraffic.Need], through interface: String?) -> [NeededTraffic.Need] {
         var seen = Set<NeededTraffic.Need>()
         return needs.filter { need in

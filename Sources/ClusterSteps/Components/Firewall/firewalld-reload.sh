@@ -2,12 +2,12 @@
 policy=$1
 # PROGRAM: what firewalld hands to iptables as it is.
 direct_rules() { for kind in rules passthroughs chains; do "$1" --direct "--get-all-$kind"; done | grep .; }
-# Those of an operator's own files that firewalld has loaded; only they can differ, and only they can be in use.
+# The operator's own service files that firewalld has loaded; only they can differ, and only they can be in use.
 own_services=$(for file in /etc/firewalld/services/*.xml; do
     name=$(basename "$file" .xml)
     if [ -e "$file" ] && firewall-cmd --info-service="$name" >/dev/null 2>&1; then echo "$name"; fi
 done)
-# PROGRAM: all that a reload replaces, as lines of `ZONE FIELD VALUE`, but for that policy.
+# PROGRAM: all that a reload replaces, as lines of `ZONE FIELD VALUE`, except for that policy.
 all_rules() {
     {
         "$1" --list-all-zones

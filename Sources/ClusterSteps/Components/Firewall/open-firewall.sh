@@ -6,7 +6,7 @@
 way=$1
 place=$2
 shift 2
-# Outlives an attempt that is cut off after the reload, and ends with a boot, as these bindings do.
+# This file survives an attempt that is interrupted after the reload, and disappears at a reboot, as these bindings do.
 bound=/run/rollbook-firewalld-bindings
 has_reloaded=no
 
@@ -27,7 +27,7 @@ create_policy() {
 restore_bindings() {
     [ -e "$bound" ] || return 0
     grep -vxF "$(bindings)" "$bound" | while read -r interface zone; do
-        # If it has got another zone since an earlier attempt, that was an operator's choice.
+        # If the interface got another zone after an earlier attempt, an operator chose that zone.
         if [ "$has_reloaded" = no ] && firewall-cmd --get-zone-of-interface="$interface" >/dev/null 2>&1; then continue; fi
         quietly firewall-cmd --zone="$zone" --change-interface="$interface"
     done || exit 1
@@ -47,6 +47,6 @@ for rule; do
     shift
     set -- "$@" "--add-$element=$rule"
 done
-# What is read afterwards are the running rules, so those come last.
+# Later checks read the runtime rules, so those are added last.
 quietly firewall-cmd --permanent "--$way=$place" "$@"
 quietly firewall-cmd "--$way=$place" "$@"

@@ -1,18 +1,18 @@
 import ClusterModel
 
-/// The way of this cluster's clients through a proxy that may serve other clusters too.
+/// The route of this cluster's clients through a proxy that may also serve other clusters.
 ///
-/// A port proves nothing: clusters share one by address, or by the name that clients ask for. A pool of servers is this
-/// cluster's only if it lists one of its masters. Sections are named by their place in the list that was given.
+/// A port does not identify a cluster: clusters can share a port by address, or by the requested name. A pool of servers is this
+/// cluster's only if it lists a master of this cluster. Sections are identified by their index in the given list.
 struct APIRoute {
     typealias Section = HAProxyBackends.Section
 
     enum Ownership: Hashable {
         /// These pools are this cluster's.
         case own([Int])
-        /// Nothing listens where its clients connect.
+        /// Nothing listens where the cluster's clients connect.
         case free
-        /// What listens there cannot be shown to be this cluster's.
+        /// Something listens there, but cannot be identified as this cluster's.
         case unproven(why: String)
     }
 
@@ -29,7 +29,7 @@ struct APIRoute {
     /// The sections that accept connections on the API's port, at whatever address.
     var listeners: [Int] { sections.indices.filter { sections[$0].binds.contains { $0.covers(port) } } }
 
-    /// Those that may get connections to the VIP.
+    /// The listeners that may get connections to the VIP.
     ///
     /// The kernel prefers a socket on the VIP to one on every address.
     var reached: [Int] {
@@ -43,7 +43,7 @@ struct APIRoute {
 
     /// The pools that these listeners may pass connections to.
     ///
-    /// A name that is computed may be any pool's.
+    /// A computed backend name may refer to any pool.
     func pools(behind listeners: [Int]) -> [Int] {
         let names = listeners.flatMap { sections[$0].backends }
         let isComputed = names.contains { $0.contains("%") || $0.contains("$") }
@@ -54,7 +54,7 @@ struct APIRoute {
         }
     }
 
-    /// Why the way cannot be read from the files alone; nil where it can.
+    /// Why the route cannot be read from the files alone; nil if it can.
     var doubt: String? {
         if listeners.isEmpty, let index = sections.firstIndex(where: { $0.hasVariablePort == true }) {
             return "\(names([index])) binds a port that is a variable, and may be \(port)"
@@ -66,7 +66,7 @@ struct APIRoute {
         return "the servers of \(names(computed)) are variables, which Rollbook does not read"
     }
 
-    /// What to say of timeouts that end silent connections within five minutes; nil for none.
+    /// A warning about timeouts that close idle connections within five minutes; nil for none.
     ///
     /// `timeout tunnel` takes the place of both others (HAProxy's configuration manual, section 4.2).
     var shortTimeout: String? {
@@ -81,7 +81,7 @@ struct APIRoute {
         // To HAProxy, 0 is no limit.
         guard let short = limits.first(where: { (1..<300).contains($0.seconds ?? 0) }), let seconds = short.seconds
         else { return nil }
-        return "with a \(short.name) timeout of \(seconds) s, a silent kubectl exec or logs -f is cut"
+        return "with a \(short.name) timeout of \(seconds) s, an idle kubectl exec or logs -f is disconnected"
     }
 
     var ownership: Ownership {
@@ -92,13 +92,13 @@ struct APIRoute {
         let onTheWay = best.filter(pools(behind: reached).contains)
         if onTheWay.count == 1 { return .own(onTheWay) }
 
-        // Several pools list its masters, or only pools at other addresses do. Then only one without strangers will do.
+        // Several pools list our masters, or only pools at other addresses do. Then accept only a pool that has no other servers.
         let contenders = onTheWay.isEmpty ? best : onTheWay
         let unmixed = contenders.filter { certain.contains($0) && strangers(in: $0).isEmpty }
         if !unmixed.isEmpty { return .own(unmixed) }
         if !contenders.isEmpty {
             return .unproven(
-                why: "\(names(contenders)) may be another cluster's, though masters of this one are listed"
+                why: "\(names(contenders)) may be another cluster's, though masters of this cluster are listed"
             )
         }
         if reached.isEmpty { return .free }
@@ -107,13 +107,13 @@ struct APIRoute {
         return .unproven(why: "port \(port) leads to \(names(behind)), where no master of the inventory is listed")
     }
 
-    /// The pools to judge: this cluster's, or else those that its clients would come to.
+    /// The pools to check: this cluster's, or else those that its clients would reach.
     var judged: [Section] {
         if case .own(let pools) = ownership { return pools.map { sections[$0] } }
         return pools(behind: reached.isEmpty ? listeners : reached).map { sections[$0] }
     }
 
-    /// The masters that the judged pools do not list.
+    /// The masters that the checked pools do not list.
     var missingMasters: [Host] {
         let servers = judged.flatMap(\.servers)
         return cluster.hosts(in: .master).filter { master in !servers.contains { $0.likeness(to: master) != nil } }
@@ -129,7 +129,7 @@ struct APIRoute {
         return hasUnknownName ? [] : missingMasters
     }
 
-    /// What to say of pools that are not this cluster's, and yet send their clients to its masters; nil for none.
+    /// A warning about other pools that send their clients to this cluster's masters; nil for none.
     var misdirection: String? {
         guard case .own(let own) = ownership else { return nil }
         let others = pools(behind: listeners).filter { pool in

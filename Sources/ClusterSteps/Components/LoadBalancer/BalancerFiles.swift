@@ -3,13 +3,13 @@ import RunEngine
 
 /// The configuration files of HAProxy, nginx or keepalived, in which Rollbook manages each cluster's blocks.
 ///
-/// A line that no edit names keeps its bytes, its end included.
+/// A line that is not edited keeps its exact bytes, including its line ending.
 package struct BalancerFiles {
     /// Lines of one file.
     struct Span {
         let path: String
         let range: Range<Int>
-        /// Of its first line.
+        /// The words of the first line.
         let words: [String]
 
         func contains(_ other: Span) -> Bool {
@@ -18,7 +18,7 @@ package struct BalancerFiles {
         }
     }
 
-    /// Whose block is managed; without one, none is.
+    /// Whose block is managed; if nil, no block is managed.
     var owner: BlockOwner?
     /// Whether `!` begins a comment, as only in keepalived's files.
     var hasBangComments = true
@@ -39,7 +39,7 @@ package struct BalancerFiles {
         hasCarriageReturn = split.mapValues { $0.map(\.hasCarriageReturn) }
     }
 
-    /// Only at line feeds, as these programs do: to `String`, a form feed or U+2028 in a comment would end it.
+    /// Splits only at line feeds, as these programs do; `String` would also end a comment at a form feed or U+2028.
     private static func split(_ text: String) -> [(text: String, hasCarriageReturn: Bool)] {
         var lines = text.unicodeScalars.split(separator: "\n", omittingEmptySubsequences: false)
         if lines.last?.isEmpty == true { lines.removeLast() }
@@ -49,13 +49,13 @@ package struct BalancerFiles {
     /// The files as they were read.
     var unedited: Self { Self(original, layout: layout) }
 
-    /// As the program gets them.
+    /// All lines as the program reads them.
     var lines: [String] { layout.lines(of: files) }
 
     /// The lines of a span as the program gets them, with what they include.
     func expanded(_ span: Span) -> [String] { layout.expanded(self[span], in: span.path, of: files) }
 
-    /// The files that were edited; one that lost all its lines keeps an empty one.
+    /// The files that were edited; a file that lost all its lines keeps one empty line.
     package var edited: [String: String] {
         var texts: [String: String] = [:]
         for (path, lines) in files where original[path].map(Self.split)?.map(\.text) != lines {
@@ -133,7 +133,7 @@ package struct BalancerFiles {
         return code
     }
 
-    /// Behind the last line of the main file, which is known by its real path if `main` is a link, or not what the program reads.
+    /// The position after the last line of the main file; uses the file that the program reads if `main` is a link or is not read.
     func end(of main: String) -> Span {
         let path = files[main] != nil ? main : layout.starts.first ?? main
         let count = files[path]?.count ?? 0
@@ -160,7 +160,7 @@ package struct BalancerFiles {
         }.flatMap { split($0 + "\n").map(\.text) }
     }
 
-    /// Every run of lines for whose first `end` gives the index behind its last.
+    /// Every range of lines for which `end`, given the index of the first line, returns the index after the last.
     func spans(endingAt end: ([String], Int) -> Int?) -> [Span] {
         files.filter { !ofOtherHosts.contains($0.key) }.sorted { $0.key < $1.key }.flatMap { path, lines in
             lines.indices.compactMap { index in

@@ -1,11 +1,11 @@
 import ClusterModel
 import RunEngine
 
-/// Putting back what was taken out of service.
+/// Returns drained servers to service.
 enum BalancerRelease {
     /// Runs `drain`, and puts the host back if that fails.
     ///
-    /// A step that failed is not undone when its run is abandoned, so a host without clients would be left.
+    /// A failed step is not undone when its run is abandoned, so the host would otherwise stay without clients.
     static func unlessItSucceeds<Output>(
         _ traffic: HAProxyServers.Traffic,
         _ context: StepContext,
@@ -18,17 +18,17 @@ enum BalancerRelease {
                 at: problem.place,
                 problem.event,
                 state: isBack
-                    ? "It is in service again where it was" : "It may still be in drain on some load balancer",
+                    ? "The host is back in service as before" : "The host may still be drained on some load balancers",
                 next: problem.next
             )
         }
     }
 
-    /// Puts a host's servers back that bear a run's note, or any run's, and returns where, as `BALANCER: BACKEND/SERVER`.
+    /// Re-enables a host's servers that this run (or any run) drained, and returns them as `BALANCER: BACKEND/SERVER`.
     ///
-    /// A load balancer that fails does not keep the others from it. Only the failure of those `needed` counts; nil is for all.
+    /// A failure on one load balancer does not stop the others. Only failures on those in `needed` count; nil means all.
     ///
-    /// - Throws: the first failure, when all others have been told; also when a server is still out of service.
+    /// - Throws: the first failure, after all other load balancers were tried; also when a server is still out of service.
     static func release(
         _ traffic: HAProxyServers.Traffic,
         heldBy run: String?,
@@ -75,7 +75,7 @@ enum BalancerRelease {
             throw OperatorMessage(
                 .stepFailed,
                 at: balancer.name.text,
-                "HAProxy was asked to enable \(stuck.path), but has it as \(stuck.displayName)"
+                "HAProxy was asked to enable \(stuck.path), but shows it as \(stuck.displayName)"
             )
         }
         return done

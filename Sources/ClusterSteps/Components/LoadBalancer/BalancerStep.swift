@@ -3,14 +3,14 @@ import RunEngine
 
 /// A step that changes the configuration of one program on a load balancer.
 ///
-/// The host checks the new files with the program, reloads it, watches it, and rolls back, all in one operation: a controller that dies
-/// cannot leave file and process apart.
+/// The host checks the new files with the program, reloads it, watches it, and rolls back, all in one operation. So a crash of the
+/// admin machine cannot leave the files and the running process different.
 protocol BalancerStep: RepeatableStep {
     /// Whether an earlier step of its run may change the same files, so that the plan cannot rely on them.
     static var followsChangeOfProxy: Bool { get }
     func program(in state: LoadBalancerState.Value) -> LoadBalancerState.Program
     func edit(_ files: BalancerFiles, _ facts: any FactReader, on target: StepTarget) async throws -> BalancerEdit
-    /// Shows that the change does its work, beyond doing no harm.
+    /// Verifies that the change has its intended effect, beyond doing no harm.
     func prove(_ context: StepContext) async throws
 }
 
@@ -19,7 +19,7 @@ struct BalancerEdit {
     let files: BalancerFiles
     /// What the difference means, for the plan.
     let meaning: [String]
-    /// What is to be said if the files stay as they are.
+    /// The decision if the files stay as they are.
     let otherwise: Decision
 
     /// Refuses an edit of another cluster's block.
@@ -69,7 +69,7 @@ extension BalancerStep {
         }
     }
 
-    /// Refuses to create a file that is there: the program does not read it, and what it holds was never seen.
+    /// Refuses to overwrite an existing file that the program does not read, because its content was never checked.
     private func wantedFiles(_ facts: any FactReader, on target: StepTarget) async throws -> BalancerEdit {
         let live = try await files(of: target.name, facts, isReliedOn: !Self.followsChangeOfProxy)
         let wanted = try await edit(live, facts, on: target)
@@ -102,18 +102,18 @@ extension BalancerStep {
         }
         let wanted = try await wantedFiles(facts, on: target)
         guard !wanted.files.edited.isEmpty else { return wanted.otherwise }
-        let reload = PlannedChange("have \(program) check it, reload, and roll back if it is worse than before")
+        let reload = PlannedChange("check it with \(program), reload, and roll back if anything stops working")
         return .change(wanted.files.changes + wanted.meaning.map { PlannedChange($0) } + [reload])
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
-        // An operation that was sent has its files, and may be putting them in place just now.
+        // An operation that was already sent has its files, and may be installing them right now.
         if !context.isAttaching {
             try await context.stage(wantedFiles(context.facts, on: context.target).files.edited)
         }
-        let said = try await reload("new", context)
+        let printed = try await reload("new", context)
         try await prove(context)
-        return StepNote(said.lines.last.map { "\(context.target.name): \($0)" })
+        return StepNote(printed.lines.last.map { "\(context.target.name): \($0)" })
     }
 
     func prove(_ context: StepContext) async throws {}
@@ -142,9 +142,9 @@ extension BalancerStep {
         return outcome.text
     }
 
-    /// Has the VIP's holder say so again: clients that heard another host claim it would send there for ten seconds more.
+    /// Makes the VIP's holder announce it again: clients that heard another host claim the VIP would use that host for ten more seconds.
     ///
-    /// It only shortens that time, so a host that cannot do it is passed over.
+    /// The announcement only shortens that time, so a host that cannot send it is skipped.
     private func announceVIP(_ context: StepContext) async {
         guard let vip = context.cluster.vip else { return }
         for balancer in Balancers.hosts(context.target) {

@@ -3,15 +3,15 @@ import RunEngine
 
 /// All load balancers through which clients may come to a master's API server, as read at one moment.
 ///
-/// Every one has states of its own, so what is done to a server is done on each of them.
+/// Each load balancer keeps its own server states, so every change to a server is made on all of them.
 struct Balancers: Sendable {
     struct Member: Sendable {
         let host: Host
         let state: HAProxyServers.Value
-        /// The servers that are the master.
+        /// The servers that point to the master.
         let own: [HAProxyServers.Server]
 
-        /// Servers beside the master's, of the same backends, that get connections and answer them.
+        /// The other servers of the same backends that get connections and answer them.
         var others: [HAProxyServers.Server] {
             let backends = Set(own.map(\.backend))
             return state.servers.filter { server in
@@ -19,7 +19,7 @@ struct Balancers: Sendable {
             }
         }
 
-        /// Servers beside the master's, of the same backends, that clients do not come to.
+        /// The other servers of the same backends that do not serve.
         var missing: [HAProxyServers.Server] {
             state.servers.filter { server in
                 !server.isServing && own.contains { $0.backend == server.backend && $0.path != server.path }
@@ -28,10 +28,10 @@ struct Balancers: Sendable {
     }
 
     let members: [Member]
-    /// Why others were passed over: they go on sending clients to the master, if they do.
+    /// Why other load balancers were skipped; they may keep sending clients to the master.
     let passed: [String]
 
-    /// The load balancers that count: those that nobody left out.
+    /// The load balancers that count: those that the run has not left out.
     static func hosts(_ target: StepTarget) -> [Host] {
         target.cluster.hosts(in: .loadBalancer).filter { !target.without.contains($0.name) }
     }
@@ -47,21 +47,23 @@ struct Balancers: Sendable {
             return .noop("etcd runs there without an API server: the API servers keep serving while it is down")
         }
         guard let host = target.host, host.role == .master else {
-            return .blocked(OperatorMessage(.invalidInput, "it is for masters: stage 'on: masters'"))
+            return .blocked(OperatorMessage(.invalidInput, "this step is for masters: stage 'on: masters'"))
         }
         if cluster.hosts(in: .master).count == 1 {
             return .noop("\(host.name) is the only master: its clients have nowhere else to go")
         }
         if cluster.hosts(in: .loadBalancer).isEmpty {
-            return .warning("the inventory has no load balancer: clients of its API server are cut off without notice")
+            return .warning("the inventory has no load balancer: clients of its API server are dropped without warning")
         }
         return hosts(target).isEmpty ? .noop("every load balancer was left out") : nil
     }
 
-    /// Reads them; those that nobody could tell are passed over, and without `areNeeded` all that answer and cannot be determined, as where etcd
-    /// is repaired: that must not wait until they can.
+    /// Reads all load balancers, and skips those that cannot be drained.
     ///
-    /// - Throws: `OperatorMessage` naming the one that cannot be asked: its clients would still be sent to the master.
+    /// Without `areNeeded`, it also skips any other that answers but reports a problem, so that a repair
+    /// of etcd does not have to wait for a load balancer.
+    ///
+    /// - Throws: `OperatorMessage` naming the load balancer that cannot be asked: its clients would still be sent to the master.
     init(_ facts: any FactReader, for target: StepTarget, areNeeded: Bool = true) async throws {
         var members: [Member] = []
         var passed: [String] = []
@@ -79,11 +81,11 @@ struct Balancers: Sendable {
         self.passed = passed
     }
 
-    /// What is said where none of them can be told; nil when one can.
+    /// The warning if no load balancer can be drained; nil if at least one can.
     var remark: Decision? { members.isEmpty ? .warning(cutOff) : nil }
 
-    /// What it means for clients that some could not be told.
-    var cutOff: String { "clients of its API server are cut off without notice: \(passed.joined(separator: "; "))" }
+    /// What it means for clients that some load balancers were skipped.
+    var cutOff: String { "clients of its API server are dropped without warning: \(passed.joined(separator: "; "))" }
 
     private static func leaving(_ host: Host) -> String {
         "leave it out, if no client comes through it: --without \(host.name)"
@@ -134,7 +136,7 @@ struct Balancers: Sendable {
         return .success(Member(host: host, state: state, own: own))
     }
 
-    /// Why the master must not be taken away; nil when enough others serve, on each that is to be changed.
+    /// Why the master must not be drained; nil if enough other API servers serve on each load balancer.
     func obstacle(toLeaving needed: Int) -> OperatorMessage? {
         for member in members where member.others.count < needed {
             let list = member.missing.map { server in
@@ -146,14 +148,14 @@ struct Balancers: Sendable {
                 "\(member.others.count) other API server\(member.others.count == 1 ? "" : "s") would be left in service, \(needed) "
                     + "\(needed == 1 ? "is" : "are") needed\(list.isEmpty ? "" : ": \(list.joined(separator: "; "))")",
                 next: isShortOnlyOfWhatRunsLeft(needed)
-                    ? "use takeOut: [api] in the runbook, which first puts back what a run left"
-                    : "bring them back first; others: N in the runbook lowers the need"
+                    ? "use takeOut: [api] in the runbook, which first re-enables servers that a run left drained"
+                    : "bring them back first; or require fewer with others: N in the runbook"
             )
         }
         return nil
     }
 
-    /// Whether enough others would serve everywhere if those came back that a run took out of service and left so.
+    /// Whether enough others would serve on every load balancer if the servers that runs left drained were enabled again.
     func isShortOnlyOfWhatRunsLeft(_ needed: Int) -> Bool {
         members.allSatisfy { $0.others.count + $0.missing.count { $0.isAway && $0.heldBy != nil } >= needed }
     }
@@ -164,8 +166,8 @@ struct BalancerRecord: Codable, Sendable, Hashable {
     let balancer: HostName
     /// As `BACKEND/SERVER`.
     let server: String
-    /// HAProxy's bits of before: 0 when it was in service.
+    /// HAProxy's admin state bits before the run; 0 if the server was in service.
     let before: Int
-    /// Whether the run took it out of service; else an operator had, and it stays.
+    /// Whether the run took the server out of service; if an operator did, the server stays out.
     let isOurs: Bool
 }

@@ -1,11 +1,11 @@
 import ClusterModel
 import RunEngine
 
-/// `loadBalancer.close`: lets no client through to any API server, while all of them are to be stopped.
+/// `loadBalancer.close`: blocks all clients of the API servers, before all API servers are stopped.
 ///
-/// In maintenance, so that an API server that starts gets no clients by passing its check: they are let in by `loadBalancer.open`,
-/// when all of the cluster is as it should be. A load balancer that cannot be closed is told of and does not hinder a restore:
-/// the API servers behind it are stopped all the same.
+/// The servers go into maintenance, so that a starting API server gets no clients just by passing its check. `loadBalancer.open` lets
+/// clients in when the whole cluster is ready. A load balancer that cannot be closed gives a warning and does not block a restore:
+/// the API servers behind it are stopped anyway.
 struct CloseLoadBalancer: Step {
     static let kind = "loadBalancer.close"
     static let summary = "Block all clients of the API servers"
@@ -57,7 +57,7 @@ struct CloseLoadBalancer: Step {
         if let open = try await context.apiServers().first(where: { !$0.isAway }) {
             throw OperatorMessage(
                 .stepFailed,
-                "HAProxy was asked to close \(open.path), but has it as \(open.displayName)"
+                "HAProxy was asked to close \(open.path), but shows it as \(open.displayName)"
             )
         }
         return Output(servers: records)
@@ -102,7 +102,7 @@ extension StepContext {
     /// The load balancer that the step is on.
     var balancer: Host {
         get throws {
-            guard let host = target.host else { throw StepFault("it is for load balancers, not for the controller") }
+            guard let host = target.host else { throw StepFault("this step runs only on load balancers") }
             return host
         }
     }
@@ -114,7 +114,7 @@ extension StepContext {
         return state.apiServers(of: target.cluster, on: masters)
     }
 
-    /// Puts those back that bear a run's note, or any run's, and returns their paths.
+    /// Re-enables the servers that this run (or any run) took out of service, and returns their paths.
     func open(only run: String?, on masters: [Host]? = nil) async throws -> [String] {
         var done: [String] = []
         for server in try await apiServers(on: masters) where run == nil ? server.heldBy != nil : server.heldBy == run {
@@ -124,7 +124,7 @@ extension StepContext {
         if let stuck = try await apiServers().first(where: { $0.isAway && done.contains($0.path) }) {
             throw OperatorMessage(
                 .stepFailed,
-                "HAProxy was asked to enable \(stuck.path), but has it as \(stuck.displayName)"
+                "HAProxy was asked to enable \(stuck.path), but shows it as \(stuck.displayName)"
             )
         }
         return done

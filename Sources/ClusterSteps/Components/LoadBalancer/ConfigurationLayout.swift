@@ -32,7 +32,7 @@ package struct ConfigurationLayout: Codable, Sendable, Hashable {
 
     /// All lines as the program gets them: files in its order, includes in their place, other hosts' lines left out.
     ///
-    /// A file that nothing leads to is one that an edit has just made; it comes last.
+    /// A file that nothing includes was just created by an edit; it comes last.
     func lines(of files: [String: [String]]) -> [String] {
         let known = Set(starts + includes.map(\.file))
         let roots = starts + files.keys.filter { !known.contains($0) }.sorted()
@@ -66,7 +66,7 @@ package struct ConfigurationLayout: Codable, Sendable, Hashable {
         return unreached
     }
 
-    /// The files that a line includes, and what stands around that statement: in nginx several may share a line.
+    /// The files that a line includes, and the text around that statement: in nginx several may share a line.
     private func inclusion(in line: String, of path: String) -> (before: String, files: [String], after: String)? {
         guard !includes.isEmpty, line.contains("include") else { return nil }
         let statement = /([^#]*[;{}])?\s*include[rmwba]?\s+["']?([^\s"';#!]+)["']?\s*;?(.*)/.dotMatchesNewlines()

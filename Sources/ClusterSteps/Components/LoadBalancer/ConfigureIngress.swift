@@ -18,7 +18,7 @@ struct ConfigureIngress: BalancerStep {
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         guard facts.cluster.ingress == nil else { return try await decideOnFiles(facts, on: target) }
-        // All that could be left to do is to take an earlier block out.
+        // The only possible work is to remove an earlier block.
         let state = try await facts.balancer(on: target.name)
         let isManaged = state.substitute(for: .haproxy, on: try target.requiredHost) == nil
         guard !serversOnly, isManaged, state[.haproxy]?.isInstalled == true else { return Self.withoutIngress }
@@ -45,12 +45,12 @@ struct ConfigureIngress: BalancerStep {
         return try BalancerEdit(ingress.files, otherwise: otherwise)
     }
 
-    /// A node's join or removal does not wait for a block that cannot be edited; its end says what is left to do.
+    /// A block that cannot be edited does not stop a node's join or removal; the end of the run reports what is left to do.
     private func listNodes(in old: IngressConfiguration) throws -> BalancerEdit {
         func leave(_ why: String) throws -> BalancerEdit {
             try BalancerEdit(old.files, otherwise: .warning(why, next: Self.configure))
         }
-        guard old.files.managed != nil else { return try leave("it has no block for the inventory's ingress") }
+        guard old.files.managed != nil else { return try leave("HAProxy has no block for the inventory's ingress") }
         guard !old.files.isChangedByHand else { return try leave("its ingress was changed by hand; the servers stay") }
         guard old.files.hasRecognisedBlock else { return try leave("its ingress may be another cluster's, and stays") }
         var ingress = old
@@ -66,7 +66,7 @@ struct ConfigureIngress: BalancerStep {
             else { continue }
             throw OperatorMessage.refusal(
                 "\(program.name) (pid \(program.pid)) listens on the ingress port \(listener.port)",
-                next: "stop it, or have it listen on the host's own address only"
+                next: "stop it, or make it listen on the host's own address only"
             )
         }
     }

@@ -1,9 +1,9 @@
 import ClusterModel
 import RunEngine
 
-/// `loadBalancer.configure-metrics`: adds or removes HAProxy's own exporter for Prometheus, and a statistics page that only shows.
+/// `loadBalancer.configure-metrics`: adds or removes HAProxy's own exporter for Prometheus, and a read-only statistics page.
 ///
-/// The section stands outside of any cluster's block: it shows the whole HAProxy, and works beside a configuration written by hand.
+/// The section is outside any cluster's block: it shows the whole HAProxy, and works beside a configuration written by hand.
 /// Source: HAProxy's configuration manual, `stats enable` and `http-request use-service`.
 struct ConfigureMetrics: BalancerStep {
     static let kind = "loadBalancer.configure-metrics"
@@ -52,7 +52,7 @@ struct ConfigureMetrics: BalancerStep {
         }
         guard metrics == .add else {
             if let own { files[own] = [] }
-            return try BalancerEdit(files, otherwise: .noop("it has no such section"))
+            return try BalancerEdit(files, otherwise: .noop("HAProxy has no metrics section"))
         }
         let others = HAProxyBackends(files.lines).sections.filter { $0.name != Self.name }
         if let rival = others.first(where: { $0.binds.contains { $0.covers(port) } }) {
@@ -66,7 +66,7 @@ struct ConfigureMetrics: BalancerStep {
         return try BalancerEdit(
             files,
             saying: ["\(place)/metrics and /stats can be read without a login, and change nothing"],
-            otherwise: .noop("it is set up for \(place)/metrics and /stats")
+            otherwise: .noop("HAProxy is set up for \(place)/metrics and /stats")
         )
     }
 
@@ -76,7 +76,7 @@ struct ConfigureMetrics: BalancerStep {
         try await context.output(of: RemoteCommand(Script.exporterAnswers, [address]))
     }
 
-    /// Its own limit keeps readers from using up the connections that the API's clients need.
+    /// The section's own connection limit keeps readers from using up the connections that the API's clients need.
     private func section(on host: Host) -> [String] {
         [
             "frontend \(Self.name)", "    bind \(host.clusterAddress.withPort(port))", "    mode http",
@@ -88,7 +88,7 @@ struct ConfigureMetrics: BalancerStep {
         ]
     }
 
-    /// A section without its address, which is Rollbook's to change.
+    /// A section without its address, which Rollbook may change.
     private static func shape(of lines: [String]) -> [[String]] {
         lines.map(\.words).map { $0.first == "bind" && $0.count == 2 ? ["bind"] : $0 }
     }

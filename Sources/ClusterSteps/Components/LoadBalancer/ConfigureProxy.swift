@@ -6,11 +6,11 @@ struct ConfigureProxy: BalancerStep {
     static let kind = "loadBalancer.configure-proxy"
     static let summary = "Configure the API's part of HAProxy or nginx, with automatic rollback"
 
-    @Parameter("a file of the controller with the block to use instead of Rollbook's") var template = ""
+    @Parameter("a file on the admin machine with the block to use instead of Rollbook's") var template = ""
     @Parameter("true: replace what was written or changed by hand") var overwrite = false
     @Parameter("true: change only the list of servers") var serversOnly = false
     @Parameter("a master that has left the cluster, but is still in the inventory") var leaving = ""
-    @Parameter("a master whose place in the inventory another host has taken") var replaced = ""
+    @Parameter("a master that another host has replaced in the inventory") var replaced = ""
     @Parameter("true: remove servers that are not masters of the inventory, unless they are the majority") var prune =
         false
     /// Filled in when the plan is made.
@@ -55,7 +55,7 @@ struct ConfigureProxy: BalancerStep {
         if case .unproven(let why) = old.ownership {
             let refusal = old.unproven(why)
             guard serversOnly else { throw refusal }
-            // A master's replacement must not wait for this; its end says what is left to do.
+            // A master's replacement must not wait for this; the end of the run reports what is left to do.
             return try BalancerEdit(old.files, otherwise: .warning("\(why); its servers stay", next: refusal.next))
         }
         guard templateText == nil else {
@@ -71,17 +71,17 @@ struct ConfigureProxy: BalancerStep {
             prunes: prune
         )
         let (changes, strangers) = proxy.list(removing: removal)
-        let remarks = strangers + [proxy.misdirection].compactMap(\.self)
+        let warnings = strangers + [proxy.misdirection].compactMap(\.self)
         let faults = proxy.faults(masters: masters(of: cluster)) + proxy.nuisances
         let otherwise: Decision =
             if !faults.isEmpty {
-                .warning((faults + remarks).joined(separator: "; "), next: FailoverReview.remedy)
-            } else if !remarks.isEmpty {
-                .warning(remarks.joined(separator: "; "))
+                .warning((faults + warnings).joined(separator: "; "), next: FailoverReview.remedy)
+            } else if !warnings.isEmpty {
+                .warning(warnings.joined(separator: "; "))
             } else {
-                .noop("its configuration is sound, and stays")
+                .noop("its configuration is correct; left unchanged")
             }
-        return try BalancerEdit(proxy.files, saying: changes + remarks, otherwise: otherwise)
+        return try BalancerEdit(proxy.files, saying: changes + warnings, otherwise: otherwise)
     }
 
     private func writeBlock(of old: ProxyConfiguration, in cluster: Cluster) throws -> BalancerEdit {

@@ -6,7 +6,7 @@ struct ConfigureVRRP: BalancerStep {
     static let kind = "loadBalancer.configure-vip"
     static let summary = "Configure the VIP's instance of keepalived, with automatic rollback"
 
-    @Parameter("a file of the controller with the block to use instead of Rollbook's") var template = ""
+    @Parameter("a file on the admin machine with the block to use instead of Rollbook's") var template = ""
     @Parameter("true: replace what was written or changed by hand") var overwrite = false
     /// Filled in when the plan is made.
     var templateText: String?
@@ -28,14 +28,14 @@ struct ConfigureVRRP: BalancerStep {
         var own = VRRPConfiguration(files: files, vip: vip, cluster: facts.cluster.id)
         let old = own.files
         if let doubt = own.doubt, !overwrite {
-            return try BalancerEdit(old, otherwise: .warning("keepalived is left alone: \(doubt)"))
+            return try BalancerEdit(old, otherwise: .warning("keepalived is left unchanged: \(doubt)"))
         }
         var meaning: [String] = []
         if own.instance == nil {
             try await requireNoForeignHolder(of: vip, facts, on: target)
             try await FirewallRefusal(newcomer: host, facts: facts).require(\.advertisements, among: balancers)
             let main = facts.cluster.paths.keepalived
-            // RHEL's has addresses and virtual servers of its own, and rules with which nothing reaches a VIP.
+            // RHEL's sample has its own addresses and virtual servers, and rules that block all traffic to a VIP.
             if !old.lines.isEmpty, try await UnboundFacts(facts).read(PackagedSample(main), on: host.name) {
                 own.discard(main)
                 meaning.append("\(main) is the sample of its package, and is replaced")
@@ -60,7 +60,7 @@ struct ConfigureVRRP: BalancerStep {
             return try BalancerEdit(
                 old,
                 otherwise: own.instance?.slowness.map { .warning($0, next: FailoverReview.remedy) }
-                    ?? .noop("its configuration is sound, and stays")
+                    ?? .noop("its configuration is correct; left unchanged")
             )
         }
         if !overwrite { try old.requireRecognisedBlock(lacking: "does not have the VIP \(vip)") }
@@ -87,7 +87,7 @@ struct ConfigureVRRP: BalancerStep {
 
     /// Refuses a VIP at which an API server answers although no load balancer has it, as with a copied inventory.
     ///
-    /// Where that cannot be seen from here, the host still takes back a keepalived that seizes a live VIP.
+    /// If this check misses it, the host still rolls back a keepalived that takes over a VIP in use.
     private func requireNoForeignHolder(of vip: String, _ facts: any FactReader, on target: StepTarget) async throws {
         guard let address = IPAddress(vip), let url = facts.cluster.vipURL, target.without.isEmpty else { return }
         for balancer in Balancers.hosts(target) {

@@ -3,11 +3,11 @@ import RunEngine
 
 /// `loadBalancer.drain-backend`: sends a master's API clients elsewhere, on every load balancer, before its API server stops.
 ///
-/// In drain a server gets no new connection and its checks go on. What is connected stays so, watches for hours, and would hang
-/// when the API server stops: so after some seconds for short requests the sessions are ended, and clients connect to another.
-/// Recorded: that order cost a write load nothing, without it one client hung for 5 s. What an operator had taken out of service
-/// stays so afterwards; what a run did it notes on the load balancer, for HAProxy keeps no such note. What the cluster serves besides
-/// this master is noted, too: it is the measure for letting clients come back. Source: HAProxy's management guide, `set server` and
+/// A drained server gets no new connections, and its checks continue. Open connections stay (watches for hours), and would hang
+/// when the API server stops. So the step gives short requests some seconds, then ends the sessions, and clients reconnect elsewhere.
+/// With this order a write load loses nothing; without it, a client can hang for 5 s. A server that an operator took out of service
+/// stays out. The step records its own changes on the load balancer, because HAProxy does not. It also records what the other masters
+/// serve, as the baseline for letting clients come back. Source: HAProxy's management guide, `set server` and
 /// `shutdown sessions server`.
 struct DrainBackend: ConsequentialStep {
     static let kind = "loadBalancer.drain-backend"
@@ -22,12 +22,12 @@ struct DrainBackend: ConsequentialStep {
 
     @Parameter("API servers that must stay in service (2, or 1 of 2)") var others: Int?
     @Parameter("how long requests have to finish before sessions are closed") var settle = Duration.seconds(5)
-    @Parameter("false: a load balancer without a control socket is skipped, with a remark") var required = true
+    @Parameter("false: a load balancer without a control socket is skipped, with a warning") var required = true
 
     struct Output: Codable, Sendable {
         let servers: [BalancerRecord]
         let sessionsCut: Int
-        /// What the cluster's other API servers served before; nil when that was not found out.
+        /// What the cluster's other API servers served before; nil if unknown.
         var served: ServedCluster?
     }
 
@@ -56,7 +56,7 @@ struct DrainBackend: ConsequentialStep {
         let todo = found.members.filter { $0.own.contains { !$0.isAway || $0.heldBy != nil } }
         let left = found.members.flatMap(\.own).contains { $0.isAway && $0.heldBy == nil }
         guard !todo.isEmpty else {
-            return .noop("it is in drain or maintenance on \(Self.list(found.members)) already, and stays so")
+            return .noop("already in drain or maintenance on \(Self.list(found.members)); left unchanged")
         }
         let needed = needed(in: facts.cluster)
         if let obstacle = found.obstacle(toLeaving: needed) {
@@ -71,11 +71,11 @@ struct DrainBackend: ConsequentialStep {
             commands: own.map { "\($0.balancer): set server \($0.path) state drain" }
                 + own.map { "\($0.balancer): shutdown sessions server \($0.path)" }
         )
-        var remarks: [String] = []
-        if left { remarks.append("what is out of service already stays so") }
-        if !older.isEmpty { remarks.append("connections from before a reload of \(older.listed) cannot be ended") }
-        if !found.passed.isEmpty { remarks.append(found.cutOff) }
-        return .change([drain] + remarks.map { PlannedChange($0) })
+        var warnings: [String] = []
+        if left { warnings.append("servers that are already out of service stay out") }
+        if !older.isEmpty { warnings.append("connections from before a reload of \(older.listed) cannot be ended") }
+        if !found.passed.isEmpty { warnings.append(found.cutOff) }
+        return .change([drain] + warnings.map { PlannedChange($0) })
     }
 
     private static func list(_ members: [Balancers.Member]) -> String {
@@ -103,7 +103,7 @@ struct DrainBackend: ConsequentialStep {
         var records: [BalancerRecord] = []
         for member in before.members {
             for server in member.own {
-                // Away with a note: an earlier attempt of this step, or a run that was abandoned.
+                // A server that is out of service and has a note was drained by an earlier attempt of this step, or by an abandoned run.
                 let isOurs = !server.isAway || server.heldBy != nil
                 if isOurs {
                     let hold = HAProxySocket.hold(server, as: .drain, run: context.run.text, configuration)
@@ -119,10 +119,10 @@ struct DrainBackend: ConsequentialStep {
                 )
             }
         }
-        // Another controller may have drained another master in the same moment: then neither goes on.
+        // Another admin machine may have drained another master at the same moment; then neither run continues.
         let drained = try await lookWhetherAway(context)
         if let obstacle = drained.obstacle(toLeaving: needed) { throw obstacle }
-        // Nobody is connected to one that is dead already.
+        // An API server that is already dead has no sessions to wait for.
         if drained.members.contains(where: { $0.own.contains { $0.sessions > 0 } }) {
             context.progress("in drain; sessions end in \(settle.brief)")
             try await context.time.sleep(for: settle)
@@ -152,7 +152,7 @@ struct DrainBackend: ConsequentialStep {
 
     /// The states now.
     ///
-    /// - Throws: when a server gets connections all the same: HAProxy's answers have no exit codes, and a reload forgets.
+    /// - Throws: if a server still gets connections: HAProxy's answers have no exit codes, and a reload discards the state.
     private func lookWhetherAway(_ context: StepContext) async throws -> Balancers {
         let now = try await look(context)
         for member in now.members {
@@ -160,7 +160,7 @@ struct DrainBackend: ConsequentialStep {
                 throw OperatorMessage(
                     .stepFailed,
                     at: member.host.name.text,
-                    "HAProxy was asked to drain \(server.path), but has it as \(server.displayName): was it reloaded?"
+                    "HAProxy was asked to drain \(server.path), but shows it as \(server.displayName): was it reloaded?"
                 )
             }
         }
@@ -170,7 +170,7 @@ struct DrainBackend: ConsequentialStep {
     func probe(_ context: StepContext) async throws -> Probe<Output> {
         if let lease = try await KubeVIP.lease(on: context.target.host, context.facts).get(), lease.holder == lease.node
         {
-            return .notDone(detail: "it has kube-vip's lease")
+            return .notDone(detail: "this master has kube-vip's lease")
         }
         let now = try await look(context)
         var records: [BalancerRecord] = []
@@ -195,7 +195,7 @@ struct DrainBackend: ConsequentialStep {
         )
     }
 
-    /// Puts it back as soon as it serves; until then it stays away, whatever else is rolled back.
+    /// Re-enables the master as soon as it serves; until then it stays drained, whatever else is rolled back.
     func undo(_ output: Output, _ context: StepContext) async throws {
         guard let master = context.target.host else {
             throw StepFault("a step about a master's servers is on the master")
@@ -206,8 +206,8 @@ struct DrainBackend: ConsequentialStep {
         } catch let problem as OperatorMessage where problem.code == .deadline {
             throw OperatorMessage(
                 .partial,
-                "load balancers send it no clients: \(problem.event)",
-                state: "It stays in drain; the next run that takes a master out puts it back once it serves",
+                "load balancers send no clients to this master: \(problem.event)",
+                state: "It stays drained; once it serves, the next run that drains a master enables it again",
                 next: problem.next
             )
         }

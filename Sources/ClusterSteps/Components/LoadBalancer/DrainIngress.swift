@@ -18,11 +18,11 @@ struct DrainIngress: Step {
         struct Server: Codable, Sendable {
             let balancer: HostName
             let path: String
-            /// Of its backend, before the node changed.
+            /// The number of healthy servers in the backend before the node changed.
             let soundServers: Int
         }
 
-        /// Those that it took out, and those that had to stay.
+        /// The servers that the step drained, and those that had to stay in service.
         let servers: [Server]
         let note: String?
     }
@@ -39,12 +39,12 @@ struct DrainIngress: Step {
         let leaving = listed.filter(\.hasSubstitute)
         let drain = PlannedChange(
             leaving.isEmpty
-                ? "take it out where another server is in service by then"
-                : "take it out of \(Self.backends(leaving)), and give its connections \(settle.brief)",
+                ? "drain this node where another server is in service by then"
+                : "take this node out of \(Self.backends(leaving)), and give its connections \(settle.brief)",
             commands: leaving.map { "\($0.balancer.name): set server \($0.server.path) state drain" }
         )
-        let remarks = [Self.remark(onStaying: listed), found.unseen.isEmpty ? nil : doubt]
-        return .change([drain] + remarks.compactMap { $0.map { PlannedChange($0) } })
+        let warnings = [Self.warning(onStaying: listed), found.unseen.isEmpty ? nil : doubt]
+        return .change([drain] + warnings.compactMap { $0.map { PlannedChange($0) } })
     }
 
     func perform(_ context: StepContext) async throws -> Output {
@@ -74,7 +74,7 @@ struct DrainIngress: Step {
                 throw OperatorMessage(
                     .stepFailed,
                     at: entry.balancer.name.text,
-                    "HAProxy was asked to drain \(entry.server.path), but has it as \(entry.server.displayName)"
+                    "HAProxy was asked to drain \(entry.server.path), but shows it as \(entry.server.displayName)"
                 )
             }
             // Another node of the batch, its only substitute, has left in the same moment.
@@ -90,13 +90,13 @@ struct DrainIngress: Step {
             servers: listed.map {
                 Output.Server(balancer: $0.balancer.name, path: $0.server.path, soundServers: $0.soundServersAtRest)
             },
-            note: Self.remark(onStaying: listed.filter { !$0.server.isAway }).map { "\(context.target.name): \($0)" }
+            note: Self.warning(onStaying: listed.filter { !$0.server.isAway }).map { "\(context.target.name): \($0)" }
         )
     }
 
-    private static func remark(onStaying entries: [IngressServers.Entry]) -> String? {
+    private static func warning(onStaying entries: [IngressServers.Entry]) -> String? {
         let staying = entries.filter { !$0.hasSubstitute }
-        return staying.isEmpty ? nil : "it stays in \(backends(staying)), where no other server is in service"
+        return staying.isEmpty ? nil : "this node stays in \(backends(staying)), where no other server is in service"
     }
 
     private static func backends(_ entries: [IngressServers.Entry]) -> String {
@@ -109,7 +109,7 @@ struct DrainIngress: Step {
             return .notDone(detail: "\(left.name) is in service")
         }
         guard now.unseen.isEmpty else { return .notDone(detail: now.unseen.joined(separator: "; ")) }
-        return .done(output: output(now, context), detail: "it gets no new connections")
+        return .done(output: output(now, context), detail: "this node gets no new connections")
     }
 
     func undo(_ output: Output, _ context: StepContext) async throws {

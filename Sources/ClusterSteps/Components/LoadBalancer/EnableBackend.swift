@@ -3,9 +3,9 @@ import RunEngine
 
 /// `loadBalancer.enable-backend`: lets a master's API server have clients again, on every load balancer.
 ///
-/// Only where a run took it out of service, and only after that API server was proven to serve (`APIServerReadiness`, and a write),
-/// as the others did when it was taken away. Done when the check of each load balancer has it `UP`, past its slow start: only then may
-/// the next master go.
+/// The step acts only where a run drained the master, and only after verifying that its API server serves what the others served
+/// at the drain (`APIServerReadiness`, and a write). It is done when each load balancer reports the server `UP` and past its slow
+/// start. Only then may the next master be drained.
 struct EnableBackend: Step {
     static let kind = "loadBalancer.enable-backend"
     static let summary = "Let a master's API server have clients again, on every load balancer"
@@ -18,7 +18,7 @@ struct EnableBackend: Step {
 
     @Parameter("how long to wait for the API server, and then for its health checks") var timeout = Duration.minutes(3)
     @Parameter("only where an earlier run left it out of service, and nothing else") var leftBehind = false
-    @Parameter("false: a load balancer without a control socket is skipped, with a remark") var required = true
+    @Parameter("false: a load balancer without a control socket is skipped, with a warning") var required = true
 
     struct Output: Codable, Sendable {
         /// Where it was put back, as `BALANCER: BACKEND/SERVER`.
@@ -37,7 +37,7 @@ struct EnableBackend: Step {
         let found = try await Balancers(facts, for: target, areNeeded: required)
         if let remark = found.remark { return remark }
         guard found.members.contains(where: { $0.own.contains { !$0.isAway || $0.heldBy != nil } }) else {
-            return .noop("an operator has it out of service, and it stays so")
+            return .noop("an operator took it out of service; left unchanged")
         }
         guard found.members.contains(where: { $0.own.contains { $0.heldBy != nil } }) else {
             return leftBehind
@@ -50,7 +50,7 @@ struct EnableBackend: Step {
         }
         return .change([
             PlannedChange(
-                "prove that the API server of \(target.name) serves, put it back where a run drained it, and wait until its checks pass",
+                "verify that the API server of \(target.name) serves, enable it where a run drained it, and wait until its checks pass",
                 commands: paths
             )
         ])
@@ -87,19 +87,19 @@ struct EnableBackend: Step {
         try await Balancers(context.freshFacts(), for: context.target, areNeeded: required)
     }
 
-    /// Measured by what the cluster served before this run took the master away; where that is not known, by what it serves now.
-    private func prove(_ context: StepContext, by known: ServedCluster?, within patience: Duration) async throws {
+    /// Compares with what the cluster served before this run drained the master; if that is unknown, with what it serves now.
+    private func prove(_ context: StepContext, by known: ServedCluster?, within limit: Duration) async throws {
         guard let master = context.target.host else { throw StepFault("it is on a master") }
         var served = known
         if served == nil { served = try await context.served(besides: master) }
-        try await context.proveAPIServer(of: master, by: served ?? .unknown, within: patience)
+        try await context.proveAPIServer(of: master, by: served ?? .unknown, within: limit)
     }
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
         let now = try await look(context)
         let own = now.members.flatMap(\.own)
         guard own.allSatisfy({ $0.heldBy == nil && ($0.isAway || $0.isInFullService) }) else {
-            return .notDone(detail: "it is not back everywhere")
+            return .notDone(detail: "it is not back in service on every load balancer")
         }
         let left = own.filter(\.isAway).map(\.path)
         return .done(

@@ -3,8 +3,8 @@ import RunEngine
 
 /// `loadBalancer.enable-ingress`: a node gets ingress traffic again, where a run took it out.
 ///
-/// It waits until each of its backends has as many healthy servers as before. The ingress pod may have moved to a node that is not listed,
-/// so a lasting shortage is only noted, unless the next node to leave could be a backend's last.
+/// The step waits until each of the node's backends has as many healthy servers as before. The ingress pod may have moved to an
+/// unlisted node, so a lasting shortage is only reported, unless the next node to leave could be a backend's last server.
 struct EnableIngress: RepeatableStep {
     static let kind = "loadBalancer.enable-ingress"
     static let summary = "Let a node have ingress traffic again, and wait until its backends are as healthy as before"
@@ -21,7 +21,7 @@ struct EnableIngress: RepeatableStep {
         let held = found.entries.filter { $0.server.heldBy != nil }
         guard held.isEmpty else {
             let commands = held.map { "\($0.balancer.name): set server \($0.server.path) state ready" }
-            return .change([PlannedChange("let it have ingress traffic again", commands: commands)])
+            return .change([PlannedChange("send this node ingress traffic again", commands: commands)])
         }
         // A load balancer that does not answer now may be one on which this run took it out.
         let mayBeListed = found.entries.contains { !$0.isHeldByOperator } || !found.unseen.isEmpty

@@ -1,4 +1,4 @@
-/// Which servers stand behind which port of HAProxy.
+/// Which servers are behind which port of HAProxy.
 ///
 /// Source: HAProxy's configuration manual, sections 4 and 5.
 package struct HAProxyBackends: Codable, Sendable, Hashable {
@@ -11,7 +11,7 @@ package struct HAProxyBackends: Codable, Sendable, Hashable {
         package var isDisabled: Bool
         /// How long its check takes to find it dead; nil without a check.
         package var seconds: Int?
-        /// What its address, if that is a name, resolves to on the load balancer; nil where that is not known.
+        /// The addresses that the server's name resolves to on the load balancer; nil if unknown.
         package var resolved: [String]?
     }
 

@@ -23,11 +23,11 @@ struct HAProxyServers: Fact {
         let port: Int
         /// 0 stopped, 1 starting (slowstart), 2 running, 3 stopping.
         let operation: Int
-        /// Bits of what was set: 1, 2, 4, 32, 64 for maintenance, 8, 16 for drain; 0 when nothing was.
+        /// The admin state bits: 1, 2, 4, 32, 64 for maintenance, 8, 16 for drain; 0 if none is set.
         let admin: Int
         /// As `show stat` has it: `UP`, `UP 1/2`, `DRAIN`, `MAINT`, `no check`, ….
         let status: String
-        /// What its check said last; empty without one.
+        /// The last result of the health check; empty without a check.
         let check: String
         let sessions: Int
         /// The run that took it out of service, if one did, even if HAProxy forgot in a reload.
@@ -47,17 +47,17 @@ struct HAProxyServers: Fact {
     }
 
     struct Value: Codable, Sendable, Hashable {
-        /// Why it cannot be asked, and what to do about it; nil when it was.
+        /// Why HAProxy cannot be asked, and how to fix that; nil if it answered.
         let problem: String?
         let remedy: String?
         let client: String
         let servers: [Server]
-        /// Processes of before a reload that still serve connections, out of reach of the socket.
+        /// Processes from before a reload that still serve connections, and that the socket cannot reach.
         let olderWorkers: Int
         /// Nil where HAProxy is the host's own, and not in a container.
         var isContained: Bool?
 
-        /// Nothing that an operator does on the host now would let it be told.
+        /// Whether the proxy cannot be drained, whatever an operator does on the host now.
         var isBeyondReach: Bool {
             ["nginx", "container"].contains { HAProxyServers.problems[$0]?.problem == problem && problem != nil }
         }
@@ -87,9 +87,9 @@ struct HAProxyServers: Fact {
         }
         let states = try output.rows("state")
         guard let header = states.firstIndex(where: { $0.prefix(2) == ["#", "be_id"] }) else {
-            let said = try output.lines("state").joined(separator: " ")
+            let reply = try output.lines("state").joined(separator: " ")
             return failed(
-                "HAProxy's socket answers \(said.isEmpty ? "nothing" : "'\(said.prefix(120))'")",
+                "HAProxy's socket answers \(reply.isEmpty ? "nothing" : "'\(reply.prefix(120))'")",
                 "look with: echo 'show servers state' | socat - UNIX-CONNECT:SOCKET"
             )
         }
@@ -111,7 +111,7 @@ struct HAProxyServers: Fact {
             client: client,
             servers: servers,
             olderWorkers: max(0, workers - 1),
-            // What earlier programs recorded has no such part.
+            // Recordings from earlier releases have no such section.
             isContained: (try? output.lines("root"))?.isEmpty == false ? true : nil
         )
     }
@@ -176,7 +176,7 @@ struct HAProxyServers: Fact {
         ),
     ]
 
-    /// What a step does is found out when it is done: who else is in service may change from one moment to the next.
+    /// Plans are not bound to this fact: which servers are in service may change from one moment to the next.
     func bound(_ value: Value) throws -> JSONValue? { nil }
 }
 

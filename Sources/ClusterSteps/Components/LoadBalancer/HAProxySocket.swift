@@ -3,7 +3,7 @@ import RunEngine
 /// The shell functions by which every fact and step reaches HAProxy's runtime API on its host.
 ///
 /// The socket is the first `stats socket` with level admin in the files that the running HAProxy was started with. The client is
-/// whatever is there; perl's is in every Debian and Ubuntu (package perl-base). Of a HAProxy in a container its files and its socket are
+/// whichever is installed; perl is in every Debian and Ubuntu (package perl-base). The files and socket of a containerised HAProxy are
 /// reached through `/proc/PID/root`. Answers are text: the API has no exit codes.
 /// Source: HAProxy's management guide, section 9.3.
 ///
@@ -22,7 +22,7 @@ enum HAProxySocket {
         RemoteCommand(Script.haproxySocketHold, [config, server.path, run, state.rawValue])
     }
 
-    /// Puts a server back into service; a note that a reload made untrue goes the same way.
+    /// Puts a server back into service; also removes a note that a reload made obsolete.
     static func release(_ server: HAProxyServers.Server, _ config: String) -> RemoteCommand {
         RemoteCommand(Script.haproxySocketRelease, [config, server.path])
     }
@@ -35,5 +35,5 @@ enum HAProxySocket {
 
 /// How a server is taken out of service.
 ///
-/// In drain its checks go on; in maintenance it counts as down.
+/// In drain its checks continue; in maintenance it counts as down.
 enum ServerAway: String, Sendable, Hashable, Codable { case drain, maint }

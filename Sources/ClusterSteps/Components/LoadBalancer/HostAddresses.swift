@@ -4,7 +4,7 @@ package import RunEngine
 /// The addresses of a host, and the state of keepalived.
 package struct HostAddresses: Fact {
     package static let name = "host.addresses"
-    static let withoutIP = "there is no ip, so its addresses are not known"
+    static let withoutIP = "the ip command is missing, so its addresses are not known"
 
     private let keepalived: String
 
@@ -18,25 +18,25 @@ package struct HostAddresses: Fact {
 
     package struct Value: Codable, Sendable, Hashable {
         package let addresses: [Address]
-        /// False when there is no program to ask.
+        /// False if the `ip` command is missing.
         package let isKnown: Bool
         package let keepalived: UnitState
-        /// It has a configuration that is not empty.
+        /// keepalived has a configuration that is not empty.
         package let isConfigured: Bool
-        /// What moves the VIP and is no unit of keepalived; nil for nothing.
+        /// The process that moves the VIP, if that is not keepalived's unit; otherwise nil.
         package var mover: BalancingProcess?
 
         var isMoved: Bool { keepalived.isActive || mover != nil }
 
-        /// Where the host has an address that it answers for: not on the loopback or a dummy, as all hosts that announce it by BGP have it,
-        /// nor where kube-proxy keeps those of services.
+        /// The interface on which the host answers for an address; excludes the loopback and dummies, which all BGP announcers use,
+        /// and the interface where kube-proxy keeps Service addresses.
         func holds(_ wanted: IPAddress) -> Address? {
             places(wanted).first { $0.link != "lo" && !$0.link.hasPrefix("dummy") && $0.link != "kube-ipvs0" }
         }
 
-        /// A remark about the address on the loopback.
+        /// A note if the address is also on the loopback.
         func loopback(_ wanted: IPAddress) -> String {
-            places(wanted).contains { $0.link == "lo" } ? "; it has it on lo as well, as for direct routing" : ""
+            places(wanted).contains { $0.link == "lo" } ? "; the VIP is also on lo, as for direct routing" : ""
         }
 
         func places(_ wanted: IPAddress) -> [Address] {
@@ -64,6 +64,6 @@ package struct HostAddresses: Fact {
         )
     }
 
-    /// Nothing is ever changed because of it.
+    /// Plans are not bound to this fact, because no change is based on it.
     package func bound(_ value: Value) throws -> JSONValue? { nil }
 }

@@ -18,14 +18,14 @@ struct IngressConfiguration {
         self.files = files
         self.files.hasBangComments = false
         self.files.owner = BlockOwner(cluster: cluster.id, subject: .ingress) { lines in
-            // The VIP proves nothing: a copied inventory has it too.
+            // The VIP does not identify the cluster: a copied inventory has it too.
             HAProxyBackends(lines).sections.flatMap(\.servers).contains { server in
                 cluster.nodes.contains { $0.hasAddress(server.address) }
             }
         }
     }
 
-    /// Makes the block what the inventory says; without ports, it goes.
+    /// Writes the block from the inventory; without ingress ports, removes the block.
     mutating func write() throws {
         guard let ports = cluster.ingress else {
             if let managed = files.managed { files[managed] = [] }
@@ -36,7 +36,7 @@ struct IngressConfiguration {
         files.manage(Array(sections), replacing: [files.end(of: cluster.paths.haproxy)])
     }
 
-    /// Makes each section of the block list today's nodes, and leaves its ports and options as they are.
+    /// Makes each section of the block list the current nodes, and leaves its ports and options as they are.
     mutating func listNodes() {
         guard let managed = files.managed else { return }
         var body: [String] = []

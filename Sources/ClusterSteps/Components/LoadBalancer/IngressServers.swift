@@ -15,7 +15,7 @@ struct IngressServers {
         var isHeldByOperator: Bool { server.isAway && server.heldBy == nil }
         /// How many servers of its backend serve, or are out of service on purpose.
         var soundServers: Int { backend.count { $0.isServing || $0.isAway } }
-        /// How many will do so once the run's servers are back: one that fails its check in drain was broken before.
+        /// The same count once the run's servers are back; a server that fails its check while drained was already broken.
         var soundServersAtRest: Int {
             backend.count { $0.heldBy == nil ? $0.isServing || $0.isAway : $0.operation != 0 }
         }

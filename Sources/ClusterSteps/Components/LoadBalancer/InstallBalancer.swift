@@ -1,10 +1,10 @@
 import ClusterModel
 import RunEngine
 
-/// `loadBalancer.install`: installs what a load balancer lacks; one that has nginx keeps it.
+/// `loadBalancer.install`: installs what a load balancer lacks; a load balancer that has nginx keeps nginx.
 struct InstallBalancer: RepeatableStep {
     static let kind = "loadBalancer.install"
-    static let summary = "Install HAProxy and keepalived where a load balancer has nothing that does their work"
+    static let summary = "Install HAProxy and keepalived on a load balancer that has no equivalent"
     static let stepClass = StepClass.guarded
 
     func facts(on target: StepTarget) -> [FactRequest] {
@@ -33,7 +33,7 @@ struct InstallBalancer: RepeatableStep {
         if try await needsSELinuxSwitch(facts, on: target) {
             changes.append(
                 PlannedChange(
-                    "have SELinux let HAProxy use any TCP port, also after a boot",
+                    "allow HAProxy to use any TCP port in SELinux, also after a reboot",
                     commands: ["setsebool -P haproxy_connect_any 1"]
                 )
             )

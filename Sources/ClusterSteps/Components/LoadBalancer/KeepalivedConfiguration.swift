@@ -2,7 +2,7 @@ import ClusterModel
 
 /// What a keepalived configuration makes of a VIP: instances, checks, and what a failed check does.
 ///
-/// Read is the text with its includes in place and other hosts' `@` lines left out. Source: keepalived.conf(5) of 2.2.
+/// The input is the text with its includes expanded, and without other hosts' `@` lines. Source: keepalived.conf(5) of 2.2.
 package struct KeepalivedConfiguration: Codable, Sendable, Hashable {
     /// A `vrrp_instance`.
     package struct Instance: Codable, Sendable, Hashable {
@@ -13,10 +13,10 @@ package struct KeepalivedConfiguration: Codable, Sendable, Hashable {
         package var priority = 100
         package var advertInterval = "1"
         package var isNoPreempt = false
-        /// Without their lengths.
+        /// Without their prefix lengths.
         package var addresses: [String] = []
         package var authType: String?
-        /// Tells two passwords from each other, and cannot be turned back into one.
+        /// Distinguishes two passwords, but cannot be turned back into a password.
         package var authDigest: String?
         package var unicastPeers: [String] = []
         package var tracks: [Track] = []
@@ -32,7 +32,7 @@ package struct KeepalivedConfiguration: Codable, Sendable, Hashable {
     }
 
     package var instances: [Instance] = []
-    /// The first thing in it that is not read here, and that may stand for whole instances; nil for none.
+    /// The first construct that Rollbook does not parse, and that may hide whole instances; nil for none.
     package var unread: String?
 
     /// Why an instance may be there that is not among `instances`; nil where all is understood.
@@ -43,7 +43,7 @@ package struct KeepalivedConfiguration: Codable, Sendable, Hashable {
         instances.first { $0.addresses.contains { IPAddress.areSame($0, vip) } }
     }
 
-    /// Reads the lines of a configuration; what it does not know is left out, `keepalived -t` is who judges syntax.
+    /// Reads the lines of a configuration and ignores what it does not know; `keepalived -t` checks the syntax.
     package init(_ lines: [String]) {
         var root = Block(words: [])
         var values: [String: String] = [:]
@@ -51,7 +51,7 @@ package struct KeepalivedConfiguration: Codable, Sendable, Hashable {
         for line in lines {
             let code = line.prefix { $0 != "#" && $0 != "!" }.drop(while: \.isWhitespace)
             unread = unread ?? Self.unread(in: code)
-            // One that is still here has matched no file.
+            // An include that is still here has matched no file.
             if code.hasPrefix("include") { continue }
             if code.hasPrefix("$"), let equals = code.firstIndex(of: "=") {
                 let name = code[..<equals].dropFirst().filter { !$0.isWhitespace }
@@ -135,7 +135,7 @@ package struct KeepalivedConfiguration: Codable, Sendable, Hashable {
     /// A line with its parameters replaced, and those in their values; a `$` stays for each that is not known.
     private static func filled(_ line: Substring, _ values: [String: String]) -> Substring {
         var line = line
-        // Both limits end definitions that name themselves.
+        // Both limits stop definitions that refer to themselves.
         for _ in 0..<8 where line.contains("$") && line.utf8.count < 4096 {
             line = line.replacing(/\$\{(\w+)\}|\$(\w+)/) { values[String($0.1 ?? $0.2 ?? "")] ?? "$?" }
         }
@@ -189,7 +189,7 @@ package struct KeepalivedConfiguration: Codable, Sendable, Hashable {
             while let token = tokens.popFirst() {
                 switch token {
                 case .word(let word): line.append(word)
-                // keepalived has no such depth, and the stack would end.
+                // No real configuration is this deep, and the stack would overflow.
                 case .opens where depth > 32: continue
                 case .opens:
                     var child = Block(words: line)

@@ -14,7 +14,7 @@ struct KubeVIP: ChangingFact {
         let name: String
         /// A node's name; empty without leader election, as with BGP.
         let holder: String
-        /// This master's.
+        /// This master's node name.
         let node: String
     }
 
@@ -48,7 +48,7 @@ struct KubeVIP: ChangingFact {
         ])
     }
 
-    /// Hands the lease to a master that serves, then ends this one's kube-vip, which would keep the address until its next renewal fails.
+    /// Hands the lease to a master that serves, then stops this master's kube-vip, which would keep the address until a renewal fails.
     static func move(_ context: StepContext) async throws {
         let master = try context.target.requiredHost
         guard let own = try await lease(on: master, context.facts).get(), own.holder == own.node else { return }

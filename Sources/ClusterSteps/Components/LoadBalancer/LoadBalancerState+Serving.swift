@@ -25,7 +25,7 @@ extension LoadBalancerState.Value {
 
     var proxy: LoadBalancerState.Program { proxyUnit?.program ?? .haproxy }
 
-    /// The way of the cluster's clients through HAProxy or nginx; nil where neither is the one with a configuration to read.
+    /// The route of the cluster's clients through HAProxy or nginx; nil if neither has a configuration that can be read.
     func route(of cluster: Cluster) -> (program: LoadBalancerState.Program, route: APIRoute)? {
         if proxyUnit?.program == .haproxy || process(.haproxy) != nil {
             return backends.sections.isEmpty ? nil : (.haproxy, APIRoute(backends.sections, of: cluster))
@@ -41,7 +41,7 @@ extension LoadBalancerState.Value {
         let proxies = [LoadBalancerState.Program.haproxy, .nginx].compactMap { self[$0] }.filter(\.isConfigured)
         let others = otherBalancers(on: host)
         if proxies.isEmpty, others.isEmpty { found.append("neither haproxy nor nginx is set up") }
-        // One that is disabled beside another that runs was only ever installed.
+        // A proxy that is disabled while another one runs is only installed, not in use.
         let isServed = !others.isEmpty || proxies.contains(where: \.state.isActive)
         for proxy in proxies where !proxy.state.isActive && process(proxy.program) == nil {
             if proxy.state.isEnabled || !isServed {

@@ -3,7 +3,7 @@ package import RunEngine
 
 /// Programs, units, configurations and their own checks on a load balancer.
 ///
-/// Passwords do not leave the host: of VRRP's a digest of 16 bits comes, enough to see that two differ. HAProxy's files are those
+/// Passwords do not leave the host: VRRP's is sent as a 16-bit digest, enough to see that two differ. HAProxy's files are those
 /// that the running one was started with, else those of its unit.
 package struct LoadBalancerState: Fact {
     package static let name = "host.load-balancer"
@@ -14,15 +14,15 @@ package struct LoadBalancerState: Fact {
 
     package enum Program: String, Codable, Sendable, Hashable, CaseIterable { case haproxy, keepalived, nginx }
 
-    /// What a program says of its own configuration.
+    /// The result of a program's own configuration check.
     package struct Verdict: Codable, Sendable, Hashable {
         package let exitCode: Int
         package let said: [String]
 
-        /// Of timeout; and keepalived 2.2.7 ends its own check with SIGTERM when script_user is another user.
+        /// 124 comes from timeout; and keepalived 2.2.7 ends its own check with SIGTERM if script_user is another user.
         var isWithoutEnd: Bool { [124, 143].contains(exitCode) }
 
-        /// Whether keepalived works in spite of it.
+        /// Whether the line is only a warning, with which keepalived still works.
         static func isRemark(_ line: String) -> Bool {
             ["SECURITY VIOLATION", "WARNING", "Truncating auth_pass"].contains { line.contains($0) }
         }
@@ -43,8 +43,8 @@ package struct LoadBalancerState: Fact {
         /// a password that it cuts to eight characters.
         var refusesConfiguration: Bool {
             guard let verdict, verdict.exitCode != 0, !verdict.isWithoutEnd else { return false }
-            let mayBeRemarks = verdict.exitCode == 6 || verdict.exitCode == 5 && !verdict.said.isEmpty
-            return !(program == .keepalived && mayBeRemarks && verdict.said.allSatisfy(Verdict.isRemark))
+            let mayBeWarnings = verdict.exitCode == 6 || verdict.exitCode == 5 && !verdict.said.isEmpty
+            return !(program == .keepalived && mayBeWarnings && verdict.said.allSatisfy(Verdict.isRemark))
         }
     }
 
@@ -58,7 +58,7 @@ package struct LoadBalancerState: Fact {
         package let vrrp: KeepalivedConfiguration
         /// Whether a program may bind an address that the host does not have.
         package let bindsForeignAddresses: Bool
-        /// What runs, whoever started it; nil for nothing.
+        /// The running programs, however they were started; nil for none.
         package var processes: [BalancingProcess]?
         /// By the program's name; nil for none.
         var layouts: [String: ConfigurationLayout]?
@@ -91,7 +91,7 @@ package struct LoadBalancerState: Fact {
         }
     }
 
-    /// The programs' own checks are bounded one by one: HAProxy looks every server's name up, for 20 s if nobody answers.
+    /// Each program's own check has its own timeout: HAProxy resolves every server's name, for 20 s if DNS does not answer.
     package var command: RemoteCommand {
         RemoteCommand(Script.loadBalancerState, paths)
     }
@@ -155,6 +155,6 @@ package struct LoadBalancerState: Fact {
         return Verdict(exitCode: code, said: said)
     }
 
-    /// Nothing is ever changed because of it.
+    /// Plans are not bound to this fact, because no change is based on it.
     package func bound(_ value: Value) throws -> JSONValue? { nil }
 }

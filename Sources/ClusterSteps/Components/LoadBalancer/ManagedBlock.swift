@@ -41,7 +41,7 @@ struct ManagedBlock: Hashable {
     private static func digest(of body: [String]) -> String { String(Array(body.asText.utf8).sha256.prefix(12)) }
 }
 
-/// Tells one cluster's block from those of others.
+/// Distinguishes one cluster's block from those of other clusters.
 struct BlockOwner {
     let cluster: ClusterID
     var subject = ManagedBlock.Subject.api
@@ -131,7 +131,7 @@ extension BalancerFiles {
 
     /// The blocks of all clusters.
     ///
-    /// A first mark whose own last one is missing starts none.
+    /// A begin mark without its own end mark starts no block.
     private var marked: [Span] {
         spans { lines, index in
             guard lines[index].hasPrefix(ManagedBlock.begin) else { return nil }

@@ -16,7 +16,7 @@ struct OfferVIP: RepeatableStep {
     func facts(on target: StepTarget) -> [FactRequest] { leftBehind ? [FactRequest(Self.note, on: target.name)] : [] }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        guard target.host?.has(.loadBalancer) == true else { return .noop("it is not a load balancer") }
+        guard target.host?.has(.loadBalancer) == true else { return .noop("this host is not a load balancer") }
         guard leftBehind else { return .unknown(until: ReleaseVIP.kind) }
         guard try await facts.read(Self.note, on: target.name)[ReleaseVIP.note] != nil else {
             return .noop("no run left keepalived stopped")
@@ -25,7 +25,7 @@ struct OfferVIP: RepeatableStep {
         guard try state.proxyUnit?.state.isActive == true || !state.otherBalancers(on: target.requiredHost).isEmpty
         else {
             return .warning(
-                "an earlier run stopped keepalived; it stays so, for \(state.proxy.rawValue) does not run",
+                "an earlier run stopped keepalived; it stays stopped, because \(state.proxy.rawValue) does not run",
                 next: "systemctl start \(state.proxy.rawValue) keepalived"
             )
         }

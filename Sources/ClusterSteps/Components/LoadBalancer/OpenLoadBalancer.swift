@@ -3,7 +3,7 @@ import RunEngine
 
 /// `loadBalancer.open`: lets clients through to the API servers that `loadBalancer.close` took out of service.
 ///
-/// Not to those of masters that were left out: what starts on them again is not this cluster. Their replacement lets clients in.
+/// Masters that were left out stay closed: what starts on them again is not this cluster. Their replacement opens them.
 struct OpenLoadBalancer: Step {
     static let kind = "loadBalancer.open"
     static let summary = "Let clients through to the API servers again"
@@ -13,7 +13,7 @@ struct OpenLoadBalancer: Step {
 
     struct Output: Codable, Sendable {
         let opened: [String]
-        /// Those that an operator has out of service.
+        /// The servers that an operator took out of service.
         let left: [String]
     }
 
@@ -26,10 +26,10 @@ struct OpenLoadBalancer: Step {
         if let problem = state.problem { return .warning(problem) }
         let servers = state.apiServers(of: facts.cluster, on: target.present(facts.cluster.hosts(in: .master)))
             .filter { !$0.isAway || $0.heldBy != nil }
-        guard !servers.isEmpty else { return .noop("no API server is in service there, and none was by a run's doing") }
+        guard !servers.isEmpty else { return .noop("no API server is in service, and no run took one out") }
         return .change([
             PlannedChange(
-                "put back what a run took out of service, and wait until one API server's check passes",
+                "enable the servers that a run took out of service, and wait until one API server's check passes",
                 commands: servers.map { "set server \($0.path) state ready" }
             )
         ])

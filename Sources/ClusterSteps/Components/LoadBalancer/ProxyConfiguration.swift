@@ -78,7 +78,7 @@ package struct ProxyConfiguration {
 
     var ownership: APIRoute.Ownership { route.ownership }
 
-    /// The sections that a block replaces: those of the one that is there, or else those that are proven this cluster's.
+    /// The sections that a block replaces: those of the existing block, or else those identified as this cluster's.
     private func replaced() throws -> (listeners: [Int], pools: [Int]) {
         let spans = parts.spans
         let route = route
@@ -119,7 +119,7 @@ package struct ProxyConfiguration {
         )
     }
 
-    /// Replaces the API's part with a managed block; backend and servers keep their names, which drains and dashboards go by.
+    /// Replaces the API's part with a managed block; backend and servers keep their names, which drains and dashboards use.
     package mutating func write(_ template: String?, masters: [Host]) throws {
         let (listeners, pools) = try replaced()
         try requireUnshared(listeners, pools)
@@ -170,7 +170,7 @@ package struct ProxyConfiguration {
         return cluster.vip?.contains(":") == true ? "[::]:\(port)" : "*:\(port)"
     }
 
-    /// Draining needs one; no lines where HAProxy has one anyway.
+    /// The lines for the admin socket that draining needs; empty if HAProxy already has one.
     private func adminSocket(besides block: [String]) -> [String] {
         var outside = files
         if let managed = files.managed { outside[managed] = [] }
@@ -190,7 +190,7 @@ package struct ProxyConfiguration {
         }
     }
 
-    /// HAProxy accepts two frontends on one address, and the kernel then deals the clients of both out to both.
+    /// HAProxy accepts two frontends on one address, and the kernel then spreads the clients of each over both.
     private func requireOnlyListener() throws {
         let spans = parts.spans
         let route = route
@@ -202,7 +202,7 @@ package struct ProxyConfiguration {
         )
     }
 
-    /// Adds the missing masters to this cluster's pools, and removes what `removal` names; returns what a plan says of it.
+    /// Adds the missing masters to this cluster's pools, and removes what `removal` names; returns the lines for the plan.
     mutating func list(removing removal: ServerList.Removal) -> (changes: [String], strangers: [String]) {
         guard case .own(let pools) = ownership else { return ([], []) }
         var changes: [String] = []
@@ -231,13 +231,13 @@ package struct ProxyConfiguration {
         return APIRoute(ProxySections.resolving(HAProxyBackends(files.lines).sections, by: addresses), of: cluster)
     }
 
-    /// What clients suffer from although all servers are right.
+    /// Settings that hurt clients even though the list of servers is right.
     var nuisances: [String] {
         isNginx
             ? [] : [HAProxyBackends(files.lines).slowness(for: cluster), wholeRoute.shortTimeout].compactMap(\.self)
     }
 
-    /// What the program's own check would let pass, and clients would suffer from.
+    /// Faults that pass the program's own check, but would hurt clients.
     package func faults(masters: [Host]) -> [String] {
         let pools = wholeRoute.judged
         guard !pools.isEmpty else { return ["nothing passes port \(port) on to a list of servers"] }
@@ -252,6 +252,6 @@ package struct ProxyConfiguration {
         return faults
     }
 
-    /// What is wrong beside this cluster's part; nil for nothing.
+    /// What is wrong outside this cluster's part; nil for nothing.
     var misdirection: String? { route.misdirection }
 }

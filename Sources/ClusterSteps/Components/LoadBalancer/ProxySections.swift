@@ -36,20 +36,20 @@ struct ProxySections {
     static func server(in line: String, isNginx: Bool) -> Server? {
         guard isNginx else { return HAProxyBackends(["backend", line]).sections.first?.servers.first }
         let code = line.prefix { $0 != "#" }
-        let said = statements([line])
-        guard said.count == 1, code.contains(";"), !code.contains("{"), !code.contains("}") else { return nil }
-        return said[0][0] == "server" && said[0].count > 1 ? nginxServer(said[0][1]) : nil
+        let parsed = statements([line])
+        guard parsed.count == 1, code.contains(";"), !code.contains("{"), !code.contains("}") else { return nil }
+        return parsed[0][0] == "server" && parsed[0].count > 1 ? nginxServer(parsed[0][1]) : nil
     }
 
     /// An `upstream` is a backend.
     ///
     /// A `server` is a frontend, or a `listen` where it passes connections to one address.
     private static func nginx(_ lines: [String], head: [String]) -> Section {
-        let said = statements(lines)
-        func values(_ keyword: String) -> [String] { said.filter { $0[0] == keyword && $0.count > 1 }.map { $0[1] } }
+        let parsed = statements(lines)
+        func values(_ keyword: String) -> [String] { parsed.filter { $0[0] == keyword && $0.count > 1 }.map { $0[1] } }
         if head.first == "upstream" {
             let name = head.dropFirst().first ?? ""
-            let servers = said.filter { $0[0] == "server" && $0.count > 1 }.map { words in
+            let servers = parsed.filter { $0[0] == "server" && $0.count > 1 }.map { words in
                 var server = nginxServer(words[1])
                 server.isDisabled = words.contains("down")
                 return server

@@ -12,7 +12,7 @@ struct ReleaseVIP: RepeatableStep, ConsequentialStep {
     var subjects: [StepSubject] { [Self.subject] }
 
     static let subject = StepSubject.thing("whether keepalived runs")
-    /// Says that a run stopped keepalived, and not an operator; a reboot starts it, and removes this.
+    /// Marks that a run, not an operator, stopped keepalived; a reboot starts keepalived and removes this file.
     static let note = "/run/rollbook-vip-released"
 
     static func keepalived(_ verb: String) -> RemoteCommand { RemoteCommand(Script.switchKeepalived, [verb, note]) }
@@ -22,11 +22,11 @@ struct ReleaseVIP: RepeatableStep, ConsequentialStep {
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        guard target.host?.has(.loadBalancer) == true else { return .noop("it is not a load balancer") }
+        guard target.host?.has(.loadBalancer) == true else { return .noop("this host is not a load balancer") }
         guard facts.cluster.hosts(in: .loadBalancer).count > 1,
             try await facts.balancer(on: target.name)[.keepalived]?.state.isActive == true
         else {
-            return .warning("it has no VIP to hand over: its clients are cut off while it restarts")
+            return .warning("it has no VIP to hand over: its clients lose access while it restarts")
         }
         guard await hasStandby(facts, target) else { return .blockedUntil(kind: OfferVIP.kind, Self.noStandby) }
         return .change([

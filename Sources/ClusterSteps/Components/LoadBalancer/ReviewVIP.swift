@@ -1,10 +1,10 @@
 import ClusterModel
 import RunEngine
 
-/// `loadBalancer.review`: says what carries the API where the inventory has no load balancers to configure.
+/// `loadBalancer.review`: reports what carries the API where the inventory has no load balancers to configure.
 struct ReviewVIP: RepeatableStep {
     static let kind = "loadBalancer.review"
-    static let summary = "Say what carries the VIP in a cluster without load balancers"
+    static let summary = "Report what carries the VIP in a cluster without load balancers"
     static let stepClass = StepClass.read
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {

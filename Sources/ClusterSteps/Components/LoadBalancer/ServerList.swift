@@ -4,13 +4,13 @@ import ClusterModel
 struct ServerList {
     typealias Server = HAProxyBackends.Server
 
-    /// Which servers go.
+    /// Which servers to remove.
     struct Removal {
         /// Masters that have left the cluster, but are still in the inventory.
         var leaving: [Host] = []
-        /// The name of a master whose place in the inventory another host has taken.
+        /// The name of a master that another host has replaced in the inventory.
         var replaced: String?
-        /// Whether every server goes that is not a master of the inventory.
+        /// Whether to remove every server that is not a master of the inventory.
         var prunes = false
     }
 
@@ -45,12 +45,12 @@ struct ServerList {
         return leaving + (removal.prunes ? pruned : replaced)
     }
 
-    /// A pool that is mostly strangers is more likely another cluster's, into which a master was put by mistake.
+    /// A pool of mostly unknown servers is more likely another cluster's, into which a master was put by mistake.
     private var pruned: [Server] { strangers.count <= pool.servers.count(where: isMaster) ? strangers : [] }
 
-    /// The inventory no longer has its address.
+    /// The server of the replaced master, whose address is no longer in the inventory.
     ///
-    /// It is known by its name, or as the one stranger beside one missing master.
+    /// The server is found by its name, or as the only unknown server when exactly one master is missing.
     private var replaced: [Server] {
         guard let name = removal.replaced?.lowercased() else { return [] }
         let candidates = strangers.filter { $0.leadsToAPIPort(of: cluster) }
@@ -67,7 +67,7 @@ struct ServerList {
         var added: [Host] = []
         var removed: [Server] = []
         let strangers: [Server]
-        /// Masters that should go, and stay because they share their line or stand in an included file.
+        /// Masters that should be removed, but stay because they share their line or are in an included file.
         let elsewhere: [Server]
     }
 
@@ -75,7 +75,7 @@ struct ServerList {
         let servers = lines.map(server)
         let removed = servers.compactMap(\.self).filter(doomed.contains)
         let staying = strangers.filter { !removed.contains($0) }
-        // A master's own line has the right options; a stranger's may be for quite another service.
+        // A master's own line has the right options; an unknown server's line may be for another service.
         let model = servers.lastIndex { $0.map(isMaster) == true }
         let last = servers.lastIndex { $0 != nil }
         guard let model, let last else {

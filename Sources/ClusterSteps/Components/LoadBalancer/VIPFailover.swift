@@ -10,7 +10,7 @@ struct VIPFailover {
         let address: String
         let instance: KeepalivedConfiguration.Instance
 
-        /// With every check in order.
+        /// The priority while every check passes.
         var priority: Int { announced(instance.tracks.reduce(0) { $0 + max(0, $1.weight) }) }
 
         /// When one check fails and the others do not.
@@ -27,7 +27,7 @@ struct VIPFailover {
     let own: Member
     let others: [Member]
 
-    /// Settings on which both must agree, or each would be deaf to the other and hold the VIP as well.
+    /// Settings on which both must agree, or each would ignore the other and hold the VIP as well.
     var disagreements: [String] {
         others.flatMap { other in
             func differ<Value: Equatable>(
@@ -53,12 +53,12 @@ struct VIPFailover {
         }
     }
 
-    /// Doubts about priorities and peers.
+    /// Warnings about priorities and peers.
     var doubts: [String] {
         var doubts: [String] = []
         for other in others {
             if own.instance.priority == other.instance.priority {
-                doubts.append("the priority \(own.instance.priority) is that of \(other.name) as well")
+                doubts.append("the priority \(own.instance.priority) is the same as on \(other.name)")
             }
             if !own.instance.unicastPeers.isEmpty,
                 !own.instance.unicastPeers.contains(where: { IPAddress.areSame($0, other.address) })
@@ -79,7 +79,7 @@ struct VIPFailover {
         let moves: Bool
     }
 
-    /// nil when the VIP is not this one's to lose, or nobody else is known.
+    /// Nil if this host is not the one that would hold the VIP, or if no other host is known.
     var outcome: Outcome? {
         // Equal priorities leave it to the addresses, and the VIP may be on either.
         let rivals = others.filter { $0.priority <= own.priority }

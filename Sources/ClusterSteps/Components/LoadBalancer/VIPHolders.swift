@@ -47,7 +47,7 @@ extension FactReader {
         }
     }
 
-    /// A step's reason to come to this host last.
+    /// The reason for a step to handle this host last.
     func reasonOfVIP(on host: HostName) async -> String? {
         if case .seen(true) = await holdsVIP(host) { "it holds the VIP" } else { nil }
     }

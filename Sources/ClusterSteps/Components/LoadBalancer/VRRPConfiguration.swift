@@ -14,7 +14,7 @@ package struct VRRPConfiguration {
         self.files.owner = BlockOwner(cluster: cluster) { KeepalivedConfiguration($0).instance(of: vip) != nil }
     }
 
-    /// Without a weight, a failed check always releases the VIP (keepalived 2599); two failures, so that a restart does not move it.
+    /// Without a weight, a failed check always releases the VIP (keepalived 2599); with `fall 2`, a restart does not move it.
     private static let template = """
         vrrp_script {{check}} {
             script "{{proxyRuns}}"
@@ -34,8 +34,8 @@ package struct VRRPConfiguration {
 
     /// SELinux lets keepalived look at processes, and not run systemctl.
     ///
-    /// A proxy in a container is no child of systemd.
-    /// systemctl has no path: keepalived 2.3 takes one through the link /bin for insecure, and older hosts have none in /usr/bin.
+    /// A proxy in a container is not a child of systemd.
+    /// systemctl has no path: keepalived 2.3 treats a path through the link /bin as insecure, and older hosts have none in /usr/bin.
     /// Source: keepalived.te of Fedora's selinux-policy, for RHEL 9 and 10.
     private static func check(of proxy: String, isConfined: Bool) -> String {
         isConfined ? "/usr/bin/pgrep --exact --parent 1 \(proxy)" : "systemctl is-active --quiet \(proxy)"
@@ -44,7 +44,7 @@ package struct VRRPConfiguration {
     /// With its password in place of the digest: it is only compared, in memory.
     var instance: KeepalivedConfiguration.Instance? { KeepalivedConfiguration(files.lines).instance(of: vip) }
 
-    /// Why a configuration in which no instance with the VIP is found may have one all the same; nil where it has none.
+    /// Why a configuration in which no instance with the VIP is found may still have one; nil where it has none.
     var doubt: String? {
         instance == nil ? KeepalivedConfiguration(files.lines).doubt : nil
     }
@@ -53,9 +53,9 @@ package struct VRRPConfiguration {
         files.blocks("vrrp_instance").first { $0.words.dropFirst().first == instance?.name }
     }
 
-    /// All that the instance says besides its checks.
+    /// All settings of the instance except its checks.
     ///
-    /// It is kept: peers that differ in router id, interval or password ignore each other, and both take the VIP.
+    /// They are kept, because peers that differ in router id, interval or password ignore each other, and both take the VIP.
     private var settings: [String]? { span.map { Self.settings(in: files[$0]) } }
 
     /// The same for another host, which has neither this one's name nor the files that it includes.

@@ -1,4 +1,4 @@
-# If this host holds the IPv4 address $1, tells the network so with gratuitous ARP (RFC 5227, section 3).
+# If this host holds the IPv4 address $1, announces it with gratuitous ARP (RFC 5227, section 3).
 #
 # keepalived does that only when it becomes master. Debian always has perl, and Red Hat's systems have arping.
 # shellcheck disable=SC2016 # perl's variables

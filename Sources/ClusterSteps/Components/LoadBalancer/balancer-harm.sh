@@ -1,4 +1,4 @@
-# Tells whether a load balancer is worse off than it was at `note_state`. `is_harmed` leaves the reason in `harm`.
+# Checks whether a load balancer is worse off than it was at `note_state`. `is_harmed` leaves the reason in `harm`.
 # shellcheck disable=SC2154 # the including script sets `program`, `vip`, `own`, `shared`, `before` and `start`
 . Components/LoadBalancer/balancer-loading.sh
 
@@ -30,7 +30,7 @@ lost_api_server() {
     done | head -n 1
 }
 is_new_to_vip() { [ "$was_active" = no ] || ! grep -rqswF -- "$vip" "$staged/old"; }
-# A keepalived that is new to a VIP may take it if no one has it. One that does not hear the holder takes it too, and must not.
+# A keepalived that is new to a VIP may take it if no one has it. If it takes the VIP from a holder that it cannot hear, that is harm.
 has_vip_moved() {
     [ "$program" = keepalived ] || return 1
     if [ "$held_vip" = no ] && [ "$joins_holder" = no ] && is_new_to_vip; then return 1; fi

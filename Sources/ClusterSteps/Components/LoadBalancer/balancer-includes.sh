@@ -12,7 +12,7 @@ patterns() {
     nginx) sed 's/#.*//' "$2" | tr '\n' ' ' | tr ';{}' '[\n*]' | sed -En 's/^[[:space:]]*include[[:space:]]+//p' ;;
     esac | tr -d "\"'\r" | awk 'NF && !seen[$1]++ { print $1 }'
 }
-# PROGRAM MAIN FILE CALLERS: CALLERS are the files on the way here, so that a circle ends.
+# PROGRAM MAIN FILE CALLERS: CALLERS are the files on the way here, so that an include loop ends.
 follow() (
     case $4 in *"|$3|"*) exit 0 ;; esac
     real=$(readlink -f -- "$3")

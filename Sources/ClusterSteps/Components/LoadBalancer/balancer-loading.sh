@@ -25,7 +25,7 @@ servers() {
 is_api_server() { [ "${1##*:}" = "$port" ]; }
 
 # The program sees the new files under their real names, with all includes, in a mount namespace of its own.
-# It leaves the program's complaints in `said`.
+# It leaves the program's errors in `said`.
 accepts_staged() {
     for file; do
         shift

@@ -1,4 +1,4 @@
-# Sends one command and prints the answer; ends with 1 when there is none.
+# Sends one command and prints the answer; exits with 1 when there is none.
 . Components/LoadBalancer/haproxy-socket.sh
 
 [ -z "$problem" ] || { echo "HAProxy cannot be asked: $problem" >&2; exit 1; }

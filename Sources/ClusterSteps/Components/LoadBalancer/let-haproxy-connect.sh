@@ -1,2 +1,2 @@
-# Has SELinux let HAProxy listen at, and connect to, any port, now and after a boot.
+# Allows HAProxy in SELinux to listen on, and connect to, any port, now and after a reboot.
 setsebool -P haproxy_connect_any 1

@@ -1,4 +1,4 @@
-# Puts a staged configuration in place, and takes it back if the load balancer is worse off.
+# Puts a staged configuration in place, and rolls it back if the load balancer is worse off.
 #
 # $1 `new`, or `old` for an undo; $2 the VIP; $3 the API servers' port; $4 and $5 this host and the VIP as ADDRESS:PORT;
 # $6 the program; then its files. Exits with 4 when nothing was touched.

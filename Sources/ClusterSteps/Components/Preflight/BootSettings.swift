@@ -1,4 +1,4 @@
-/// A switch of the kernel, with all names that it has below `/proc/sys`; the first is the one people use.
+/// A switch of the kernel, with all names that it has below `/proc/sys`; the first is the common one.
 struct KernelSwitch: Sendable, Hashable {
     let names: [String]
     var name: String { names[0] }
@@ -15,7 +15,7 @@ struct KernelSwitch: Sendable, Hashable {
 /// nothing. So `ip_forward = 1` written once more does not help against `conf.all.forwarding = 0` in between, which is the same switch. A
 /// pattern sets only what no line sets by its name. What ufw and systemd-networkd apply when they start comes later than all. Source: sysctl.d(5).
 struct BootSettings {
-    /// Sorts behind what distributions and people use.
+    /// Sorts after the names that distributions and operators use.
     static let ownName = "zz-rollbook.conf"
     static let ownFile = "/etc/sysctl.d/zz-rollbook.conf"
 
@@ -77,7 +77,7 @@ struct BootSettings {
         return BootSettings(all)
     }
 
-    /// The line that a switch is left at, whichever of its names the line has.
+    /// The line that gives a switch its final value, under whichever of its names.
     func last(of one: KernelSwitch) -> Line? {
         if let late = lines.last(where: { $0.isAppliedLater && one.names.contains($0.key) }) { return late }
         var entries: [Line] = []

@@ -3,7 +3,7 @@ import RunEngine
 
 /// `preflight.disk`: file systems have the space and the inodes that are needed, computed from what etcd holds now.
 ///
-/// Needs of folders that share a file system are added up. Nothing is fixed: what may go is for people to say.
+/// Needs of folders that share a file system are added up. The check fixes nothing: an operator must decide what to delete.
 struct CheckDisk: PreflightCheck {
     static let name = "disk"
     static let title = "Disk space"
@@ -16,7 +16,7 @@ struct CheckDisk: PreflightCheck {
     static let evictionPercent: [DiskSpace.Purpose: Int64] = [.kubelet: 10, .runtime: 15]
     /// Source: kubelet's `nodefs.inodesFree` and `imagefs.inodesFree`.
     static let evictionInodesPercent: Int64 = 5
-    /// Below these it works, but an image or a rotated log away from not working.
+    /// Below these limits the host works, but one more image or rotated log could stop it.
     static let comfortablePercent: Int64 = 15
     static let comfortableInodesPercent: Int64 = 10
     static let comfortableBytes: Int64 = 10 * gibibyte
@@ -53,8 +53,8 @@ struct CheckDisk: PreflightCheck {
         for volume in Self.volumes(of: folders) {
             if let lack = lack(of: volume, state) { return lack }
         }
-        let remarks = Self.volumes(of: folders).compactMap(Self.remark)
-        guard remarks.isEmpty else { return .warn(remarks.joined(separator: "; ")) }
+        let warnings = Self.volumes(of: folders).compactMap(Self.warning)
+        guard warnings.isEmpty else { return .warn(warnings.joined(separator: "; ")) }
         let least = folders.min { $0.available < $1.available }
         return .ok(
             least.map { "at least \(Self.displayName($0.available)) free, at \($0.path)" } ?? "nothing to look at"
@@ -121,7 +121,7 @@ struct CheckDisk: PreflightCheck {
         return nil
     }
 
-    private static func remark(of volume: [DiskSpace.Folder]) -> String? {
+    private static func warning(of volume: [DiskSpace.Folder]) -> String? {
         guard let space = volume.first else { return nil }
         var found: [String] = []
         if space.available * 100 < comfortablePercent * space.total || space.available < comfortableBytes {
@@ -182,7 +182,7 @@ struct DiskSpace: Fact {
         let device: String
         let type: String
         let total: Int64
-        /// What is left for everybody, without what is kept for root.
+        /// The free space, without the part that is reserved for root.
         let available: Int64
         /// 0 on file systems that do not count them.
         let inodes: Int64
@@ -235,6 +235,6 @@ struct DiskSpace: Fact {
         )
     }
 
-    /// Nothing here stays as it is from one second to the next.
+    /// Plans are not bound to this fact, because it changes from one second to the next.
     func bound(_ value: Value) throws -> JSONValue? { nil }
 }

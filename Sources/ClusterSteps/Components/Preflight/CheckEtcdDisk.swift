@@ -3,13 +3,13 @@ import RunEngine
 
 /// `preflight.etcd-disk`: the disk below etcd is fast enough, as etcd itself has measured since it was started.
 ///
-/// Nothing is written to find out, unless `measure` asks for it: a run then writes beside etcd's data what etcd's log would,
+/// The check writes nothing, unless `measure` is set: a run then imitates the writes of etcd's log next to etcd's data,
 /// for 5 s at most. Thresholds: etcd.io "FAQ", 99 % of WAL syncs within 10 ms and of backend commits within 25 ms; ten times the
 /// former is where leaders are lost.
 struct CheckEtcdDisk: PreflightCheck {
     static let name = "etcd-disk"
     static let title = "Speed of etcd's disk"
-    static let summary = "How fast etcd's disk syncs, by etcd's own measure"
+    static let summary = "How fast etcd's disk syncs, by etcd's own metrics"
 
     static let slowSync = 0.010
     static let slowCommit = 0.025
@@ -18,9 +18,9 @@ struct CheckEtcdDisk: PreflightCheck {
     /// With fewer samples the slowest hundredth is one sample or none.
     static let enough: UInt64 = 100
 
-    @Parameter("true: a run writes beside etcd's data to find out") var measure = false
+    @Parameter("true: a run measures with test writes next to etcd's data") var measure = false
 
-    /// Measuring may be repeated, and nothing that runs on the host is another afterwards.
+    /// Measuring can be repeated, and changes nothing that runs on the host.
     var traits: StepTraits { StepTraits(measure ? .idempotent : .read, changesHost: false) }
 
     func facts(on target: StepTarget) -> [FactRequest] {
@@ -39,22 +39,22 @@ struct CheckEtcdDisk: PreflightCheck {
             )
         }
         guard sync.samples >= Self.enough else {
-            return .ok("etcd has synced \(sync.samples) times since its start, too few to judge its disk")
+            return .ok("etcd has synced \(sync.samples) times since its start, too few to rate its disk")
         }
         let both = [("WAL syncs", sync, Self.slowSync), ("backend commits", commit, Self.slowCommit)].filter {
             $0.1.samples >= Self.enough
         }
-        let said = both.map { name, measure, limit in
+        let speeds = both.map { name, measure, limit in
             "99 % of \(measure.samples) \(name) took at most \(Self.milliseconds(measure.p99)) (wanted: \(Self.milliseconds(limit)))"
         }
         .joined(separator: "; ")
         if both.contains(where: { $0.1.p99 > Self.tooSlow }) {
             return .fail(
-                "etcd's disk is too slow: \(said)",
+                "etcd's disk is too slow: \(speeds)",
                 remedy: "move etcd's folder to a disk of its own (SSD or NVMe)"
             )
         }
-        return both.contains { $0.1.p99 > $0.2 } ? .warn("etcd's disk is slow: \(said)") : .ok(said)
+        return both.contains { $0.1.p99 > $0.2 } ? .warn("etcd's disk is slow: \(speeds)") : .ok(speeds)
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
@@ -65,7 +65,7 @@ struct CheckEtcdDisk: PreflightCheck {
         return .change([
             PlannedChange(
                 "measure the disk below \(target.cluster.paths.etcdData): writes of 2300 bytes, each synced, for at most 5 s",
-                diff: ["  by etcd's own measure: \(known.finding)"],
+                diff: ["  by etcd's own metrics: \(known.finding)"],
                 commands: ["fio --fdatasync=1 --bs=2300 --size=22m (or dd); what is written is removed"]
             )
         ])
@@ -92,7 +92,7 @@ struct CheckEtcdDisk: PreflightCheck {
             throw OperatorMessage(
                 .stepFailed,
                 "etcd's disk is too slow: \(text)",
-                state: "What was written is removed",
+                state: "The test data was removed",
                 next: "move etcd's folder to a disk of its own (SSD or NVMe)"
             )
         }
@@ -170,7 +170,7 @@ struct EtcdDiskLatency: Fact {
 }
 
 extension Assessment {
-    /// What was found, however it is judged.
+    /// What was found, whatever its severity.
     fileprivate var finding: String {
         switch self {
         case .ok(let text), .warn(let text, _), .fail(let text, _), .fixable(let text, _, _): text

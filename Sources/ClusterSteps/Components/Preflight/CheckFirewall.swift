@@ -3,8 +3,8 @@ import RunEngine
 
 /// `preflight.firewall`: what firewalls, SELinux and AppArmor on a host would keep from working.
 ///
-/// Everything is reported, nothing is ever switched off. A host's own rules are only half of the way: what really gets through is
-/// found by dialling from host to host.
+/// The check only reports, and never switches anything off. A host's own rules are only part of the path: what really gets through is
+/// found by connecting from host to host.
 struct CheckFirewall: PreflightCheck {
     static let name = FirewallRefusal.check
     static let title = "Firewall and access control"
@@ -19,37 +19,37 @@ struct CheckFirewall: PreflightCheck {
 
     func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
         let state = try await facts.read(HostSecurity(of: host), on: host.name)
-        var remarks: [String] = []
+        var warnings: [String] = []
         var fine: [String] = []
         let callers = DialPlan.callers(of: host, in: facts.cluster)
         let needed = Self.list(callers.map(\.port))
         let failure = state.firewalldFailure(on: host.name)
-        if let failure { remarks += [failure.event, failure.next].compactMap(\.self) }
+        if let failure { warnings += [failure.event, failure.next].compactMap(\.self) }
         for firewall in state.firewalls {
             let closed = Self.closed(by: firewall, state, on: host, in: facts.cluster)
             let program = firewall.program.rawValue
             if callers.isEmpty {
-                fine.append("\(program) is on; no other host needs a port of this one")
+                fine.append("\(program) is on; no other host needs a port of this host")
             } else if closed.isEmpty {
                 fine.append("\(program) lets the cluster's hosts in at \(needed)")
             }
-            remarks += closed
-            if !closed.isEmpty { remarks.append(FirewallRefusal.advice) }
+            warnings += closed
+            if !closed.isEmpty { warnings.append(FirewallRefusal.advice) }
         }
         if state.firewalls.isEmpty, failure == nil, !state.dropping.isEmpty, !callers.isEmpty {
             let program = state.dropping == [HostSecurity.Value.iptables] ? "iptables" : "nftables"
-            remarks.append(
+            warnings.append(
                 "\(program) drops what its rules do not let in (\(state.dropping.joined(separator: ", ")));"
                     + " whether \(needed) get through shows only by connecting"
             )
         }
-        remarks += Self.selinux(state, on: host)
+        warnings += Self.selinux(state, on: host)
         if state.isAppArmorOn, !state.hasAppArmorParser, host.has(.master) || host.has(.worker) {
-            remarks.append(
+            warnings.append(
                 "AppArmor is on, but there is no apparmor_parser: no container starts; apt-get install apparmor"
             )
         }
-        guard remarks.isEmpty else { return .warn(remarks.joined(separator: "; ")) }
+        guard warnings.isEmpty else { return .warn(warnings.joined(separator: "; ")) }
         if let mode = state.selinux { fine.append("SELinux is \(mode)") }
         if state.isAppArmorOn { fine.append("AppArmor is on") }
         return .ok(fine.isEmpty ? "no firewall, SELinux or AppArmor" : fine.joined(separator: "; "))
@@ -87,19 +87,19 @@ struct CheckFirewall: PreflightCheck {
     private static func list(_ ports: [Int]) -> String { ports.map { "\($0)/tcp" }.joined(separator: ", ") }
 
     private static func selinux(_ state: HostSecurity.Value, on host: Host) -> [String] {
-        var remarks: [String] = []
+        var warnings: [String] = []
         if state.selinux != "enforcing", state.selinux != nil, state.selinuxAtBoot == "enforcing" {
-            remarks.append("SELinux is \(state.selinux ?? "") now, and would be enforcing after the next boot")
+            warnings.append("SELinux is \(state.selinux ?? "") now, and would be enforcing after the next boot")
         }
-        guard state.selinux == "enforcing" else { return remarks }
+        guard state.selinux == "enforcing" else { return warnings }
         if host.has(.loadBalancer), state.haproxyMayConnect == false {
-            remarks.append("SELinux keeps HAProxy from connecting to any port: setsebool -P haproxy_connect_any 1")
+            warnings.append("SELinux keeps HAProxy from connecting to any port: setsebool -P haproxy_connect_any 1")
         }
         if !state.hasContainerPolicy, host.has(.master) || host.has(.worker) {
-            remarks.append(
-                "SELinux is enforcing without container-selinux: install it, or containers are denied their files"
+            warnings.append(
+                "SELinux is enforcing without container-selinux: install it, or containers cannot access their files"
             )
         }
-        return remarks
+        return warnings
     }
 }

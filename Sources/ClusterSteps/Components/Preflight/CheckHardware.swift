@@ -3,8 +3,8 @@ import RunEngine
 
 /// `preflight.hardware`: processors and memory are enough for what the host does.
 ///
-/// Masters are held to what kubeadm itself refuses, and are warned of what works but will not for long; workers and etcd hosts,
-/// of which kubeadm asks nothing, are only warned.
+/// A master fails below kubeadm's own minimum, and gets a warning if it will not work for long; workers and etcd hosts,
+/// for which kubeadm has no minimum, only get warnings.
 struct CheckHardware: PreflightCheck {
     static let name = "hardware"
     static let title = "Processors and memory"
@@ -36,7 +36,7 @@ struct CheckHardware: PreflightCheck {
                 return .fail("\(found); a master needs \(needed)", remedy: "give the machine at least \(needed)")
             }
             guard size.memory >= Self.comfortableMasterMemory else {
-                return .warn("\(found): enough for kubeadm, but a master with pods of its own wants 4 GiB")
+                return .warn("\(found): enough for kubeadm, but a master with pods of its own should have 4 GiB")
             }
             return .ok(found)
         }
@@ -54,7 +54,7 @@ struct HardwareSize: Fact {
     init() {}
 
     struct Value: Codable, Sendable, Hashable {
-        /// Those that processes may run on, as kubeadm counts them.
+        /// The processors that processes may run on, as kubeadm counts them.
         let processors: Int
         /// MiB.
         let memory: Int
@@ -78,7 +78,7 @@ struct HardwareSize: Fact {
         return Value(processors: processors, memory: kibibytes / 1024)
     }
 
-    /// Memory comes and goes by a little with balloons and new kernels; what is decided is decided again each time.
+    /// Memory is not bound: it varies a little with ballooning and new kernels, and is checked again each time.
     func bound(_ value: Value) throws -> JSONValue? {
         .object(["processors": .integer(Int64(value.processors))])
     }

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// `preflight.identity`: a host is who the inventory says, now and after the next boot, and no other address is.
+/// `preflight.identity`: a host's identity matches the inventory, now and after the next boot, and no other host shares it.
 ///
 /// Sources: kubernetes.io "Before you begin" (unique hostname, MAC address and product_uuid for every node); RFC 1123 names
 /// as Kubernetes checks them for nodes; machine-id(5).
@@ -23,30 +23,30 @@ struct CheckIdentity: PreflightCheck {
             MachineIdentity()
         }
         var findings = Findings()
-        Self.judgeMachineID(own, &findings)
-        Self.judgeName(own, host, facts.cluster, &findings)
+        Self.checkMachineID(own, &findings)
+        Self.checkName(own, host, facts.cluster, &findings)
         let ownText = findings.text
-        Self.judgeShared(own, host, others, &findings)
-        let told = findings.text + (findings.text == ownText ? "" : others.remark)
-        if let first = findings.failures.first { return .fail(told, remedy: first.remedy) }
-        guard findings.doubts.isEmpty else { return .warn(told) }
+        Self.checkShared(own, host, others, &findings)
+        let report = findings.text + (findings.text == ownText ? "" : others.remark)
+        if let first = findings.failures.first { return .fail(report, remedy: first.remedy) }
+        guard findings.doubts.isEmpty else { return .warn(report) }
         let missing =
             own.container != nil
             ? "; product_uuid is not compared inside a container"
             : own.comparableProduct == nil ? "; it has no product_uuid to compare" : ""
-        let said = findings.remarks.isEmpty ? "and no other address" : findings.remarks.joined(separator: "; ")
-        return .ok("\(own.hostname), as in the inventory, \(said)\(missing)\(others.remark)")
+        let suffix = findings.notes.isEmpty ? "and no other address" : findings.notes.joined(separator: "; ")
+        return .ok("\(own.hostname), as in the inventory, \(suffix)\(missing)\(others.remark)")
     }
 
     private struct Findings {
         var failures: [(text: String, remedy: String)] = []
         var doubts: [String] = []
-        /// What nobody has to do anything about.
-        var remarks: [String] = []
+        /// Findings that need no action.
+        var notes: [String] = []
 
-        var text: String { (failures.map(\.text) + doubts + remarks).joined(separator: "; ") }
+        var text: String { (failures.map(\.text) + doubts + notes).joined(separator: "; ") }
 
-        /// A failure before a host is in use; once it is, it works all the same.
+        /// Records a failure if the host is not in use yet; for a host that already works, only a warning.
         mutating func tell(_ text: String, _ remedy: String, isInUse: Bool) {
             if isInUse { doubts.append("\(text): \(remedy)") } else { failures.append((text, remedy)) }
         }
@@ -57,7 +57,7 @@ struct CheckIdentity: PreflightCheck {
 
     private static func rename(_ host: Host) -> String { "hostnamectl set-hostname \(host.name)" }
 
-    private static func judgeMachineID(_ own: MachineIdentity.Value, _ findings: inout Findings) {
+    private static func checkMachineID(_ own: MachineIdentity.Value, _ findings: inout Findings) {
         if !isMachineID(own.machineID) {
             findings.failures.append(
                 (
@@ -75,7 +75,7 @@ struct CheckIdentity: PreflightCheck {
     }
 
     /// The kubelet makes the host's name lower case; a node that has joined may have got its name from `--hostname-override`.
-    private static func judgeName(
+    private static func checkName(
         _ own: MachineIdentity.Value,
         _ host: Host,
         _ cluster: Cluster,
@@ -88,7 +88,7 @@ struct CheckIdentity: PreflightCheck {
             )
             return
         }
-        if !host.isCalled(name) { judgeOtherName(name, own, host, cluster, &findings) }
+        if !host.isCalled(name) { checkOtherName(name, own, host, cluster, &findings) }
         guard own.nodeName == nil else { return }
         if own.staticName.isEmpty {
             findings.doubts.append(
@@ -104,7 +104,7 @@ struct CheckIdentity: PreflightCheck {
         }
     }
 
-    private static func judgeOtherName(
+    private static func checkOtherName(
         _ name: String,
         _ own: MachineIdentity.Value,
         _ host: Host,
@@ -128,10 +128,10 @@ struct CheckIdentity: PreflightCheck {
         }
     }
 
-    /// What it has in common with another host.
+    /// Finds identifiers that the host shares with another host.
     ///
-    /// Cheap boards all have their vendor's product_uuid, which nobody can change. Kubernetes itself only passes it on.
-    private static func judgeShared(
+    /// Cheap boards all have their vendor's product_uuid, which cannot be changed. Kubernetes itself only passes it on.
+    private static func checkShared(
         _ own: MachineIdentity.Value,
         _ host: Host,
         _ others: SharedReading<MachineIdentity.Value>,
@@ -166,7 +166,7 @@ struct CheckIdentity: PreflightCheck {
             let found = sharing("product_uuid", product, { $0.comparableProduct == product })
         {
             if found.isInUse {
-                findings.remarks.append(found.text)
+                findings.notes.append(found.text)
             } else {
                 findings.doubts.append(
                     "\(found.text): Kubernetes works with it, unless a CSI driver or similar identifies machines by it"
@@ -210,7 +210,7 @@ struct CheckIdentity: PreflightCheck {
     }
 }
 
-/// Everything by which a machine is told from another.
+/// Everything by which a machine is distinguished from another.
 struct MachineIdentity: Fact {
     static let name = "host.machine"
 
@@ -226,7 +226,7 @@ struct MachineIdentity: Fact {
         /// From `/etc/hostname`; empty when something else names the host at boot.
         let staticName: String
         let machineID: String
-        /// It was made up at boot and lies in memory, over the file.
+        /// The id was generated at boot and exists only in memory, mounted over the file.
         let isMachineIDTransient: Bool
         let product: String
         /// The kind of container it is; nil for a machine.
@@ -235,7 +235,7 @@ struct MachineIdentity: Fact {
         let nics: [NIC]
         /// It has a kubelet's kubeconfig.
         let hasJoined: Bool
-        /// What the kubelet is told to call it; nil when it goes by the host's name.
+        /// The node name from the kubelet's flags; nil if the kubelet uses the host name.
         let nodeName: String?
 
         /// A container shows the UUID of the machine it runs on; firmware without one says only zeros or only `f`.
@@ -245,7 +245,7 @@ struct MachineIdentity: Fact {
         }
     }
 
-    /// product_uuid is root's to read.
+    /// Only root can read product_uuid.
     var command: RemoteCommand {
         RemoteCommand(
             Script.machineIdentity,
@@ -267,11 +267,11 @@ struct MachineIdentity: Fact {
             nics: try output.rows("nics").filter { $0.count == 2 && $0[1].contains { $0 != "0" && $0 != ":" } }
                 .map { NIC(name: $0[0], address: $0[1].lowercased()) },
             hasJoined: try !output.lines("joined").isEmpty,
-            // What earlier programs recorded has no such part.
+            // Recordings from earlier releases have no such section.
             nodeName: (try? output.lines("node"))?.first?.lowercased()
         )
     }
 
-    /// Nothing is ever changed because of it, and every host's verdict reads all hosts': a plan would grow with their square.
+    /// Not bound: no change is based on this fact, and each host reads it from all hosts, so a plan would grow quadratically.
     func bound(_ value: Value) throws -> JSONValue? { nil }
 }

@@ -34,15 +34,15 @@ struct CheckLoadBalancer: PreflightCheck {
         if !contained.isEmpty, balancer?.state.isActive != true {
             report.fine.append("\(contained.map(\.displayName).joined(separator: " and ")) runs")
         } else if let balancer {
-            Self.judge(balancer, own, &report)
+            Self.check(balancer, own, &report)
         } else {
             report.fail("neither haproxy nor nginx is installed", "apt-get install haproxy, or dnf install haproxy")
         }
-        if let (program, route) = own.route(of: cluster) { Self.judge(route, of: program, own, cluster, &report) }
+        if let (program, route) = own.route(of: cluster) { Self.check(route, of: program, own, cluster, &report) }
         if let vip = cluster.vip,
             !others.known.isEmpty || !others.silent.isEmpty || own[.keepalived]?.isConfigured == true
         {
-            Self.judgeKeepalived(own, on: host, others, vip, cluster, &report)
+            Self.checkKeepalived(own, on: host, others, vip, cluster, &report)
         }
         if let first = report.failures.first {
             return .fail(report.text + others.remark, remedy: first.remedy)
@@ -52,7 +52,7 @@ struct CheckLoadBalancer: PreflightCheck {
     }
 
     /// What holds for every program: its own check, its unit.
-    private static func judge(_ unit: LoadBalancerState.Unit, _ state: LoadBalancerState.Value, _ report: inout Report)
+    private static func check(_ unit: LoadBalancerState.Unit, _ state: LoadBalancerState.Value, _ report: inout Report)
     {
         let name = unit.program.rawValue
         let command =
@@ -65,7 +65,7 @@ struct CheckLoadBalancer: PreflightCheck {
             let finding = "\(command) ends with \(verdict.exitCode)\(Self.complaint(verdict.said))"
             if verdict.isWithoutEnd {
                 report.doubt(
-                    "\(command) came to no end\(unit.program == .haproxy ? " within 4 s: does every name resolve?" : "")"
+                    "\(command) did not end\(unit.program == .haproxy ? " within 4 s: does every name resolve?" : "")"
                 )
             } else if unit.refusesConfiguration {
                 report.fail(finding, command)
@@ -84,7 +84,7 @@ struct CheckLoadBalancer: PreflightCheck {
         }
     }
 
-    /// The line of a program's complaint that says most.
+    /// The most informative line of a program's error output.
     private static func complaint(_ said: [String]) -> String {
         let telling =
             said.first { line in ["[ALERT]", "[emerg]", "rror"].contains { line.contains($0) } }
@@ -92,7 +92,7 @@ struct CheckLoadBalancer: PreflightCheck {
         return telling.map { ": \($0)" } ?? ""
     }
 
-    private static func judge(
+    private static func check(
         _ route: APIRoute,
         of program: LoadBalancerState.Program,
         _ state: LoadBalancerState.Value,
@@ -147,7 +147,7 @@ struct CheckLoadBalancer: PreflightCheck {
         if missing.isEmpty { report.fine.append("\(name) has the \(masters.count) masters") }
     }
 
-    private static func judgeKeepalived(
+    private static func checkKeepalived(
         _ state: LoadBalancerState.Value,
         on host: Host,
         _ others: SharedReading<LoadBalancerState.Value>,
@@ -172,11 +172,11 @@ struct CheckLoadBalancer: PreflightCheck {
                 report.fail("keepalived has no configuration, or an empty one", "write \(cluster.paths.keepalived)")
                 return
             }
-            judge(unit, state, &report)
+            check(unit, state, &report)
         }
         guard let instance = state.vrrp.instance(of: vip) else {
             if let doubt = state.vrrp.doubt {
-                report.doubt("keepalived is not judged: \(doubt)")
+                report.doubt("keepalived is not checked: \(doubt)")
             } else {
                 report.fail("no vrrp_instance of keepalived has the VIP \(vip)", "edit \(cluster.paths.keepalived)")
             }

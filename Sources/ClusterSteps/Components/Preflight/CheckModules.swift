@@ -36,7 +36,7 @@ struct CheckModules: FixingCheck {
         if !forgotten.isEmpty {
             changes.append(
                 PlannedChange(
-                    "have \(forgotten.joined(separator: ", ")) loaded at boot",
+                    "load \(forgotten.joined(separator: ", ")) at boot",
                     diff: forgotten.map { "+ \($0)" },
                     commands: ["write \(Self.file)"]
                 )
@@ -68,7 +68,7 @@ struct KernelModules: Fact {
         let release: String
         /// Loaded, built in, or shown by the kernel in another way.
         let present: [String]
-        /// There without anything that could be forgotten at boot.
+        /// Part of the kernel, so nothing has to be loaded at boot.
         let builtIn: [String]
         /// A file for them exists.
         let loadable: [String]

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// `preflight.os`: distribution, architecture, kernel and cgroups are of a kind that Kubernetes, and this program, work on.
+/// `preflight.os`: distribution, architecture, kernel and cgroups are of a kind that Kubernetes, and Rollbook, work on.
 ///
 /// Kubernetes' version is the `kubernetes` parameter, or else the newest of kubelet and kubeadm on the host: kubeadm is the one
 /// that is upgraded first, and the one that refuses.
@@ -10,16 +10,16 @@ struct CheckOS: PreflightCheck {
     static let title = "Operating system"
     static let summary = "Distribution, kernel and cgroups against the Kubernetes version"
     static let isLasting = true
-    @Parameter("the version to judge by (default: that of kubelet and kubeadm on the host)") var kubernetes:
+    @Parameter("the version to check against (default: that of kubelet and kubeadm on the host)") var kubernetes:
         KubernetesVersion?
 
     static let leastKernel = KernelVersion(major: 4, minor: 19)
     static let refusingOldKernels = KubernetesRelease.refusingOldKernels.map { "1.\($0)" }.joined(separator: " and ")
     /// Source: kubernetes.io "About cgroup v2", requirements.
     static let leastKernelForCgroupV2 = KernelVersion(major: 5, minor: 8)
-    /// `uname -m` of what Kubernetes publishes programs for; 32-bit ones ended with 1.27.
+    /// `uname -m` of what Kubernetes publishes binaries for; 32-bit ones ended with 1.27.
     static let architectures = ["x86_64", "aarch64", "ppc64le", "s390x"]
-    /// The oldest release of each distribution whose package tools and systemd this program was made for.
+    /// The oldest release of each distribution whose package tools and systemd Rollbook supports.
     static let oldest = [
         "debian": 11, "ubuntu": 20, "rhel": 8, "centos": 8, "rocky": 8, "almalinux": 8, "ol": 8, "amzn": 2023,
         "sles": 15,
@@ -41,20 +41,20 @@ struct CheckOS: PreflightCheck {
             return .fail("\(called) has no \(family.program)", remedy: "install \(family.program)")
         }
         guard system.hasSystemd else { return .fail("\(called) was not booted with systemd", remedy: nil) }
-        var remarks: [String] = []
+        var notes: [String] = []
         if let oldest = Self.oldest[system.id], let major = Int(system.version.prefix { $0.isNumber }), major < oldest {
-            remarks.append("\(called) is older than release \(oldest), the oldest this was made for")
+            notes.append("\(called) is older than release \(oldest), the oldest that Rollbook supports")
         }
-        var said = [called, "kernel \(system.kernel)"]
+        var details = [called, "kernel \(system.kernel)"]
         if host.role != .loadBalancer {
             switch node(system) {
             case .fail(let finding, let remedy): return .fail(finding, remedy: remedy)
-            case .warn(let finding, _): remarks.append(finding)
+            case .warn(let finding, _): notes.append(finding)
             default: break
             }
-            said.append("cgroup v\(system.cgroup)")
+            details.append("cgroup v\(system.cgroup)")
         }
-        return remarks.isEmpty ? .ok(said.joined(separator: ", ")) : .warn(remarks.joined(separator: "; "))
+        return notes.isEmpty ? .ok(details.joined(separator: ", ")) : .warn(notes.joined(separator: "; "))
     }
 
     /// What matters only where a kubelet runs.
@@ -63,19 +63,19 @@ struct CheckOS: PreflightCheck {
             return .fail("Kubernetes is not published for \(system.machine)", remedy: nil)
         }
         guard let kernel = KernelVersion(release: system.kernel) else {
-            return .warn("the kernel's release \(system.kernel) says no version")
+            return .warn("the kernel's release \(system.kernel) contains no version")
         }
         let minor = kubernetes?.minor ?? system.versions.compactMap(Self.minor(of:)).max()
         let version = minor.map { "Kubernetes 1.\($0)" } ?? "Kubernetes"
-        var remarks: [String] = []
+        var notes: [String] = []
         if kernel < Self.leastKernel {
             let finding = "kernel \(system.kernel) is older than \(Self.leastKernel)"
             if let minor, KubernetesRelease.refusingOldKernels.contains(minor) {
                 return .fail("\(finding), which \(version) refuses", remedy: "boot a newer kernel")
             }
-            remarks.append("\(finding): kubeadm \(Self.refusingOldKernels) refuse it, and later ones warn")
+            notes.append("\(finding): kubeadm \(Self.refusingOldKernels) refuse it, and later ones warn")
         } else if system.cgroup == 2, kernel < Self.leastKernelForCgroupV2 {
-            remarks.append("kernel \(system.kernel) is older than \(Self.leastKernelForCgroupV2), wanted for cgroup v2")
+            notes.append("kernel \(system.kernel) is older than \(Self.leastKernelForCgroupV2), needed for cgroup v2")
         }
         if system.cgroup == 1 {
             if let minor, minor >= KubernetesRelease.firstWithoutCgroupV1, !system.kubeletAllowsCgroupV1 {
@@ -84,9 +84,9 @@ struct CheckOS: PreflightCheck {
                     remedy: system.wayToCgroupV2
                 )
             }
-            remarks.append("cgroup v1: Kubernetes refuses it from 1.\(KubernetesRelease.firstWithoutCgroupV1) on")
+            notes.append("cgroup v1: Kubernetes refuses it from 1.\(KubernetesRelease.firstWithoutCgroupV1) on")
         }
-        return remarks.isEmpty ? .ok("") : .warn(remarks.joined(separator: "; "))
+        return notes.isEmpty ? .ok("") : .warn(notes.joined(separator: "; "))
     }
 
     /// The minor of `v1.31.14` or `1.31.14`.
@@ -150,7 +150,7 @@ struct OperatingSystem: Fact {
     struct Value: Codable, Sendable, Hashable {
         let id: String
         let version: String
-        /// For people.
+        /// The name to display.
         let name: String
         let family: Family?
         let kernel: String

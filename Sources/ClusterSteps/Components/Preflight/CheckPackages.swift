@@ -4,7 +4,7 @@ import RunEngine
 /// `preflight.packages`: the package manager is free and has nothing left unfinished, and kubelet, kubeadm and kubectl are held.
 ///
 /// Only the holds are fixed, with apt: finishing what dpkg left runs the packages' own scripts, which restart services, and
-/// whoever holds a lock is not stopped.
+/// a process that holds a lock is never stopped.
 struct CheckPackages: FixingCheck {
     static let name = "packages"
     static let title = "Package manager"
@@ -71,7 +71,7 @@ struct CheckPackages: FixingCheck {
     private static let script: StaticString = "apt-mark hold \"$@\""
 }
 
-/// What the package manager of a host is at, and has left.
+/// What the package manager of a host is doing, and what it has left unfinished.
 struct PackageState: Fact {
     static let name = "host.packages"
 

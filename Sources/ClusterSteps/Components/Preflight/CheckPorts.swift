@@ -3,8 +3,8 @@ import RunEngine
 
 /// `preflight.ports`: the ports of a host's role are free, or held by the program they are for.
 ///
-/// Free is what a host needs before it joins, held is how it is afterwards; whether a program that should run does is for
-/// others to say. Any address counts: who listens on the loopback keeps a program from listening everywhere. Sources:
+/// A port must be free before a host joins, and is held afterwards; other checks find out whether a program that should run
+/// does run. Any address counts: a listener on the loopback keeps a program from listening everywhere. Sources:
 /// kubernetes.io "Ports and Protocols"; kubeadm's `Port-*` checks.
 struct CheckPorts: PreflightCheck {
     static let name = "ports"
@@ -51,7 +51,7 @@ struct CheckPorts: PreflightCheck {
             )
         }
         guard unnamed.isEmpty else {
-            return .warn("something listens on \(unnamed.joined(separator: ", ")), but ss does not tell what")
+            return .warn("something listens on \(unnamed.joined(separator: ", ")), but ss does not show which program")
         }
         let parts = [
             held.isEmpty ? nil : "held: \(held.joined(separator: ", "))",

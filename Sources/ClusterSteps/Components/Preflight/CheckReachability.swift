@@ -3,13 +3,13 @@ import RunEngine
 
 /// `preflight.reachability`: a host really gets through to every port of the others that it will need (`DialPlan`).
 ///
-/// "Connection refused" shows that the way is open and nobody listens yet; where the other host itself says that somebody
-/// does, a firewall refused. No answer, or "No route to host", is a firewall as well. What fails is reported on the host that dialled. A
-/// host that cannot be asked over SSH is remarked on and hides nothing about others. VRRP is no TCP and cannot be dialled.
+/// "Connection refused" shows that the path is open and nothing listens yet; if the other host reports a listener, a firewall
+/// refused. No answer, or "No route to host", also means a firewall. A failure is reported on the host that connects. A host
+/// that cannot be asked over SSH gives a warning, and hides nothing about others. VRRP is not TCP, and cannot be tested.
 struct CheckReachability: PreflightCheck {
     static let name = "reachability"
     static let title = "Connections between hosts"
-    static let summary = "It can connect to every port that it needs on other hosts"
+    static let summary = "The host can connect to every port that it needs on other hosts"
 
     func concerns(_ host: Host, in cluster: Cluster) -> Bool { true }
 
@@ -39,7 +39,7 @@ struct CheckReachability: PreflightCheck {
         let own = try await facts.read(DialledPorts(plan), on: host.name)
         if let program = own.missing {
             return .fail(
-                "there is no \(program), so nothing can be dialled",
+                "there is no \(program), so no connection can be tested",
                 remedy: "apt-get install bash coreutils, or dnf install bash coreutils"
             )
         }
@@ -68,8 +68,8 @@ struct CheckReachability: PreflightCheck {
                 } else if dial.host == nil, vip.holder == nil {
                     let text = "no answer, and no host that was asked holds the VIP, see preflight.vip"
                     if vip.isMissing { findings.closed(dial, text) } else { findings.doubtful(dial, text) }
-                } else if case .failed(let said) = own.outcome(of: dial) {
-                    findings.closed(dial, said)
+                } else if case .failed(let reason) = own.outcome(of: dial) {
+                    findings.closed(dial, reason)
                 } else {
                     findings.closed(dial, "no answer within 3 s")
                 }
@@ -88,7 +88,7 @@ struct CheckReachability: PreflightCheck {
         return .ok("\(findings.connected) of \(plan.dials.count) connected\(idle)")
     }
 
-    /// The first host that has the VIP, of those that may; missing is what was set up and is on none of them.
+    /// The first possible holder that has the VIP; `isMissing` is true if the VIP is configured but on none of them.
     private static func holder(
         of vip: String?,
         _ facts: any FactReader
@@ -101,7 +101,7 @@ struct CheckReachability: PreflightCheck {
         return (holder, holder == nil && isSetUp)
     }
 
-    /// What lets a host in at the other end, in the words of the firewall there.
+    /// The command that lets the host in at the other end, for the firewall that runs there.
     private static func remedy(
         _ dial: DialPlan.Dial,
         holder: HostName?,
@@ -128,7 +128,7 @@ struct CheckReachability: PreflightCheck {
     }
 }
 
-/// What was found at many ports, told by port and reason.
+/// What was found at many ports, grouped by port and reason.
 private struct Findings {
     struct Group {
         let dial: DialPlan.Dial

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// `preflight.repository`: packages of Kubernetes come from a repository that lives, with a key that is valid, and what is
+/// `preflight.repository`: packages of Kubernetes come from a repository that still exists, with a key that is valid, and what is
 /// wanted is available.
 ///
 /// Only the host's own package lists are read; they are never refreshed. Source: kubernetes.io "Changing the Kubernetes
@@ -66,25 +66,25 @@ struct CheckRepository: PreflightCheck {
                     : "switch the repository to v\(wanted.release), then \(state.refresh)"
             )
         }
-        var remarks: [String] = []
+        var warnings: [String] = []
         if wanted == nil, let installed = state.installed, !state.offered.contains(installed) {
-            remarks.append(
+            warnings.append(
                 "the installed kubeadm \(installed) is no longer available (available: \(offered.isEmpty ? "none" : offered))"
             )
         }
         if let age = state.daysOld, age >= Self.oldLists {
-            remarks.append("the package lists are \(age) days old; \(state.refresh)")
+            warnings.append("the package lists are \(age) days old; \(state.refresh)")
         }
         if !state.automatic.isEmpty, !state.unheld.isEmpty {
-            remarks.append(
+            warnings.append(
                 "\(state.automatic.joined(separator: ", ")) upgrades packages automatically, and \(state.unheld.joined(separator: ", ")) not held"
             )
         }
-        remarks += state.unreachable.map { "\($0) cannot be reached from here" }
-        let through = state.hasProxy ? "; reached through a proxy, not dialled" : ""
-        return remarks.isEmpty
+        warnings += state.unreachable.map { "\($0) cannot be reached from here" }
+        let through = state.hasProxy ? "; reached through a proxy, not tested" : ""
+        return warnings.isEmpty
             ? .ok("\(state.sources.map(\.description).listed) offers kubeadm \(offered)\(through)")
-            : .warn(remarks.joined(separator: "; ") + through)
+            : .warn(warnings.joined(separator: "; ") + through)
     }
 }
 

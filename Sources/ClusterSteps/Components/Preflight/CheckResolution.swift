@@ -3,7 +3,7 @@ import RunEngine
 
 /// `preflight.resolution`: the names that Kubernetes relies on lead where they should.
 ///
-/// The kubelet takes its node's address from its own name when nobody tells it one, so a wrong entry makes a node with a wrong
+/// The kubelet takes its node's address from its own name if no address is configured, so a wrong entry makes a node with a wrong
 /// address. Sources: kubelet, `nodestatus.NodeAddress` and `dns.Configurer`; kubeadm, `HostnameCheck` (a warning only).
 struct CheckResolution: PreflightCheck {
     static let name = "resolution"
@@ -90,7 +90,7 @@ struct CheckResolution: PreflightCheck {
         )
     }
 
-    /// A load balancer is no node: nothing in the cluster takes its address from its name.
+    /// A load balancer is not a node: nothing in the cluster takes its address from its name.
     private static func ownName(_ value: NameResolution.Value, _ host: Host) -> Finding? {
         let isNode = host.role != .loadBalancer
         let lookup = value.lookup(value.hostname)
@@ -128,7 +128,7 @@ struct CheckResolution: PreflightCheck {
 
     /// admin and kubelet speak to the API's common address, controller-manager and scheduler to an apiserver.
     ///
-    /// A loopback address is a local proxy's, which is for it to say where it leads.
+    /// A loopback address belongs to a local proxy, whose target is not checked here.
     private static func server(
         _ server: NameResolution.Server,
         _ value: NameResolution.Value,

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// `preflight.runtime`: one container runtime answers, the kubelet means that one, both use one cgroup driver, and both are
+/// `preflight.runtime`: one container runtime answers, the kubelet uses that runtime, both use one cgroup driver, and both are
 /// started at the next boot.
 ///
 /// A host without a kubelet is one that is yet to be made a node: there a missing runtime is a warning. Source: kubernetes.io
@@ -11,7 +11,7 @@ struct CheckRuntime: PreflightCheck {
     static let title = "Container runtime"
     static let summary = "A container runtime that answers and suits the kubelet"
 
-    /// From this minor on a kubelet takes the cgroup driver from a runtime that tells it (containerd 2.0, CRI-O 1.28).
+    /// From this minor on a kubelet takes the cgroup driver from a runtime that reports it (containerd 2.0, CRI-O 1.28).
     ///
     /// Source: feature `KubeletCgroupDriverFromCRI`, on by default since 1.31.
     static let firstThatAsks = 31
@@ -55,9 +55,9 @@ struct CheckRuntime: PreflightCheck {
         }
         let version = used.version.map { " \($0)" } ?? ""
         let driver = used.driver.map { ", cgroup driver \($0)" } ?? ""
-        let said = "\(used.kind.displayName)\(version) at \(used.path)\(driver)"
+        let found = "\(used.kind.displayName)\(version) at \(used.path)\(driver)"
         return used.wasAsked
-            ? .ok("\(said), answers") : .warn("\(said): its socket is there; without crictl it cannot be asked")
+            ? .ok("\(found), answers") : .warn("\(found): its socket is there; without crictl it cannot be asked")
     }
 
     /// Why a runtime that listens serves no kubelet; nil if it does.

@@ -3,8 +3,8 @@ import RunEngine
 
 /// `preflight.sudo`: commands reach root, with all of root's rights, and will next time too.
 ///
-/// A host where `sudo` refuses at once cannot be read at all and is blocked by that. What is looked for here is what works now
-/// and not later, or only in part.
+/// If `sudo` refuses at once, the host cannot be read at all, which already blocks it. This check looks for access that works now
+/// but will fail later, or that works only in part.
 struct CheckSudo: PreflightCheck {
     static let name = "sudo"
     static let title = "Root"
@@ -28,19 +28,19 @@ struct CheckSudo: PreflightCheck {
         }
         guard access.missingCapabilities.isEmpty else {
             let missing = access.missingCapabilities.joined(separator: ", ")
-            return .fail("root has not all its rights here: no \(missing)", remedy: "log in outside of any container")
+            return .fail("root lacks capabilities here: no \(missing)", remedy: "log in outside of any container")
         }
         guard access.login != nil else { return .ok("logged in as root") }
         let hasPassword = if case .sudoWithPassword = host.ssh.become { true } else { false }
-        var remarks: [String] = []
+        var warnings: [String] = []
         if !hasPassword, !access.rules.isEmpty, !access.rules.contains(where: Self.isUnasked) {
-            remarks.append("sudo asks \(user) for a password, only not just now; add '\(rule)' to its rules")
+            warnings.append("sudo asks \(user) for a password, though not right now; add '\(rule)' to its rules")
         }
         if access.isInputRecorded {
-            remarks.append("sudo records what commands are given on standard input (log_input), secrets too")
+            warnings.append("sudo records what commands are given on standard input (log_input), secrets too")
         }
-        return remarks.isEmpty
-            ? .ok("sudo makes \(user) root without a question") : .warn(remarks.joined(separator: "; "))
+        return warnings.isEmpty
+            ? .ok("sudo makes \(user) root without a prompt") : .warn(warnings.joined(separator: "; "))
     }
 
     /// `(ALL : ALL) NOPASSWD: ALL`, or for the shell alone; `!authenticate` in the defaults is the same for all rules.
@@ -61,7 +61,7 @@ struct RootAccess: Fact {
         let startsPrograms: Bool
         /// The effective user id.
         let user: Int
-        /// Who logged in, when sudo made root of them.
+        /// Who logged in, if they became root through sudo.
         let login: String?
         /// What sudo allows that user, a rule each, and `!authenticate` when it never asks.
         let rules: [String]

@@ -3,8 +3,8 @@ import RunEngine
 
 /// `preflight.swap`: no swap is active, and nothing would bring it back at the next boot.
 ///
-/// A kubelet that is told to run beside swap (`failSwapOn: false`) wants it otherwise, and is left alone. Swap that holds more than
-/// memory has room for is not turned off: the kernel would end processes. Source: kubernetes.io "Swap memory management"; kubelet reads
+/// A host whose kubelet is configured to run with swap (`failSwapOn: false`) is left alone. Swap that holds more than
+/// memory has room for is not turned off: the kernel would kill processes. Source: kubernetes.io "Swap memory management"; kubelet reads
 /// `/proc/swaps`, so zram counts.
 struct CheckSwap: FixingCheck {
     static let name = "swap"
@@ -20,7 +20,7 @@ struct CheckSwap: FixingCheck {
         if !state.active.isEmpty, let memory = state.memory, !memory.hasRoom {
             return .fail(
                 "swap is on and holds \(byteCount(memory.swapped)), and \(byteCount(memory.available)) of memory are available: "
-                    + "turned off now, processes would be ended",
+                    + "turning it off now would kill processes",
                 remedy: "take the load off \(host.name) first (kubectl drain), then \(Self.fixing(host))"
             )
         }
@@ -32,7 +32,7 @@ struct CheckSwap: FixingCheck {
             + [state.agent].compactMap { $0 }
         let boot =
             "\(state.active.isEmpty ? ", but" : ", and") the next boot turns it on: \(causes.joined(separator: "; "))"
-        // What else such a service is for, only its owner knows.
+        // Only the owner of such a service knows what else it does.
         if let caller = state.units.first(where: { $0.origin == .caller }) {
             return .fail(
                 now + boot,
@@ -85,7 +85,7 @@ struct CheckSwap: FixingCheck {
         if let agent = state.agent {
             changes.append(
                 PlannedChange(
-                    "have no swap made by Azure's agent",
+                    "stop Azure's agent from creating swap",
                     diff: ["- ResourceDisk.EnableSwap=y", "+ ResourceDisk.EnableSwap=n"],
                     commands: ["cp -a \(agent) \(agent).rollbook-before", "rewrite \(agent)"]
                 )

@@ -3,7 +3,7 @@ import RunEngine
 
 /// `preflight.sysctl`: the kernel settings Kubernetes needs hold now, and the files say the same for the next boot.
 ///
-/// A setting that is right today may be another tomorrow: what counts at boot is found as systemd-sysctl does it (`BootSettings`).
+/// A setting that is right now may change at the next boot, so the files are evaluated as systemd-sysctl does it (`BootSettings`).
 /// Sources: kubernetes.io "Container runtimes" and "Dual-stack support with kubeadm"; kubeadm checks only the live value of one.
 struct CheckSysctl: FixingCheck {
     static let name = "sysctl"
@@ -67,7 +67,7 @@ struct CheckSysctl: FixingCheck {
                 "\(finding). The IPv6 default route of \(link) comes from router advertisements, which a host that forwards ignores:"
                     + " with forwarding on, the route would be lost",
                 remedy:
-                    "have \(link) accept them all the same (sysctl -w net.ipv6.conf.\(link).accept_ra=2, and the same in"
+                    "make \(link) accept them anyway (sysctl -w net.ipv6.conf.\(link).accept_ra=2, and the same in"
                     + " /etc/sysctl.d; with systemd-networkd IPv6AcceptRA=yes) or a fixed route, then \(Self.fixing(host))"
             )
         }
@@ -95,7 +95,7 @@ struct CheckSysctl: FixingCheck {
 
 }
 
-/// Kernel settings as they are, and every file that speaks of them at boot.
+/// Kernel settings as they are, and every file that sets them at boot.
 struct SysctlState: Fact {
     static let name = "host.sysctl"
     private let switches: [KernelSwitch]

@@ -3,7 +3,7 @@ import RunEngine
 
 /// `preflight.time`: something keeps the clock right, now and after the next boot, and it agrees with the other hosts' clocks.
 ///
-/// The controller notes its own uptime around each reading, so every clock is known to lie in an interval; two clocks differ
+/// The admin machine notes its uptime around each reading, so every clock is known to lie in an interval; two clocks differ
 /// for certain only as far as their intervals are apart. What is reported is that certain difference, never more, so a slow
 /// link cannot raise an alarm, and a small difference may go unseen. A clock that differs from most of the others is the one
 /// that is wrong. Sources: timedatectl(1), chronyc(1).
@@ -33,7 +33,7 @@ struct CheckTime: PreflightCheck {
         }
         if own.container == nil, !own.isSynchronised {
             guard let service = own.running.first else {
-                return .fail("nothing keeps its clock right", remedy: Self.starting(own))
+                return .fail("no time service synchronises its clock", remedy: Self.starting(own))
             }
             return .fail(
                 "\(service) runs, but the clock is not synchronised",
@@ -74,7 +74,7 @@ struct CheckTime: PreflightCheck {
 
     /// Names the hosts whose clocks are for certain that far away, when they are more than half of all others that are known.
     ///
-    /// With half of them on each side nobody knows which half is wrong, so all are named.
+    /// With half of them on each side, it is unknown which half is wrong, so all are named.
     private static func difference(
         of own: HostClock.Value,
         from others: SharedReading<HostClock.Value>,
@@ -93,7 +93,7 @@ struct CheckTime: PreflightCheck {
         return "its clock is at least \(amount.brief) \(direction) that of \(first.name)\(rest)\(doubt)\(others.remark)"
     }
 
-    /// With how many of the others it agrees, as far as anybody can tell.
+    /// With how many of the others it agrees, as far as that can be measured.
     private static func agreement(of own: HostClock.Value, with others: SharedReading<HostClock.Value>) -> String {
         guard let mine = own.offset else { return "; not compared with the others" }
         let known = others.known.compactMap(\.value.offset)
@@ -114,7 +114,7 @@ struct HostClock: Fact {
 
     init() {}
 
-    /// What a host's clock shows less the controller's uptime, in milliseconds: known only to lie between two values.
+    /// What a host's clock shows minus the admin machine's uptime, in milliseconds: known only to lie between two values.
     struct Offset: Codable, Sendable, Hashable {
         let least: Int64
         let most: Int64
@@ -134,11 +134,11 @@ struct HostClock: Fact {
         let enabled: [String]
         /// The kind of container it is; nil for a machine.
         let container: String?
-        /// nil when nobody noted when the host was asked.
+        /// Nil if the time of the request was not recorded.
         let offset: Offset?
     }
 
-    /// The clock is looked at last, next to the end of the answer, whose arrival the controller notes.
+    /// The clock is looked at last, next to the end of the answer, whose arrival the admin machine notes.
     ///
     /// The time since the shell's own start is time that the host spent between the question and its look at the clock.
     var command: RemoteCommand {
@@ -149,16 +149,16 @@ struct HostClock: Fact {
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         let output = try SectionedOutput(complete: answer)
-        let said = try output.lines("synchronised")
+        let status = try output.lines("synchronised")
         let clock = try output.rows("clock").first ?? []
         guard clock.count >= 2, let now = Double(clock[0]) else { throw IncompleteAnswer(section: "clock") }
         let units = Self.units(try output.lines("units"))
         var worked: Double = 0
-        if clock.count == 3, let ticks = Double(try output.line("ticks")), ticks > 0, let begun = Double(clock[2]),
+        if clock.count == 3, let ticks = Double(try output.line("ticks")), ticks > 0, let started = Double(clock[2]),
             let uptime = Double(clock[1])
         {
             // Both are cut to hundredths; inside some containers the uptime is the container's own, and says nothing.
-            worked = max(0, uptime - begun / ticks - 0.02)
+            worked = max(0, uptime - started / ticks - 0.02)
         }
         let shown = Int64(now * 1000)
         let offset = answer.window.map { window in
@@ -169,8 +169,8 @@ struct HostClock: Fact {
             )
         }
         return Value(
-            isSynchronised: said.contains("yes")
-                || said.contains { $0.hasPrefix("Leap status") && !$0.hasSuffix("Not synchronised") },
+            isSynchronised: status.contains("yes")
+                || status.contains { $0.hasPrefix("Leap status") && !$0.hasSuffix("Not synchronised") },
             running: units.filter { $0.state == "active" }.map(\.name),
             installed: units.map(\.name),
             enabled: units.filter { ["enabled", "static", "generated", "alias"].contains($0.atBoot) }.map(\.name),
@@ -196,6 +196,6 @@ struct HostClock: Fact {
         }
     }
 
-    /// Nothing is ever changed because of it, and a clock is another at every reading.
+    /// Plans are not bound to this fact: no change is based on it, and a clock differs at every reading.
     func bound(_ value: Value) throws -> JSONValue? { nil }
 }

@@ -5,7 +5,8 @@ import RunEngine
 ///
 /// Read on every host, because a neighbour table shows only who answered last: with two holders both answer every request for
 /// the address. Where the inventory has no load balancers, masters may hold it. An address on the loopback (direct routing)
-/// is not held: nobody answers for it. What moves it may run in a container: keepalived, or kube-vip on the masters. Sources: keepalived.conf(5); keepalived#2649.
+/// is not held, because the host does not answer ARP for it. The VIP may be moved from a container: keepalived, or kube-vip on
+/// the masters. Sources: keepalived.conf(5); keepalived#2649.
 struct CheckVIP: PreflightCheck {
     static let name = "vip"
     static let title = "VIP"
@@ -66,12 +67,12 @@ struct CheckVIP: PreflightCheck {
         ) {
             return problem
         }
-        return Self.judge(own, on: host, holder: holders.first?.host, vip) { text in
+        return Self.check(own, on: host, holder: holders.first?.host, vip) { text in
             text + own.loopback(address) + others.remark
         }
     }
 
-    /// What is wrong with the VIP as a whole: told on every load balancer alike.
+    /// What is wrong with the VIP as a whole: reported on every load balancer.
     private static func problem(
         _ vip: String,
         _ holders: [(host: Host, value: HostAddresses.Value)],
@@ -89,7 +90,7 @@ struct CheckVIP: PreflightCheck {
                 if let stranger, let address = IPAddress(vip), let place = stranger.value.holds(address) {
                     "on \(stranger.host.name): ip addr del \(place.prefix) dev \(place.link)"
                 } else if let dead {
-                    "on \(dead.host.name): systemctl start keepalived, which takes a left-over address away"
+                    "on \(dead.host.name): systemctl start keepalived, which removes a leftover address"
                 } else {
                     "let VRRP (IP protocol 112) through between \(names(holders, " and ")): nft list ruleset"
                 }
@@ -124,8 +125,8 @@ struct CheckVIP: PreflightCheck {
         return .warn("no host holds the VIP \(vip) yet, keepalived is not set up on any load balancer\(others.remark)")
     }
 
-    /// What is to be said of one load balancer when exactly one holds the VIP.
-    private static func judge(
+    /// The result for one load balancer when exactly one host holds the VIP.
+    private static func check(
         _ own: HostAddresses.Value,
         on host: Host,
         holder: Host?,

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// `preflight.versions`: kubelet, kubeadm, kubectl, apiservers, etcd and the runtime go together, on one host and across hosts.
+/// `preflight.versions`: kubelet, kubeadm, kubectl, apiservers, etcd and the runtime are compatible, on one host and across hosts.
 ///
 /// Source of the skews: kubernetes.io "Version skew policy"; kubeadm's `KubeletVersion` and `ExternalEtcdVersion`.
 struct CheckVersions: PreflightCheck {
@@ -50,19 +50,19 @@ struct CheckVersions: PreflightCheck {
             if own.copies?.contains(where: \.isHarmful) == true {
                 verdict.failures.append((finding, remedy))
             } else {
-                verdict.remarks.append("\(finding): \(remedy)")
+                verdict.notes.append("\(finding): \(remedy)")
             }
         }
         if !own.unclear.isEmpty {
-            verdict.remarks.append("no version can be read of \(own.unclear.joined(separator: ", "))")
+            verdict.notes.append("no version can be read of \(own.unclear.joined(separator: ", "))")
         }
         let remark = all.remark
         if let first = verdict.failures.first {
             return .fail(verdict.failures.map(\.finding).joined(separator: "; ") + remark, remedy: first.remedy)
         }
-        guard verdict.remarks.isEmpty else { return .warn(verdict.remarks.joined(separator: "; ") + remark) }
+        guard verdict.notes.isEmpty else { return .warn(verdict.notes.joined(separator: "; ") + remark) }
         let said = own.said
-        return .ok((said.isEmpty ? "none of Kubernetes' programs is here yet" : said) + remark)
+        return .ok((said.isEmpty ? "no Kubernetes binaries are installed yet" : said) + remark)
     }
 
     /// One apiserver or one member of etcd.
@@ -73,7 +73,7 @@ struct CheckVersions: PreflightCheck {
 
     private struct Verdict {
         var failures: [(finding: String, remedy: String?)] = []
-        var remarks: [String] = []
+        var notes: [String] = []
     }
 
     private static func list(_ servers: [Server]) -> String {
@@ -132,14 +132,14 @@ struct CheckVersions: PreflightCheck {
             } else if kubeadm.minor < base.minor {
                 let finding = "kubeadm \(kubeadm) is older than apiserver \(base)"
                 if own.apiserver == nil {
-                    verdict.remarks.append("\(finding): this host is not upgraded yet")
+                    verdict.notes.append("\(finding): this host is not upgraded yet")
                 } else {
                     verdict.failures.append((finding, "install kubeadm 1.\(base.minor)"))
                 }
             }
         }
         if let kubectl = own.kubectl, kubectl.minor > oldest.minor + 1 || kubectl.minor < newest.minor - 1 {
-            verdict.remarks.append("kubectl \(kubectl) is more than one minor away from an apiserver: \(list(servers))")
+            verdict.notes.append("kubectl \(kubectl) is more than one minor away from an apiserver: \(list(servers))")
         }
     }
 
@@ -159,18 +159,18 @@ struct CheckVersions: PreflightCheck {
             )
         }
         if Set(members.map(\.version.release)).count > 1 {
-            verdict.remarks.append("etcd's members are on different minors, an upgrade is unfinished: \(list(members))")
+            verdict.notes.append("etcd members differ in minor version, an upgrade is unfinished: \(list(members))")
         }
         if topology == .external, version < SkewRules.leastExternalEtcd {
-            verdict.remarks.append(
-                "etcd \(version) is older than \(SkewRules.leastExternalEtcd), which kubeadm's newest patches want of an external etcd"
+            verdict.notes.append(
+                "etcd \(version) is older than \(SkewRules.leastExternalEtcd), which kubeadm's newest patches require of an external etcd"
             )
         }
         let next = EtcdRelease.v36
         let goesOn =
             members.contains { $0.version.minor >= next.minor } || (minor ?? 0) + 1 >= next.firstKubernetes ?? .max
         if goesOn, next.needsPatch(of: version), let least = next.leastBefore {
-            verdict.remarks.append(
+            verdict.notes.append(
                 "etcd \(version) is older than \(least): going to \(next) from it may bring removed members back"
             )
         }
@@ -178,7 +178,7 @@ struct CheckVersions: PreflightCheck {
 
     private static func containerd(_ version: ProgramVersion, _ minor: Int?, _ verdict: inout Verdict) {
         if version < SkewRules.leastContainerd {
-            verdict.remarks.append("containerd \(version) is older than \(SkewRules.leastContainerd), which has CRI v1")
+            verdict.notes.append("containerd \(version) is older than \(SkewRules.leastContainerd), which has CRI v1")
         } else if let minor, minor >= KubernetesRelease.firstWarningOfContainerd, version < SkewRules.nextContainerd {
             let finding = "containerd \(version) is older than \(SkewRules.nextContainerd)"
             if minor >= KubernetesRelease.firstRefusingContainerd {
@@ -189,7 +189,7 @@ struct CheckVersions: PreflightCheck {
                     )
                 )
             } else {
-                verdict.remarks.append(
+                verdict.notes.append(
                     "\(finding): Kubernetes refuses it from 1.\(KubernetesRelease.firstRefusingContainerd) on"
                 )
             }
@@ -197,7 +197,7 @@ struct CheckVersions: PreflightCheck {
     }
 }
 
-/// The versions of what Kubernetes is made of on a host; nil of what is not there, or does not say.
+/// The versions of the Kubernetes components on a host; nil for a component that is missing or reports no version.
 struct InstalledVersions: Fact {
     static let name = "host.versions"
     private let kubernetes: String
@@ -210,11 +210,11 @@ struct InstalledVersions: Fact {
         let kubectl: ProgramVersion?
         /// By the image of its manifest.
         let apiserver: ProgramVersion?
-        /// By the image of its manifest, and without one by the program.
+        /// By the image of its manifest, and without a manifest by the binary.
         let etcd: ProgramVersion?
         let containerd: ProgramVersion?
         let crio: ProgramVersion?
-        /// What is there, but says no version.
+        /// Components that are installed but report no version.
         let unclear: [String]
         /// Files that compete with the manifests; nil when there are none.
         let copies: [ManifestCopy]?
@@ -231,7 +231,7 @@ struct InstalledVersions: Fact {
 
     /// `$1` is kubeadm's folder.
     ///
-    /// Nothing is asked of a server; a program that hangs costs a second or two.
+    /// Nothing is asked of a server; a binary that hangs costs a second or two.
     var command: RemoteCommand {
         RemoteCommand(
             Script.installedVersions,

@@ -36,9 +36,9 @@ struct ContainerRuntime: Fact {
     struct Socket: Codable, Sendable, Hashable {
         let path: String
         let kind: Kind
-        /// There is a client for it, crictl or containerd's ctr, and that asked.
+        /// Whether a client, crictl or containerd's ctr, is installed and has queried the socket.
         let wasAsked: Bool
-        /// What the client says when it gets no answer.
+        /// The client's error if it gets no answer.
         let complaint: String?
         /// True where containerd runs, but its CRI plugin is disabled or did not load; else nil.
         var lacksCRI: Bool?
@@ -59,7 +59,7 @@ struct ContainerRuntime: Fact {
         let endpoint: String?
         let kubeletDriver: String
         let sockets: [Socket]
-        /// By name, without `.service`; only units that there are.
+        /// By name, without `.service`; only units that exist.
         let unitStates: [String: UnitState]
     }
 
@@ -94,15 +94,15 @@ struct ContainerRuntime: Fact {
         let sockets = try output.lines("sockets").compactMap { path -> Socket? in
             guard let kind = Kind(path: path) else { return nil }
             let row = asked.first { $0.first == path && $0.count >= 2 }
-            let said = row.map { $0.dropFirst(2).joined(separator: " ") } ?? ""
+            let reply = row.map { $0.dropFirst(2).joined(separator: " ") } ?? ""
             let isSilent = row.map { $0[1] == "silent" } ?? false
             return Socket(
                 path: path,
                 kind: kind,
                 wasAsked: row != nil,
-                complaint: isSilent ? (said.isEmpty ? "no answer within 2 s" : Self.message(said)) : nil,
+                complaint: isSilent ? (reply.isEmpty ? "no answer within 2 s" : Self.message(reply)) : nil,
                 lacksCRI: row?[1] == "without-cri" ? true : nil,
-                version: (isSilent ? nil : ProgramVersion(in: said)) ?? versions[kind].flatMap { $0 },
+                version: (isSilent ? nil : ProgramVersion(in: reply)) ?? versions[kind].flatMap { $0 },
                 driver: drivers[kind].flatMap { $0 }
             )
         }

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// What became of connections that a host really tried to make.
+/// The results of real connection attempts from a host.
 ///
 /// They are closed at once, without a byte sent; servers with TLS may log a failed handshake.
 struct DialledPorts: Fact {
@@ -18,7 +18,7 @@ struct DialledPorts: Fact {
         case connected, refused, silent
         /// Anything else, in the kernel's words: `No route to host`.
         case failed(String)
-        /// So many others took so long that its turn did not come.
+        /// The time ran out before this port was tried.
         case untried
     }
 
@@ -30,7 +30,7 @@ struct DialledPorts: Fact {
 
     struct Value: Codable, Sendable, Hashable {
         let dialled: [Dialled]
-        /// A program that it takes and that is not there.
+        /// A required binary that is missing.
         let missing: String?
 
         func outcome(of dial: DialPlan.Dial) -> Outcome {
@@ -40,7 +40,7 @@ struct DialledPorts: Fact {
 
     /// 128 at a time, none after 6 s: whatever the number and the network, it is over within 10 s.
     ///
-    /// Below sshd, bash reads `.bashrc` for each command, and `BASH_ENV` everywhere: what people load there may take longer than the
+    /// Below sshd, bash reads `.bashrc` for each command, and `BASH_ENV` everywhere: what users load there may take longer than the
     /// connection may.
     var command: RemoteCommand {
         RemoteCommand(
@@ -71,6 +71,6 @@ struct DialledPorts: Fact {
         )
     }
 
-    /// Nothing is ever changed because of it.
+    /// Plans are not bound to this fact, because no change is based on it.
     func bound(_ value: Value) throws -> JSONValue? { nil }
 }

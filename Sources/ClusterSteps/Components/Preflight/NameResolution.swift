@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// What a host makes of the names it needs, and whom it asks.
+/// How a host resolves the names that it needs, and which nameservers it asks.
 struct NameResolution: Fact {
     static let name = "host.resolution"
 
@@ -12,9 +12,9 @@ struct NameResolution: Fact {
 
     struct Lookup: Codable, Sendable, Hashable {
         let name: String
-        /// Those the resolver gave, in its order, each once; empty when it gave none.
+        /// The addresses from the resolver, in its order, each once; empty if it gave none.
         let addresses: [String]
-        /// Nobody answered in time.
+        /// The lookup timed out.
         let timedOut: Bool
     }
 
@@ -98,6 +98,6 @@ struct NameResolution: Fact {
         return Resolver(path: lines.first ?? "", nameservers: nameservers, search: search)
     }
 
-    /// Nothing is ever changed because of it, and who answers when is nothing that a plan relies on.
+    /// Plans are not bound to this fact: no change is based on it, and the answers may vary.
     func bound(_ value: Value) throws -> JSONValue? { nil }
 }

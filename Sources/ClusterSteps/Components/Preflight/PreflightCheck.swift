@@ -6,7 +6,7 @@ enum Assessment: Sendable, Hashable {
     case ok(String)
     /// Not as it should be, but nothing that keeps a cluster from working.
     case warn(String, remedy: String? = nil)
-    /// Must be fixed, and not by this program; with the literal command or action that fixes it.
+    /// Must be fixed, and not by Rollbook; with the literal command or action that fixes it.
     case fail(String, remedy: String?)
     /// Must be fixed, and can be: what would be changed, and the command that does it.
     case fixable(String, [PlannedChange], RemoteCommand)
@@ -14,7 +14,7 @@ enum Assessment: Sendable, Hashable {
     case later(String)
 }
 
-/// A check of one concern on one host: read-only facts, a verdict, and where one is safe, a fix with its proof.
+/// A check of one concern on one host: read-only facts, a verdict, and where one is safe, a verified fix.
 ///
 /// Guarantee: a fix counts only when the same assessment, on facts read afterwards, passes. Assessments
 /// look at the present state *and* at what the next boot will make of it, so what they find in order survives a restart.
@@ -37,7 +37,7 @@ protocol FixingCheck: PreflightCheck {}
 
 extension FixingCheck {
     static var stepClass: StepClass { .guarded }
-    static var reversal: Reversal { .irreversible(reason: "what is fixed stays fixed") }
+    static var reversal: Reversal { .irreversible(reason: "a fix is not rolled back") }
     /// Without `fix` it only reads, so its run need not own the host.
     var traits: StepTraits { fix ? StepTraits(Self.stepClass, Self.reversal) : StepTraits(.read) }
 }
@@ -65,7 +65,7 @@ extension PreflightCheck {
 
     /// What the assessment and the inventory's policy make of a host.
     func verdict(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        guard let host = target.host else { return .noop("it is about hosts") }
+        guard let host = target.host else { return .noop("this check is for hosts only") }
         guard concerns(host, in: target.cluster) else { return .noop("not for a \(host.role.displayName)") }
         let policy = target.cluster.policy(of: Self.name)
         guard policy.severity != .off else { return .noop("turned off in the inventory") }
@@ -74,17 +74,17 @@ extension PreflightCheck {
         case .warn(let finding, let remedy): return .warning(finding, next: remedy)
         case .later(let kind) where fix: return .unknown(until: kind)
         case .later(let kind):
-            return told(
-                "it is known only once \(kind) passes",
+            return unfixed(
+                "the result is known only once \(kind) passes",
                 "rollbook plan preflight --on \(host.name)",
                 policy
             )
         case .fixable(_, let changes, _) where policy.fix && fix: return .change(changes)
-        case .fail(let finding, let remedy): return told(finding, remedy, policy)
+        case .fail(let finding, let remedy): return unfixed(finding, remedy, policy)
         case .fixable(let finding, _, _):
             let permission =
                 policy.fix ? "" : "allow the fix in the inventory (preflight: \(Self.name)), then "
-            return told(finding, permission + Self.fixing(host), policy)
+            return unfixed(finding, permission + Self.fixing(host), policy)
         }
     }
 
@@ -94,7 +94,7 @@ extension PreflightCheck {
     }
 
     /// A finding that this step does not fix, as severe as the inventory says.
-    private func told(_ finding: String, _ remedy: String?, _ policy: CheckPolicy) -> Decision {
+    private func unfixed(_ finding: String, _ remedy: String?, _ policy: CheckPolicy) -> Decision {
         guard policy.severity == .fail else { return .warning(finding, next: remedy) }
         return .blocked(OperatorMessage(.refused, finding, state: "Nothing was changed", next: remedy))
     }

@@ -1,10 +1,10 @@
 import ClusterModel
 import RunEngine
 
-/// `clock.set`: sets a clock that is far from the controller's, before any certificate is issued by it.
+/// `clock.set`: sets a clock that is far from the admin machine's, before the host issues any certificate.
 struct SetClock: RepeatableStep {
     static let kind = "clock.set"
-    static let summary = "Set a host's clock if it is more than a minute from the controller's"
+    static let summary = "Set a host's clock if it is more than a minute from the admin machine's"
     static let stepClass = StepClass.idempotent
 
     func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(HostClock(), on: target.name)] }
@@ -15,9 +15,9 @@ struct SetClock: RepeatableStep {
         let own = time.now.milliseconds - time.uptime.milliseconds
         guard let ahead = clock.offset?.certainlyAhead(of: HostClock.Offset(least: own, most: own)),
             abs(ahead.components.seconds) > 60
-        else { return .noop("its clock agrees with the controller's") }
+        else { return .noop("its clock agrees with this machine's") }
         let finding =
-            "its clock is \(max(ahead, .zero - ahead).brief) \(ahead > .zero ? "ahead of" : "behind") the controller's"
+            "its clock is \(max(ahead, .zero - ahead).brief) \(ahead > .zero ? "ahead of" : "behind") this machine's"
         guard !clock.isSynchronised else {
             throw OperatorMessage.refusal(
                 "\(finding), and is synchronised",
@@ -28,7 +28,7 @@ struct SetClock: RepeatableStep {
             throw OperatorMessage.refusal(finding, next: "set the clock of the machine that this container runs on")
         }
         return .change([
-            PlannedChange("\(finding): set it to the controller's time, now \(time.now)", commands: ["date --set"])
+            PlannedChange("\(finding): set it to this machine's time, now \(time.now)", commands: ["date --set"])
         ])
     }
 

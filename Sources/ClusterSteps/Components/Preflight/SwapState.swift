@@ -29,7 +29,7 @@ struct SwapState: Fact {
             (self.name, self.origin, self.source) = (name, origin, source)
         }
 
-        /// With what it turns on, where its name tells: units of swap are called after their path.
+        /// Includes what the unit turns on, if its name shows that: swap units are named after their path.
         var displayName: String {
             switch origin {
             case .own, .installed: name
@@ -68,7 +68,7 @@ struct SwapState: Fact {
         /// Configuration of Azure's agent, where it makes swap at boot.
         let agent: String?
         let kubeletAllowsSwap: Bool
-        /// Nil where the host does not tell, and in what a plan relies on: it changes all the time.
+        /// Nil where the host does not report it, and in what a plan relies on: it changes all the time.
         var memory: Memory?
     }
 
@@ -113,7 +113,7 @@ struct SwapState: Fact {
         )
     }
 
-    /// `failSwapOn: false`, or `--fail-swap-on=false` in any form that Go reads; the flag goes before the file.
+    /// `failSwapOn: false`, or `--fail-swap-on=false` in any form that Go reads; the flag overrides the file.
     static func allowsSwap(_ lines: [String]) -> Bool {
         let words = lines.map { $0.filter { !$0.isWhitespace && $0 != "\"" } }
         guard let flag = words.last(where: { $0.hasPrefix("--fail-swap-on") }) else {

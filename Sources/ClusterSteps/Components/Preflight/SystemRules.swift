@@ -3,11 +3,11 @@ import RunEngine
 
 /// What kubeadm and the kubelet ask of a host's kernel and cgroups, in an upgrade as on a new node.
 struct SystemRules {
-    /// kubeadm is told to let `SystemVerification` fail.
+    /// kubeadm is set to ignore a failed `SystemVerification`.
     let skipsSystemChecks: Bool
     /// The configuration that the kubelet is going to get has `failCgroupV1: false`.
     let kubeletAllowsCgroupV1: Bool
-    /// How it gets that.
+    /// How to set that option.
     let wayToAllow: String
 
     static func skipsSystemChecks(ignoring checks: [String]) -> Bool {

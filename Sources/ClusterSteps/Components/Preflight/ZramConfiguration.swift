@@ -3,7 +3,7 @@
 /// One main file counts, the first of `/etc`, `/usr/local/lib`, `/usr/lib` and `/run`; behind it the drop-ins by their names, of which each
 /// counts in the first of these folders, and may be empty to hide others. Source: zram-generator.conf(5).
 struct ZramConfiguration {
-    /// The device and the file that speaks of it last, by device.
+    /// The device and the last file that configures it, by device.
     let swaps: [(device: String, file: String)]
 
     /// Reads files as `file PATH`, then `line TEXT` for each of its lines, in the order of the folders.

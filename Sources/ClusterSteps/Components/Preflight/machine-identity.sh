@@ -8,7 +8,7 @@ echo '[product]'; cat /sys/class/dmi/id/product_uuid 2>/dev/null
 echo '[nics]'
 for nic in /sys/class/net/*; do
     [ -e "$nic/device" ] || continue
-    # What a board's controller offers over USB has one address on all boards.
+    # The USB interface of a board's management controller (BMC) has the same address on all boards.
     case $(readlink -f "$nic/device") in */usb[0-9]*) continue ;; esac
     echo "${nic##*/} $(cat "$nic/address" 2>/dev/null)"
 done

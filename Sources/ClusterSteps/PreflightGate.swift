@@ -1,10 +1,10 @@
 import ClusterModel
 import RunEngine
 
-/// `preflight.ready`: the checks find nothing that keeps a host from working; for the way into other runbooks.
+/// `preflight.ready`: the checks find nothing that stops a host from working; other runbooks require it before they start.
 ///
-/// kubeadm looks at almost nothing again when it upgrades. The gate fixes nothing: what could be fixed closes it like
-/// everything else, and the message names the runbook that fixes it.
+/// kubeadm repeats almost none of its checks when it upgrades. The gate fixes nothing: a fixable problem closes it like any other, and the
+/// message names the runbook that fixes it.
 struct PreflightGate: Gate {
     static let kind = "preflight.ready"
     static let summary = "Preflight finds nothing that must be fixed"
@@ -12,7 +12,7 @@ struct PreflightGate: Gate {
     @Parameter("only these checks, by name (default all)") var checks: [String]?
     @Parameter("only these hosts, a selector (default all)") var on: String?
 
-    /// Every check, as one that only looks.
+    /// Every check, in read-only mode.
     private func all() throws -> [any PreflightCheck] {
         let wanted = checks.map(Set.init)
         let known = Set(StepCatalogue.checks.map { $0.name })
@@ -48,7 +48,7 @@ struct PreflightGate: Gate {
         var remarks: [String] = []
         var findings: [OperatorMessage] = []
         let checks = try all()
-        // A host that is named counts, whatever the plan has steps on.
+        // A host that `on` selects is checked even if the plan has no steps on it.
         let spared = on == nil ? occasion : GateOccasion(without: occasion.without)
         let hosts = try hosts(in: facts.cluster).filter { !spared.spares($0) }
         var isFinal = false
@@ -62,7 +62,7 @@ struct PreflightGate: Gate {
                 case .blocked(let message), .blockedUntil(_, let message):
                     findings.append(message.completed(place: place))
                     isFinal = isFinal || (message.code == .refused && type(of: check).isLasting)
-                case .unknown(let kind): findings.append(OperatorMessage(.refused, at: place, "it waits for \(kind)"))
+                case .unknown(let kind): findings.append(OperatorMessage(.refused, at: place, "waiting for \(kind)"))
                 case .change: continue
                 }
             }

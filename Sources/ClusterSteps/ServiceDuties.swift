@@ -2,10 +2,10 @@ import ClusterModel
 import RunEngine
 
 extension TakeOutRules {
-    /// The one way out of service and back: what `takeOut` of a stage stands for.
+    /// How a host is taken out of service and put back: the meaning of a stage's `takeOut`.
     static let shipped = TakeOutRules(
         duties: [.api, .etcd, .pods, .vip],
-        // Every host's turn renews the limit, so a run that is held stops writing to the cluster within the hour.
+        // Each host's turn renews the limit, so a stopped run no longer writes to the cluster after an hour.
         measure: Duty.Call(
             MeasureAvailability.kind,
             with: ["except": .string("${host.name}"), "limit": .string("1h")]
@@ -44,7 +44,7 @@ extension Duty {
         gatedHosts: "etcd:masters"
     )
 
-    /// A node that an earlier run left cordoned may be half changed, so it comes back at the end of its own turn, and no sooner.
+    /// A node that an earlier run left cordoned may be half changed, so it is uncordoned only at the end of its own turn.
     fileprivate static let pods = Duty(
         "pods",
         "A node gets no ingress traffic, is cordoned, and its pods are evicted",

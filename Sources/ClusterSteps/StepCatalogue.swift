@@ -1,6 +1,6 @@
 package import RunEngine
 
-/// The one list of what comes with Rollbook; schemas, preflight's stages, the reference, fixtures and fuzzing are made from it.
+/// The list of all built-in kinds, from which schemas, preflight's stages, the reference, fixtures and fuzzing are generated.
 package enum StepCatalogue {
     static let steps: [any Step.Type] = [
         AddEtcdMember.self,

@@ -5,14 +5,14 @@ package struct StepOutline: Sendable {
     /// The part that a step has in taking a host out of service.
     package enum Part: Sendable { case leaving, comingBack }
 
-    /// Nil for a step that is done for its own sake.
+    /// Nil for a step that is not part of taking a host out of service.
     ///
-    /// The first change of a step that has a part is the same routine everywhere; further ones tell what is special about its host.
+    /// The first change of such a step is the same on every host; further changes report what is special about this host.
     package let part: Part?
     package let changesHost: Bool
     package let notice: String?
     package let losses: [String]
-    /// Whether the unchanged lines of its differences are only a list of paths.
+    /// Whether the unchanged lines of the step's diff are only a list of paths.
     package let listsPaths: Bool
 
     package init(_ planned: PlannedStep) {

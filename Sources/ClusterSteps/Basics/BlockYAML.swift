@@ -29,7 +29,7 @@ package struct BlockYAML {
         return String(value.replacing(/(^|\s+)(#.*)?$/, with: ""))
     }
 
-    /// The scalar at a path of keys; of a list on the way, the first item with that key counts.
+    /// The scalar at a path of keys; where the path crosses a list, the first item with that key is used.
     subscript(path: String...) -> String? { find(path).map { value(at: $0.line) } }
 
     /// The entries below a path; none if it does not exist.
@@ -65,7 +65,7 @@ package struct BlockYAML {
         let isList = new.first?.first?.hasPrefix("- ") == true
         let depth =
             lines[body].first(where: Self.isCode).map(Self.indent) ?? Self.column(lines[line]) + (isList ? 0 : 2)
-        // An entry that stays keeps its lines: a comment in it may stand further left than the entry does.
+        // An unchanged entry keeps its original lines, because a comment in it may be indented less than the entry.
         var written: [Entry: [String]] = [:]
         var rest = lines[body]
         for entry in old {
@@ -80,7 +80,7 @@ package struct BlockYAML {
         if let (line, _) = find([key]) { lines[line] = "\(key): \(value)" } else { lines.append("\(key): \(value)") }
     }
 
-    /// Gives the key at a path a value of one line, in place of all that was below it; nil takes the key out.
+    /// Replaces everything below the key at a path with a one-line value; nil removes the key.
     mutating func replace(_ path: [String], with value: String?) throws {
         if value != nil, find(path) == nil { try create(path) }
         guard let key = path.last, let (line, body) = find(path) else { return }

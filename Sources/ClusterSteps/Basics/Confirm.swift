@@ -3,7 +3,7 @@ package import RunEngine
 
 /// `confirm`: an operator answers a question before the run goes on.
 ///
-/// Never in an unattended run: there it is refused when the plan is made, unless the answer was given beforehand.
+/// In an unattended run, planning refuses this step unless the answer was given in advance.
 package struct Confirm: Step {
     package static let kind = "confirm"
     package static let summary = "An operator answers before the run continues"
@@ -12,7 +12,7 @@ package struct Confirm: Step {
     package init() {}
 
     @Parameter("the name for answering in advance: --answer name=yes") package var name: String
-    @Parameter("what is asked") package var question: String
+    @Parameter("the question to ask") package var question: String
     @Parameter("how long to wait for the answer") package var timeout = Duration.minutes(15)
     /// Who answered yes beforehand; filled in when the plan is made.
     package var answeredBy: String?
@@ -31,7 +31,7 @@ package struct Confirm: Step {
     ) throws -> [String: JSONValue] {
         let name = parameters["name"]?.stringValue ?? ""
         guard !name.isEmpty, name.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F && $0 != UInt8(ascii: "=") }) else {
-            throw refusal(location, kind, "name is one word")
+            throw refusal(location, kind, "name must be one word")
         }
         let attendance = try views.get((any Attendance).self)
         guard let answer = attendance.answers[name] else { return parameters }
@@ -52,7 +52,7 @@ package struct Confirm: Step {
         return .change([PlannedChange("ask, and wait \(timeout.brief) for the answer: \(question)")])
     }
 
-    /// Why nobody can be asked, as a message.
+    /// The error for a run in which no operator can be asked.
     package func unattended(_ absence: String) -> OperatorMessage {
         OperatorMessage(
             .refused,
@@ -90,11 +90,11 @@ package struct Confirm: Step {
     package func probe(_ context: StepContext) async throws -> Probe<Output> { .notDone(detail: "it is asked again") }
 }
 
-/// The person at the terminal, if there is one; the composition root provides it.
+/// The operator at the terminal, if there is one; the composition root provides it.
 package protocol Attendance: Sendable {
     /// Answers given beforehand, by the names of the questions.
     var answers: [String: Bool] { get }
-    /// Why nobody can be asked; nil when somebody can.
+    /// Why no operator can be asked; nil if an operator is present.
     var absence: String? { get }
     /// Who answers, for the journal.
     var person: String { get }

@@ -1,10 +1,10 @@
 import RunEngine
 
-/// A step that people outside the run notice, or that loses something; a plan says so before its stages.
+/// A step that affects clients or destroys something; a plan warns about it before listing the stages.
 protocol ConsequentialStep: Step {
-    /// What clients or workloads notice of it.
+    /// The impact on clients or workloads.
     var notice: String? { get }
-    /// What is gone afterwards, with these parameters.
+    /// What the step destroys with these parameters.
     var losses: [String] { get }
 }
 

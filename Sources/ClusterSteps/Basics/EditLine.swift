@@ -1,10 +1,10 @@
 import ClusterModel
 import RunEngine
 
-/// `file.edit-line`: one line of a file that is there, or is not.
+/// `file.edit-line`: ensures that one line of a file is present or absent.
 ///
-/// `match` says which line it stands for. Several matching lines are refused where one is to stay: which of them a program obeys
-/// is its own secret.
+/// `match` selects the line. If the line must be present and several lines match, the step refuses, because it cannot know which of them
+/// the application obeys.
 struct EditLine: Step {
     enum Presence: String, ParameterValue, CaseIterable { case present, absent }
     enum Matching: String, ParameterValue, CaseIterable { case text, expression }
@@ -15,14 +15,14 @@ struct EditLine: Step {
     static let reversal = Reversal.undoable
 
     @Parameter("a text file of the host, 64 KiB at most") var path: String
-    @Parameter("the line to have; optional with state absent") var line: String?
+    @Parameter("the wanted line; optional with state absent") var line: String?
     @Parameter("the line to replace or remove; by default one that equals line") var match: String?
     @Parameter("what match and insertAfter are: contained text, or a regular expression") var matching = Matching.text
-    @Parameter("whether it must be present or absent") var state = Presence.present
-    @Parameter("where a new line goes: after the last line it matches; else at the end") var insertAfter: String?
+    @Parameter("whether the line must be present or absent") var state = Presence.present
+    @Parameter("a new line goes after the last line that matches this; else at the end") var insertAfter: String?
     @Parameter("gets the new file as $1 before it replaces the old one; must exit with 0", as: .script) var check:
         String?
-    @Parameter("true: the lines around it are not shown, since they may hold passwords") var secret = false
+    @Parameter("true: hide the surrounding lines, which may contain passwords") var secret = false
 
     struct Output: Codable, Sendable {
         let path: String
@@ -39,17 +39,17 @@ struct EditLine: Step {
         try checkHostPath(parameters["path"], location, kind)
         let line = parameters["line"]?.stringValue
         if let line, line.utf8.contains(0x0A) || line.isEmpty {
-            throw refusal(location, kind, "line is one line, without its end")
+            throw refusal(location, kind, "line must be a single line, without a newline")
         }
         if parameters["state"] == .string(Presence.absent.rawValue) {
             guard (line == nil) != (parameters["match"] == nil) else {
                 throw refusal(location, kind, "with state absent give either line or match")
             }
             guard parameters["insertAfter"] == nil else {
-                throw refusal(location, kind, "insertAfter is for a line that is present")
+                throw refusal(location, kind, "insertAfter needs state present")
             }
         } else if line == nil {
-            throw refusal(location, kind, "it needs the line")
+            throw refusal(location, kind, "the parameter 'line' is missing")
         }
         for key in ["match", "insertAfter"] {
             guard let text = parameters[key]?.stringValue else { continue }
@@ -78,7 +78,7 @@ struct EditLine: Step {
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        guard target.host != nil else { return .blocked(OperatorMessage(.invalidInput, "it is for hosts only")) }
+        guard target.host != nil else { return .blocked(OperatorMessage(.invalidInput, "this step needs a host")) }
         let found = try await facts.read(FileState(path), on: target.name)
         if found.kind == .absent, state == .absent { return .noop("there is no \(path)") }
         guard let (wanted, summary) = try replacement(of: found) else {
@@ -87,7 +87,7 @@ struct EditLine: Step {
         return .change([wanted.change(from: found, "\(path): \(summary)")])
     }
 
-    /// The file as it should be, or nil when it is; throws why it cannot be.
+    /// The edited file, or nil if no edit is needed; throws if the file cannot be edited.
     private func replacement(of found: FileState.Value) throws -> (FileReplacement, summary: String)? {
         if let obstacle = FileReplacement.obstacle(found, at: path) { throw obstacle }
         guard found.kind == .file else {
@@ -95,15 +95,15 @@ struct EditLine: Step {
                 .refused,
                 "there is no \(path)",
                 state: "Nothing was changed",
-                next: "file.put makes one"
+                next: "create the file with file.put"
             )
         }
         guard let bytes = found.content else {
             throw OperatorMessage(
                 .refused,
-                "\(path) has \(found.bytes) bytes; more than \(FileState.longestContent) are not edited",
+                "\(path) has \(found.bytes) bytes; the limit for editing is \(FileState.longestContent)",
                 state: "Nothing was changed",
-                next: "file.put replaces the whole file"
+                next: "replace the whole file with file.put"
             )
         }
         switch try edit().apply(to: bytes) {

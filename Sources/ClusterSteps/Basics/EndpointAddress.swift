@@ -1,6 +1,6 @@
 import RunEngine
 
-/// What a name resolves to on a host; nothing if it does not.
+/// The addresses that a name resolves to on a host; empty if the name does not resolve.
 struct EndpointAddress: ChangingFact {
     static let name = "kubernetes.endpoint"
     let command: RemoteCommand

@@ -1,20 +1,20 @@
 import ClusterModel
 import RunEngine
 
-/// `service.ensure`: a systemd unit that runs or does not, and is started at boot or is not.
+/// `service.ensure`: starts, stops, enables or disables a systemd unit.
 struct EnsureService: Step {
     enum Activity: String, ParameterValue, CaseIterable { case running, stopped }
 
     static let kind = "service.ensure"
-    static let summary = "A systemd unit runs or not, and is enabled or not"
+    static let summary = "Start, stop, enable or disable a systemd unit"
     static let stepClass = StepClass.guarded
     static let reversal = Reversal.undoable
     static let suffixes = [".service", ".socket", ".timer", ".mount", ".path", ".target", ".slice"]
 
     @Parameter("the unit; without a suffix a service") var name: String
-    @Parameter("left as it is by default") var state: Activity?
-    @Parameter("whether it is started at boot; left as it is by default") var enabled: Bool?
-    @Parameter("true: restarted once in this run, where it runs") var restart: Bool?
+    @Parameter("the wanted state; unchanged by default") var state: Activity?
+    @Parameter("whether the unit starts at boot; unchanged by default") var enabled: Bool?
+    @Parameter("true: restart the unit once in this run, if it is running") var restart: Bool?
     @Parameter("true if it interrupts what the host serves", formerly: "takesHostAway") var disruptive = false
 
     struct Output: Codable, Sendable {
@@ -56,7 +56,7 @@ struct EnsureService: Step {
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        guard target.host != nil else { return .blocked(OperatorMessage(.invalidInput, "it is for hosts only")) }
+        guard target.host != nil else { return .blocked(OperatorMessage(.invalidInput, "this step needs a host")) }
         let found = try await facts.read(ServiceState(name), on: target.name)
         guard found.load != "not-found" else {
             if state != .running, enabled != true, restart != true { return .noop("there is no unit \(name)") }
@@ -85,24 +85,24 @@ struct EnsureService: Step {
                 .refused,
                 "\(name) is masked",
                 state: "Nothing was changed",
-                next: "systemctl unmask \(name), when it may run"
+                next: "if the unit is allowed to run: systemctl unmask \(name)"
             )
         }
         if found.load == "error" || found.load == "bad-setting" {
-            return OperatorMessage(.refused, "its unit file is not valid", next: "systemd-analyze verify \(name)")
+            return OperatorMessage(.refused, "the unit file is not valid", next: "systemd-analyze verify \(name)")
         }
         if enabled == true, ["static", "generated", "transient", "indirect"].contains(found.file) {
             return OperatorMessage(
                 .refused,
-                "\(name) is \(found.file): nothing of its own starts it at boot, so it cannot be enabled",
+                "\(name) is \(found.file), so it cannot be enabled",
                 state: "Nothing was changed",
-                next: "leave enabled out"
+                next: "remove 'enabled' from the step"
             )
         }
         return nil
     }
 
-    /// What systemctl is told: about the boot, then about now.
+    /// The systemctl verbs: first for the state at boot, then for the current state.
     private func commands(_ found: ServiceState.Value) -> (boot: String, now: String, all: [String]) {
         let boot = enabled == nil || enabled == found.isEnabled ? "" : enabled == true ? "enable" : "disable"
         var now = ""
@@ -116,11 +116,11 @@ struct EnsureService: Step {
         let wish = [
             enabled.map { $0 ? "enable" : "disable" } ?? "", state?.rawValue ?? "", restart == true ? "restart" : "",
         ]
-        let said = try await tell(wish, "main", context).split(separator: " ")
-        return Output(wasRunning: said.first == "running", wasEnabled: said.last == "enabled")
+        let before = try await apply(wish, "main", context).split(separator: " ")
+        return Output(wasRunning: before.first == "running", wasEnabled: before.last == "enabled")
     }
 
-    private func tell(_ wish: [String], _ part: String, _ context: StepContext) async throws -> String {
+    private func apply(_ wish: [String], _ part: String, _ context: StepContext) async throws -> String {
         let command = RemoteCommand(Script.ensureService, [name] + wish)
         let outcome = try await context.guarded(command, part: part, deadline: .seconds(300))
         return String(outcome.text.split(separator: "\n").first ?? "")
@@ -131,8 +131,8 @@ struct EnsureService: Step {
         let isThere =
             (state == nil || (state == .running) == found.isRunning) && (enabled == nil || enabled == found.isEnabled)
         guard isThere else { return .notDone(detail: "\(name) is \(Self.displayName(found))") }
-        if restart == true { return .cannotTell(detail: "\(name) runs, but not whether it was restarted") }
-        // What was before is not known, so nothing is rolled back.
+        if restart == true { return .cannotTell(detail: "\(name) runs; a restart cannot be confirmed") }
+        // The earlier state is unknown, so nothing is rolled back.
         let output = Output(wasRunning: found.isRunning, wasEnabled: found.isEnabled)
         return .done(output: output, detail: "\(name) is \(Self.displayName(found))")
     }
@@ -141,6 +141,6 @@ struct EnsureService: Step {
         let boot = enabled == nil || enabled == output.wasEnabled ? "" : output.wasEnabled ? "enable" : "disable"
         let now = state == nil ? "" : output.wasRunning ? "running" : "stopped"
         guard !boot.isEmpty || !now.isEmpty else { return }
-        _ = try await tell([boot, now, ""], "undo", context)
+        _ = try await apply([boot, now, ""], "undo", context)
     }
 }

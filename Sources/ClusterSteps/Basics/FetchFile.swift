@@ -1,15 +1,15 @@
 import ClusterModel
 import RunEngine
 
-/// `fetch`: a file of a host, kept in the folder of the run on the controller.
+/// `fetch`: copies a file from a host into the run's folder on the admin machine.
 struct FetchFile: Step {
     static let kind = "fetch"
-    static let summary = "Keep a host's file in the folder of the run"
+    static let summary = "Copy a file from a host into the run's folder"
     static let stepClass = StepClass.read
 
-    @Parameter("where it is on the host") var path: String
-    @Parameter("the end of its name in the run's folder out/; by default its own name") var `as`: String?
-    @Parameter("its maximum size in MiB (up to 1024)") var limit = 16
+    @Parameter("the file's path on the host") var path: String
+    @Parameter("the end of the copy's name in the run's out/; by default the file's name") var `as`: String?
+    @Parameter("the maximum file size in MiB (up to 1024)") var limit = 16
 
     struct Output: Codable, Sendable {
         /// Within the folder of the run.
@@ -30,7 +30,7 @@ struct FetchFile: Step {
     ) throws -> [String: JSONValue] {
         try checkHostPath(parameters["path"], location, kind)
         if case .integer(let limit)? = parameters["limit"], !(1...1024).contains(limit) {
-            throw refusal(location, kind, "limit is a number of MiB from 1 to 1024")
+            throw refusal(location, kind, "limit must be a number of MiB from 1 to 1024")
         }
         let own = parameters["path"]?.stringValue?.split(separator: "/").last.map(String.init)
         guard let name = parameters["as"]?.stringValue ?? own else { return parameters }
@@ -42,7 +42,7 @@ struct FetchFile: Step {
             throw refusal(
                 location,
                 kind,
-                "'\(name)' cannot name its copy; give 'as' of letters, digits, '.', '-', '_'"
+                "'\(name)' is not a valid name for the copy; in 'as', use letters, digits, '.', '-', '_'"
             )
         }
         return parameters
@@ -53,7 +53,7 @@ struct FetchFile: Step {
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        guard target.host != nil else { return .blocked(OperatorMessage(.invalidInput, "it is for hosts only")) }
+        guard target.host != nil else { return .blocked(OperatorMessage(.invalidInput, "this step needs a host")) }
         guard let bytes = try await facts.read(FileSize(path), on: target.name) else {
             return .blocked(OperatorMessage(.refused, "there is no file \(path)", state: "Nothing was sent"))
         }
@@ -73,15 +73,15 @@ struct FetchFile: Step {
         let command = RemoteCommand("head -c \"$2\" -- \"$1\"", [path, String(mostBytes + 1)])
         let stored = try await context.store(path, with: command, as: name, limit: mostBytes + 1)
         guard stored.bytes <= mostBytes else {
-            throw OperatorMessage(.stepFailed, "\(path) has more than \(byteCount(Int64(mostBytes))) by now")
+            throw OperatorMessage(.stepFailed, "\(path) has grown beyond \(byteCount(Int64(mostBytes)))")
         }
         return Output(file: stored.file, bytes: stored.bytes, sha256: stored.sha256)
     }
 
-    func probe(_ context: StepContext) async throws -> Probe<Output> { .notDone(detail: "it is copied again") }
+    func probe(_ context: StepContext) async throws -> Probe<Output> { .notDone(detail: "the file is copied again") }
 }
 
-/// `file.size`: bytes of a regular file, at the end of links; nil when there is none.
+/// `file.size`: the size of a regular file in bytes, following links; nil if there is no such file.
 struct FileSize: Fact {
     static let name = "file.size"
 
@@ -100,6 +100,6 @@ struct FileSize: Fact {
         return bytes
     }
 
-    /// A log grows.
+    /// The file may be a growing log, so a plan does not rely on its size.
     func bound(_ value: Int64?) throws -> JSONValue? { nil }
 }

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// The digests of files by path, for files that may hold keys; one that does not exist has none.
+/// The digests of files by path, for files that may contain keys; missing files are omitted.
 struct FileDigests: ChangingFact {
     static let name = "files.digests"
 

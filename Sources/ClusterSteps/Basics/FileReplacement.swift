@@ -1,10 +1,10 @@
 import ClusterModel
 import RunEngine
 
-/// A file that takes the place of another, or of none: what `file.put` and `file.edit-line` do to a host.
+/// Creates or replaces a file on a host, for `file.put` and `file.edit-line`.
 ///
-/// The new file gets its content, owner and mode under another name in the same folder, is checked there, made durable, and only
-/// then renamed: whoever opens the path finds the old file or the new one, whole. What it replaces is copied before, to
+/// The new file gets its content, owner and mode under another name in the same folder. It is checked there, synced, and only then renamed,
+/// so a reader sees either the whole old file or the whole new file. The old file is first copied to
 /// `/var/lib/rollbook-host/previous/<run>/<step>`, and kept for 90 days.
 struct FileReplacement {
     let path: String
@@ -16,7 +16,7 @@ struct FileReplacement {
     var check: String?
     var isSecret = false
 
-    /// The file, and the unit that it is of.
+    /// The file, and the systemd unit that it belongs to.
     static func subjects(_ path: String) -> [StepSubject] {
         let name = String(path.split(separator: "/").last ?? "")
         let folders = path.split(separator: "/").dropLast().map(String.init)
@@ -26,7 +26,7 @@ struct FileReplacement {
             + (units.map(String.init) + (isUnit ? [name] : [])).map { EnsureService.subject($0) }
     }
 
-    /// Why nothing can take the place of what is there, or nil.
+    /// Why the path cannot be replaced, or nil.
     static func obstacle(_ found: FileState.Value, at path: String) -> OperatorMessage? {
         let what: String
         switch found.kind {
@@ -38,13 +38,13 @@ struct FileReplacement {
                 .refused,
                 "\(path) is a link to \(target)",
                 state: "Nothing was changed",
-                next: "name the file that it leads to, or remove the link"
+                next: "use the link's target as the path, or remove the link"
             )
         }
         return OperatorMessage(.refused, what, state: "Nothing was changed")
     }
 
-    /// Whether the file is as it would be afterwards.
+    /// Whether the file already has the wanted content, mode and owner.
     func isThere(_ found: FileState.Value) -> Bool {
         found.kind == .file && found.sha256 == content.sha256 && found.has(mode: mode) && found.isOwned(by: owner)
             && found.isOwned(byGroup: group)
@@ -54,14 +54,14 @@ struct FileReplacement {
     func change(from found: FileState.Value, _ summary: String? = nil) -> PlannedChange {
         let isNew = found.kind == .absent
         let isSame = found.sha256 == content.sha256
-        let what = isNew ? "make \(path)" : isSame ? "change owner or mode of \(path)" : "replace \(path)"
+        let what = isNew ? "create \(path)" : isSame ? "change owner or mode of \(path)" : "replace \(path)"
         var diff: [String] = []
         if isSecret {
             diff = isSame ? [] : ["  (secret: \(found.bytes) bytes before, \(content.count) after)"]
         } else if !isSame {
-            let isTold = isNew || found.content != nil
+            let isShown = isNew || found.content != nil
             diff =
-                isTold
+                isShown
                 ? LineDiff(found.content, content).lines
                 : ["  (\(found.bytes) bytes before, \(content.count) after: too many to show)"]
         }
@@ -76,7 +76,7 @@ struct FileReplacement {
         return PlannedChange(summary ?? what, diff: diff, commands: lines)
     }
 
-    /// Does it; what is there must be what `found` says, or what is wanted already.
+    /// Writes the file; the current file must match `found` or already have the wanted content.
     func perform(_ found: FileState.Value, _ context: StepContext) async throws {
         let command = RemoteCommand(
             Script.fileReplacement,
@@ -94,19 +94,19 @@ struct FileReplacement {
             throw OperatorMessage(
                 .stepFailed,
                 result.errorOutput.lastLine,
-                state: "\(path) is as it was"
+                state: "\(path) is unchanged"
             )
         }
     }
 
-    /// Puts back what was there before the step, unless somebody changed the file since.
+    /// Restores the earlier file, unless the file was changed after the step.
     static func undo(_ path: String, _ sha256: String, _ context: StepContext) async throws {
         let command = RemoteCommand(Script.fileReplacementUndo, [context.run.text, undoneStep(context), path, sha256])
         let result = try await context.connection.run(command)
         guard result.succeeded else { throw OperatorMessage(.stepFailed, result.errorOutput.lastLine) }
     }
 
-    /// An undo's own step id is `undo.` and that of what it undoes.
+    /// The step id of an undo is `undo.` followed by the id of the undone step.
     private static func undoneStep(_ context: StepContext) -> String {
         context.step.text.hasPrefix("undo.") ? String(context.step.text.dropFirst(5)) : context.step.text
     }

@@ -2,7 +2,7 @@ import ClusterModel
 import FoundationEssentials
 import RunEngine
 
-/// `file.state`: what is at a path of a host, and what is in it when that is not what is wanted.
+/// `file.state`: what is at a path on a host, with the content if that differs from the wanted content.
 struct FileState: Fact {
     enum Kind: Codable, Sendable, Hashable {
         case absent, file, folder, other
@@ -20,24 +20,24 @@ struct FileState: Fact {
         let bytes: Int64
         /// In hex; empty unless it is a file.
         let sha256: String
-        /// nil when it was not asked for, is what is wanted, or is larger than the limit.
+        /// nil if the content was not requested, is already the wanted content, or is larger than the limit.
         let content: [UInt8]?
 
         /// Whether it belongs to a user, given by name or by number.
         func isOwned(by name: String?) -> Bool { name == nil || name == owner || name == ownerID }
         func isOwned(byGroup name: String?) -> Bool { name == nil || name == group || name == groupID }
-        /// Whether it has a mode, whatever zeros are in front of it.
+        /// Whether the file has a mode, ignoring leading zeros.
         func has(mode wanted: String?) -> Bool { wanted == nil || Self.digits(wanted ?? "") == Self.digits(mode) }
 
         private static func digits(_ text: String) -> Substring { text.drop { $0 == "0" } }
     }
 
     static let name = "file.state"
-    /// Longest content that is shown or edited; in base64, so that many files of a host stay one answer.
+    /// The longest content that is shown or edited; small enough that many files of a host fit into one answer in base64.
     static let longestContent = 65536
 
     let path: String
-    /// Content with this digest need not be told; `-` for all of it.
+    /// Content with this digest is not sent; with `-`, any content is sent.
     let except: String
     let isSecret: Bool
 
@@ -54,20 +54,20 @@ struct FileState: Fact {
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         let output = try SectionedOutput(complete: answer)
         let kind = try Self.kind(try output.line("kind"))
-        let told = try output.rows("attributes").first ?? []
+        let fields = try output.rows("attributes").first ?? []
         let digest = try output.rows("digest").first ?? []
-        guard kind != .file || (told.count == 5 && digest.count == 2) else {
+        guard kind != .file || (fields.count == 5 && digest.count == 2) else {
             throw OperatorMessage(.refused, "it cannot be read within 8 s")
         }
         let content = try output.lines("content")
         let bytes = content.isEmpty ? nil : Data(base64Encoded: content.dropFirst().joined())
         return Value(
             kind: kind,
-            mode: told.first ?? "",
-            owner: told.dropFirst().first ?? "",
-            group: told.dropFirst(2).first ?? "",
-            ownerID: told.dropFirst(3).first ?? "",
-            groupID: told.dropFirst(4).first ?? "",
+            mode: fields.first ?? "",
+            owner: fields.dropFirst().first ?? "",
+            group: fields.dropFirst(2).first ?? "",
+            ownerID: fields.dropFirst(3).first ?? "",
+            groupID: fields.dropFirst(4).first ?? "",
             bytes: digest.last.flatMap { Int64($0) } ?? 0,
             sha256: digest.first ?? "",
             content: bytes.map { Array($0) }
@@ -85,7 +85,7 @@ struct FileState: Fact {
         }
     }
 
-    /// All but the content, which the digest stands for.
+    /// Everything except the content, which the digest represents.
     func bound(_ value: Value) throws -> JSONValue? {
         guard value.kind == .file else { return try JSONValue(encoding: ["kind": "\(value.kind)"]) }
         return .object([

@@ -9,7 +9,7 @@ struct FileTexts: Fact {
     let command: RemoteCommand
     /// False where earlier steps of the same plan change these files.
     var isReliedOn = true
-    /// True for the files of programs that take any bytes: see `String(anyBytes:)`.
+    /// True for files that need not be valid UTF-8: see `String(anyBytes:)`.
     var takesAnyBytes = false
 
     func parse(_ answer: ProbeBatch.Answer) throws -> [String: String] {
@@ -53,7 +53,7 @@ extension FileTexts {
 }
 
 extension StepContext {
-    /// Names the step's staged files on its host; an undo has the name of what it undoes.
+    /// The name of the step's staged files on its host; an undo uses the name of the undone step.
     var changeName: String { "\(run).\(step.text.trimmingPrefix("undo."))" }
 
     /// Sends files to the host without putting them in place; a script with `staged-files.sh` does that.

@@ -3,7 +3,7 @@ import RunEngine
 import YAMLParser
 
 extension JSONValue {
-    /// The first document of a file of Kubernetes, in whatever style; every scalar but `null` is a text.
+    /// The first document of a Kubernetes YAML file, in any style; every scalar except `null` becomes a string.
     init(yaml text: String) throws(OperatorMessage) {
         var events: [YAMLEvent] = []
         do {
@@ -27,10 +27,10 @@ extension JSONValue {
     func value(at path: String...) -> JSONValue? { value(at: path) }
 }
 
-/// Makes values of events, with aliases and merge keys written out as Kubernetes does.
+/// Builds values from parser events, and expands aliases and merge keys as Kubernetes does.
 private struct YAMLTreeReader {
     private static let depthLimit = 64
-    /// Aliases of aliases can stand for billions of values.
+    /// Nested aliases can expand to billions of values.
     private static let sizeLimit = 1_000_000
 
     private var events: ArraySlice<YAMLEvent>
@@ -86,7 +86,7 @@ private struct YAMLTreeReader {
     private mutating func grow(by count: Int, to depth: Int) throws(OperatorMessage) {
         size += count
         deepest = max(deepest, depth)
-        guard depth < Self.depthLimit else { throw .refusal("it is nested deeper than \(Self.depthLimit) levels") }
-        guard size < Self.sizeLimit else { throw .refusal("it stands for more than \(Self.sizeLimit) values") }
+        guard depth < Self.depthLimit else { throw .refusal("YAML nested deeper than \(Self.depthLimit) levels") }
+        guard size < Self.sizeLimit else { throw .refusal("the YAML expands to over \(Self.sizeLimit) values") }
     }
 }

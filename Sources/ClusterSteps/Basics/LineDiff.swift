@@ -4,7 +4,7 @@
 struct LineDiff {
     private static let context = 2
     private static let longest = 200
-    /// More lines than this are not compared: an operator does not read them, and comparing takes long.
+    /// Longer texts are not compared: an operator would not read the diff, and comparing is slow.
     private static let mostCompared = 3000
 
     let lines: [String]

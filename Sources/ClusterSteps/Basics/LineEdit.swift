@@ -1,4 +1,4 @@
-/// One line of a text ensured or taken away: pure, byte for byte elsewhere.
+/// Adds, replaces or removes a line of a text, without side effects and without changing any other byte.
 struct LineEdit {
     enum Matcher {
         case contains(String)
@@ -17,12 +17,12 @@ struct LineEdit {
     enum Outcome: Hashable {
         case unchanged
         case changed([UInt8], summary: String)
-        /// Several lines that one line cannot stand for; their numbers begin at 1.
+        /// Several lines match where only one may; line numbers start at 1.
         case ambiguous([Int])
         case notText
     }
 
-    /// nil: matching lines are taken away.
+    /// If nil, matching lines are removed.
     let line: String?
     let match: Matcher
     let insertAfter: Matcher?
@@ -46,14 +46,14 @@ struct LineEdit {
             } else {
                 let place = insertAfter.flatMap { after in plain.lastIndex { after.matches($0) } }.map { $0 + 1 }
                 lines.insert(new, at: place ?? lines.count)
-                summary = place.map { "add a line after line \($0)" } ?? "add a line at its end"
+                summary = place.map { "add a line after line \($0)" } ?? "add a line at the end"
             }
         } else {
             guard !found.isEmpty else { return .unchanged }
             for index in found.reversed() { lines.remove(at: index) }
-            summary = found.count == 1 ? "take line \(found[0] + 1) away" : "take \(found.count) lines away"
+            summary = found.count == 1 ? "remove line \(found[0] + 1)" : "remove \(found.count) lines"
         }
-        // A line that is added or replaced last always ends; a file that had no newline elsewhere keeps that.
+        // An added or replaced last line always gets a newline. Otherwise, a file without a final newline stays that way.
         let keepsOpen = !endsWithNewline && !(line != nil && lines.last == line.map { Array($0.utf8) })
         let joined = Array(lines.joined(separator: [0x0A]))
         return .changed(joined + (lines.isEmpty || keepsOpen ? [] : [0x0A]), summary: summary)

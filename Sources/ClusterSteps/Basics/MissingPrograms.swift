@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// Which of some programs a host lacks.
+/// Which of the given binaries a host lacks.
 struct MissingPrograms: ChangingFact {
     static let name = "host.missing-programs"
     let command: RemoteCommand
@@ -14,7 +14,7 @@ struct MissingPrograms: ChangingFact {
 }
 
 extension FactReader {
-    /// Refuses a host that is seen to lack a program that a step will run there.
+    /// Refuses a host that is known to lack a binary which a step will run there.
     func require(_ programs: String..., on host: HostName) async throws {
         guard case .seen(let missing) = await look(at: MissingPrograms(among: programs), on: host), !missing.isEmpty
         else { return }

@@ -11,7 +11,7 @@ struct Obstacle: Hashable {
         self.next = next
     }
 
-    /// A host that could not be looked at.
+    /// A host whose state could not be read.
     init(unseen host: HostName, _ why: OperatorMessage) {
         self.init("\(host): \(why.event)", next: why.next ?? "rollbook plan preflight --only sudo --on \(host)")
     }
@@ -23,7 +23,7 @@ struct Obstacle: Hashable {
     static func notANode(_ host: HostName) -> Obstacle {
         Obstacle(
             "\(host) is not a node of the cluster",
-            next: "rollbook plan node-join, or take \(host) out of the inventory"
+            next: "rollbook plan node-join, or remove \(host) from the inventory"
         )
     }
 

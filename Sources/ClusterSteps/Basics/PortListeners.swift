@@ -12,7 +12,7 @@ struct PortListeners: Fact {
         let name: String
         let pid: Int
 
-        /// Whether it is one of the programs, or goes by one's name and a suffix (`etcd-3.5`).
+        /// Whether the process has one of these names, optionally with a suffix (`etcd-3.5`).
         ///
         /// The kernel keeps 15 bytes of a name, so `kube-controller` is all that is left of kube-controller-manager.
         func isOne(of programs: [String]) -> Bool {
@@ -27,7 +27,7 @@ struct PortListeners: Fact {
         /// Several when they share the socket; none when the kernel itself listens.
         let programs: [Program]
 
-        /// Whether a connection to an address of the host ends here; a name may stand for any address.
+        /// Whether this listener receives connections to an address of the host; a host name matches any address.
         func answers(on wanted: String) -> Bool {
             guard let wanted = IPAddress(wanted) else { return true }
             switch address {
@@ -40,7 +40,7 @@ struct PortListeners: Fact {
 
     struct Value: Codable, Sendable, Hashable {
         let listeners: [Listener]
-        /// Why they are not known.
+        /// Why the listeners are not known.
         let problem: String?
     }
 
@@ -81,6 +81,6 @@ struct PortListeners: Fact {
         }
     }
 
-    /// Nothing is ever changed because of it.
+    /// No change depends on this fact.
     func bound(_ value: Value) throws -> JSONValue? { nil }
 }

@@ -3,7 +3,7 @@ package import RunEngine
 
 /// `file.put`: a file with exactly this content, owner and mode.
 ///
-/// What is not said about owner and mode stays as it is; a new file is root's, with mode 0644, or 0600 when secret.
+/// An owner or mode that is not given stays unchanged. A new file belongs to root and has mode 0644, or 0600 when secret.
 package struct PutFile: Step {
     package static let kind = "file.put"
     package static let summary = "A file with this content, owner and mode"
@@ -14,11 +14,11 @@ package struct PutFile: Step {
 
     package init() {}
 
-    @Parameter("where it is on the host") package var path: String
-    @Parameter("what is in it") package var content: String?
-    @Parameter("a file of the controller with its content, beside the runbook; not with content") package var from:
+    @Parameter("the file's path on the host") package var path: String
+    @Parameter("the file's content") package var content: String?
+    @Parameter("a file on the admin machine, relative to the runbook; in place of content") package var from:
         String?
-    /// Of the file named by `from`, filled in when the plan is made.
+    /// The digest of the file named by `from`, filled in when the plan is made.
     package var sha256: String?
     @Parameter("octal, in quotes: \"0644\"") package var mode: String?
     @Parameter("a user's name or number") package var owner: String?
@@ -59,7 +59,7 @@ package struct PutFile: Step {
         }
         guard let name = parameters["from"]?.stringValue else {
             guard parameters["secret"] != .bool(true) else {
-                throw refusal(location, kind, "a secret is not written into a runbook; name its file with from")
+                throw refusal(location, kind, "do not write a secret into a runbook; name its file with from")
             }
             return parameters
         }
@@ -77,7 +77,7 @@ package struct PutFile: Step {
     }
 
     package func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        guard target.host != nil else { return .blocked(OperatorMessage(.invalidInput, "it is for hosts only")) }
+        guard target.host != nil else { return .blocked(OperatorMessage(.invalidInput, "this step needs a host")) }
         let wanted = try replacement { try facts.view((any RunbookFiles).self) }
         let found = try await facts.read(state, on: target.name)
         if let obstacle = FileReplacement.obstacle(found, at: path) { return .blocked(obstacle) }

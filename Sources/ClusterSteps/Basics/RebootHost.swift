@@ -3,22 +3,22 @@ import RunEngine
 
 /// `reboot`: restarts a host once, and waits until it is back.
 ///
-/// The boot id before is in the operation's record on the host, so that a controller that died meanwhile finds out, too. Done when
-/// another boot id answers, and systemd is `running` or `degraded` (some unit failed; the output says so).
+/// The old boot id is saved in the operation's record on the host, so Rollbook can detect the reboot even after its own crash. The step is
+/// done when the host reports another boot id, and systemd is `running` or `degraded` (a unit failed; the output says so).
 struct RebootHost: Step {
     static let kind = "reboot"
     static let summary = "Restart a host, and wait until it is back"
     static let stepClass = StepClass.guarded
     static let reversal = Reversal.nothingToUndo
     var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true) }
-    /// What runs afterwards is another matter.
+    /// A reboot can change anything that runs on the host.
     var subjects: [StepSubject] { [.anything] }
 
-    @Parameter("how long to wait until it is back") var timeout = Duration.minutes(15)
+    @Parameter("how long to wait until the host is back") var timeout = Duration.minutes(15)
     @Parameter("true: only if updates on the host ask for it") var ifNeeded = false
 
     struct Output: Codable, Sendable {
-        /// nil when the host went down before it could tell.
+        /// nil if the host went down before it reported its boot id.
         let bootBefore: String?
         let bootAfter: String
         /// `running` or `degraded`.
@@ -30,7 +30,7 @@ struct RebootHost: Step {
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        guard target.host != nil else { return .blocked(OperatorMessage(.invalidInput, "it is for hosts only")) }
+        guard target.host != nil else { return .blocked(OperatorMessage(.invalidInput, "this step needs a host")) }
         _ = try await facts.read(HostIdentity(), on: target.name)
         let reasons = ifNeeded ? try await facts.read(RebootNeed(), on: target.name) : []
         if ifNeeded, reasons.isEmpty { return .noop("no reboot is needed") }
@@ -45,21 +45,21 @@ struct RebootHost: Step {
 
     func perform(_ context: StepContext) async throws -> Output {
         let end = context.time.uptime + timeout
-        let before = try await tell(until: end, context)
+        let before = try await requestReboot(until: end, context)
         context.progress("restarting")
         return try await waitForHost(until: end, context) {
             let words = try await context.connection.run(RemoteCommand(Script.rebootHostLook)).output.text.words
-            guard let boot = words.first, boot != before else { return Self.late("it has not gone down", context) }
+            guard let boot = words.first, boot != before else { return Self.late("the host is still up", context) }
             let system = words.dropFirst().first ?? "unknown"
             guard system == "running" || system == "degraded" else {
-                return Self.late("it is back, and systemd is \(system)", context)
+                return Self.late("the host is back, but systemd is \(system)", context)
             }
             return .done(Output(bootBefore: before, bootAfter: boot, system: system))
         }
     }
 
-    /// Tells the host to restart, at most once; the boot id before, or nil when it was restarted before it told.
-    private func tell(until end: Duration, _ context: StepContext) async throws -> String? {
+    /// Requests the reboot at most once, and returns the old boot id, or nil if the host rebooted before reporting it.
+    private func requestReboot(until end: Duration, _ context: StepContext) async throws -> String? {
         var mayHaveBegun = false
         func isWorthWaiting(_ error: TransportError) -> Bool {
             mayHaveBegun = mayHaveBegun || error.commandMayHaveStarted
@@ -78,9 +78,9 @@ struct RebootHost: Step {
         }
     }
 
-    /// Looks over a new connection each time.
+    /// Polls the host over a new connection each time.
     ///
-    /// A host that is late may still be restarting, so the outcome is unknown.
+    /// After the timeout the host may still be restarting, so the outcome is unknown.
     private func waitForHost<Value>(
         until end: Duration,
         _ context: StepContext,
@@ -92,7 +92,7 @@ struct RebootHost: Step {
             do { found = try await look() } catch let error as TransportError
                 where Self.isAway(error) && isWorthWaiting(error)
             {
-                found = Self.late("it does not answer: \(error.event)", context)
+                found = Self.late("the host does not answer: \(error.event)", context)
             }
             if case .notYet = found { await context.reconnect() }
             return found
@@ -102,22 +102,22 @@ struct RebootHost: Step {
         case .notYet(let obstacle):
             throw OperatorMessage(
                 .outcomeUnknown,
-                "\(timeout.brief) after it was asked to restart: \(obstacle.text)",
-                state: "It is not asked a second time",
+                "\(timeout.brief) after the reboot was requested: \(obstacle.text)",
+                state: "The reboot is not requested again",
                 next: obstacle.next
             )
         }
     }
 
     private static func late<Value>(_ why: String, _ context: StepContext) -> Awaited<Value> {
-        .notYet(why, next: "look at its console; rollbook resume \(context.run) waits on")
+        .notYet(why, next: "check the host's console; rollbook resume \(context.run) waits again")
     }
 
     private static func isAway(_ error: TransportError) -> Bool {
         error.kind != .cancelled && (error.exitCode == .unreachable || error.exitCode == .outcomeUnknown)
     }
 
-    /// Only where the operation vanished without a restart.
+    /// Called only if the operation's record vanished without a reboot.
     func probe(_ context: StepContext) async throws -> Probe<Output> {
         .notDone(detail: "the host has not restarted since it was asked to")
     }

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// What a step has to say in the summary of its run, in `show` and on the run's page.
+/// A step's note for the summary of its run, for `show` and for the run's page.
 package struct StepNote: Codable, Sendable {
     package var note: String?
     /// More lines, for `show` and the page only.
@@ -10,7 +10,7 @@ package struct StepNote: Codable, Sendable {
     init(_ note: String? = nil) { self.note = note?.withLoginsMasked }
 }
 
-/// A step that reaches the same end from wherever an earlier attempt was cut off, so that it needs no probe.
+/// A step that reaches the same result wherever an earlier attempt was interrupted, so that it needs no probe.
 protocol RepeatableStep: Step where Output == StepNote {}
 
 extension RepeatableStep {

@@ -1,24 +1,24 @@
 import ClusterModel
 import RunEngine
 
-/// `shell.run`: an operator's own script, for what has no kind yet.
+/// `shell.run`: an operator's own script, for work that no step kind covers.
 ///
-/// Nothing is ever pasted into a script: values reach it as `$1`, `$2`, …, and its braces are the shell's own. One that
-/// changes something says with `probe` how to find out whether it was done; it runs under an operation record, and the
-/// probe has the last word on whether it worked.
+/// Nothing is ever pasted into a script: values reach it as `$1`, `$2`, …, and braces keep their shell meaning. A script that changes
+/// something needs a `probe` that finds out whether the change was made. Such a script runs under an operation record, and the probe
+/// finally decides whether it worked.
 struct RunShell: Step {
     static let kind = "shell.run"
     static let summary = "A script of your own"
     static let stepClass = StepClass.guarded
 
     @Parameter("what /bin/sh runs on the host", as: .script) var script: String
-    @Parameter("its $1, $2, …") var arguments: [String] = []
-    @Parameter("false when it only reads; else a probe is needed") var changes = true
+    @Parameter("the script's $1, $2, …") var arguments: [String] = []
+    @Parameter("false if the script only reads; otherwise a probe is needed") var changes = true
     @Parameter("read-only script: exit 0 when there is nothing to do (any more), 1 when there is", as: .script)
     var probe: String?
-    @Parameter("rolls it back, and may be run twice", as: .script) var undo: String?
-    @Parameter("the user it runs as") var `as` = RemoteCommand.Privilege.root
-    @Parameter("how long to wait for its end") var timeout = Duration.minutes(5)
+    @Parameter("a rollback script, which must be safe to run twice", as: .script) var undo: String?
+    @Parameter("the user that runs the script") var `as` = RemoteCommand.Privilege.root
+    @Parameter("how long to wait for the script to finish") var timeout = Duration.minutes(5)
     @Parameter("true if it interrupts what the host serves", formerly: "takesHostAway") var disruptive = false
 
     struct Output: Codable, Sendable {
@@ -36,7 +36,7 @@ struct RunShell: Step {
         )
     }
 
-    /// Its probe may ask for anything, so an earlier step can make it have something to do.
+    /// The probe can test anything, so any earlier step can give this step work to do.
     var subjects: [StepSubject] { isReading ? [] : [.anything] }
 
     private var isReading: Bool { !changes }
@@ -47,7 +47,7 @@ struct RunShell: Step {
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         guard target.host != nil else {
-            return .blocked(OperatorMessage(.invalidInput, "it runs on hosts, not on the controller"))
+            return .blocked(OperatorMessage(.invalidInput, "this step runs on hosts, not on the admin machine"))
         }
         let lines = script.split(separator: "\n").map(String.init)
         let plan = PlannedChange(
@@ -57,7 +57,7 @@ struct RunShell: Step {
         guard let question else {
             return isReading
                 ? .change([plan])
-                : .blocked(OperatorMessage(.invalidInput, "it needs a probe, or 'changes: false'"))
+                : .blocked(OperatorMessage(.invalidInput, "the script needs a probe, or 'changes: false'"))
         }
         switch try await facts.read(question, on: target.name) {
         case .done: return .noop("its probe says there is nothing to do")
@@ -123,7 +123,7 @@ struct RunShell: Step {
         RemoteCommand(ShellProbe.runner, [text, "rollbook"] + arguments, as: self.as)
     }
 
-    /// An operation record begins as root; the script then gets the rights that it should have.
+    /// The operation record is started as root, so the script must switch to the login user.
     private func operation(_ text: String, _ context: StepContext) -> RemoteCommand {
         guard self.as == .login, let user = context.target.host?.ssh.user else { return command(text) }
         return RemoteCommand(Script.runShellLoginRunner, [user, text, "rollbook"] + arguments)
@@ -135,7 +135,7 @@ struct RunShell: Step {
     }
 }
 
-/// What a script's own probe says: 0 is done, 1 is not done, all else is no answer.
+/// The result of a script's probe: exit code 0 is done, 1 is not done, and any other code is no answer.
 struct ShellProbe: Fact {
     enum Value: Codable, Sendable, Hashable {
         case done, notDone
@@ -151,7 +151,7 @@ struct ShellProbe: Fact {
     }
 
     static let name = "shell.probe"
-    /// Runs an operator's script with its arguments; the script is a value, never a part of another.
+    /// Runs an operator's script with its arguments; the script is passed as a value, never pasted into another script.
     static let runner: StaticString = "exec /bin/sh -c \"$@\""
 
     let script: String
@@ -170,6 +170,6 @@ struct ShellProbe: Fact {
         }
     }
 
-    /// Earlier steps of the same run may be what changes the answer, so it makes no plan stale; it is asked again after.
+    /// Earlier steps of the same run may change the answer, so it never makes a plan stale; the probe runs again later.
     func bound(_ value: Value) throws -> JSONValue? { nil }
 }

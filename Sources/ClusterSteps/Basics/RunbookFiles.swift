@@ -2,13 +2,13 @@ package import ClusterModel
 import Cryptography
 import RunEngine
 
-/// Files that stand beside a runbook on the controller; the composition root provides it.
+/// Files next to a runbook on the admin machine; the composition root provides it.
 package protocol RunbookFiles: Sendable {
-    /// The absolute path of what a runbook names, relative to the folder of its own file; of a name from `--set`, to the current folder.
+    /// Resolves a file name against the runbook's folder, or against the current folder if the name came from `--set`.
     func path(of name: String, namedIn runbook: SourceLocation) throws -> String
     /// Whether anything is there, readable or not.
     func exists(_ path: String) -> Bool
-    /// Its bytes, `PutFile.longestFile` at most.
+    /// The file's bytes, `PutFile.longestFile` at most.
     func read(_ path: String) throws -> [UInt8]
 }
 
@@ -17,12 +17,12 @@ extension [UInt8] {
     var sha256: String { SHA256.hash(data: self).hexadecimal }
 }
 
-/// Refuses a value of a runbook that is right on no host.
+/// Refuses a runbook value that is invalid on every host.
 func refusal(_ location: SourceLocation, _ kind: String, _ what: String) -> OperatorMessage {
     OperatorMessage(.invalidInput, at: "\(location.file):\(location.line): \(kind)", what)
 }
 
-/// Refuses a path that is none of a host: it is absolute and has no `..` in it.
+/// Refuses a host path unless it is absolute and contains no `..`.
 func checkHostPath(_ value: JSONValue?, _ location: SourceLocation, _ kind: String) throws(OperatorMessage) {
     guard let path = value?.stringValue else { return }
     let parts = path.split(separator: "/", omittingEmptySubsequences: false)
@@ -45,7 +45,7 @@ extension StepServices {
                 throw OperatorMessage(
                     .refused,
                     at: path,
-                    "it is empty, or not UTF-8 text",
+                    "the file is empty, or not UTF-8 text",
                     state: "Nothing was changed"
                 )
             }

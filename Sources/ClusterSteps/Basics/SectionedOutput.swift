@@ -3,7 +3,7 @@ import RunEngine
 
 /// The output of a fact's script in sections, each headed by a line `[name]`.
 ///
-/// Scripts print every section, empty ones too: a missing section is an output that was cut, never "nothing found".
+/// Scripts print every section, even empty ones. A missing section means truncated output, never "nothing found".
 struct SectionedOutput {
     private let sections: [String: [String]]
 
@@ -53,7 +53,7 @@ struct SectionedOutput {
     }
 }
 
-/// A fact's output ended before all of it was there.
+/// A fact's output was truncated.
 struct IncompleteAnswer: Error, CustomStringConvertible {
     let section: String
     var description: String { "the part '\(section)' of the answer is missing" }

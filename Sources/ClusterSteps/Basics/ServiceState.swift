@@ -46,7 +46,7 @@ struct ServiceState: Fact {
         )
     }
 
-    /// A unit that is on its way counts as running.
+    /// A unit that is starting counts as running.
     func bound(_ value: Value) throws -> JSONValue? {
         .object(["load": .string(value.load), "running": .bool(value.isRunning), "file": .string(value.file)])
     }

@@ -1,14 +1,14 @@
 import ClusterModel
 import RunEngine
 
-/// One fact of many hosts, where a host that cannot be asked hides nothing about the others.
+/// One fact read from many hosts, where an unreachable host does not hide the values of the others.
 struct SharedReading<Value: Sendable>: Sendable {
     /// In the order of the inventory.
     let known: [(host: Host, value: Value)]
     /// Hosts whose fact could not be read.
     let silent: [HostName]
 
-    /// Reads a fact of `hosts`; it is the caller's own fact that decides whether the caller's host can be judged at all.
+    /// Reads a fact of `hosts`; whether the caller's own host can be checked depends only on the caller's own fact.
     init<F: Fact>(_ facts: any FactReader, of hosts: [Host], _ fact: (Host) -> F) async where F.Value == Value {
         var known: [(host: Host, value: Value)] = []
         var silent: [HostName] = []

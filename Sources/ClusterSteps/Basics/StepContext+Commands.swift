@@ -27,7 +27,7 @@ extension StepContext {
         return result.output.text
     }
 
-    /// Copies those of the files that exist from another host to the step's; they pass through the controller's memory only.
+    /// Copies the files that exist from another host to the step's host, without writing them to the admin machine's disk.
     func copy(_ paths: [String], from source: Host) async throws {
         let archive = try await output(of: RemoteCommand(Script.packFiles, paths), on: source)
         try await output(of: RemoteCommand(Script.unpackFiles), input: archive)
@@ -35,10 +35,10 @@ extension StepContext {
 }
 
 extension StepTarget {
-    /// The host, for steps that cannot run on the controller.
+    /// The host, for steps that cannot run on the admin machine.
     var requiredHost: Host {
         get throws {
-            guard let host else { throw OperatorMessage(.invalidInput, "it is for hosts only") }
+            guard let host else { throw OperatorMessage(.invalidInput, "this step needs a host") }
             return host
         }
     }

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// What one look of a wait found.
+/// The result of one poll during a wait.
 enum Awaited<Value> {
     case done(Value)
     case notYet(Obstacle)
@@ -9,17 +9,17 @@ enum Awaited<Value> {
     static func notYet(_ text: String, next: String) -> Self { .notYet(Obstacle(text, next: next)) }
 }
 
-/// The one way for a step to wait: with a deadline, and showing why.
+/// All steps wait through these functions, which have a timeout and show the reason for waiting.
 extension StepContext {
-    /// Looks until it is done or `patience` is over, and returns the last look.
+    /// Polls until the result is `done` or the timeout expires, and returns the last result.
     ///
-    /// For a step to which the deadline is no failure, or that tells of it in its own way. Others use `wait`.
+    /// For steps that do not fail on a timeout, or that report it in their own way. Other steps use `wait`.
     func watch<Value>(
-        within patience: Duration,
+        within timeout: Duration,
         every pause: Duration = .seconds(1),
         _ look: () async throws -> Awaited<Value>
     ) async throws -> Awaited<Value> {
-        let end = time.uptime + patience
+        let end = time.uptime + timeout
         while true {
             let found = try await look()
             guard case .notYet(let obstacle) = found, time.uptime < end else { return found }
@@ -28,39 +28,39 @@ extension StepContext {
         }
     }
 
-    /// Gives something time to end, and goes on whether it has or not; `reason` says what is still there.
-    func linger(upTo patience: Duration, while reason: () async throws -> String?) async throws {
-        let _: Awaited<Void> = try await watch(within: patience) {
+    /// Waits for something to end, and continues after the timeout anyway; `reason` says what is still there.
+    func linger(upTo timeout: Duration, while reason: () async throws -> String?) async throws {
+        let _: Awaited<Void> = try await watch(within: timeout) {
             try await reason().map { .notYet($0, next: "") } ?? .done(())
         }
     }
 
-    /// Looks until it is done.
+    /// Polls until the result is `done`.
     ///
-    /// - Throws: `deadline`, as "FAILURE after PATIENCE: OBSTACLE", with the obstacle's next step.
+    /// - Throws: `deadline`, as "FAILURE after TIMEOUT: OBSTACLE", with the obstacle's next step.
     func wait<Value>(
-        within patience: Duration,
+        within timeout: Duration,
         every pause: Duration = .seconds(1),
         failure: String,
         _ look: () async throws -> Awaited<Value>
     ) async throws -> Value {
-        switch try await watch(within: patience, every: pause, look) {
+        switch try await watch(within: timeout, every: pause, look) {
         case .done(let value): return value
         case .notYet(let obstacle):
-            let event = "\(failure) after \(patience.brief): \(obstacle.text)"
+            let event = "\(failure) after \(timeout.brief): \(obstacle.text)"
             throw OperatorMessage(.deadline, event, next: obstacle.next)
         }
     }
 
-    /// Asks until there is no problem; `next` helps with any of them.
+    /// Polls until there is no problem; `next` is the advice for any problem.
     func wait(
-        within patience: Duration,
+        within timeout: Duration,
         every pause: Duration = .seconds(1),
         failure: String,
         next: String,
         for problem: () async throws -> String?
     ) async throws {
-        try await wait(within: patience, every: pause, failure: failure) {
+        try await wait(within: timeout, every: pause, failure: failure) {
             try await problem().map { .notYet($0, next: next) } ?? .done(())
         }
     }

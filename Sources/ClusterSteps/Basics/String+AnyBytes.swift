@@ -21,7 +21,7 @@ extension String {
         self.init(scalars)
     }
 
-    /// The bytes that `init(anyBytes:)` made it of; its UTF-8 for any other text.
+    /// The original bytes of a string from `init(anyBytes:)`; the UTF-8 bytes of any other string.
     var anyBytes: [UInt8] {
         guard utf8.contains(0xF4) else { return Array(utf8) }
         return unicodeScalars.flatMap { scalar in

@@ -1,21 +1,21 @@
 import ClusterModel
 import RunEngine
 
-/// `wait.until`: asks a host again and again until the answer is the right one.
+/// `wait.until`: runs a script on a host repeatedly until it gives the expected answer.
 ///
-/// The script only reads. A host that does not answer meanwhile is asked on, until the time is up.
+/// The script only reads. If the host stops answering, the step keeps trying until the timeout.
 struct WaitUntil: Step {
     static let kind = "wait.until"
     static let summary = "Wait until a script succeeds on a host"
     static let stepClass = StepClass.read
 
     @Parameter("a script that only reads; repeated until it exits with 0", as: .script) var run: String
-    @Parameter("its $1, $2, …") var arguments: [String] = []
-    @Parameter("what it must also print, ignoring surrounding white space") var equals: String?
-    @Parameter("what it waits for, as plans show it") var `for`: String?
+    @Parameter("the script's $1, $2, …") var arguments: [String] = []
+    @Parameter("what the script must also print, ignoring surrounding white space") var equals: String?
+    @Parameter("what the step waits for, as shown in plans") var `for`: String?
     @Parameter("the time between two tries") var every = Duration.seconds(5)
     @Parameter("how long to wait in total") var timeout = Duration.minutes(5)
-    @Parameter("the user it runs as") var `as` = RemoteCommand.Privilege.root
+    @Parameter("the user that runs the script") var `as` = RemoteCommand.Privilege.root
 
     struct Output: Codable, Sendable {
         /// The last answer, shortened.
@@ -28,7 +28,7 @@ struct WaitUntil: Step {
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         guard target.host != nil else {
-            return .blocked(OperatorMessage(.invalidInput, "it asks hosts, not the controller"))
+            return .blocked(OperatorMessage(.invalidInput, "this step runs on hosts, not on the admin machine"))
         }
         return .change([
             PlannedChange(
@@ -42,24 +42,24 @@ struct WaitUntil: Step {
     func perform(_ context: StepContext) async throws -> Output {
         let command = RemoteCommand(Self.runner, [run, "rollbook"] + arguments, as: self.as)
         var questions = 0
-        return try await context.wait(within: timeout, every: pause, failure: "still waits for \(purpose)") {
+        return try await context.wait(within: timeout, every: pause, failure: "still waiting for \(purpose)") {
             questions += 1
-            let said: String
+            let problem: String
             do {
                 let result = try await context.connection.run(command, limits: CommandLimits(deadline: .seconds(75)))
                 let answer = Self.trimmed(result.output.text)
                 if result.succeeded, equals == nil || equals == answer {
                     return .done(Output(answer: String(answer.prefix(1000)), questions: questions))
                 }
-                said = result.succeeded ? "it printed '\(Self.brief(answer))'" : "it ended with \(result.exitCode)"
+                problem = result.succeeded ? "it printed '\(Self.brief(answer))'" : "it ended with \(result.exitCode)"
             } catch let error as TransportError
                 where error.exitCode == .unreachable || error.exitCode == .outcomeUnknown
             {
                 guard error.kind != .cancelled else { throw error }
                 await context.reconnect()
-                said = error.event
+                problem = error.event
             }
-            return .notYet(said, next: "rollbook resume \(context.run) waits again")
+            return .notYet(problem, next: "rollbook resume \(context.run) waits again")
         }
     }
 
@@ -76,5 +76,5 @@ struct WaitUntil: Step {
         return line.count <= 80 ? line : line.prefix(79) + "…"
     }
 
-    func probe(_ context: StepContext) async throws -> Probe<Output> { .notDone(detail: "it is asked again") }
+    func probe(_ context: StepContext) async throws -> Probe<Output> { .notDone(detail: "the script runs again") }
 }

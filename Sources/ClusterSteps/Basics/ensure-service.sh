@@ -1,6 +1,6 @@
-# $1 unit, $2 `enable`, `disable` or nothing, $3 `running`, `stopped` or nothing, $4 `restart` or nothing; tells what was.
+# $1 unit, $2 `enable`, `disable` or nothing, $3 `running`, `stopped` or nothing, $4 `restart` or nothing; prints the earlier state.
 #
-# A unit that was started is looked at until it stays up for 3 s: what fails at once has not started.
+# A started unit is watched until it has stayed up for 3 s, because a unit that fails at once does not count as started.
 property() { systemctl show -p "$1" -- "$unit" | sed 's/^[^=]*=//'; }
 fail() {
     last=$(journalctl -u "$unit" -n 1 -o cat --no-pager 2>/dev/null)

@@ -1,7 +1,7 @@
 # $1 run, $2 step, $3 path, $4 digest of what is there or `absent`, $5 digest of what is wanted, $6 mode,
 # $7 owner, $8 group, $9 check, `$10` mode of a new file; the content on standard input.
 #
-# The temporary name begins with a dot, which no program reads that reads whole folders (kubelet, cron, sudo, sysctl).
+# The temporary name begins with a dot, so tools that read whole folders (kubelet, cron, sudo, sysctl) skip the file.
 # shellcheck disable=SC2046 # lists are split into words on purpose
 . Basics/file-writing.sh
 sum() { set -- $(sha256sum <"$1"); printf %s "$1"; }

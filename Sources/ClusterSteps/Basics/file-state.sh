@@ -1,4 +1,4 @@
-# $1 path, $2 digest of what need not be told, $3 most bytes that are told.
+# $1 path, $2 digest of content that need not be printed, $3 the largest content that is printed, in bytes.
 echo '[kind]'
 if [ -L "$1" ]; then printf 'link %s\n' "$(readlink -- "$1")"
 elif [ -f "$1" ]; then echo file

@@ -1,4 +1,4 @@
-# The one way to write a file on a host: as a draft beside its place, which is synced and then renamed.
+# All scripts write files through these functions: as a draft next to the target, which is synced and then renamed.
 #
 # After a crash the file is the old one or the new one, and the next attempt takes over the draft.
 #
@@ -7,7 +7,7 @@
 #   copy_file FROM TO         copies, with owner, mode and time
 #   put_in_place DRAFT FILE   the last step alone, for a draft that is checked first
 . Basics/shell-basics.sh
-# Programs that read whole folders skip names that start with a dot (the kubelet), or that have another ending (dnf).
+# Tools that read whole folders skip names that start with a dot (the kubelet), or that have another extension (dnf).
 draft_of() { printf '%s/.%s.rollbook-new' "${1%/*}" "${1##*/}"; }
 put_in_place() { sync "$1" && mv -fT -- "$1" "$2" && sync "${2%/*}/"; }
 copy_file() { cp -p -- "$1" "$(draft_of "$2")" && put_in_place "$(draft_of "$2")" "$2"; }

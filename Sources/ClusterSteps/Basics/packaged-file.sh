@@ -1,6 +1,6 @@
 # Defines `is_packaged_file FILE PACKAGE…`: whether a configuration file has the text that one of these packages came with.
 #
-# Any package will not do: a site may bring its own configuration in one.
+# Only the named packages count, because a site may ship its own configuration in another package.
 is_packaged_file() (
     file=$1
     shift

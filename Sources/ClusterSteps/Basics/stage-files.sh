@@ -4,7 +4,7 @@ umask 077
 mkdir -p "$staged" || exit 1
 find "${staged%/*}" -mindepth 1 -maxdepth 1 -mtime +90 -exec rm -rf -- {} +
 while read -r mode content path; do
-    # What is staged already may be in use: a resumed step sends its files again.
+    # A resumed step sends its files again, but a file that is already staged may be in use.
     [ ! -e "$staged/new$path" ] || continue
     if [ -s "$path" ]; then replace "$staged/old$path" <"$path" || exit 1; fi
     if [ -e "$path" ] && [ ! -s "$path" ]; then echo empty | replace "$staged/empty$path" || exit 1; fi

@@ -1,4 +1,4 @@
-# Writes the files that pack-files.sh printed; a line that was cut off is ignored.
+# Writes the files that pack-files.sh printed; a truncated line is ignored.
 . Basics/file-writing.sh
 umask 022
 while read -r mode content file; do

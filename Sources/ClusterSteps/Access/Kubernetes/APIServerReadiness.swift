@@ -1,11 +1,12 @@
 package import ClusterModel
 package import RunEngine
 
-/// Whether a master's own API server serves: the one proof by which clients are sent to it, and by which it is called ready.
+/// Whether a master's own API server is healthy, which decides whether it gets clients and counts as ready.
 ///
-/// Asked on the master, at its own address, as the administrator. `/readyz` alone proves little: distributions leave etcd out of
-/// it, and it was 200 over a dead etcd and over an empty one. So an object is read as well; without a `resourceVersion` that comes
-/// from etcd with a quorum, never from a cache. Its uid says whose cluster it is. Every aggregated API is asked through it, too:
+/// The check runs on the master, against its own address, as the administrator. `/readyz` alone is not enough: distributions exclude etcd
+/// from it, and it can return 200 with a dead or empty etcd. So an object is read as well, without a `resourceVersion`, which forces a
+/// quorum read from etcd. The object's uid identifies the cluster. Every aggregated API is queried too, because another API server may
+/// reach one that this server cannot. `StepContext.proveAPIServer` waits for this fact, and adds a write.
 /// another API server may reach what this one does not. `StepContext.proveAPIServer` waits for it, and adds a write.
 package struct APIServerReadiness: Fact {
     package static let name = "apiserver.ready"
@@ -14,13 +15,13 @@ package struct APIServerReadiness: Fact {
     package init(of host: Host, in cluster: Cluster) { api = KubernetesAPI(on: host, in: cluster) }
 
     package struct Value: Codable, Sendable, Hashable {
-        /// Why it does not serve; nil when it does.
+        /// Why the API server is not healthy; nil if it is.
         package let problem: String?
         /// The uid of the namespace kube-system, equal on all masters of one cluster; empty when it cannot be read.
         package let cluster: String
-        /// Aggregated APIs that answer through it, as `metrics.k8s.io/v1beta1`.
+        /// Aggregated APIs that answer through this API server, such as `metrics.k8s.io/v1beta1`.
         package let aggregated: [String]
-        /// Those that do not, and why.
+        /// Aggregated APIs that do not answer, with the reason.
         package let silent: [String: String]
 
         package init(
@@ -67,14 +68,14 @@ package struct APIServerReadiness: Fact {
         )
     }
 
-    /// Nothing is ever changed because of it.
+    /// No change depends on this fact.
     package func bound(_ value: Value) throws -> JSONValue? { nil }
 }
 
 /// What kubectl said when an API server was asked for one path (api-request.sh).
 struct APIAnswer {
     let isGood: Bool
-    /// What was wanted of the answer, or kubectl's complaint.
+    /// The wanted part of the answer, or kubectl's error message.
     let text: String
 
     init(isGood: Bool, text: String) { (self.isGood, self.text) = (isGood, text) }
@@ -90,7 +91,7 @@ struct APIAnswer {
 
     static let remedy = "on that master: kubectl --kubeconfig /etc/kubernetes/admin.conf get --raw /readyz"
 
-    /// Why this says nothing about the API server: kubectl or its kubeconfig is at fault; nil when it does.
+    /// The error if kubectl or its kubeconfig is at fault, so that the API server's state is unknown; otherwise nil.
     func obstacleToLooking(at what: String) -> OperatorMessage? {
         guard let problem = problem(of: what) else { return nil }
         let isKubectlsOwn = [
@@ -100,9 +101,9 @@ struct APIAnswer {
         return isKubectlsOwn || text.contains("(Unauthorized)") ? .refusal(problem, next: Self.remedy) : nil
     }
 
-    /// In few words; nil when it is good.
+    /// A short description of the failure; nil if the request succeeded.
     ///
-    /// An API server that is starting refuses everybody for some seconds, until it knows who may do what: 403 means "not yet".
+    /// A starting API server refuses all clients for a few seconds, until it has loaded RBAC, so 403 means "not yet".
     func problem(of what: String?) -> String? {
         guard !isGood else { return nil }
         let place = what.map { "\($0): " } ?? ""

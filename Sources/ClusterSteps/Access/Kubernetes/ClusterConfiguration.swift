@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// What kubeadm has noted of the cluster in its ConfigMap `kubeadm-config`.
+/// The cluster's settings in kubeadm's ConfigMap `kubeadm-config`.
 struct ClusterConfiguration: Fact {
     static let name = "kubernetes.configuration"
     private let api: KubernetesAPI
@@ -36,6 +36,6 @@ struct ClusterConfiguration: Fact {
         return Value(kubernetesVersion: version, etcdImageTag: tag)
     }
 
-    /// kubeadm changes it with the first control plane.
+    /// kubeadm changes the ConfigMap when it upgrades the first master.
     func bound(_ value: Value) throws -> JSONValue? { nil }
 }

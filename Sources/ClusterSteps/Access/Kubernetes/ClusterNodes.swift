@@ -6,16 +6,16 @@ struct NodeEntry: Codable, Sendable, Hashable {
     let name: String
     let kubelet: String
     let isReady: Bool
-    /// Why it is ready or not, in Kubernetes' word; if it is not, with the message of that condition.
+    /// The reason of the Ready condition, followed by its message if the node is not Ready.
     let reason: String
     let isCordoned: Bool
-    /// The run that cordoned it, by our own annotation; nil when nobody of ours did.
+    /// The run that cordoned the node, from Rollbook's annotation; nil if no run did.
     let cordonedBy: String?
     let taints: [String]
     let addresses: [String]
     /// When its kubelet last renewed its lease; nil when it has none.
     var renewed: UTCMoment?
-    /// Its other conditions that hold, such as `DiskPressure`; nil for none.
+    /// The node's other true conditions, such as `DiskPressure`; nil for none.
     var conditions: [String]?
 
     var version: KubernetesVersion? { KubernetesVersion(kubelet) }
@@ -23,14 +23,14 @@ struct NodeEntry: Codable, Sendable, Hashable {
 
 /// All nodes, their leases and those of the control plane, and what time it is where the API server runs.
 ///
-/// Images and labels stay where they are, so that hundreds of nodes are some tens of KiB.
+/// Images and labels are not transferred, so hundreds of nodes take only some tens of KiB.
 struct ClusterNodes: Fact {
     static let name = "kubernetes.nodes"
-    /// Set on a node together with the cordon, so that another run, or giving this one up, can tell whose it is.
+    /// Set on a node together with the cordon, so that another run or `abandon` can see which run owns the cordon.
     static let annotation = "rollbook.io/cordoned-by"
 
     private let api: KubernetesAPI
-    /// The seconds that the master waits first, for a second look.
+    /// Seconds that the master waits before reading, for a second reading.
     private let delay: Int?
 
     init(_ api: KubernetesAPI, after delay: Int? = nil) {
@@ -44,21 +44,21 @@ struct ClusterNodes: Fact {
         var leases: [String: UTCMoment]
         /// By the clock of the master that was asked.
         let clock: UTCMoment
-        /// The host names of those that hold these leases; nil for none.
+        /// The host names of the holders of these leases; nil for none.
         var leaders: [String: String]?
 
-        /// The node of a host: of its name, or else with its address.
+        /// The node of a host, matched by name or else by address.
         func node(of host: Host) -> NodeEntry? {
             nodes.first { host.isCalled($0.name) } ?? nodes.first { $0.addresses.contains(where: host.hasAddress) }
         }
 
-        /// Like `node(of:)`, for whom there must be one.
+        /// Like `node(of:)`, but throws if the host has no node.
         func entry(of host: Host) throws(OperatorMessage) -> NodeEntry {
             if let node = node(of: host) { return node }
             throw OperatorMessage(
                 .refused,
                 at: host.name.text,
-                "it is not a node of the cluster: none has its name or its address \(host.clusterAddress)",
+                "the host is not a node of the cluster: no node has its name or its address \(host.clusterAddress)",
                 state: "Nothing was changed",
                 next: "kubectl get nodes -o wide"
             )

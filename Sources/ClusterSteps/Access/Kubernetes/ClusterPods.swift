@@ -1,27 +1,27 @@
 import ClusterModel
 import RunEngine
 
-/// A pod as far as draining a node looks at it.
+/// The fields of a pod that matter for draining a node.
 struct PodEntry: Codable, Sendable, Hashable {
     let namespace: String
     let name: String
     let node: String
     let phase: String
     let isTerminating: Bool
-    /// Kind and name of its controller; nil for a pod that nothing makes again.
+    /// Kind and name of the pod's controller; nil for a pod that nothing recreates.
     let owner: WorkloadName?
-    /// Made by a kubelet from a file: it cannot be evicted.
+    /// A mirror pod, which a kubelet creates from a file and which cannot be evicted.
     let isMirror: Bool
-    /// Has a volume `emptyDir`, which is gone with it.
+    /// Has an `emptyDir` volume, which is deleted with the pod.
     let hasLocalData: Bool
     let isReady: Bool
     let created: UTCMoment?
-    /// What a container of it waits for, such as `ImagePullBackOff`; empty when none does.
+    /// Why a container is waiting, such as `ImagePullBackOff`; empty if none is.
     let waiting: String
     let labels: [String: String]
 
     var id: String { "\(namespace)/\(name)" }
-    /// Kubernetes' own controllers did not make it.
+    /// The pod's owner is not one of Kubernetes' built-in controllers.
     var isOfOperator: Bool {
         guard let owner else { return false }
         return !["ReplicaSet", "StatefulSet", "ReplicationController", "DaemonSet", "Job", "Node"].contains(owner.kind)
@@ -29,7 +29,7 @@ struct PodEntry: Codable, Sendable, Hashable {
     var isFinished: Bool { phase == "Succeeded" || phase == "Failed" }
 }
 
-/// What makes pods: kind, namespace and name.
+/// The owner of pods: kind, namespace and name.
 struct WorkloadName: Codable, Sendable, Hashable, Comparable, CustomStringConvertible {
     let kind: String
     let namespace: String

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// Admission webhooks whose silence refuses requests, and how many endpoints answer for each.
+/// Admission webhooks that reject requests when they are unreachable, and the number of ready endpoints of each.
 struct ClusterWebhooks: Fact {
     static let name = "kubernetes.webhooks"
     private let api: KubernetesAPI
@@ -14,7 +14,7 @@ struct ClusterWebhooks: Fact {
         /// Namespace and name of the service that answers it.
         let service: String
         let endpoints: Int
-        /// Every eviction has to pass it; nil where it has none to judge, or only those of some namespaces or pods.
+        /// True if every eviction passes through this webhook; nil if it checks none, or only those of some namespaces or pods.
         var judgesEvictions: Bool?
     }
 
@@ -39,13 +39,13 @@ struct ClusterWebhooks: Fact {
                     name: row[1],
                     service: service,
                     endpoints: endpoints[service] ?? 0,
-                    // What earlier programs recorded has no such column.
+                    // Output recorded by earlier releases lacks this column.
                     judgesEvictions: row.dropFirst(4).first == "evictions" ? true : nil
                 )
             }
         )
     }
 
-    /// Only ever remarked upon.
+    /// This fact only causes warnings.
     func bound(_ value: Value) throws -> JSONValue? { nil }
 }

@@ -10,9 +10,9 @@ struct DisruptionBudget: Codable, Sendable, Hashable {
     let desired: Int
     /// How many pods it covers.
     let expected: Int
-    /// Nil when it has none, and so covers no pod.
+    /// Nil if the PodDisruptionBudget has no selector, and so covers no pod.
     let selector: LabelSelector?
-    /// Kind and name of what made it, as `Kafka/orders`; nil when an operator did, or did not say.
+    /// Kind and name of the owner, such as `Kafka/orders`; nil if there is no owner reference.
     var owner: String?
 
     var id: String { "\(namespace)/\(name)" }
@@ -21,7 +21,7 @@ struct DisruptionBudget: Codable, Sendable, Hashable {
         pod.namespace == namespace && (selector?.matches(pod.labels) ?? false)
     }
 
-    /// Allows nothing although all of its pods are well: waiting changes nothing.
+    /// Allows no eviction although all of its pods are healthy, so waiting does not help.
     var isExhaustedForGood: Bool { allowed == 0 && expected > 0 && healthy >= expected }
 
     /// `demo/web allows no disruption: it needs 4 healthy pods and has 4`.
@@ -39,7 +39,7 @@ struct WorkloadEntry: Codable, Sendable, Hashable {
     let ready: Int
 }
 
-/// Budgets, and what makes pods again after they were evicted.
+/// PodDisruptionBudgets, and the workloads that recreate evicted pods.
 struct ClusterWorkloads: Fact {
     static let name = "kubernetes.workloads"
     private let api: KubernetesAPI
@@ -68,7 +68,7 @@ struct ClusterWorkloads: Fact {
                     desired: Int(row[4]) ?? 0,
                     expected: Int(row[5]) ?? 0,
                     selector: row[6].isEmpty ? nil : LabelSelector(labels: row[7], expressions: row[8]),
-                    // What earlier programs recorded has no such column.
+                    // Output recorded by earlier releases lacks this column.
                     owner: row.dropFirst(9).first?.split(separator: " ").first.map(String.init)
                 )
             },
@@ -84,6 +84,6 @@ struct ClusterWorkloads: Fact {
         )
     }
 
-    /// What is ready changes by itself.
+    /// Readiness changes all the time.
     func bound(_ value: Value) throws -> JSONValue? { nil }
 }

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// What a static pod of the control plane, or a kubelet, is set up with: the one reader of these files on the controller.
+/// The settings of a control plane static pod or a kubelet; the only parser of these files on the admin machine.
 struct ComponentSettings: Codable, Sendable, Hashable {
     /// The HTTP request of a probe.
     struct Request: Codable, Sendable, Hashable {
@@ -20,11 +20,11 @@ struct ComponentSettings: Codable, Sendable, Hashable {
     private(set) var volumes: [ControlPlaneSettings.Volume] = []
     /// All else by name, such as `resources` or `maxPods`, as JSON.
     ///
-    /// What may be a credential is there as a digest.
+    /// A value that may be a credential is stored as a digest.
     private(set) var fields: [String: String] = [:]
-    /// What the kubelet asks, without credentials, to see that it lives; nil where the probe is of another kind.
+    /// The kubelet's liveness request, which needs no credentials; nil if the probe is of another kind.
     private(set) var liveness: Request?
-    /// The API server's `ADDRESS:PORT`, where kubeadm reads it back from.
+    /// The API server's `ADDRESS:PORT`, from the annotation that kubeadm reads.
     private(set) var endpoint: String?
     private(set) var imageTag = ""
 
@@ -34,7 +34,7 @@ struct ComponentSettings: Codable, Sendable, Hashable {
             throw OperatorMessage.refusal("it is not a KubeletConfiguration")
         }
         for (name, value) in keys where !["apiVersion", "kind"].contains(name) {
-            // kubeadm writes out the zeros of `logging`, and which there are depends on its version.
+            // kubeadm writes the zero values of `logging` explicitly, and their set depends on its version.
             note(value, as: name, unset: name == "logging" ? ["0", "0s"] : ["", "0s"])
         }
     }
@@ -105,14 +105,14 @@ struct ComponentSettings: Codable, Sendable, Hashable {
         }
     }
 
-    /// The tag is no setting: upgrades are there to change it.
+    /// The tag does not count as a setting, because every upgrade changes it.
     private mutating func readImage(_ image: String) {
         let parts = image.wholeMatch(of: /([^@]*?)(?::([^:\/@]*))?(?:@.*)?/)
         imageTag = String(parts?.2 ?? "")
         note(.string(String(parts?.1 ?? "")), as: "image")
     }
 
-    /// Notes the probes without their host, path and port, which kubeadm derives from its version and from the flags.
+    /// Records the probes without their host, path and port, which kubeadm derives from its version and from the flags.
     private mutating func readProbes(in container: inout [String: JSONValue]) {
         var ports = container.removeValue(forKey: "ports")?.arrayValue ?? []
         if let request = container["livenessProbe"]?.value(at: "httpGet"), request.value(at: "httpHeaders") == nil {
@@ -156,7 +156,7 @@ struct ComponentSettings: Codable, Sendable, Hashable {
         fields[name] = "(digest \(bytes.sha256.prefix(6)))"
     }
 
-    /// A value without the parts that say nothing; nil if none is left.
+    /// A value without its empty parts; nil if nothing is left.
     private static func pruned(_ value: JSONValue, unset: Set<String>) -> JSONValue? {
         switch value {
         case .null: return nil

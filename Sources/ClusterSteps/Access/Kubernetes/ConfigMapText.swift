@@ -10,14 +10,14 @@ struct ConfigMapText: ChangingFact {
     let map: String
     let key: String
 
-    /// What kubeadm writes manifests from, at every upgrade and join.
+    /// The source from which kubeadm writes the manifests at every upgrade and join.
     static func kubeadm(_ api: KubernetesAPI) -> Self {
         Self(api: api, map: "kubeadm-config", key: "ClusterConfiguration")
     }
-    /// What kubeadm writes every kubelet's configuration from, at every upgrade and join.
+    /// The source from which kubeadm writes every kubelet's configuration at every upgrade and join.
     static func kubelet(_ api: KubernetesAPI) -> Self { Self(api: api, map: "kubelet-config", key: "kubelet") }
     static func kubeProxy(_ api: KubernetesAPI) -> Self { Self(api: api, map: "kube-proxy", key: "config.conf") }
-    /// The address and the authority that joining nodes are given.
+    /// The address and the CA that joining nodes are given.
     static func clusterInfo(_ api: KubernetesAPI) -> Self {
         Self(api: api, namespace: "kube-public", map: "cluster-info", key: "kubeconfig")
     }

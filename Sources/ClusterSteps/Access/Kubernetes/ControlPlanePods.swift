@@ -4,7 +4,7 @@ import RunEngine
 /// The three static pods of a master besides etcd: where their manifests are, and whether they run.
 struct ControlPlanePods: Fact {
     static let name = "controlplane.pods"
-    /// The kind of step that gives a master a kubelet that runs again.
+    /// The step kind that gives a master a working kubelet again.
     static let mendingKind = "node.revert"
     let kubernetes: String
 
@@ -18,12 +18,12 @@ struct ControlPlanePods: Fact {
         /// Pods with a process.
         let running: [String]
         let kubeletRuns: Bool
-        /// Files that the kubelet would run once the manifests leave; nil when there are none.
+        /// Files that the kubelet would run once the manifests are moved away; nil if there are none.
         var copies: [ManifestCopy]?
 
         var all: [String] { Array(Set(placed + parked)).sorted() }
 
-        /// Why nothing would come of changing or moving a manifest; nil when its kubelet goes by them.
+        /// Why changing or moving a manifest would have no effect; nil if the kubelet follows the manifests.
         func obstacle(in paths: ClusterPaths) -> OperatorMessage? {
             guard kubeletRuns else {
                 return .refusal(
@@ -50,12 +50,12 @@ struct ControlPlanePods: Fact {
         )
     }
 
-    /// Which there are; where they are changes with the run's own steps.
+    /// A plan relies only on which pods exist, because the run's own steps move the manifests.
     func bound(_ value: Value) throws -> JSONValue? { .array(value.all.map { .string($0) }) }
 }
 
 extension FactReader {
-    /// Refuses a master that is seen to be unable to restart a static pod: without a kubelet, or with a copy of a manifest.
+    /// Refuses a master that is known to be unable to restart a static pod, because its kubelet is down or a manifest has a copy.
     func requireRestartablePods(on master: HostName) async throws {
         let look = await UnboundFacts(self).look(at: ControlPlanePods(paths: cluster.paths), on: master)
         if case .seen(let pods) = look, let obstacle = pods.obstacle(in: cluster.paths) { throw obstacle }

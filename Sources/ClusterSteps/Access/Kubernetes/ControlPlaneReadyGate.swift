@@ -1,27 +1,27 @@
 import ClusterModel
 import RunEngine
 
-/// `controlplane.ready`: each master's own control plane works: its API server at its own address, the static pods as their manifests
-/// have them, controller manager and scheduler at work; and all masters serve one cluster, through the VIP too.
+/// `controlplane.ready`: each master's control plane is healthy, and all masters serve the same cluster, also through the VIP.
 ///
-/// The uid of kube-system is one cluster's, so an API server over another etcd is found out.
+/// Healthy means that the API server answers at its own address, the static pods match their manifests, and the controller manager and
+/// scheduler are active. The uid of kube-system is unique to a cluster, so it reveals an API server that uses another etcd.
 struct ControlPlaneReadyGate: Gate {
     static let kind = "controlplane.ready"
     static let summary =
-        "The masters' own control planes work and serve one cluster; after a batch, those of its masters"
+        "Every master's control plane is healthy and serves the same cluster; after a batch, only its masters"
 
-    /// For how many seconds a component has to have run: less is a restart that is not over.
+    /// How many seconds a component must have been running before its restart counts as finished.
     ///
-    /// Clients need the first two.
+    /// Clients depend on the API server and etcd, so these two must have run longer.
     private static let settled = ["kube-apiserver": 15, "etcd": 15, "kube-controller-manager": 5, "kube-scheduler": 5]
-    /// Leases of controller manager and scheduler are renewed every 2 s and good for 15.
+    /// The leases of the controller manager and the scheduler are renewed every 2 s and are valid for 15 s.
     private static let leaseSeconds: Int64 = 20
     private static let parts = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"]
 
     @Parameter("the version that all components must have") var version: KubernetesVersion?
-    @Parameter("true: the run may be there to repair a component, so one that does not work is only a remark")
+    @Parameter("true: the run may be a repair, so a broken component is only a warning")
     var repairing = false
-    @Parameter("a kind of step: the version counts only on masters where such a step of this run had work")
+    @Parameter("a step kind: check the version only on masters where such a step had work in this run")
     var onlyAfter: String?
 
     func facts(in cluster: Cluster) -> [FactRequest] { KubernetesAPI.facts(in: cluster) }
@@ -35,7 +35,7 @@ struct ControlPlaneReadyGate: Gate {
         let version = try versionCounts(on: batch, occasion) ? version : nil
         let cluster = facts.cluster
         let masters = cluster.hosts(in: .master)
-        let judged = masters.filter { batch.contains($0.name) }
+        let checked = masters.filter { batch.contains($0.name) }
         var states: [HostName: ControlPlaneState.Value] = [:]
         var servers: [HostName: APIServerReadiness.Value] = [:]
         var problems: [Obstacle] = []
@@ -46,14 +46,14 @@ struct ControlPlaneReadyGate: Gate {
                     APIServerReadiness(of: master, in: cluster),
                     on: master.name
                 )
-                guard judged.contains(master) else { continue }
+                guard checked.contains(master) else { continue }
                 states[master.name] = try await facts.read(ControlPlaneState(of: master, in: cluster), on: master.name)
             } catch {
                 let unseen = Obstacle(unseen: master.name, error.message)
                 if batch.contains(master.name) { problems.append(unseen) } else { remarks.append(unseen.text) }
             }
         }
-        // Whose cluster it is comes first: nothing else matters when there are two.
+        // Check the cluster's identity first: if there are two clusters, nothing else matters.
         let known = masters.compactMap { master in
             servers[master.name].flatMap { $0.cluster.isEmpty ? nil : (master.name, $0.cluster) }
         }
@@ -68,32 +68,32 @@ struct ControlPlaneReadyGate: Gate {
             )
         }
         let served = ServedCluster(by: Array(servers.values))
-        for master in judged {
+        for master in checked {
             guard let server = servers[master.name], let state = states[master.name] else { continue }
             let problem = served.problem(of: server)
             if let problem { problems.append(.ofAPIServer(on: master.name, problem)) }
-            // What cannot be asked has no version either.
+            // An API server that does not answer has no version either, so do not report both.
             guard problem == nil || !state.version.isEmpty else { continue }
             problems += Self.problems(of: state, on: master.name, version: version).map { $0.on(master.name) }
         }
-        if !judged.isEmpty {
+        if !checked.isEmpty {
             let api = try await KubernetesAPI.chosen(
                 facts,
-                avoiding: judged.count == 1 ? judged.first?.name : nil,
+                avoiding: checked.count == 1 ? checked.first?.name : nil,
                 orItself: true
             )
             let nodes = try await facts.read(ClusterNodes(api), on: api.master.name)
             let pods = try await facts.read(StaticPods(api), on: api.master.name).pods
-            for master in judged {
+            for master in checked {
                 guard let state = states[master.name] else { continue }
                 let name = nodes.node(of: master)?.name ?? master.name.text
                 problems += Self.problems(of: pods.filter { $0.node == name }, state)
                     .map { Obstacle($0, next: Diagnosis.journal(of: "kubelet", on: master.name)).on(master.name) }
             }
             problems += ClusterNodes.components.sorted().compactMap { part in
-                let next = Diagnosis.log(of: part, on: judged[0].name)
+                let next = Diagnosis.log(of: part, on: checked[0].name)
                 guard let renewed = nodes.leases[part] else {
-                    // Alone it needs none (--leader-elect=false).
+                    // A single master needs no lease (--leader-elect=false).
                     let isAlone = masters.count == 1 && states.values.first?.ages[part] != nil
                     return isAlone ? nil : Obstacle("no leader for \(part)", next: next)
                 }
@@ -102,8 +102,8 @@ struct ControlPlaneReadyGate: Gate {
                     ? Obstacle("no \(part) has renewed its lease for \(age) s", next: next) : nil
             }
         }
-        // What runs from a copy works, but may be what is wrong with the rest.
-        let copies = judged.compactMap { master in
+        // A pod that runs from a copied manifest works, but may be the cause of the other problems.
+        let copies = checked.compactMap { master in
             ManifestCopy.obstacle(states[master.name]?.copies, on: master.name, cluster.paths)
         }
         if problems.isEmpty { remarks += copies.map(\.text) } else { problems += copies }
@@ -113,13 +113,13 @@ struct ControlPlaneReadyGate: Gate {
         guard problems.isEmpty else {
             return .closed(
                 problems.refusal(),
-                isFinal: judged.contains { Self.isMisplaced(states[$0.name], version: version) }
+                isFinal: checked.contains { Self.isMisplaced(states[$0.name], version: version) }
             )
         }
         let at = version.map { " at \($0)" } ?? ""
         return .open(
             detail:
-                "\(judged.count == 1 ? "1 master's control plane" : "\(judged.count) masters' control planes") ready\(at)",
+                "\(checked.count == 1 ? "1 master's control plane" : "\(checked.count) masters' control planes") ready\(at)",
             remarks: remarks
         )
     }
@@ -130,7 +130,7 @@ struct ControlPlaneReadyGate: Gate {
         return batch.allSatisfy(worked.map(\.host).contains)
     }
 
-    /// Whether a manifest is missing or of another version: the kubelet only does what they say.
+    /// Whether a manifest is missing or has another version, which waiting does not fix.
     private static func isMisplaced(_ state: ControlPlaneState.Value?, version: KubernetesVersion?) -> Bool {
         guard let state else { return false }
         return parts.contains { part in
@@ -139,13 +139,13 @@ struct ControlPlaneReadyGate: Gate {
         }
     }
 
-    /// An image may be named by its digest alone, which tells no version.
+    /// An image may be named by its digest alone, which shows no version.
     private static func has(_ image: String, _ version: KubernetesVersion?) -> Bool {
         guard let version, let own = ProgramVersion(in: image) else { return true }
         return own.description == version.description
     }
 
-    /// What a master itself shows.
+    /// Problems that are visible on the master itself.
     private static func problems(
         of state: ControlPlaneState.Value,
         on master: HostName,
@@ -177,15 +177,15 @@ struct ControlPlaneReadyGate: Gate {
         return found
     }
 
-    /// What its kubelet reports of the static pods.
+    /// Problems in the status of the static pods, as the kubelet reports it.
     private static func problems(
         of pods: [StaticPods.Pod],
         _ state: ControlPlaneState.Value
     ) -> [String] {
         state.images.keys.sorted().compactMap { part in
             guard let pod = pods.first(where: { $0.component == part }) else { return "no pod of \(part) is reported" }
-            if pod.image != state.images[part] { return "the pod of \(part) is still of \(pod.image)" }
-            // An image may be reported by another name of the same one; another version is another one.
+            if pod.image != state.images[part] { return "the pod of \(part) still has \(pod.image)" }
+            // The same image may be reported under another name, so compare only the versions.
             if let running = ProgramVersion(in: pod.runningImage), running != ProgramVersion(in: pod.image) {
                 return "\(part) still runs \(pod.runningImage)"
             }

@@ -1,9 +1,9 @@
 import ClusterModel
 import RunEngine
 
-/// A master's own control plane: its version, what its manifests say, since when the processes run, and the way through the VIP.
+/// A master's own control plane: its version, its manifests' images, the age of its processes, and its access through the VIP.
 ///
-/// Whether its API server serves is for `APIServerReadiness` to say.
+/// `APIServerReadiness` checks whether the API server is healthy.
 struct ControlPlaneState: Fact {
     static let name = "controlplane.state"
     private let api: KubernetesAPI
@@ -15,11 +15,11 @@ struct ControlPlaneState: Fact {
     }
 
     struct Value: Codable, Sendable, Hashable {
-        /// By the running API server; empty when it does not answer.
+        /// Reported by the running API server; empty if it does not answer.
         let version: String
-        /// Why its kubelet is about to restart the API server; nil when `/livez` is well.
+        /// Why the kubelet is about to restart the API server; nil if `/livez` succeeds.
         let livez: String?
-        /// What the way through the VIP lacks; nil when it is ready, or there is no VIP.
+        /// Why a request through the VIP fails; nil if it succeeds, or if there is no VIP.
         let vip: String?
         /// Images in the manifests by component.
         let images: [String: String]
@@ -60,6 +60,6 @@ struct ControlPlaneState: Fact {
         )
     }
 
-    /// A master is upgraded between looks.
+    /// A master may be upgraded between two readings.
     func bound(_ value: Value) throws -> JSONValue? { nil }
 }

@@ -1,11 +1,11 @@
 import ClusterModel
 import RunEngine
 
-/// The way to Kubernetes: kubectl on one master, talking to that master's own API server.
+/// Access to Kubernetes: kubectl on one master, talking to that master's own API server.
 ///
-/// Never through the VIP, and never on the host that is being changed: an answer must not depend on what is about to restart.
-/// admin.conf stays on the master. Its certificate covers each master's address, but not 127.0.0.1 (kubeadm), so the address that
-/// the API server advertises is asked.
+/// Requests never use the VIP or the host that is being changed, because an answer must not depend on what is about to restart. admin.conf
+/// stays on the master. kubeadm's serving certificate covers each master's address but not 127.0.0.1, so requests go to the address that
+/// the API server advertises.
 struct KubernetesAPI: Sendable, Hashable {
     /// Where kubectl runs, and whose API server it asks.
     let master: Host
@@ -18,7 +18,7 @@ struct KubernetesAPI: Sendable, Hashable {
         port = cluster.apiPort
     }
 
-    /// What the choice is made of, for reading ahead.
+    /// The facts that `chosen` reads, for prefetching.
     static func facts(in cluster: Cluster) -> [FactRequest] {
         cluster.hosts(in: .master).map { FactRequest(APIServerReadiness(of: $0, in: cluster), on: $0.name) }
     }
@@ -26,11 +26,11 @@ struct KubernetesAPI: Sendable, Hashable {
     /// The first master in inventory order that is not `host` and whose own API server is ready; `host` itself where it is the
     /// only master.
     ///
-    /// With `orItself` the host's own API server will do when no other is ready: for taking something back from it.
+    /// With `orItself`, the host's own API server is used if no other is ready, so that a change on the host can be rolled back.
     ///
-    /// With `takingTurns` each worker begins with another master: for what many of them do for long at the same time.
+    /// With `takingTurns`, each worker starts with a different master, which spreads long parallel operations over the masters.
     ///
-    /// - Throws: `OperatorMessage` with code `refused` that says what each of them lacks.
+    /// - Throws: `OperatorMessage` with code `refused` that names the problem of each master.
     static func chosen(
         _ facts: any FactReader,
         avoiding host: HostName? = nil,
@@ -84,7 +84,7 @@ struct KubernetesAPI: Sendable, Hashable {
         command(script, with: arguments, limit: .seconds(20))
     }
 
-    /// What kubectl complained of last, without its log lines; nil when it said nothing.
+    /// kubectl's last error message, ignoring its log lines; nil if there is none.
     static func complaint(_ errorOutput: String) -> String? {
         let lines = errorOutput.split(separator: "\n").map { $0.drop { $0 == " " } }
         let spoken = lines.filter { !$0.isEmpty && !isLogLine($0) }
@@ -101,7 +101,7 @@ struct KubernetesAPI: Sendable, Hashable {
 extension KubernetesAPI {
     /// Runs a command made by `command` on the master, over a step's connections.
     ///
-    /// Only for what may be repeated: when the link is lost nobody knows whether it ran.
+    /// Use this only for repeatable commands: if the connection is lost, it is unknown whether the command ran.
     ///
     /// - Returns: what it printed, whatever its exit code.
     func run(
@@ -114,7 +114,7 @@ extension KubernetesAPI {
 
     /// Like `run`, for commands that have to end with 0.
     ///
-    /// - Throws: `OperatorMessage` with code `stepFailed` and kubectl's own complaint.
+    /// - Throws: `OperatorMessage` with code `stepFailed` and kubectl's own error message.
     func output(
         of command: RemoteCommand,
         in context: StepContext,
@@ -122,7 +122,7 @@ extension KubernetesAPI {
     ) async throws -> String {
         let result = try await run(command, in: context, deadline: deadline)
         guard result.succeeded else {
-            let said = result.exitCode == 124 ? "kubectl was killed at its limit" : nil
+            let said = result.exitCode == 124 ? "kubectl timed out and was killed" : nil
             throw OperatorMessage(
                 .stepFailed,
                 said ?? Self.complaint(result.errorOutput.text)

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// Whether a master has what it takes to ask Kubernetes: kubectl, and the administrator's kubeconfig or what stands in for it.
+/// Whether a master can query Kubernetes: it needs kubectl, and the administrator's kubeconfig or a substitute.
 struct KubernetesClient: Fact {
     static let name = "kubernetes.client"
 
@@ -22,6 +22,6 @@ struct KubernetesClient: Fact {
         return Value(problem: missing.isEmpty ? nil : "no \(missing.joined(separator: ", no "))")
     }
 
-    /// Another master may be asked when the time comes.
+    /// The step may use another master when it runs.
     func bound(_ value: Value) throws -> JSONValue? { nil }
 }

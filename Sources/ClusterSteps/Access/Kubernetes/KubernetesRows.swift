@@ -1,25 +1,25 @@
 import ClusterModel
 import RunEngine
 
-/// What a fact made of kubectl printed: lines of columns between tabs, the first says what a line is about, the last line is `end`.
+/// The output of a kubectl fact: tab-separated rows whose first column names the row's type, and a last line `end`.
 struct KubernetesRows {
     let rows: [[String]]
 
-    /// - Throws: `OperatorMessage` with kubectl's complaint when it failed, `IncompleteAnswer` when the last line is missing.
+    /// - Throws: `OperatorMessage` with kubectl's error if kubectl failed, `IncompleteAnswer` if the last line is missing.
     init(_ answer: ProbeBatch.Answer) throws {
         guard answer.exitCode == 0 else {
-            let said = String(decoding: answer.errorOutput, as: UTF8.self)
+            let errorText = String(decoding: answer.errorOutput, as: UTF8.self)
             let why: String =
                 switch answer.exitCode {
                 case 124: "the API server took longer than kubectl was given"
                 case 127: "there is no kubectl on this host"
-                default: KubernetesAPI.complaint(said) ?? "kubectl ended with \(answer.exitCode)"
+                default: KubernetesAPI.complaint(errorText) ?? "kubectl ended with \(answer.exitCode)"
                 }
             throw OperatorMessage(.refused, why, next: APIAnswer.remedy)
         }
         var rows: [[String]] = []
         var list: (path: String, begin: Int)?
-        // By bytes: there may be tens of thousands of them.
+        // Split as bytes for speed: there may be tens of thousands of lines.
         for line in answer.output.split(separator: UInt8(ascii: "\n")) {
             let row = line.split(separator: UInt8(ascii: "\t"), omittingEmptySubsequences: false)
                 .map { String(decoding: $0, as: UTF8.self) }
@@ -27,7 +27,7 @@ struct KubernetesRows {
                 rows.append(row)
                 continue
             }
-            // It was started again.
+            // The list was restarted, so drop its earlier rows.
             if let list, list.path == row[1] { rows.removeSubrange(list.begin...) }
             list = (row[1], rows.count)
         }
@@ -35,7 +35,7 @@ struct KubernetesRows {
         self.rows = rows
     }
 
-    /// The lines about one thing, without their first column; each has at least so many columns.
+    /// The rows of one type, without their first column; each has at least `columns` columns.
     func about(_ what: String, columns: Int) throws(IncompleteAnswer) -> [[String]] {
         var found: [[String]] = []
         for row in rows where row.first == what {

@@ -1,4 +1,4 @@
-/// Which pods a selector of Kubernetes means.
+/// A Kubernetes label selector.
 ///
 /// Source: <https://kubernetes.io/docs/concepts/overview/working-with-objects/labels/>.
 struct LabelSelector: Codable, Sendable, Hashable {
@@ -21,7 +21,7 @@ struct LabelSelector: Codable, Sendable, Hashable {
         }
     }
 
-    /// An operator nobody knows matches nothing.
+    /// An unknown operator matches nothing.
     func matches(_ found: [String: String]) -> Bool {
         labels.allSatisfy { found[$0.key] == $0.value }
             && expressions.allSatisfy { wanted in

@@ -1,9 +1,9 @@
 import ClusterModel
 import RunEngine
 
-/// The versions that later runs go on to, as the parameter `then` of a step or gate has them.
+/// The target versions of later runs, from the parameter `then` of a step or gate.
 struct LaterHops: Sendable, Hashable {
-    static let help = "the versions that later runs go on to"
+    static let help = "the target versions of later runs"
 
     let versions: [KubernetesVersion]
 
@@ -18,7 +18,7 @@ struct LaterHops: Sendable, Hashable {
         self.versions = versions
     }
 
-    /// Whether a kubelet stays as it is in this hop, which saves its node a drain.
+    /// Whether a kubelet can skip this minor version, which saves its node a drain.
     func leave(kubelet: KubernetesVersion?) -> Bool {
         guard let next = versions.first, let kubelet else { return false }
         return SkewRules.kubelet(kubelet, mayWaitFor: next)

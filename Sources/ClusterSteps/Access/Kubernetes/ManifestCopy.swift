@@ -3,16 +3,16 @@ import RunEngine
 
 /// A file in the kubelet's folder of manifests that competes with the one that kubeadm writes.
 ///
-/// The kubelet starts every file there that does not begin with a dot, whatever it is called: `kube-apiserver.yaml.bak`, too. Of files
-/// with the same pod it keeps the last by name, at each of its looks every 20 s. Sources: `extractFromDir` and `newSourceFile` of the
-/// kubelet (pkg/kubelet/config/file.go); kubernetes#136962, kubeadm#2823.
+/// The kubelet starts every file there whose name does not begin with a dot, even `kube-apiserver.yaml.bak`. It reads the folder every 20
+/// s, and if several files define the same pod, the last by name wins. Sources: `extractFromDir` and `newSourceFile` of the kubelet
+/// (pkg/kubelet/config/file.go); kubernetes#136962, kubeadm#2823.
 struct ManifestCopy: Codable, Sendable, Hashable {
     enum Effect: String, Codable, Sendable, Hashable {
-        /// The kubelet runs it in place of the other one.
+        /// The kubelet runs the copy instead of the original.
         case wins
-        /// The kubelet runs it as soon as the other one leaves.
+        /// The kubelet runs the copy as soon as the original is moved away.
         case waits
-        /// It is another pod with the same program: both run.
+        /// The copy defines another pod with the same binary, so both run.
         case doubles
     }
 
@@ -20,19 +20,19 @@ struct ManifestCopy: Codable, Sendable, Hashable {
     let original: String
     let effect: Effect
 
-    /// Whether kubeadm's own manifest has no effect, or not the only one.
+    /// Whether the kubelet runs the copy now, instead of or in addition to kubeadm's manifest.
     var isHarmful: Bool { effect != .waits }
 
     var finding: String {
         switch effect {
         case .wins:
             "the kubelet runs \(file), not \(original): it starts every file in that folder, and the last by name counts"
-        case .waits: "\(file) lies beside \(original), and the kubelet would run it as soon as \(original) leaves"
+        case .waits: "\(file) lies beside \(original), and the kubelet would run it as soon as \(original) is moved"
         case .doubles: "the kubelet runs \(file) besides \(original): it starts every file in that folder"
         }
     }
 
-    /// What all of them mean, in one text; nil when there are none.
+    /// The findings of all copies in one text; nil if there are none.
     static func finding(_ copies: [ManifestCopy]?) -> String? {
         copies.flatMap { $0.isEmpty ? nil : $0.map(\.finding).joined(separator: "; ") }
     }
@@ -43,7 +43,7 @@ struct ManifestCopy: Codable, Sendable, Hashable {
         return "mv \(paths.joined(separator: " ")) \(folder)/"
     }
 
-    /// The copies that a section `manifests` tells of; nil for none, and where earlier programs recorded no such part.
+    /// The copies in the section `manifests`; nil if there are none, or if an earlier release recorded no such section.
     static func copies(in output: SectionedOutput) -> [ManifestCopy]? {
         let lines = (try? output.lines("manifests")) ?? []
         let found = copies(

@@ -3,12 +3,12 @@ import RunEngine
 
 /// `node.ready`: nodes are Ready, their kubelets renew their leases, and pods may be scheduled to them.
 ///
-/// Ready alone stays true for 50 s after a kubelet died; the lease tells within 40.
+/// Ready stays true for 50 s after a kubelet dies; the lease shows the failure within 40 s.
 struct NodeReadyGate: Gate {
     static let kind = "node.ready"
-    static let summary = "The nodes are Ready, with fresh leases and without a cordon of ours; after a batch, its nodes"
+    static let summary = "Nodes are Ready, renew their leases and are not cordoned by a run; after a batch, its nodes"
 
-    @Parameter("their kubelets have this version") var version: KubernetesVersion?
+    @Parameter("the version that the kubelets must have") var version: KubernetesVersion?
     @Parameter("\(LaterHops.help); a kubelet that may wait for them need not have the version") var then: [String] = []
 
     func facts(in cluster: Cluster) -> [FactRequest] { KubernetesAPI.facts(in: cluster) }
@@ -45,10 +45,10 @@ struct NodeReadyGate: Gate {
 }
 
 extension NodeEntry {
-    /// How long a kubelet's lease is good for; it renews it every 10 s.
+    /// How long a kubelet's lease is valid; the kubelet renews it every 10 s.
     static let leaseSeconds: Int64 = 40
 
-    /// What keeps the node from being in order.
+    /// Why the node is not healthy.
     func problems(on host: HostName, at clock: UTCMoment, version wanted: KubernetesVersion?) -> [Obstacle] {
         let kubeletLog = Diagnosis.journal(of: "kubelet", on: host)
         var found: [Obstacle] = []
@@ -74,9 +74,9 @@ extension NodeEntry {
 }
 
 extension GateOccasion {
-    /// Whether a host does not count: a worker that an operator left out, or that the plan is not about.
+    /// Whether gates ignore a host: a worker that the operator excluded, or that the plan has no steps on.
     ///
-    /// Nobody else needs such a worker. A master, a member of etcd or a load balancer that is away is one less to lose for all others, left out or not.
+    /// No other host depends on such a worker. A missing master, etcd member or load balancer reduces redundancy, even if it is excluded.
     func spares(_ host: Host) -> Bool {
         host.roles == [.worker] && (without.contains(host.name) || planned.map { !$0.contains(host.name) } ?? false)
     }

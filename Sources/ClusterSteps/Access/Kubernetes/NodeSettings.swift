@@ -14,7 +14,7 @@ extension ControlPlaneSettings.Component {
     func manifest(in paths: ClusterPaths) -> String { "\(paths.kubernetes)/manifests/\(program).yaml" }
 }
 
-/// What a node's static pods and its kubelet are set up with, by the files that kubeadm writes.
+/// The settings of a node's static pods and kubelet, from the files that kubeadm writes.
 struct NodeSettings: ChangingFact {
     static let name = "node.settings"
 
@@ -23,7 +23,7 @@ struct NodeSettings: ChangingFact {
     init(_ paths: ClusterPaths) { command = RemoteCommand(Script.nodeSettings, [paths.kubernetes]) }
 
     struct Value: Codable, Sendable, Hashable {
-        /// The control plane, by program.
+        /// The control plane's pods, by the name of their binary.
         var pods: [String: ComponentSettings] = [:]
         var kubelet: ComponentSettings?
         /// The file names of its other static pods, such as kube-vip's.

@@ -8,7 +8,7 @@ enum RegistryLayout {
 
     /// Where the API server stores a resource such as `secrets`, `deployments.apps` or `widgets.example.com`.
     ///
-    /// Built-in resources lie under their name alone, custom ones under their group. `k8s.io` has both.
+    /// Built-in resources are stored under their name alone, and custom resources under their group. `k8s.io` has both.
     /// Source: `SpecialDefaultResourcePrefixes` in Kubernetes' pkg/kubeapiserver.
     static func folders(of resource: String) -> [String] {
         let special = [

@@ -1,16 +1,16 @@
 import ClusterModel
 import RunEngine
 
-/// What API servers of a cluster serve: the measure for another one of it.
+/// What a cluster's API servers serve, as the baseline for checking another of its API servers.
 struct ServedCluster: Codable, Sendable, Hashable {
-    /// The uid of kube-system; empty when none could tell.
+    /// The uid of kube-system; empty if no API server reported it.
     let uid: String
     /// The aggregated APIs that answer through any of them.
     let aggregated: [String]
-    /// Why nobody can write, when that is so for reasons of the whole cluster, such as a full database.
+    /// Why writes fail in the whole cluster, if they do, for example because the database is full.
     var writeProblem: String?
 
-    /// The measure where there is no other API server: any cluster, and that it takes writes.
+    /// The baseline if there is no other API server: any cluster is accepted, and writes must succeed.
     static let unknown = ServedCluster(by: [])
 
     init(by answers: [APIServerReadiness.Value]) {
@@ -21,13 +21,13 @@ struct ServedCluster: Codable, Sendable, Hashable {
         aggregated = Set(answers.flatMap(\.aggregated)).sorted()
     }
 
-    /// Why an API server that answers like this must have no clients; nil when it serves what the others do.
+    /// Why an API server with this answer must not get clients; nil if it serves what the others do.
     func problem(of answer: APIServerReadiness.Value) -> String? {
         if let problem = answer.problem { return problem }
         if !uid.isEmpty, answer.cluster != uid {
             return "it serves another cluster (uid of kube-system \(answer.cluster), not \(uid))"
         }
-        // One that no longer exists was removed, which is nothing to wait for.
+        // Do not wait for an aggregated API that has been removed.
         return aggregated.lazy.compactMap { name in
             answer.silent[name].map { "\(name) does not answer through it: \($0)" }
         }
@@ -37,20 +37,20 @@ struct ServedCluster: Codable, Sendable, Hashable {
 }
 
 extension StepContext {
-    /// Waits until a master's own API server is proven to serve, as `APIServerReadiness` proves it, and to take a write.
+    /// Waits until a master's own API server passes `APIServerReadiness` and accepts a write.
     ///
-    /// Every step that started an API server, or the etcd below it, ends with this: `try await proveAPIServer(of: host, within:
-    /// .seconds(300))`. `loadBalancer.enable-backend` asks for it by itself. The write is a Lease `rollbook-proof` in kube-system,
-    /// made and deleted at once: a dry run would not reach etcd. It is measured by `served`, which `served(besides:)` finds out.
+    /// Every step that starts an API server or its etcd ends with this call, and `loadBalancer.enable-backend` makes it automatically. The
+    /// write creates the Lease `rollbook-proof` in kube-system and deletes it at once, because a dry run would not reach etcd. The baseline
+    /// is `served`, which comes from `served(besides:)`.
     ///
-    /// - Throws: `deadline` with what was lacking last, when `patience` is over.
+    /// - Throws: `deadline` with the last problem, when the timeout expires.
     func proveAPIServer(
         of master: Host,
         by served: ServedCluster = .unknown,
-        within patience: Duration
+        within timeout: Duration
     ) async throws {
         try await wait(
-            within: patience,
+            within: timeout,
             every: .seconds(2),
             failure: "the API server of \(master.name) does not serve",
             next: Diagnosis.log(of: "kube-apiserver", on: master.name)
@@ -73,7 +73,7 @@ extension StepContext {
         }
     }
 
-    /// What the cluster serves through another API server than this master's, before that one is taken away or as it comes back.
+    /// What the cluster serves through another master's API server, read before this master is taken out or put back.
     func served(besides master: Host) async throws -> ServedCluster {
         let facts = freshFacts()
         for other in target.cluster.hosts(in: .master) where other.name != master.name {
@@ -81,7 +81,7 @@ extension StepContext {
             guard case .seen(let answer) = look, answer.isReady else { continue }
             var served = ServedCluster(by: [answer])
             do {
-                // One write may meet an election in etcd; three in a row do not.
+                // One write may fail during an etcd election, but three in a row do not.
                 for _ in 1...3 {
                     served.writeProblem = try await writeProblem(through: other)
                     if served.writeProblem == nil { break }
@@ -97,7 +97,7 @@ extension StepContext {
         let api = KubernetesAPI(on: master, in: target.cluster)
         let result = try await api.run(api.command(Script.servedClusterWrite, limit: .seconds(5)), in: self)
         if result.succeeded { return nil }
-        let said = KubernetesAPI.complaint(result.errorOutput.text) ?? ""
-        return APIAnswer(isGood: false, text: said).problem(of: "writing")
+        let complaintText = KubernetesAPI.complaint(result.errorOutput.text) ?? ""
+        return APIAnswer(isGood: false, text: complaintText).problem(of: "writing")
     }
 }

@@ -17,7 +17,7 @@ struct ServiceProbe: ChangingFact {
     struct Value: Codable, Sendable, Hashable {
         /// Nil where that was not tried.
         var reachesService: Bool?
-        /// Nil where none was asked.
+        /// Nil if no name server was queried.
         var nameServer: String?
         /// DNS's own code, 0 for success; nil without an answer.
         var answerCode: Int?

@@ -2,11 +2,11 @@ import RunEngine
 
 /// Restarts a static pod of the control plane by a change of its manifest, as `kubeadm upgrade` does.
 ///
-/// The kubelet replaces a pod whose manifest is another one: a label with the time is enough. Restarting the kubelet does not restart the
-/// pod, nor does `kubectl delete pod`. And unlike a manifest that is moved away for a while, one that is replaced by a rename is there at
-/// every moment: wherever this is cut off, the kubelet runs the pod.
+/// The kubelet replaces a pod whenever its manifest changes, so a label with the time is enough. Neither restarting the kubelet nor
+/// `kubectl delete pod` restarts the pod. The manifest is replaced by a rename instead of being moved away for a while, so the kubelet
+/// keeps running the pod wherever this step is interrupted.
 enum StaticPodRestart {
-    /// In the order in which they need each other.
+    /// In dependency order.
     static let components = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"]
 
     static func command(_ component: String, in kubernetes: String) -> RemoteCommand {
@@ -15,10 +15,10 @@ enum StaticPodRestart {
 
     enum Result {
         case restarted
-        /// It has no manifest on this host, like an external etcd.
+        /// The component has no manifest on this host, like an external etcd.
         case notHere
 
-        /// Operation records keep what the script printed, so its one line stays as it is.
+        /// Operation records store what the script printed, so the text of its one line must not change.
         init(printed: String) { self = printed.lines == ["no manifest"] ? .notHere : .restarted }
     }
 

@@ -3,7 +3,7 @@ import RunEngine
 
 /// The control plane's static pods on all masters, as their kubelets report them.
 ///
-/// A report lags behind: for up to 40 s after a start it may be of the pod before. `ControlPlaneState` sees the processes themselves.
+/// The status lags: for up to 40 s after a start it may describe the previous pod. `ControlPlaneState` checks the processes directly.
 struct StaticPods: Fact {
     static let name = "kubernetes.static-pods"
     private let api: KubernetesAPI

@@ -1,9 +1,9 @@
 import ClusterModel
 import RunEngine
 
-/// Whether an API server serves through the VIP, asked from a host that is no master.
+/// Whether an API server answers through the VIP, checked from a host that is not a master.
 ///
-/// A master that does not answer over SSH may be dead, or only out of sight. This tells the two apart for the cluster as a whole.
+/// A master that does not answer over SSH may be dead, or only unreachable from the admin machine. This fact shows if the API is up.
 struct VIPFromAfar: ChangingFact {
     static let name = "apiserver.vip-from-afar"
     let url: String
@@ -18,14 +18,14 @@ struct VIPFromAfar: ChangingFact {
         guard answer.exitCode == 0, let ending = lines.last, let status = lines.dropLast().last.flatMap({ Int($0) })
         else { throw OperatorMessage.refusal("curl is missing, or gave no answer") }
         if Self.unanswered.contains(ending) || status >= 500 { return false }
-        // A 401 is given before any check, and `/readyz` without etcd's check is 200 over a dead etcd.
+        // A 401 is returned before any check runs, and `/readyz` without the etcd check returns 200 even if etcd is dead.
         guard status == 200, lines.contains("[+]etcd ok") else {
             throw OperatorMessage.refusal("the API server does not say whether it serves (\(status))")
         }
         return true
     }
 
-    /// Whether any load balancer, or one worker, is served; nil when none of them can tell.
+    /// Whether the API answers any load balancer or the first worker; nil if none of them can check.
     static func isServed(_ facts: any FactReader) async -> Bool? {
         guard let url = facts.cluster.vipURL else { return nil }
         var isServed: Bool?

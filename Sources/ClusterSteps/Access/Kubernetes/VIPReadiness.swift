@@ -1,7 +1,7 @@
 package import ClusterModel
 package import RunEngine
 
-/// Whether an API server answers through the VIP: the proof that load balancers serve, whatever they are and whoever holds it.
+/// Whether an API server answers through the VIP, which tests any kind of load balancer, whichever host holds the VIP.
 package struct VIPReadiness: Fact {
     package static let name = "apiserver.vip"
     private let api: KubernetesAPI
@@ -13,7 +13,7 @@ package struct VIPReadiness: Fact {
     }
 
     package struct Value: Codable, Sendable, Hashable {
-        /// Nil when it does.
+        /// Nil if an API server answers.
         package let problem: String?
 
         package init(problem: String?) { self.problem = problem }
@@ -29,21 +29,21 @@ package struct VIPReadiness: Fact {
         return Value(problem: readyz.problemOfVIP)
     }
 
-    /// Nothing is ever changed because of it.
+    /// No change depends on this fact.
     package func bound(_ value: Value) throws -> JSONValue? { nil }
 }
 
 extension APIAnswer {
-    /// What `/readyz` through the VIP lacks; nil when an API server answers.
+    /// Why `/readyz` through the VIP fails; nil if an API server answers.
     ///
-    /// It does when its certificate does not have this address: clients come by a name then.
+    /// A certificate that lacks the VIP's address still counts as an answer, because clients then connect by name.
     var problemOfVIP: String? {
         text.contains("x509: certificate is valid for") ? nil : problem(of: "/readyz")
     }
 }
 
 extension Cluster {
-    /// Where clients come to the API through the VIP; nil without one.
+    /// The API's URL through the VIP; nil without a VIP.
     var vipURL: String? {
         vip.map { "https://\($0.contains(":") ? "[\($0)]" : $0):\(loadBalancerPort)" }
     }

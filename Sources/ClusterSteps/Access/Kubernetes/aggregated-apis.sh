@@ -1,5 +1,4 @@
-# Defines `aggregated`, which reads a list of APIServices and prints those that something behind the API server serves, a line each,
-# as `metrics.k8s.io/v1beta1`.
+# Defines `aggregated`, which reads a list of APIServices and prints the aggregated ones, one per line, such as `metrics.k8s.io/v1beta1`.
 #
 # An APIService is called VERSION.GROUP, and has no service when it is the API server's own.
 aggregated() {

@@ -1,7 +1,7 @@
 # Defines `get PATH`, which leaves the answer or what is wrong in `said`, and `ask WHAT PATH SED`, which prints a line of it for
 # `APIAnswer`: what `SED` prints of a good answer.
 #
-# Of a failing check kubectl quotes all of a long list; only those that fail are kept.
+# If a health check fails, kubectl prints the long list of all checks; only the failed checks are kept.
 . Access/Kubernetes/quick-request.sh
 
 command -v kubectl >/dev/null 2>&1 || exit 127

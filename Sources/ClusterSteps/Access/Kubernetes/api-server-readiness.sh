@@ -11,7 +11,7 @@ behind() {
 }
 [ ! -f "$kubernetes/manifests/kube-apiserver.yaml" ] || echo manifest
 ask readyz /readyz &
-# This one is asked with kubectl: steps rely on it, and like all clients in Go it accepts fewer certificates than curl.
+# This request uses kubectl: steps rely on kubectl, and like all Go clients it accepts fewer certificates than curl.
 (client_key=; ask cluster /api/v1/namespaces/kube-system 's/.*"uid":"\([^"]*\)".*/\1/p') &
 behind &
 wait

@@ -15,7 +15,7 @@ list /apis/policy/v1/poddisruptionbudgets \
     }' || exit
 list /apis/apps/v1/daemonsets metadata '
     function ended(at) { if (at == "") print "daemons", seen["metadata.namespace"], seen["metadata.name"] }' || exit
-# Those that want no pods are most: what Deployments keep of their history.
+# Skip workloads without replicas. Most ReplicaSets are of that kind, kept as the history of Deployments.
 workloads() {
     list "$1" 'metadata spec status' '
         function ended(at) {

@@ -3,8 +3,8 @@
 # The kernel keeps 15 characters of a name, and `kube-controller` is also how Calico's `kube-controllers` begins. A static pod of the
 # control plane uses its host's network; the API server of another cluster that runs in pods here (vcluster, Kamaji) does not.
 #
-# Defines `is_component DIR`: whether the process of that folder of /proc is one; `component` is then which.
-# If it is none, `is_etcd_of DATA DIR` tells whether it is the etcd with that data: an application's etcd has other data.
+# Defines `is_component DIR`: whether the process of that /proc folder is a control plane component; `component` is set to its name. If not,
+# `is_etcd_of DATA DIR` checks whether it is the etcd with that data directory, and not an application's etcd.
 is_component() {
     { read -r component <"$1/comm"; } 2>/dev/null || return 1
     case $component in

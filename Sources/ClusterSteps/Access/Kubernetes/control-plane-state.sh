@@ -1,6 +1,6 @@
-# $1 where the VIP leads, or nothing.
+# $1 the API's URL through the VIP, or nothing.
 #
-# All is asked at once, so that an API server which hangs costs 5 s and not three times that.
+# All requests run in parallel, so a hanging API server costs 5 s instead of 15 s.
 # shellcheck disable=SC2086 # lists are split into words on purpose
 . Access/Kubernetes/kubectl.sh
 . Access/Kubernetes/control-plane-processes.sh

@@ -1,12 +1,12 @@
-# A pod that has been crashing is held back for up to 5 min, even if its manifest was away meanwhile. With another label it
-# is a new pod. A manifest that cannot be relabelled says so, and the caller goes on waiting: the back-off ends in time.
+# The kubelet delays a crashing pod for up to 5 min, even if its manifest was moved away meanwhile. A changed label makes it a new pod. If a
+# manifest cannot be relabelled, an error is printed and the caller keeps waiting, because the back-off ends eventually.
 #
 #   unpark PARKED MANIFEST            puts a manifest back, as a new pod
 #   end_back_off MANIFEST COMMAND…    for one that is in place: relabels it unless the command succeeds within 5 s of
 #                                     the first call
 . Access/Kubernetes/manifest-editing.sh
-# The label comes first, so that the kubelet sees only one pod. One that has not reached an API server would run the
-# first of two, and stop it in the moment when the API is back.
+# Relabel first, so that the kubelet sees only one pod. A kubelet that has not reached an API server would run the first of two pods, and
+# stop it as soon as the API is back.
 unpark() {
     if ! cmp -s "$1" "$2"; then
         (relabel "$1")

@@ -1,11 +1,11 @@
-# Finds programs in the file system `tree`, which is that of `image` unless the including script has set it.
+# Finds binaries in the file system `tree`, which is the content of `image` unless the including script has set `tree`.
 # shellcheck disable=SC2031,SC2154 # the including script sets `image` and `folders`
 . Access/Kubernetes/runtime-client.sh
 tree=
 
 has_image() { pods_ctr --timeout 10s images list --quiet 2>/dev/null | grep -qxF -- "$(full_image_name "$image")"; }
 
-# Sets `tree` if the programs are in an image only. That is mounted read-only until the shell ends.
+# Sets `tree` if the binaries exist only in an image. The image is mounted read-only until the shell exits.
 open_tree() {
     [ -z "$tree" ] || return 0
     tree=$(mktemp -d /run/rollbook-image.XXXXXX) || return 1

@@ -1,8 +1,8 @@
 # Defines `K`, `kubernetes` and `server`; takes its four values off the arguments.
 #
-# Nothing is written on the host: kubectl's cache of what the API server offers goes nowhere. A proxy is never asked, whatever
-# the host's environment names. It asks with admin.conf; a master without one asks with super-admin.conf, or as the API
-# server itself with its certificate for kubelets. `named` is for an address that the certificate does not have: the name that it has.
+# Nothing is written on the host, because kubectl's discovery cache is disabled. Proxies in the host's environment are ignored. kubectl uses
+# admin.conf; without that file it uses super-admin.conf, or the API server's client certificate for kubelets. For an address that the
+# serving certificate lacks, set `named` to a name that the certificate has.
 . Access/Kubernetes/manifest-flags.sh
 kubernetes=$1; address=$2; port=$3; limit=$4; shift 4
 unset http_proxy https_proxy all_proxy no_proxy HTTP_PROXY HTTPS_PROXY ALL_PROXY NO_PROXY

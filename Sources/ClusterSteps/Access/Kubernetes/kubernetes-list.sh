@@ -1,4 +1,4 @@
-# Lists of any length, read from an API server page by page: the one way to everything that a cluster has of a kind.
+# Reads lists of any length from an API server, page by page. All scripts list objects through these functions.
 #
 # curl or kubectl (`get --raw`) passes the pages on as they come, and awk takes out of them what is wanted. So a host never holds more than a
 # page in memory, only a line for each object leaves it, and the time is that of reading: `kubectl get` with a template needs gigabytes
@@ -11,15 +11,15 @@
 # such with a blank before each, and `seen["metadata.labels"]` all labels as `key=value,` if OBJECTS has `metadata.labels=`. `at` is
 # empty at the end of the whole object. What an element of an array had is forgotten with it. Texts keep JSON's escapes.
 #
-# Each list begins with a line that names it, and so it does when it has to begin again: `KubernetesRows` passes over what came before.
+# Each list begins with a line that names it, also after a restart of the list; `KubernetesRows` then drops the earlier rows.
 #
-# `copy PATH VERSION KIND FILE` writes the objects to a file as a `List`, without what managers noted of their fields.
+# `copy PATH VERSION KIND FILE` writes the objects to a file as a `List`, without their `managedFields`.
 . Access/Kubernetes/quick-request.sh
 
 eol='
 '
 # Records end at quotes, so that structure and texts take turns; a quote behind an odd number of backslashes is part of its text.
-# `left` is how deep something begins that is passed over. How far a piece of structure leads is looked up there: most come often.
+# `left` is the depth at which a skipped value begins. The change of depth is cached for each piece of structure, since most repeat.
 common='
     function measure(text,   i, c, sum, least) {
         for (i = 1; i <= length(text); i++) {
@@ -54,7 +54,7 @@ reader='
         if (!--depth) isWhole = 1
     }
     BEGIN {
-        # Zero, for the awk of busybox takes a copy of nothing for a text.
+        # Set count to 0 explicitly, because the awk of busybox treats a copy of an unset variable as a string.
         count = 0; RS = "\""; kept["list.metadata"]; kept["list"]; kept[""]
         for (n = split(ENVIRON["objects"], o, " "); n; n--) {
             if (sub(/=$/, "", o[n])) maps[o[n]]
@@ -125,7 +125,7 @@ copier='
         }
     }
     END { finish(token) }'
-# PATH: only kubectl says why a request failed, so it asks again unless curl may have printed a part of the answer.
+# PATH. Only kubectl explains a failure, so the request is repeated with kubectl unless curl may have printed part of the answer.
 get_page() {
     quick_get "$1" 2>/dev/null
     case $? in
@@ -135,7 +135,7 @@ get_page() {
     *) K get --raw "$1" ;;
     esac
 }
-# All pages are of one moment. When the API server has forgotten it, or a page is too large for its time, all begins again.
+# All pages belong to one revision. If that revision has expired, or a page is too large for the timeout, the list restarts.
 pages() {
     query=$1; case $1 in *\?*) query="$1&" ;; *) query="$1?" ;; esac
     shift; size=500; tries=0; patience=$limit
@@ -147,7 +147,7 @@ pages() {
             case $told in *"${eol}next "*) ;; *) break ;; esac
             token=${told##*"${eol}next "}; token=${token%%"$eol"*}; page=$((page + 1))
             [ -n "$token" ] || return 0
-            # Whoever waits for lines sees that it goes on.
+            # Print an empty line, so that a reader that waits for output sees progress.
             [ -n "$file" ] || echo
         done
         tries=$((tries + 1))

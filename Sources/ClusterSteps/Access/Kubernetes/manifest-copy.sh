@@ -1,6 +1,6 @@
 # Defines `manifests FOLDER`: a line for each pod that the kubelet reads there, as `manifest FILE POD PROGRAM` between tabs.
 #
-# Of etcd the data belongs to the program: one for events only is another one.
+# For etcd, PROGRAM includes the data directory, so that a separate etcd for events does not count as a copy.
 manifests() {
     for f in "$1"/*; do
         [ -f "$f" ] && [ -r "$f" ] && awk -v file="${f##*/}" '

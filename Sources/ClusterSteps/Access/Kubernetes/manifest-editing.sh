@@ -1,9 +1,9 @@
-# The edits of a static pod's manifest that a host makes without the controller. All other lines stay as they are.
+# Edits of a static pod's manifest that are made on the host itself. All other lines stay unchanged.
 #
 #   relabel MANIFEST                     makes it another pod for the kubelet
 #   set_flags MANIFEST --NAME=VALUE…     sets these flags where the first of them stands; fails if it is not there
 #
-# Both end the script when they fail. Edits that a plan shows are made on the controller, by `BlockYAML`.
+# Both exit the script when they fail. Edits that a plan shows are made on the admin machine, by `BlockYAML`.
 . Basics/file-writing.sh
 relabel() {
     edited=$(awk -v now="$(date +%s)" '

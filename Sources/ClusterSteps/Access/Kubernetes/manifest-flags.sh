@@ -1,4 +1,4 @@
-# The one way to read the flags of a static pod's manifest, however they are quoted.
+# Reads the flags of a static pod's manifest, however they are quoted. All scripts use these functions.
 #
 #   manifest_flags MANIFEST        prints all of them, as `--NAME=VALUE`
 #   manifest_flag MANIFEST NAME    prints the value that counts: the last one

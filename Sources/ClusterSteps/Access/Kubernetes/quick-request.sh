@@ -1,7 +1,7 @@
 # Defines `quick_get PATH`, which prints what the API server answers, for a fifth of the processor time that kubectl takes.
 #
-# It only knows a kubeconfig as kubeadm writes it: one cluster, one user, and their certificates embedded. It fails for any other,
-# and never says why a request failed; that is left to kubectl. Code 28 means that the time ran out.
+# The function supports only a kubeconfig as kubeadm writes it: one cluster, one user, and embedded certificates. It fails for any other,
+# and leaves it to kubectl to explain a failed request. Exit code 28 means a timeout.
 # The key reaches curl through a pipe: it is in no file and on no command line.
 . Access/Kubernetes/kubectl.sh
 

@@ -1,4 +1,4 @@
-# How a node's container runtime is asked: with crictl where there is one, else with containerd's own ctr.
+# Access to a node's container runtime: with crictl if it is installed, else with containerd's own ctr.
 #
 # kubeadm's packages no longer bring crictl. CRI-O and cri-dockerd have no other client, so plans refuse them without it.
 # Defines `runtime_answers`, `list_images`, `pull_image IMAGE`, `mount_image IMAGE FOLDER`, `unmount_image FOLDER` and `stop_pods`.
@@ -48,7 +48,7 @@ containerd_setting() { sed -n "s/^ *$1 = [\"']\([^\"':]\{1,\}\).*/\1/p" | head -
 has_inline_registries() { printf '%s\n' "$configured" | grep -Eq 'registry\.(mirrors|configs)\.'; }
 registries_folder() { printf '%s\n' "$configured" | sed -n '/cri.*\.registry\]/,/config_path/p' | containerd_setting config_path; }
 
-# Read-only, and with containerd alone: CRI has no call for it.
+# Mounts read-only. This works only with containerd, because CRI has no such call.
 mount_image() {
     snapshotter=$(containerd config dump 2>/dev/null | containerd_setting snapshotter)
     pods_ctr images mount ${snapshotter:+"--snapshotter=$snapshotter"} "$(full_image_name "$1")" "$2" >/dev/null
@@ -73,7 +73,7 @@ pull_with_ctr() (
     done <<PROXIES
 $proxies
 PROXIES
-    # From 2.0 on, ctr leaves the pull to the daemon unless it is told not to.
+    # From 2.0 on, ctr leaves the pull to the daemon unless it gets --local.
     ! ctr images pull --help | grep -q -- --local || set -- "$@" --local
     pods_ctr images pull "$@" "$image" >/dev/null
 )

@@ -1,4 +1,4 @@
-# One that is there was left by a proof that was cut off.
+# If the Lease already exists, an interrupted check left it behind.
 . Access/Kubernetes/kubectl.sh
 
 leases=/apis/coordination.k8s.io/v1/namespaces/kube-system/leases

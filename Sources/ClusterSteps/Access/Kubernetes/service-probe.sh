@@ -5,14 +5,14 @@
 # `network_of` may name a process from whose network they are opened.
 in_bash() { timeout 1 ${network_of:+nsenter -t "$network_of" -n} env -u BASH_ENV bash --norc -c "$@" 2>/dev/null; }
 
-# A pod that is just going away may still get a try, so there are three.
+# One attempt may reach a terminating pod, so try three times.
 connects() {
     for _ in 1 2 3; do
         if in_bash 'exec 3<>"/dev/tcp/$0/$1"' "$1" "$2"; then echo yes; return; fi
     done
     echo no
 }
-# NAME: a question for its address as printf's escapes (RFC 1035, section 4.1).
+# NAME: a DNS query for its address, as printf escapes (RFC 1035, section 4.1).
 question() {
     printf '%s' 'RB\001\000\000\001\000\000\000\000\000\000'
     for label in $(printf '%s\n' "$1" | tr . ' '); do printf '\\%03o%s' "${#label}" "$label"; done

@@ -1,8 +1,8 @@
 # For a kubelet that has not reached an API server since it started, as after a reboot without etcd.
 #
-# Such a kubelet stops no pod whose manifest has left, and so starts no successor of a changed one (`deletePod` in the
-# kubelet's source): the API would wait for etcd, and etcd for the API. A new kubelet knows only today's manifests, and
-# leaves the old processes alone.
+# Such a kubelet does not stop a pod whose manifest was removed, so it does not start the successor of a changed pod (`deletePod` in the
+# kubelet's source). The API would wait for etcd, and etcd for the API. A restarted kubelet knows only the current manifests, and leaves the
+# old processes alone.
 #
 #   restart_kubelet            ends the script unless the new one stays up
 #   stop_by_signal COMMAND…    restarts the kubelet, then ends the processes that the command prints
@@ -23,8 +23,8 @@ signal_processes() {
     env kill -s "$1" $left 2>/dev/null
     return 1
 }
-# The old kubelet may not have seen that a manifest left, and would start the pod again. And the processes may still
-# serve from memory, so they are only ended when a kubelet is there to start others.
+# The old kubelet may not have noticed that a manifest was removed, and would start the pod again. The processes may still serve from
+# memory, so they are killed only once a kubelet is running that can start new ones.
 stop_by_signal() {
     restart_kubelet
     signal_processes TERM "$@" || within 10 signal_processes 0 "$@" || signal_processes KILL "$@"

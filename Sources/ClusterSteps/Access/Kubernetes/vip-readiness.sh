@@ -1,4 +1,4 @@
-# $1 where the VIP leads.
+# $1 the API's URL through the VIP.
 . Access/Kubernetes/api-request.sh
 . Access/Kubernetes/api-endpoint.sh
 

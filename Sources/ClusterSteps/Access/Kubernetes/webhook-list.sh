@@ -8,7 +8,7 @@ list_webhooks() {
                 webhooks.namespaceSelector.matchExpressions webhooks.objectSelector.matchExpressions webhooks.matchConditions' '
             function ended(at) {
                 if (at ~ /[.]match(Expressions|Conditions)$/) isPartial = 1
-                # An eviction is made, in the group without a name; a list has a blank before each of its texts.
+                # An eviction is a CREATE in the core group, whose name is empty. Each item of a list has a blank before it.
                 if (at == "webhooks.rules" && (seen[at ".resources"] " ") ~ /^(.* )?(pods\/eviction|pods\/[*]|[*]\/[*]) / &&
                     (seen[at ".operations"] " ") ~ /^ $| ([*]|CREATE) / && (seen[at ".apiGroups"] " ") ~ /^ $| [*]? /)
                     evictions = "evictions"

@@ -1,22 +1,22 @@
 import ClusterModel
 import RunEngine
 
-/// `package.repository`: has a host take Kubernetes' packages from the repository of the minor it is to be upgraded to.
+/// `package.repository`: switches a host to the Kubernetes package repository of the target minor version.
 ///
-/// Every minor has a repository of its own. Where one is configured already only its minor changes, in whatever file it stands: the
-/// host's mirror stays its mirror. A key is fetched only if apt refuses the host's own, and over https only. Only this repository's lists are read again. Source:
-/// kubernetes.io "Changing the Kubernetes package repository".
+/// Every minor version has its own repository. If one is already configured, in any file, only its minor version changes, so the host keeps
+/// its mirror. A key is fetched only if apt rejects the host's key, and only over https. Only this repository's lists are refreshed.
+/// Source: kubernetes.io "Changing the Kubernetes package repository".
 struct ConfigureRepository: Step {
     static let kind = "package.repository"
-    static let summary = "Take Kubernetes' packages from the repository of a version's minor"
+    static let summary = "Switch to the Kubernetes package repository of a minor version"
     static let stepClass = StepClass.guarded
     static let reversal = Reversal.undoable
 
-    @Parameter("must be available afterwards") var version: KubernetesVersion
-    @Parameter("address of the repository, its v1.N becomes the wanted one (default: the host's own)") var url: String?
+    @Parameter("the version that must be available afterwards") var version: KubernetesVersion
+    @Parameter("repository URL; its v1.N is replaced with the target (default: the host's own)") var url: String?
 
     struct Output: Codable, Sendable {
-        /// Folder on the host with the files as they were.
+        /// The folder on the host that holds the original files.
         let kept: String
     }
 
@@ -57,7 +57,7 @@ struct ConfigureRepository: Step {
         guard let entry else {
             return .change([
                 PlannedChange(
-                    "configure the package repository of \(version.release): none is",
+                    "configure the package repository of \(version.release): the host has none",
                     diff: ["+ \(new)"],
                     commands: [update]
                 )
@@ -67,7 +67,7 @@ struct ConfigureRepository: Step {
         return .change([
             PlannedChange(
                 isSame
-                    ? "read the package repository again: kubeadm \(version) is not among what the host knows of it"
+                    ? "refresh the package lists: the host's lists lack kubeadm \(version)"
                     : "take packages from the repository of \(version.release)",
                 diff: isSame ? [] : ["  \(entry.file)", "- \(entry.url)", "+ \(new)"],
                 commands: [update]
@@ -99,7 +99,7 @@ struct ConfigureRepository: Step {
                 given?.ofMinor(version.minor).withLogin ?? "",
             ]
         )
-        try await context.guarded(command, deadline: PackageManager.patience, state: "Its files are as they were")
+        try await context.guarded(command, deadline: PackageManager.patience, state: "The host's files are unchanged")
         return output(of: context)
     }
 
@@ -113,7 +113,7 @@ struct ConfigureRepository: Step {
         return .done(output: output(of: context), detail: "kubeadm \(version) is available")
     }
 
-    /// Puts back the files that are still as this run wrote them, and reads the lists of what they name.
+    /// Restores the files that have not changed since this run wrote them, and refreshes the package lists.
     func undo(_ output: Output, _ context: StepContext) async throws {
         let command = RemoteCommand(
             Script.configureRepositoryUndo,

@@ -1,22 +1,22 @@
 import ClusterModel
 import RunEngine
 
-/// `package.ensure`: a package of apt, dnf or zypper, there or not, held or not.
+/// `package.ensure`: installs, removes or holds a package with apt, dnf or zypper.
 ///
-/// Without `version` any installed version will do, and nothing is upgraded. A package that was held is held again afterwards,
-/// whatever came of the change.
+/// Without `version`, any installed version is accepted, and nothing is upgraded. A held package is held again afterwards, even if the
+/// change fails.
 struct EnsurePackage: Step {
     enum Presence: String, ParameterValue, CaseIterable { case present, absent }
 
     static let kind = "package.ensure"
-    static let summary = "A package is installed or not"
+    static let summary = "Install, remove or hold a package"
     static let stepClass = StepClass.guarded
     static let reversal = Reversal.undoable
 
     @Parameter("the package") var name: String
-    @Parameter("its version as the package manager writes it, or the beginning of it up to a '-'") var version: String?
-    @Parameter("whether it must be present or absent") var state = Presence.present
-    @Parameter("whether it is held back from upgrades; left as it is by default") var hold: Bool?
+    @Parameter("the version as the package manager writes it, or its beginning up to a '-'") var version: String?
+    @Parameter("whether the package must be present or absent") var state = Presence.present
+    @Parameter("whether the package is held back from upgrades; unchanged by default") var hold: Bool?
     @Parameter("true if it interrupts what the host serves", formerly: "takesHostAway") var disruptive = false
 
     struct Output: Codable, Sendable {
@@ -26,7 +26,7 @@ struct EnsurePackage: Step {
     }
 
     var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: disruptive) }
-    /// Its files, its units, and what it depends on.
+    /// A package also changes its files, its units and its dependencies.
     var subjects: [StepSubject] { [.thing("package \(name)"), .anything] }
 
     static func completed(
@@ -45,7 +45,7 @@ struct EnsurePackage: Step {
             }
         }
         guard parameters["state"] != .string("absent") || (parameters["version"] == nil && parameters["hold"] == nil)
-        else { throw refusal(location, kind, "with state absent there is neither version nor hold") }
+        else { throw refusal(location, kind, "state absent allows neither version nor hold") }
         return parameters
     }
 
@@ -65,7 +65,7 @@ struct EnsurePackage: Step {
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        guard target.host != nil else { return .blocked(OperatorMessage(.invalidInput, "it is for hosts only")) }
+        guard target.host != nil else { return .blocked(OperatorMessage(.invalidInput, "this step needs a host")) }
         let found = try await facts.read(InstalledPackage(name), on: target.name)
         if isThere(found) { return .noop(displayName(found)) }
         var commands: [String] = []
@@ -84,15 +84,15 @@ struct EnsurePackage: Step {
 
     func perform(_ context: StepContext) async throws -> Output {
         let wish = [name, version ?? "", state.rawValue, hold.map { $0 ? "hold" : "free" } ?? ""]
-        let said = try await tell(wish, "main", context)
-        let words = said.split(separator: "\n").first { $0.hasPrefix("was ") }?.split(separator: " ") ?? []
+        let printed = try await apply(wish, "main", context)
+        let words = printed.split(separator: "\n").first { $0.hasPrefix("was ") }?.split(separator: " ") ?? []
         return Output(
             versionBefore: words.count > 2 ? String(words[2]) : "",
             wasHeld: words.dropFirst().first == "held"
         )
     }
 
-    private func tell(_ wish: [String], _ part: String, _ context: StepContext) async throws -> String {
+    private func apply(_ wish: [String], _ part: String, _ context: StepContext) async throws -> String {
         let command = RemoteCommand(Script.ensurePackage, wish)
         let outcome = try await context.guarded(command, part: part, deadline: .seconds(1200))
         return outcome.text
@@ -101,7 +101,7 @@ struct EnsurePackage: Step {
     func probe(_ context: StepContext) async throws -> Probe<Output> {
         let found = try await context.freshFacts().read(InstalledPackage(name), on: context.target.name)
         guard isThere(found) else { return .notDone(detail: displayName(found)) }
-        // What was before is not known, so nothing is rolled back.
+        // The earlier state is unknown, so nothing is rolled back.
         let output = Output(versionBefore: found.version ?? "", wasHeld: found.isHeld)
         return .done(output: output, detail: displayName(found))
     }
@@ -110,7 +110,7 @@ struct EnsurePackage: Step {
         let found = try await context.freshFacts().read(InstalledPackage(name), on: context.target.name)
         guard found.version ?? "" != output.versionBefore || found.isHeld != output.wasHeld else { return }
         let isThere = !output.versionBefore.isEmpty
-        _ = try await tell(
+        _ = try await apply(
             [
                 name, output.versionBefore, isThere ? "present" : "absent",
                 isThere ? output.wasHeld ? "hold" : "free" : "",

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Where a node has the kubeadm and the kubelet of an upgrade before they are installed, so that they can judge its settings.
+/// Where a node keeps the new kubeadm and kubelet before they are installed, so that they can check the node's settings.
 enum FetchedPrograms {
     static let folder = "/var/lib/rollbook-host/upgrade"
 

@@ -7,8 +7,8 @@ struct KubernetesPackages: Fact {
     static let all = ["kubeadm", "kubelet", "kubectl", "cri-tools", "kubernetes-cni"]
     /// The packages that a plan relies on: an earlier step of the same run may change the others.
     let about: [String]
-    /// The version that a plan goes to: then it relies only on nothing being newer, for an attempt of its own that was cut off may
-    /// have changed the rest.
+    /// The plan's target version: if set, the plan relies only on no package being newer, because an interrupted attempt may have changed
+    /// the rest.
     let wanted: KubernetesVersion?
 
     init(about: [String] = [], toward wanted: KubernetesVersion? = nil) {
@@ -26,12 +26,12 @@ struct KubernetesPackages: Fact {
     struct Value: Codable, Sendable, Hashable {
         let manager: PackageTool?
         let packages: [Package]
-        /// What the programs say of themselves.
+        /// The versions that the binaries report.
         let kubeadm: KubernetesVersion?
         let kubelet: KubernetesVersion?
-        /// Of the process that runs, which may be older than the program; nil when none does.
+        /// The version of the running process, which may be older than the binary; nil if no kubelet runs.
         let runningKubelet: KubernetesVersion?
-        /// The program that runs is the file that is installed.
+        /// The running kubelet is the installed binary.
         let isKubeletCurrent: Bool
         /// Held packages that an interrupted installation released.
         let released: [String]

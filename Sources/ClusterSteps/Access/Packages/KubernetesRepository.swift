@@ -4,7 +4,7 @@ import RunEngine
 /// Which package repositories of Kubernetes a host is configured for, and which versions its own lists have available.
 struct KubernetesRepository: Fact {
     static let name = "kubernetes.repository"
-    /// A plan relies on whether this version is available, not on the entries: an attempt that was cut off may have changed them.
+    /// A plan relies on whether this version is available, not on the entries, which an interrupted attempt may have changed.
     let version: KubernetesVersion?
 
     init(for version: KubernetesVersion? = nil) { self.version = version }
@@ -26,7 +26,7 @@ struct KubernetesRepository: Fact {
         /// Versions of kubeadm that can be installed now, without asking a server.
         let offered: [KubernetesVersion]
 
-        /// The entry to change for a minor: the newest that is not above it, else the oldest, else one that names no minor.
+        /// The entry to change for a minor version: the newest that is not above it, else the oldest, else one without a version.
         func entry(toward minor: Int) -> Entry? {
             let named = entries.filter { $0.minor != nil }
             let below = named.filter { ($0.minor ?? 0) <= minor }

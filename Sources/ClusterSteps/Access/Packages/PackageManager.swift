@@ -6,13 +6,13 @@ import RunEngine
 /// Sources: kubernetes.io "Upgrading kubeadm clusters"; apt-get(8), dpkg-query(1), dnf(8), dnf-versionlock(8), zypper(8).
 enum PackageManager {
 
-    /// A limit for the package manager's own waiting, and for fetching.
+    /// The timeout for the package manager's own waiting, and for downloads.
     static let patience = Duration.seconds(1200)
 
     /// Puts back holds that an interrupted attempt left, over a connection, when the fact says that there are any.
     ///
-    /// An attempt whose outcome was lost is asked for once more before anything else is done, or abandoned; either way packages that
-    /// were held must not stay free.
+    /// An attempt whose outcome was lost is probed once more before the run continues or is abandoned. In both cases, packages that were
+    /// held must be held again.
     static func restoreHolds(_ found: KubernetesPackages.Value, _ context: StepContext) async throws {
         guard !found.released.isEmpty else { return }
         let result = try await context.connection.run(RemoteCommand(Script.packageManagerRestore))
@@ -44,7 +44,7 @@ enum PackageManager {
 
     /// Installs versions by package, older ones too.
     ///
-    /// They can be of several minors: kubeadm and kubectl follow the control plane while a kubelet waits.
+    /// The packages can belong to several minor versions, because kubeadm and kubectl follow the control plane while a kubelet waits.
     static func install(_ versions: [String: KubernetesVersion], in context: StepContext) async throws {
         for (index, minor) in Set(versions.values.map(\.minor)).sorted().enumerated() {
             let items = versions.filter { $0.value.minor == minor }.map { "\($0.key)=\($0.value)" }.sorted(by: >)
@@ -61,7 +61,7 @@ enum PackageManager {
         }
     }
 
-    /// What packages were before this run changed them, asked over a connection.
+    /// The versions that packages had before this run changed them, read over a connection.
     static func previous(of names: [String], _ context: StepContext) async throws -> [String: KubernetesVersion] {
         let result = try await context.connection.run(
             RemoteCommand(Script.packageManagerBefore, [context.run.text] + names)
@@ -91,7 +91,7 @@ enum PackageManager {
         }
     }
 
-    /// What an operator is told while it runs: who is waited for, or what the package manager does.
+    /// The progress text: which process holds the lock, or what the package manager is doing.
     static func news(_ line: String) -> String? {
         guard let holder = lockHolder(in: line) else { return line.isEmpty ? nil : line }
         return "waits for the package manager's lock: \(holder)"
@@ -119,8 +119,8 @@ enum PackageManager {
         let errors = errorOutput.split(separator: "\n").filter {
             $0.hasPrefix("E: ") || $0.hasPrefix("Error") || $0.hasPrefix("dpkg: error")
         }
-        guard let said = errors.last ?? output.split(separator: "\n").last else { return own }
-        return String(said.trimmingPrefix("E: ").trimmingPrefix("Error: "))
+        guard let lastError = errors.last ?? output.split(separator: "\n").last else { return own }
+        return String(lastError.trimmingPrefix("E: ").trimmingPrefix("Error: "))
     }
 }
 

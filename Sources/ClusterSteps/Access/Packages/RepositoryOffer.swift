@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// Which versions of kubeadm a repository has that a host need not use yet.
+/// The kubeadm versions in a repository, which need not be configured on the host yet.
 struct RepositoryOffer: ChangingFact {
     static let name = "kubernetes.repository-offer"
     let command: RemoteCommand
@@ -12,7 +12,7 @@ struct RepositoryOffer: ChangingFact {
         /// The oldest first.
         case versions([KubernetesVersion])
         case noRepository
-        /// The package manager may have a proxy or credentials that curl has not.
+        /// curl could not list the versions; the package manager may have a proxy or credentials that curl lacks.
         case notListed
     }
 
@@ -32,7 +32,7 @@ extension FactReader {
         return offer
     }
 
-    /// Refuses where the host's own mirror has a folder for each minor, and is seen to lack the version.
+    /// Refuses if the host's mirror has a folder for each minor version, and is known to lack this version.
     func require(
         _ version: KubernetesVersion,
         from repository: KubernetesRepository.Value,
@@ -42,7 +42,7 @@ extension FactReader {
         if address.isFolder(of: version) { try await require(version, in: address, on: host) }
     }
 
-    /// Refuses where the repository is seen to lack the version.
+    /// Refuses if the repository is known to lack the version.
     func require(_ version: KubernetesVersion, in address: RepositoryURL, on host: HostName) async throws {
         let next = "check the version and the repository's address"
         switch await offer(at: address, on: host) {

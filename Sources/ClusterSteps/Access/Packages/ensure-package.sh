@@ -1,7 +1,7 @@
-# $1 package, $2 version or nothing, $3 `present` or `absent`, $4 `hold`, `free` or nothing; tells what was.
+# $1 package, $2 version or nothing, $3 `present` or `absent`, $4 `hold`, `free` or nothing; prints the earlier state.
 #
-# What was held is noted on disk before the hold is taken off, in the file that all package steps share, and held again when the
-# script ends; one that was killed leaves the note for the next.
+# Before a hold is released, it is recorded in a file that all package steps share, and it is restored when the script exits. If the script
+# is killed, the next script restores the hold from that file.
 # shellcheck disable=SC2086,SC2116 # lists are split into words on purpose
 . Access/Packages/package-manager.sh
 

@@ -1,4 +1,4 @@
-# Installs those of the given programs that are missing, from the host's own repositories.
+# Installs the given binaries if they are missing, from the host's own repositories.
 # shellcheck disable=SC2086 # lists are split into words on purpose
 . Access/Packages/package-manager.sh
 missing=

@@ -1,7 +1,7 @@
-# Defines `running_version`, which prints what the kubelet that runs with a process id says of itself.
+# Defines `running_version`, which prints the version that the running kubelet with a given process id reports.
 #
-# Its program is asked through `/proc`, for the file of that name may be a newer one. One that an interpreter or a wrapper runs is
-# asked by its file, unless that was replaced after the process began.
+# The binary is run through `/proc`, because the file on disk may be newer. If an interpreter or a wrapper runs the kubelet, the file is run
+# instead, unless it was replaced after the process started.
 running_version() {
     said=$(timeout 2 "/proc/$1/exe" --version 2>/dev/null)
     case $said in 'Kubernetes v'*) echo "$said"; return ;; esac

@@ -1,4 +1,4 @@
-# $1 run, then names: what they were before the run changed them.
+# $1 run, then package names: prints their versions from before the run changed them.
 . Access/Packages/package-manager.sh
 
 note "$@"

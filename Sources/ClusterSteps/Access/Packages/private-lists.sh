@@ -2,7 +2,7 @@
 # so that a plan can read the repositories and change nothing. They start as a copy of the host's, so only what is new is fetched.
 # shellcheck disable=SC2154 # the including script sets `pm`
 work=$(mktemp -d -p /var/tmp) && chmod 755 "$work" || exit 1
-# A reading that is silent for a minute counts as failed, and a slow mirror takes longer. This ends with the folder.
+# A fact that is silent for a minute counts as failed, but a slow mirror takes longer. This loop ends when the folder is removed.
 (
     seconds=0
     while [ -d "$work" ] && [ "$seconds" -lt 840 ]; do

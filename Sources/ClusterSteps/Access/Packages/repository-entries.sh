@@ -5,9 +5,8 @@
 # Defines `entries`, which prints `FILE URL MINOR KEY ID` for every enabled entry of Kubernetes (`-` for what there is not), and
 # `rewritten FILE URL NEW`, which prints the file with that entry's address replaced.
 #
-# An entry is one whose address or file name speaks of Kubernetes: a mirror's address is kept, only its part `v1.31` changes.
-# Repositories of add-ons (CRI-O's has the same host and a `v1.31` of its own) are another matter, and so are those that were
-# frozen in 2023.
+# An entry counts if its address or file name mentions Kubernetes. A mirror's address is kept; only its `v1.31` part changes. Add-on
+# repositories are ignored (CRI-O's has the same host and its own `v1.31`), and so are the repositories that were frozen in 2023.
 # shellcheck disable=SC2013,SC2086 # lists are split into words on purpose
 # shellcheck disable=SC2154 # uses variables of the script that includes it
 . Access/Packages/package-queries.sh
@@ -78,7 +77,7 @@ refresh() {
         -o APT::Update::Error-Mode=any -o DPkg::Lock::Timeout=120 ;;
     dnf) dnf -q -y $3 --disablerepo='*' --enablerepo="$2" makecache --refresh ;;
     zypper)
-        # Over plain HTTP whoever sits on the way would give it the key: only one that a file of the host holds is taken.
+        # Over plain HTTP, an attacker on the network could supply the key, so only a key from a file on the host is imported.
         if grep -Eq '^[ \t]*baseurl[ \t]*=[ \t]*http:' "$1"; then
             for k in $(sed -n 's#^[ \t]*gpgkey[ \t]*=[ \t]*file://##p' "$1"); do rpm --import "$k"; done
             zypper -n $3 refresh "$2"

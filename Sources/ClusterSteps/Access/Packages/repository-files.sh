@@ -1,9 +1,9 @@
-# Scripts that change the entry of Kubernetes' package repository and its key, and take that back.
+# Scripts that change the entry of Kubernetes' package repository and its key, and roll that back.
 #
 # $1 run, taken off the arguments.
 #
-# Defines `put FILE`, which replaces a file by what it reads, atomically, after keeping it as it was before the run (once), and
-# `put_back`, which returns every file that is still as the run wrote it.
+# Defines `put FILE`, which saves the file's original once per run and atomically replaces the file with standard input, and `put_back`,
+# which restores every file that is still as the run wrote it.
 . Access/Packages/package-manager.sh
 . Access/Packages/repository-entries.sh
 

@@ -4,8 +4,8 @@
 # The old keys stay, since other repositories may use them. gpgv takes the first copy of a key, so the new one comes first.
 # shellcheck disable=SC2034,SC2154 # shares variables with the script that includes it
 
-# URL FILE. Whoever sits on the way of plain HTTP would choose who signs the packages of all nodes: no key comes that way, nor
-# after a redirection to it.
+# URL FILE. With plain HTTP, an attacker on the network could choose who signs the packages of all nodes. So a key is never fetched over
+# HTTP, not even after a redirect.
 fetch_key() {
     case $1 in https:* | file:*) ;; *) echo 'plain HTTP is not trusted with a key'; return 1 ;; esac
     proxy=$(apt-config dump --format '%v%n' Acquire::https::Proxy 2>/dev/null | head -n 1)
@@ -42,7 +42,7 @@ add_key() {
     return 1
 }
 
-# Of the entry in `$file`. Leaves the package manager's words in `said`.
+# Refreshes the lists of the entry in `$file`. Leaves the package manager's output in `said`.
 read_lists() { is_read=; said=$(refresh "$file" "$id" "$source" 2>&1) && is_read=yes; }
 
 is_key_refused() { [ "$pm" = apt-get ] && [ "$1" != - ] && printf '%s\n' "$said" | grep -Eqi 'KEYSIG|PUBKEY|signature|signed'; }

@@ -1,6 +1,6 @@
 # Read-only: the fact `kubernetes.repository-offer`, parsed by RepositoryOffer. $1 is the address of a repository with one minor.
 #
-# Only a plain answer counts: the package manager may have a proxy or credentials that curl has not.
+# Only a definite answer counts, because the package manager may have a proxy or credentials that curl lacks.
 . Access/Packages/repository-entries.sh
 
 base=${1%/}

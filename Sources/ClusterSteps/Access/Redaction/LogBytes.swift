@@ -1,4 +1,4 @@
-/// Searching in logs, which are megabytes of any bytes: as `String`, they would take many times as long.
+/// Searches logs as bytes, because they are megabytes of arbitrary data and `String` would be many times slower.
 extension [UInt8] {
     /// Empty pieces included.
     func pieces(separator: UInt8) -> [[UInt8]] {
@@ -36,7 +36,7 @@ extension [UInt8] {
         return nil
     }
 
-    /// The first place from `start` on whose byte does not fit; its count if all do.
+    /// The first index from `start` whose byte is not in the set; `count` if all bytes are.
     func end(from start: Int, while fits: ByteSet) -> Int {
         var index = start
         let end = count

@@ -1,24 +1,24 @@
 import FoundationEssentials
 
-/// Takes secrets out of text, and counts them.
+/// Removes secrets from text, and counts them.
 ///
-/// What it takes out once it also looks for everywhere else, and in the encodings that programs log it in: a password is known as one
-/// in a manifest, but may stand in a log without its name.
+/// A secret that was found once is also removed everywhere else, in all encodings that logs use. A password is recognizable in a manifest,
+/// but may appear in a log without its name.
 struct Redactor {
     static let mark = Array("[redacted]".utf8)
 
     private(set) var count = 0
-    /// Words that are no secret wherever else they stand, such as the names of hosts.
+    /// Words that are not treated as secrets elsewhere, such as host names.
     private let harmless: Set<String>
     private var learned: Set<[UInt8]> = []
     /// The learned forms by their first two bytes.
     private var forms = [[[UInt8]]](repeating: [], count: 1 << 16)
     /// How many more lines may belong to a private key whose first line was seen.
     private var linesOfKey = 0
-    /// Whether the file that is being read is of a program whose flags are known.
+    /// Whether the current file belongs to a component whose flags are known.
     var knowsFlags = false
 
-    /// Each costs time for every byte of the bundle, and a log can have a new token on every line.
+    /// Each learned secret costs time for every byte of the bundle, and a log can have a new token on every line.
     private static let mostLearnedFromLogs = 2000
     private static let keyMark = Array("PRIVATE KEY-----".utf8)
     private static let keyStart = Array("-----BEGIN".utf8)
@@ -26,10 +26,10 @@ struct Redactor {
 
     init(harmless: [String]) { self.harmless = Set(harmless) }
 
-    /// The first pass: takes out what a name or its own shape shows to be a secret.
+    /// The first pass: removes secrets that are recognizable by their name or shape.
     mutating func redacted(_ line: [UInt8]) -> [UInt8] { redactedAndOpen(line).text }
 
-    /// The same, and whether the line ends inside something that a program has printed whole.
+    /// Like `redacted`, and also reports whether the line ends inside a dumped object.
     mutating func redactedAndOpen(_ line: [UInt8]) -> (text: [UInt8], endsInDump: Bool) {
         let scanner = SecretScanner(line)
         for place in scanner.found where learned.count < Self.mostLearnedFromLogs {
@@ -43,7 +43,7 @@ struct Redactor {
 
     /// The mark, in place of a value that is not on a list of harmless ones.
     ///
-    /// With `isCertain`, its name says that it is a secret.
+    /// `isCertain` means that the value's name marks it as a secret.
     mutating func withheld(_ value: String, isCertain: Bool = false) -> String {
         count += 1
         learn(Array(value.utf8), isCertain: isCertain)
@@ -55,7 +55,7 @@ struct Redactor {
         return Self.mark.text
     }
 
-    /// The second pass, once all of the bundle has been through the first: takes out what was learned.
+    /// The second pass, after the whole bundle has been through the first: removes the learned secrets.
     mutating func withoutLearned(_ line: [UInt8]) -> [UInt8] {
         var places: [Range<Int>] = []
         var index = 0
@@ -73,7 +73,7 @@ struct Redactor {
     /// Both passes, for text that is made after all else was read.
     mutating func cleaned(_ text: String) -> String { withoutLearned(redacted(Array(text.utf8))).text }
 
-    /// A key's lines have a log's own words before them, or stand in one line with escapes between them.
+    /// A key's lines may each have a log prefix, or be joined into one line with escapes between them.
     private mutating func placeOfKey(in line: [UInt8]) -> [Range<Int>] {
         if let mark = line.place(of: Self.keyMark) {
             let start = mark + Self.keyMark.count

@@ -2,7 +2,7 @@
 struct SecretScanner {
     private let line: [UInt8]
     private(set) var found: [Range<Int>] = []
-    /// Whole objects that a program has printed; anything in them may be secret, and most is not.
+    /// Whole objects that were dumped into the log; any part of them may be secret, although most is not.
     private(set) var dumps: [Range<Int>] = []
 
     private static let blanks = ByteSet(" \t")
@@ -42,7 +42,7 @@ struct SecretScanner {
         }
     }
 
-    /// The kubelet logs a container that does not start with its arguments and environment, and a manifest that it cannot read whole.
+    /// The kubelet logs the arguments and environment of a container that does not start, and all of a manifest that it cannot read.
     private func dump(after word: Range<Int>) -> Range<Int>? {
         guard word.lowerBound > 0, word.upperBound + 2 < line.count else { return nil }
         let (before, from) = (line[word.lowerBound - 1], word.upperBound)
@@ -101,7 +101,7 @@ struct SecretScanner {
         findValue(from: line.has(Array("is ".utf8), at: start) ? start + 3 : start, isCertain: isFlag)
     }
 
-    /// Without `isCertain`, the next word may just go on with the sentence.
+    /// Without `isCertain`, the next word may be an ordinary part of the sentence.
     private mutating func findValue(from sign: Int, isCertain: Bool, hasScheme: Bool = false) {
         var start = line.end(from: sign, while: Self.blanks)
         // Go prints a header's values in brackets.
@@ -132,7 +132,7 @@ struct SecretScanner {
         return line.count
     }
 
-    /// `user:password@` of a URL; a password may have any sign, so the last `@` counts.
+    /// `user:password@` of a URL; a password may contain any character, so the last `@` counts.
     private mutating func findUser(from start: Int) {
         let rest = line[start...].prefix(512).prefix(while: Self.ofAuthority.contains)
         guard let at = rest.lastIndex(of: UInt8(ascii: "@")) else { return }
@@ -156,7 +156,7 @@ struct SecretScanner {
 extension Collection<UInt8> where Self: BidirectionalCollection {
     fileprivate var trimmingDot: SubSequence { last == UInt8(ascii: ".") ? dropLast() : self[...] }
 
-    /// Without the signs that a sentence or a structure puts behind a word.
+    /// Without trailing punctuation and closing brackets.
     var trimmingPunctuation: SubSequence {
         var rest = self[...]
         while let last = rest.last, ",;.:)]}\\".utf8.contains(last) { rest = rest.dropLast() }

@@ -1,4 +1,4 @@
-/// How a secret is told from other text: by the name before it, or by its own shape.
+/// How a secret is recognized: by the name before it, or by its own shape.
 enum SecretSigns {
     private static let names = [
         "pass", "passwd", "password", "passwords", "passphrase", "pwd", "secret", "secrets", "token", "tokens",
@@ -6,7 +6,7 @@ enum SecretSigns {
         "credentials", "auth", "authorization", "cookie", "signature", "sig", "keydata", "secretid", "dsn",
         "authstring",
     ]
-    /// Go and Kubernetes call much a key that is none.
+    /// Go and Kubernetes use "key" for many things that are not secret, so only these names count.
     private static let keys = [
         "apikey", "accesskey", "secretkey", "privatekey", "certificatekey", "encryptionkey", "accountkey", "licensekey",
         "authkey",
@@ -20,12 +20,12 @@ enum SecretSigns {
     /// Whether a flag, variable or field of this name has a secret as its value.
     static func isSecretName(_ name: some StringProtocol) -> Bool {
         let plain = String(decoding: name.lowercased().utf8.filter { $0 >= 0x61 && $0 <= 0x7A }, as: UTF8.self)
-        // The last two are a limit of rates, and a type of Kubernetes.
+        // The last two are a rate limit and a Kubernetes type.
         if ["bypass", "bursttokens", "vsecret"].contains(where: plain.hasSuffix) { return false }
         return names.contains(where: plain.hasSuffix) || keys.contains(where: plain.hasSuffix)
     }
 
-    /// Values that say nothing, whatever their name.
+    /// Values that are never secret, whatever their name.
     static func isPlain(_ value: [UInt8]) -> Bool {
         value.isEmpty || value.count <= 5 && plainValues.contains(value.text)
     }

@@ -3,10 +3,10 @@ package import ClusterModel
 import RunEngine
 import Synchronization
 
-/// The controller's side of a backup run: the store, the tools, and the set that is being made.
+/// The admin machine's side of a backup run: the store, the tools, and the backup that is being made.
 ///
-/// One value serves one run in one process. After an interruption a set is found again by its id, with the files
-/// that the journal says are sealed.
+/// One workspace serves one run in one process. After an interruption, a backup is found again by its id, with the files that the journal
+/// lists as sealed.
 package actor BackupWorkspace {
     package nonisolated let store: BackupStore
     package nonisolated let tools: ToolPath
@@ -14,7 +14,7 @@ package actor BackupWorkspace {
     package nonisolated let controller: String
     /// A new id each time, for scratch folders.
     package nonisolated let newID: @Sendable () -> BackupID
-    /// The files that a bare controller would need, by the names they get in the set; secret ones only when asked for.
+    /// The files that a new admin machine would need, by their names in the backup; secret files only on request.
     package nonisolated let ownFiles: @Sendable (_ withSecrets: Bool) throws -> [(name: String, content: [UInt8])]
     private var staged: [BackupID: StagedBackup] = [:]
     private var latest: Task<Void, Never>?
@@ -35,7 +35,7 @@ package actor BackupWorkspace {
         self.ownFiles = ownFiles
     }
 
-    /// A set of the run, opened or found again.
+    /// A backup of this run, reopened if necessary.
     func backup(_ id: BackupID, sealed: [StoredFile]) throws -> StagedBackup {
         if let known = staged[id] { return known }
         let opened = try store.resumeStaging(id, sealed: sealed)
@@ -43,7 +43,7 @@ package actor BackupWorkspace {
         return opened
     }
 
-    /// Does `work` when all that was asked for before has ended.
+    /// Runs `work` after all earlier work has finished.
     func inTurn<Value: Sendable>(_ work: @escaping @Sendable () async throws -> Value) async throws -> Value {
         let earlier = latest
         let turn = Task {
@@ -60,20 +60,20 @@ package actor BackupWorkspace {
     }
 }
 
-/// What planning may know of the controller's store; it can change nothing.
+/// A read-only view of the admin machine's backup store, for planning.
 package protocol BackupOutlook: Sendable {
     /// Why a backup could not be stored now (space, encryption), or nil.
     func obstacle(databaseBytes: [Int64]) async -> OperatorMessage?
     /// What retention would do now.
     func retention() throws -> RetentionDecision
-    /// The sets that runs refer to which can still be resumed or abandoned.
+    /// The backups that are needed by runs which can still be resumed or abandoned.
     func inUse() throws -> Set<BackupID>
-    /// Where sets are published.
+    /// Where backups are published.
     var location: String { get }
 }
 
 extension BackupPolicy {
-    /// The rule by which files of a set are encrypted.
+    /// Whether the files of a backup are encrypted.
     var encrypts: Bool {
         switch encryption {
         case .none: false
@@ -87,7 +87,7 @@ extension BackupError: OperatorMessageConvertible {
     package var operatorMessage: OperatorMessage { message }
 }
 
-/// Passes a host's bytes on into a file of the set.
+/// Writes a host's bytes into a file of the backup.
 final class StagedFileSink: ByteSink {
     private let file: StagedFile
     private let refused = Mutex<BackupError?>(nil)
@@ -103,6 +103,6 @@ final class StagedFileSink: ByteSink {
         }
     }
 
-    /// Why the transfer ended: this disk, when it was that, else what the transport saw.
+    /// Why the transfer ended: the local disk's error if there was one, else the transport's error.
     func cause(of error: any Error) -> any Error { refused.withLock { $0 } ?? error }
 }

@@ -12,7 +12,7 @@ struct CertificateAuthority: Fact {
     struct Value: Codable, Sendable, Hashable {
         /// SHA-256 (hex) of the public key (SPKI, DER), as kubeadm's discovery hash; nil when there is no CA file.
         let fingerprint: String?
-        /// Those of the authorities that rotations have replaced; nil for none.
+        /// The fingerprints of CAs that rotations have replaced; nil for none.
         var retired: [String]?
     }
 

@@ -2,26 +2,26 @@ package import BackupStore
 package import ClusterModel
 package import RunEngine
 
-/// `files.collect`: an archive of a host's configuration, checked on the host by the programs it belongs to.
+/// `files.collect`: an archive of a host's configuration, checked on the host by the binaries that use it.
 ///
-/// A tar stream with numeric owners, ACLs and extended attributes, hashed on its way to the controller. A broken
-/// configuration is archived all the same, with the checker's verdict beside it: it is what the host has.
+/// The archive is a tar stream with numeric owners, ACLs and extended attributes, hashed on its way to the admin machine. An invalid
+/// configuration is archived anyway, together with the result of the check, because it is what the host has.
 package struct CollectFiles: Step {
     package static let kind = "files.collect"
     package static let summary = "Archive of a host's configuration files"
     package static let stepClass = StepClass.idempotent
-    /// It copies: nothing that runs on the host is another afterwards.
+    /// The step only copies, and changes nothing that runs on the host.
     package var traits: StepTraits { StepTraits(Self.stepClass, changesHost: false) }
 
     package init() {}
 
-    @Parameter("which sort of host it is") package var set: CollectableFiles.Kind
+    @Parameter("the type of host") package var set: CollectableFiles.Kind
 
     package struct Output: Codable, Sendable {
         package let archive: StoredArchive
-        /// What should be there and is not.
+        /// Expected files that do not exist.
         package let missing: [String]
-        /// What links lead to and was left out for its size.
+        /// Link targets that were skipped because of their size.
         package let large: [String]?
         package let remarks: [String]
     }
@@ -31,10 +31,10 @@ package struct CollectFiles: Step {
         return [FactRequest(CollectableFiles(kind: set, paths: target.cluster.paths), on: target.name)]
     }
 
-    /// Why a host has no archive of this set; nil when it has.
+    /// Why a host gets no archive of this type; nil if it gets one.
     private func absence(on host: Host?) -> String? {
         switch set {
-        case .controlPlane: host?.role == .master ? nil : "it is not a master"
+        case .controlPlane: host?.role == .master ? nil : "not a master"
         case .etcd: host?.role == .master ? "taken with the control plane's files" : nil
         case .loadBalancer: nil
         }
@@ -49,7 +49,7 @@ package struct CollectFiles: Step {
             )
         }
         let missing = found.missing.isEmpty ? "" : "; missing: \(found.missing.joined(separator: " "))"
-        let large = found.large.isEmpty ? "" : "; left out for its size: \(found.large.joined(separator: " "))"
+        let large = found.large.isEmpty ? "" : "; skipped as too large: \(found.large.joined(separator: " "))"
         return .change([
             PlannedChange(
                 "archive \(found.files) files, \(byteCount(found.bytes))\(missing)\(large)",
@@ -79,7 +79,7 @@ package struct CollectFiles: Step {
                 to: sink,
                 limits: .transfer
             )
-            // 1: a file changed while it was read; the archive is whole and says what was read.
+            // Exit code 1 means that a file changed while it was read. The archive is still complete, and holds what was read.
             guard result.exitCode <= 1 else {
                 throw OperatorMessage(.stepFailed, "tar failed: \(result.errorOutput.lastLine)")
             }

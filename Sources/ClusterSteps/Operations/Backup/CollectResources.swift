@@ -2,20 +2,20 @@ import BackupStore
 import ClusterModel
 import RunEngine
 
-/// `kubernetes.resources`: an archive of all objects that the API lists, a JSON file for each kind, for looking things up and for
-/// taking single objects back; what a cluster is restored from are the snapshots of etcd.
+/// `kubernetes.resources`: an archive of all API objects, one JSON file per kind, for looking up or restoring single objects.
 ///
-/// Every kind that API discovery knows, so custom resources, too; `kubectl get all` is but a dozen kinds. Left out are events,
-/// measurements, and Secrets where the set is not encrypted. Objects come in the version that the API server prefers, without
-/// `managedFields` (kubectl's own habit since 1.21). A kind that cannot be listed is told of as missing, and hinders nothing.
+/// A whole cluster is restored from the etcd snapshots instead. The archive has every kind that API discovery lists, including custom
+/// resources; `kubectl get all` covers only a dozen kinds. Events and metrics are skipped, and so are Secrets if the backup is not
+/// encrypted. Objects are in the API server's preferred version, without `managedFields` (as in kubectl since 1.21). A kind that cannot be
+/// listed is reported as missing, and does not fail the step.
 struct CollectResources: Step {
     static let kind = "kubernetes.resources"
     static let summary = "Archive of all objects of Kubernetes, as JSON"
     static let stepClass = StepClass.idempotent
-    /// It copies: nothing that runs on any host is another afterwards.
+    /// The step only copies, and changes nothing that runs on any host.
     var traits: StepTraits { StepTraits(Self.stepClass, changesHost: false) }
 
-    @Parameter("how long 500 objects of a kind may take") var patience = Duration.minutes(1)
+    @Parameter("the timeout for listing 500 objects of a kind") var patience = Duration.minutes(1)
 
     struct Output: Codable, Sendable {
         let master: HostName
@@ -41,7 +41,7 @@ struct CollectResources: Step {
         }
         let client = try await facts.read(KubernetesClient(facts.cluster.paths), on: api.master.name)
         if let problem = client.problem { return .noop("\(api.master.name) has \(problem)") }
-        let secrets = facts.cluster.backup.encrypts ? "" : ", without Secrets, for the set is not encrypted"
+        let secrets = facts.cluster.backup.encrypts ? "" : ", without Secrets, as the backup is not encrypted"
         return .change([
             PlannedChange(
                 "archive all objects of Kubernetes through \(api.master.name)\(secrets)",
@@ -71,9 +71,9 @@ struct CollectResources: Step {
         do {
             result = try await connection.download(command, to: sink, limits: CommandLimits(deadline: .seconds(3600)))
             guard result.exitCode == 0 else {
-                let said =
+                let reason =
                     KubernetesAPI.complaint(result.errorOutput.text) ?? "the script ended with \(result.exitCode)"
-                throw OperatorMessage(.stepFailed, at: api.master.name.text, said)
+                throw OperatorMessage(.stepFailed, at: api.master.name.text, reason)
             }
             _ = try file.finish()
         } catch {
@@ -96,7 +96,7 @@ struct CollectResources: Step {
         )
     }
 
-    /// Lines `missing NAME WHY` among what the script says.
+    /// Parses the lines `missing NAME WHY` in the script's output.
     static func missing(_ text: String) -> [MissingKind] {
         text.split(separator: "\n").compactMap { line in
             let words = line.split(separator: " ", maxSplits: 2, omittingEmptySubsequences: true)

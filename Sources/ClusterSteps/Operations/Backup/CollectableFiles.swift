@@ -1,10 +1,10 @@
 package import ClusterModel
 package import RunEngine
 
-/// The files of a host that a backup takes, as they are now: what exists of what is known to matter, and its size.
+/// The files that a backup would take from a host now: those of the known files that exist, and their size.
 ///
-/// Sources: kubeadm's file layout, units and what they read, static pods, and for load balancers the configuration the
-/// running program was started with; from there on, every file that a configuration names and all that links lead to.
+/// The list starts with kubeadm's files, the units and what they read, static pods, and the configuration that a running load balancer was
+/// started with. It then adds every file that a configuration names, and all link targets.
 package struct CollectableFiles: Fact {
     /// Which sort of host.
     package enum Kind: String, ParameterValue, CaseIterable {
@@ -28,7 +28,7 @@ package struct CollectableFiles: Fact {
         package let files: Int
         /// Files that every host of this sort should have, or that a configuration names, and that are not there.
         package let missing: [String]
-        /// Where links of the folders lead to and what is left out, for it is larger than any configuration.
+        /// Link targets that are skipped because they are larger than any configuration.
         package let large: [String]
     }
 
@@ -70,7 +70,7 @@ package struct CollectableFiles: Fact {
         return Value(paths: paths, bytes: size.bytes, files: size.files, missing: missing, large: large)
     }
 
-    /// Configuration may change between plan and backup; the newest is what is wanted.
+    /// The configuration may change between plan and backup, and the backup should have the newest.
     package func bound(_ value: Value) throws -> JSONValue? { nil }
 
 }

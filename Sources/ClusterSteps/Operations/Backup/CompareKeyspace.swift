@@ -4,12 +4,12 @@ package import RunEngine
 
 /// `etcd.compare-keyspace`: asks every member for the hash of its keys at one revision, and compares.
 ///
-/// A snapshot proves only what its own member holds; a member that silently went another way (etcd 13766) is found here,
-/// the night it happens. Source: etcd "Data corruption", `endpoint hashkv --rev`; hashes of different compaction
-/// revisions are not comparable, so a compaction in between means asking again.
+/// A snapshot shows only the data of its own member. This step finds a member that has silently diverged (etcd 13766) at the next backup.
+/// Source: etcd "Data corruption", `endpoint hashkv --rev`. Hashes at different compaction revisions are not comparable, so the step asks
+/// again after a compaction.
 ///
-/// A member applies no write while it hashes (`HashByRev` holds its read transaction), so that large databases are left out, and the
-/// leader is asked last.
+/// A member applies no writes while it hashes (`HashByRev` holds its read transaction). So large databases are skipped, and the leader is
+/// asked last.
 package struct CompareKeyspace: Step {
     package static let kind = "etcd.compare-keyspace"
     package static let summary = "Compare the members' keys at one revision"
@@ -23,7 +23,7 @@ package struct CompareKeyspace: Step {
         /// Nil when fewer than two members could be compared.
         package let hash: KeyspaceHash?
         package let remark: String?
-        /// Hosts that could not be reached when it came to it; nil when there were none.
+        /// Hosts that were unreachable during the comparison; nil if there were none.
         package var unreached: [String]?
     }
 
@@ -32,7 +32,7 @@ package struct CompareKeyspace: Step {
     }
 
     package func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        // It changes nothing, and earlier steps of the run may replace members: the plan relies on none.
+        // The step changes nothing, and earlier steps of the run may replace members, so the plan does not rely on them.
         let members = await EtcdHealth.read(facts, except: target.without, isReliedOn: false).healthy.map(\.status)
         guard members.count > 1 else { return .noop("there is no second healthy member to compare with") }
         if let reason = Self.obstacle(members) { return .noop(reason) }
@@ -41,13 +41,13 @@ package struct CompareKeyspace: Step {
         ])
     }
 
-    /// Why these members are not to be asked while clients write, or nil.
+    /// Why these members must not hash their keys while clients write, or nil.
     static func obstacle(_ members: [EtcdStatus.Value]) -> String? {
         guard let size = members.map(\.databaseInUseBytes).max(), size > largest else { return nil }
-        return "left out: to hash \(byteCount(Int64(clamping: size))) would hold the members' writes for too long"
+        return "skipped: hashing \(byteCount(Int64(clamping: size))) would block the members' writes for too long"
     }
 
-    /// How long one member may take for so many bytes, also from a disk that is slow: a minute, and one more for each GiB.
+    /// The timeout for one member, allowing for a slow disk: one minute, plus one more per GiB.
     static func patience(_ bytes: UInt64) -> Duration { .seconds(60 + Int64(clamping: bytes * 60 >> 30)) }
 
     package func perform(_ context: StepContext) async throws -> Output {
@@ -56,7 +56,7 @@ package struct CompareKeyspace: Step {
         let silent = health.statuses.filter { !$0.status.answers }.compactMap { context.cluster.host(named: $0.host) }
         var unreached: [String] = []
         for host in silent where (try? await context.connection(to: host)) == nil { unreached.append(host.name.text) }
-        // A host that answers now may only have been out of reach for a moment, and would be passed over without a word.
+        // A host that answers now may have been unreachable only briefly. Without a new reading, it would be skipped silently.
         if unreached.count < silent.count { health = await EtcdHealth.now(context) }
         var output = try await compare(health, context)
         unreached.removeAll { output.hash?.members.contains($0) == true }
@@ -64,7 +64,7 @@ package struct CompareKeyspace: Step {
         return output
     }
 
-    /// Compares databases of any size: for when nobody writes.
+    /// Compares databases of any size, for use while no client writes.
     func compare(_ health: EtcdHealth, _ context: StepContext) async throws -> Output {
         var seen: [MemberHash] = []
         for attempt in 1...3 {
@@ -84,8 +84,8 @@ package struct CompareKeyspace: Step {
             throw OperatorMessage(
                 .integrity,
                 "the members hold different keys at revision \(first.revision): \(list)",
-                state: "Snapshots of all members are kept, the set is marked degraded",
-                next: "find out which member is wrong before anything else is done to etcd"
+                state: "Snapshots of all members are kept, and the backup is marked degraded",
+                next: "find out which member is wrong before you change anything in etcd"
             )
         }
         return Output(

@@ -7,14 +7,14 @@ package protocol CopyPlaces: Sendable {
     func open(_ copy: BackupCopy) throws -> any CopyPlace
 }
 
-/// `backup.copy`: brings every further place of the inventory up to date: the sets that it should have and has not.
+/// `backup.copy`: copies the missing backups to every destination that the inventory names.
 ///
-/// A place that failed is tried again by the next backup; the others do not wait for it.
+/// If a destination fails, the next backup tries it again; the other destinations do not wait for it.
 struct CopyBackup: Step {
     static let kind = "backup.copy"
     static let summary = "Copy published backups to other places, and verify them there"
     static let stepClass = StepClass.idempotent
-    static let reversal = Reversal.irreversible(reason: "copies that a place need not keep are removed there")
+    static let reversal = Reversal.irreversible(reason: "each place's retention policy removes old copies")
 
     struct Output: Codable, Sendable {
         struct Place: Codable, Sendable {
@@ -32,7 +32,7 @@ struct CopyBackup: Step {
     }
 
     func reasonToSkip(in cluster: Cluster) -> String? {
-        cluster.backup.copies.isEmpty ? "the inventory names no further place for backups" : nil
+        cluster.backup.copies.isEmpty ? "the inventory names no place to copy backups to" : nil
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
@@ -42,7 +42,7 @@ struct CopyBackup: Step {
     }
 
     private static func changes(at copy: BackupCopy) -> [PlannedChange] {
-        let sending = PlannedChange("copy to \(copy.name) what it lacks: \(copy.location)")
+        let sending = PlannedChange("copy missing backups to \(copy.name): \(copy.location)")
         guard let keep = copy.retention else { return [sending] }
         let kept = "last \(keep.last), daily \(keep.daily), weekly \(keep.weekly), monthly \(keep.monthly)"
         return [sending, PlannedChange("remove Rollbook's own copies from \(copy.name), except \(kept)")]

@@ -1,10 +1,10 @@
 import BackupStore
 import ClusterModel
 
-/// What `backup.copy` says of its places: every removal is in it, whether the step succeeds or not.
+/// The report of `backup.copy`, which lists every removal even if the step fails.
 struct CopyReport {
     private var outcomes: [(place: HostName, outcome: Copier.Outcome)] = []
-    /// Of places that could not be listed, or did not take a copy.
+    /// The errors of places that could not be listed, or did not accept a copy.
     private var failures: [String] = []
 
     mutating func add(_ outcome: Copier.Outcome, at place: HostName) { outcomes.append((place, outcome)) }
@@ -26,7 +26,7 @@ struct CopyReport {
         return CopyBackup.Output(places: places, note: notes.isEmpty ? nil : notes.joined(separator: "; "))
     }
 
-    /// Nil when every place is as its policy wants it.
+    /// Nil if every place matches its policy.
     var problem: OperatorMessage? {
         let occupied = outcomes.flatMap { place, outcome in
             outcome.notSent.map { "\(place): the folder \($0.id) is taken: \($0.why)" }
@@ -53,7 +53,7 @@ struct CopyReport {
         if !failures.isEmpty {
             return message(
                 "backups were not copied to every place",
-                state: "The backup is published here; the next one brings those places up to date",
+                state: "The backup is published here; the next backup updates those places",
                 next: "rollbook backups list"
             )
         }
@@ -71,7 +71,7 @@ struct CopyReport {
         }
     }
 
-    /// What stays at the places although their policies do not ask for it.
+    /// Notes on copies that are kept although the policies do not require them.
     private var reservations: [String] {
         var texts: [String] = []
         for (place, outcome) in outcomes {

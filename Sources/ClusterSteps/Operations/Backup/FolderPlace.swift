@@ -55,7 +55,7 @@ package struct FolderPlace: CopyPlace {
         RemoteCommand(script, [folder] + arguments, as: .login)
     }
 
-    /// As a download: a place that keeps years of copies says more than a command's result holds.
+    /// Uses a download, because the listing of years of copies exceeds the output limit of a command.
     private func ask(_ script: StaticString, _ arguments: [String]) async throws(BackupError) -> String {
         let answer = CollectingSink(limit: 64 << 20)
         _ = try await perform(on: { try await $0.download(command(script, arguments), to: answer, limits: .transfer) })
@@ -67,7 +67,7 @@ package struct FolderPlace: CopyPlace {
     ) async throws(BackupError) -> CommandResult {
         let result: CommandResult
         do { result = try await work(try await connection()) } catch let error as TransportError {
-            // A host key that is not known, or another one than before.
+            // The host key is unknown or has changed.
             if error.message.code == .security { throw .unsafePath(folder, why: error.message.event) }
             let remedy = error.kind == .noShell ? " (for SFTP alone, use a place 'rclone:' of type sftp)" : ""
             throw .toolFailed("ssh", why: error.message.event + remedy)
@@ -75,8 +75,8 @@ package struct FolderPlace: CopyPlace {
             throw .toolFailed("ssh", why: "\(error)")
         }
         guard result.succeeded else {
-            let said = result.errorOutput.lastLine
-            throw .toolFailed("ssh", why: said.isEmpty ? "the command ended with \(result.exitCode)" : said)
+            let lastError = result.errorOutput.lastLine
+            throw .toolFailed("ssh", why: lastError.isEmpty ? "the command ended with \(result.exitCode)" : lastError)
         }
         return result
     }

@@ -2,7 +2,7 @@ import BackupStore
 import ClusterModel
 import RunEngine
 
-/// Which of the cluster's own programs can be taken from a host: out of a running container, its image, or a package.
+/// Which of the cluster's binaries can be copied from a host: from a running container, its image, or a package.
 struct HostPrograms: ChangingFact {
     static let name = "cluster.programs"
     let paths: ClusterPaths
@@ -11,7 +11,7 @@ struct HostPrograms: ChangingFact {
         let architecture: String
         /// By the name of the kit.
         let versions: [String: String]
-        /// The version of an etcd that is left out, since it comes with nothing that can restore.
+        /// The version of an etcd that is skipped because it comes without a restore tool.
         var withoutEtcdutl: String?
     }
 
@@ -34,14 +34,14 @@ struct ProgramOffer: Sendable {
     let version: ProgramVersion
     let architecture: String
     let host: Host
-    /// The image that has them, if they are not those that the host runs.
+    /// The image that has the binaries, if they are not the ones that the host runs.
     var image: String?
 
     var name: String { "\(kit.rawValue) \(version)" }
 
     private var isNative: Bool { architecture == ToolPath.ownArchitecture }
 
-    /// What those of the hosts have that can be asked: first what runs here without an emulator, else in their order.
+    /// The offers of all reachable hosts, in host order, with those first that run on this machine without an emulator.
     static func all(of hosts: [Host], _ facts: any FactReader) async -> [ProgramOffer] {
         var offers: [ProgramOffer] = []
         for host in hosts {
@@ -57,9 +57,9 @@ struct ProgramOffer: Sendable {
         return offers.filter(\.isNative) + offers.filter { !$0.isNative }
     }
 
-    /// Takes the programs from the host, unless they are kept and whole.
+    /// Copies the binaries from the host, unless an intact copy is already stored.
     ///
-    /// `remark` says why new ones could not be tried.
+    /// `remark` says why new binaries could not be tested.
     func keep(_ context: StepContext) async throws -> (kept: KeptPrograms, remark: String?) {
         let workspace = try context.service(BackupWorkspace.self)
         let shelf = workspace.store.programs
@@ -73,7 +73,7 @@ struct ProgramOffer: Sendable {
             do throws(BackupError) {
                 try await UnpackedPrograms.prove(kept, from: file, tools: workspace.tools, time: context.time)
             } catch .toolMissing(let what, let next) {
-                // They are kept all the same: the night when they are needed, the host may be gone.
+                // Keep the untested binaries anyway: the host may be gone when they are needed.
                 remark = "\(what) (\(next))"
             }
         }

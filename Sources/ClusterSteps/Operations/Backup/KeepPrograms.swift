@@ -4,12 +4,12 @@ import RunEngine
 
 /// `programs.keep`: keeps the cluster's own etcd, kube-apiserver and kubectl beside its backups, once for each version.
 ///
-/// Restores and their tests then need nothing installed, and no host. What cannot be taken is a note: the backup is whole without it.
+/// Restores and restore tests then need no installed tools and no host. A failed copy is only a note: the backup is still complete.
 struct KeepPrograms: Step {
     static let kind = "programs.keep"
     static let summary = "Keep the cluster's etcd, kube-apiserver and kubectl beside the backups"
     static let stepClass = StepClass.idempotent
-    /// It copies: nothing that runs on any host is another afterwards.
+    /// The step only copies, and changes nothing that runs on any host.
     var traits: StepTraits { StepTraits(Self.stepClass, changesHost: false) }
 
     struct Output: Codable, Sendable {
@@ -28,7 +28,7 @@ struct KeepPrograms: Step {
     }
 
     func perform(_ context: StepContext) async throws -> Output {
-        // A host that gave no archive is not waited for again.
+        // Do not wait again for a host that delivered no archive.
         let answered = try context.backupOutputs(of: CollectFiles.self).map(\.host)
         let hosts = context.cluster.hosts.filter { answered.contains($0.name) && ($0.has(.master) || $0.has(.etcd)) }
         let fact = HostPrograms(paths: context.cluster.paths)
@@ -37,20 +37,20 @@ struct KeepPrograms: Step {
 
         var kept: [String: KeptPrograms] = [:]
         var problems: [String: String] = [:]
-        var remarks: Set<String> = []
+        var warnings: Set<String> = []
         for offer in offers where kept[offer.name] == nil {
             do {
                 let outcome = try await offer.keep(context)
                 kept[offer.name] = outcome.kept
                 problems[offer.name] = nil
-                if let remark = outcome.remark { remarks.insert(remark) }
+                if let remark = outcome.remark { warnings.insert(remark) }
             } catch {
                 try Task.checkCancellation()
                 let why = (error as? any OperatorMessageConvertible)?.operatorMessage.event ?? "\(error)"
                 problems[offer.name] = "\(offer.name) was not kept: \(why)"
             }
         }
-        let notes = problems.values.sorted() + remarks.sorted() + (await lacks(besides: offers, on: hosts, facts))
+        let notes = problems.values.sorted() + warnings.sorted() + (await lacks(besides: offers, on: hosts, facts))
         return Output(
             programs: kept.values.map(\.name).sorted(),
             note: notes.isEmpty ? nil : notes.joined(separator: "; ")
@@ -65,13 +65,13 @@ struct KeepPrograms: Step {
             guard case .seen(let found) = look, let version = found.withoutEtcdutl else { continue }
             absent.removeAll { $0 == .etcd }
             notes.append(
-                "the cluster's etcd \(version) comes without etcdutl: a restore needs that release of etcd in the controller's PATH"
+                "the cluster's etcd \(version) comes without etcdutl: a restore needs that release of etcd in this machine's PATH"
             )
         }
         return notes + (absent.isEmpty ? [] : ["no host has \(absent.map(\.rawValue).listed) to keep"])
     }
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
-        .notDone(detail: "what is kept already is not taken again")
+        .notDone(detail: "binaries that are already stored are not copied again")
     }
 }

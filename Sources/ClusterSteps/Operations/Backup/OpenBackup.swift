@@ -2,28 +2,28 @@ import BackupStore
 import ClusterModel
 import RunEngine
 
-/// `backup.open`: begins a set on the controller, when everything it needs is there.
+/// `backup.open`: starts a backup on the admin machine, if everything that the backup needs is there.
 ///
-/// Refuses before the first snapshot what would fail after it: no space, encryption that cannot be done.
+/// The step finds problems before the first snapshot that would fail the backup later: too little space, or unusable encryption.
 struct OpenBackup: Step {
     static let kind = "backup.open"
-    static let summary = "Begin a backup set on the controller"
+    static let summary = "Start a backup on the admin machine"
     static let stepClass = StepClass.idempotent
-    /// It writes on the controller only.
+    /// The step writes only on the admin machine.
     var traits: StepTraits { StepTraits(Self.stepClass, changesHost: false) }
 
     struct Output: Codable, Sendable {
         let started: UTCMoment
         /// What etcd said just before the first snapshot.
         let etcd: EtcdState
-        /// What is not whole although etcd works.
+        /// What is degraded although etcd works.
         let degradations: [String]
         /// Hosts whose member is among the degradations; nil in older journals.
         package let unhealthy: [String]?
         package let identity: ClusterIdentity
         /// For reminders and metrics; nil in older journals, and when no master could be asked.
         var certificates: CertificateExpiry?
-        /// Nil where the set has the run's id.
+        /// Nil if the backup has the run's id.
         var id: BackupID?
     }
 
@@ -41,7 +41,7 @@ struct OpenBackup: Step {
         let encryption =
             policy.encryption == .none || policy.recipients.isEmpty
             ? "not encrypted" : "encrypted to \(policy.recipients.count) age recipients"
-        return .change([PlannedChange("new set in \(outlook.location), \(encryption)")])
+        return .change([PlannedChange("new backup in \(outlook.location), \(encryption)")])
     }
 
     package func perform(_ context: StepContext) async throws -> Output {
@@ -54,7 +54,7 @@ struct OpenBackup: Step {
             databaseBytes: health.healthy.map { Int64(clamping: $0.status.databaseBytes) }
         )
         let id = try laterID(context)
-        // A set with a later id is created by its first file, once the journal has that id.
+        // A backup with a later id is created by its first file, once the journal has that id.
         if id == nil { _ = try await context.stagedBackup() }
         return Output(
             started: context.time.now,
@@ -69,7 +69,7 @@ struct OpenBackup: Step {
 
     /// The id of a backup at the end of an upgrade or a rollback; nil for any other.
     ///
-    /// The run's own id stands for the state before its changes: the hosts keep their old files under it.
+    /// The run's own id refers to the state before its changes, and the hosts keep their old files under that id.
     private func laterID(_ context: StepContext) throws -> BackupID? {
         guard try !context.results(of: Self.kind, "upgrade.remember").isEmpty else { return nil }
         return try BackupID(context.run).successor(at: context.time.now)
@@ -83,9 +83,9 @@ struct OpenBackup: Step {
         return .first(of: await SharedReading(facts, of: masters) { _ in fact }.known, context.cluster.paths)
     }
 
-    /// An open set is found again by itself, so opening once more is harmless.
+    /// An open backup is found again automatically, so opening it twice is harmless.
     package func probe(_ context: StepContext) async throws -> Probe<Output> {
-        .notDone(detail: "opening a set again changes nothing")
+        .notDone(detail: "opening a backup again changes nothing")
     }
 
 }
@@ -94,7 +94,7 @@ extension EtcdHealth {
     /// The part that a manifest keeps.
     fileprivate var recorded: EtcdState {
         let leader = healthy.first { $0.status.isLeader }?.status.name ?? ""
-        // Without quorum nobody is healthy, and those that answer still know what they are.
+        // Without quorum no member is healthy, but members that answer still report their cluster id and version.
         let known = healthy.first?.status ?? statuses.first { $0.status.answers }?.status
         return EtcdState(
             clusterID: String(known?.clusterID ?? 0, radix: 16),

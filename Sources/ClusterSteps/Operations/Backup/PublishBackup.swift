@@ -2,14 +2,14 @@ package import BackupStore
 package import ClusterModel
 package import RunEngine
 
-/// `backup.publish`: gives the finished set its manifest and its name, all at once or not at all.
+/// `backup.publish`: gives the finished backup its manifest and its final name, atomically.
 ///
-/// Nothing before this step may be called a backup. A set without any snapshot is not published.
+/// Until this step, the files do not count as a backup. A backup without any snapshot is not published.
 package struct PublishBackup: Step {
     package static let kind = "backup.publish"
-    package static let summary = "Publish the set: manifest, sync, one rename"
+    package static let summary = "Publish the backup: manifest, sync, one rename"
     package static let stepClass = StepClass.idempotent
-    /// It writes on the controller only.
+    /// The step writes only on the admin machine.
     package var traits: StepTraits { StepTraits(Self.stepClass, changesHost: false) }
 
     package init() {}
@@ -26,7 +26,7 @@ package struct PublishBackup: Step {
 
     package func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let outlook = try facts.view((any BackupOutlook).self)
-        return .change([PlannedChange("publish the set under \(outlook.location)")])
+        return .change([PlannedChange("publish the backup under \(outlook.location)")])
     }
 
     package func perform(_ context: StepContext) async throws -> Output {
@@ -46,14 +46,14 @@ package struct PublishBackup: Step {
         return Output(try staged.publish(manifest))
     }
 
-    /// Those that this run saw on the hosts; without them, an etcd that an earlier backup kept and that can restore this one.
+    /// The binaries that this run found on the hosts; if there are none, a stored etcd that can restore this backup.
     private func programs(for manifest: Manifest, _ context: StepContext) throws -> [String] {
         let seen = try context.backupOutputs(of: KeepPrograms.self).flatMap(\.output.programs)
         guard seen.isEmpty, let version = ProgramVersion(manifest.etcd.version) else { return seen }
         return try context.service(BackupWorkspace.self).store.programs.matching(.etcd, version).prefix(1).map(\.name)
     }
 
-    /// The controller may be what is lost: with its inventory and host keys a bare one can restore.
+    /// The admin machine may be lost too, and a new one can restore with the old inventory and host keys.
     private func controllerArchive(in staged: StagedBackup, _ context: StepContext) async throws -> StoredArchive? {
         let workspace = try context.service(BackupWorkspace.self)
         let policy = context.target.cluster.backup
@@ -83,13 +83,13 @@ package struct PublishBackup: Step {
         missing += archives.flatMap { host, output in
             output.missing.map { MissingItem(host: host, what: $0, why: "no such file") }
         }
-        // Only what a cluster is restored from makes a set partial: of the rest it is told what is missing.
+        // Only data that a restore needs makes a backup partial. Anything else is only listed as missing.
         let left = archives.flatMap { host, output in
             (output.large ?? []).map {
                 MissingItem(host: host, what: $0, why: "a link leads there, and it is too large")
             }
         }
-        let untold =
+        let missingObjects =
             try context.backupResults(of: CollectResources.kind).filter { !$0.succeeded }
             .map { MissingItem(host: $0.host, what: $0.kind, why: $0.message ?? "it failed") }
             + objects.flatMap { output in
@@ -97,7 +97,7 @@ package struct PublishBackup: Step {
             }
         let compared = try context.backupOutputs(of: CompareKeyspace.self).first?.output
         var degradations = opened.degradations + comparison.filter { !$0.succeeded }.compactMap(\.message)
-        // A member that was down before is told of already.
+        // A member that was already down has been reported.
         degradations += (compared?.unreached ?? [])
             .filter { opened.unhealthy?.contains($0) != true }
             .map { "\($0): its keyspace was not compared, for it could not be reached" }
@@ -107,7 +107,7 @@ package struct PublishBackup: Step {
         var etcd = opened.etcd
         etcd.keyspaceHash = compared?.hash
         let cluster = context.target.cluster
-        // A member whose degradation is told already has not lost its snapshot for another reason.
+        // If a member is already reported as degraded, do not report its missing snapshot separately.
         let lost = missing.filter { item in
             item.what != SaveEtcdSnapshot.kind || !degradations.contains { $0.hasPrefix("\(item.host): ") }
         }.map { "\($0.host): \($0.what): \($0.why)" }
@@ -126,7 +126,7 @@ package struct PublishBackup: Step {
             controller: workspace.controller,
             policy: TakenPolicy(cluster.backup),
             result: result,
-            missing: missing + left + untold,
+            missing: missing + left + missingObjects,
             etcd: etcd,
             snapshots: snapshots.map {
                 StoredSnapshot(host: $0.host, member: $0.output.member, file: $0.output.file, facts: $0.output.facts)
@@ -138,17 +138,17 @@ package struct PublishBackup: Step {
         )
     }
 
-    /// A set that got its name before the journal could say so is adopted (fault B09).
+    /// A backup that was published before the journal could record it is adopted.
     package func probe(_ context: StepContext) async throws -> Probe<Output> {
         let workspace = try context.service(BackupWorkspace.self)
         switch try workspace.store.recover(try context.backupID) {
         case .adopted(let published), .finished(let published):
             return .done(
                 output: Output(published),
-                detail: "the set is published and verifies"
+                detail: "the backup is published and verified"
             )
         case .incomplete, .absent:
-            return .notDone(detail: "the set has no name yet")
+            return .notDone(detail: "the backup is not published yet")
         }
     }
 }

@@ -2,23 +2,23 @@ import BackupStore
 package import ClusterModel
 package import RunEngine
 
-/// `backup.retain`: removes the sets that the policy no longer keeps, after a new one is published.
+/// `backup.retain`: removes the backups that the policy no longer keeps, after a new backup is published.
 ///
-/// Refuses rather than guesses: in doubt about the clock, with an unreadable manifest about, or when too much would go.
+/// The step refuses if the clock is doubtful, if a manifest is unreadable, or if too many backups would be removed.
 package struct RetainBackups: Step {
     package static let kind = "backup.retain"
-    package static let summary = "Remove sets that the retention policy no longer keeps"
+    package static let summary = "Remove backups that the retention policy no longer keeps"
     package static let stepClass = StepClass.idempotent
-    package static let reversal = Reversal.irreversible(reason: "a removed set is gone")
+    package static let reversal = Reversal.irreversible(reason: "a removed backup is gone")
 
     package init() {}
 
     package struct Output: Codable, Sendable {
         package let removed: [String]
         package let kept: Int
-        /// Why no good backup was even to be removed; a run without a new one makes no room.
+        /// Why no good backup was removed; a run without a new backup removes none.
         package let withheld: String?
-        /// Bad and quarantined sets that were removed for their age; nil for none.
+        /// Bad and quarantined backups that were removed because of their age; nil for none.
         package var removedSetAside: [String]?
     }
 
@@ -28,8 +28,8 @@ package struct RetainBackups: Step {
         let victims = decision.delete.map { "- \($0.id)  \($0.why)" }
         let summary =
             victims.isEmpty
-            ? "nothing to remove at present; \(decision.keep.count == 1 ? "1 set stays" : "\(decision.keep.count) sets stay")"
-            : "remove \(victims.count) sets, keep \(decision.keep.count)"
+            ? "nothing to remove at present; \(decision.keep.count == 1 ? "1 backup stays" : "\(decision.keep.count) backups stay")"
+            : "remove \(victims.count) backups, keep \(decision.keep.count)"
         return .change([PlannedChange(summary, diff: victims)])
     }
 
@@ -57,7 +57,7 @@ package struct RetainBackups: Step {
         }
         let isGood = published.result.kind == .complete
         if let reason = try context.reasonToKeepOlderBackups {
-            if !isGood { try tell(published.result, context) }
+            if !isGood { try reportIncomplete(published.result, context) }
             return Output(
                 removed: [],
                 kept: decision.keep.count + decision.delete.count,
@@ -66,7 +66,7 @@ package struct RetainBackups: Step {
             )
         }
         let removed = try workspace.store.apply(decision)
-        if !isGood { try tell(published.result, context) }
+        if !isGood { try reportIncomplete(published.result, context) }
         return Output(
             removed: removed.map(\.id.text),
             kept: decision.keep.count,
@@ -75,9 +75,8 @@ package struct RetainBackups: Step {
         )
     }
 
-    /// A step that failed has its own message, and one is enough; a backup that is less than good although every step did its
-    /// work would otherwise end as if nothing were the matter.
-    private func tell(_ result: BackupResult, _ context: StepContext) throws {
+    /// Reports a backup that is not complete although every step succeeded, which would otherwise end without any error.
+    private func reportIncomplete(_ result: BackupResult, _ context: StepContext) throws {
         let work = try context.backupResults(
             of: SaveEtcdSnapshot.kind,
             CollectFiles.kind,
@@ -87,7 +86,7 @@ package struct RetainBackups: Step {
         throw OperatorMessage(
             .partial,
             "the new backup is \(result.kind.rawValue): \(result.reasons.joined(separator: "; "))",
-            state: "It is published; no complete backup was removed"
+            state: "The backup is published; no complete backup was removed"
         )
     }
 

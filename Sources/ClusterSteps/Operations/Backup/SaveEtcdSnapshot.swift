@@ -2,22 +2,22 @@ package import BackupStore
 package import ClusterModel
 package import RunEngine
 
-/// `etcd.snapshot`: saves a snapshot on a member, brings it to the controller, and verifies it before it counts.
+/// `etcd.snapshot`: takes a snapshot of a member, streams it to the admin machine, and verifies it there.
 ///
-/// It goes through a pipe from etcd to the controller: nothing of it is ever stored on the host, however large it is and however the
-/// transfer ends. One member sends at a time, for reading a whole database takes its disk's time, and the others keep the quorum
-/// quick. It is compressed on the host, and verified by reading it (trailer, every page, revision) on the controller.
+/// The snapshot goes through a pipe, so no part of it is ever stored on the host, however large it is and however the transfer ends. Only
+/// one member sends at a time, because reading a whole database loads its disk, and the others keep the quorum fast. The snapshot is
+/// compressed on the host, and verified (trailer, every page, revision) on the admin machine.
 /// Source: etcd "Disaster recovery"; `snapshot save` checks neither hash nor quorum, so both are done around it.
 package struct SaveEtcdSnapshot: Step {
     package static let kind = "etcd.snapshot"
-    package static let summary = "Snapshot of an etcd member, verified on the controller"
+    package static let summary = "Snapshot of an etcd member, verified on the admin machine"
     package static let stepClass = StepClass.idempotent
-    /// It copies: nothing that runs on the host is another afterwards.
+    /// The step only copies, and changes nothing that runs on the host.
     package var traits: StepTraits { StepTraits(Self.stepClass, changesHost: false) }
 
     package init() {}
 
-    @Parameter("a host that is left out: its member is about to be replaced") package var except: String?
+    @Parameter("a host to skip, because its member is about to be replaced") package var except: String?
     @Parameter("true: also from a member that has no leader, whose data may be old") package var withoutQuorum = false
 
     package struct Output: Codable, Sendable {
@@ -35,7 +35,7 @@ package struct SaveEtcdSnapshot: Step {
     }
 
     package func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        if target.name.text == except { return .noop("its member is the one that is replaced") }
+        if target.name.text == except { return .noop("this member is being replaced") }
         let policy = facts.cluster.backup.snapshotFrom
         let own: EtcdStatus.Value
         if policy == .one, !withoutQuorum {
@@ -87,7 +87,7 @@ package struct SaveEtcdSnapshot: Step {
         return Output(member: before.name, file: sealed, facts: facts, revisionBefore: before.revision)
     }
 
-    /// Lets the member send its snapshot; returns what it said of itself just before.
+    /// Downloads the member's snapshot, and returns the member's status from just before.
     static func fetch(
         _ name: BackupFileName,
         into staged: StagedBackup,
@@ -111,7 +111,7 @@ package struct SaveEtcdSnapshot: Step {
                 throw OperatorMessage(
                     .stepFailed,
                     "snapshot save failed: \(sent.errorOutput.lastLine)",
-                    state: "Nothing of it is on the host"
+                    state: "No part of the snapshot is on the host"
                 )
             }
             _ = try file.finish()

@@ -8,7 +8,7 @@ extension StepContext {
         get throws { try backupOutputs(of: OpenBackup.self).first?.output.id ?? BackupID(run) }
     }
 
-    /// The set that is being made, with everything that earlier steps sealed.
+    /// The backup that is being made, with everything that earlier steps sealed.
     func stagedBackup() async throws -> StagedBackup {
         try await service(BackupWorkspace.self).backup(try backupID, sealed: try sealedFiles())
     }
@@ -16,7 +16,7 @@ extension StepContext {
     /// Why no older backup may be removed for this one, here or elsewhere; nil if retention applies.
     var reasonToKeepOlderBackups: String? {
         get throws {
-            // An older one may be the last that can be read.
+            // An older backup may be the last readable one.
             if try backupResults(of: VerifyBackup.kind).contains(where: { !$0.succeeded }) {
                 return "the new backup did not pass its restore test"
             }
@@ -30,7 +30,7 @@ extension StepContext {
         return try kinds.flatMap { try results(of: $0) }.filter { stages.contains($0.stage) }
     }
 
-    /// The outputs of those that are finished.
+    /// The outputs of this backup's finished steps of a kind.
     func backupOutputs<S: Step>(of step: S.Type) throws -> [(host: HostName, output: S.Output)] {
         try backupResults(of: S.kind).outputs(of: step)
     }
@@ -47,7 +47,7 @@ extension StepContext {
         }
     }
 
-    /// Of later stages too: a stage that is resumed must not take their files for leftovers.
+    /// Includes the files of later stages, so that a resumed stage does not mistake them for leftovers.
     private func sealedFiles() throws -> [StoredFile] {
         let stages = try stagesOfBackup
         func outputs<S: Step>(of step: S.Type) throws -> [S.Output] {

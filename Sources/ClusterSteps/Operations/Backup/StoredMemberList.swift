@@ -4,7 +4,7 @@ import RunEngine
 
 /// The list of members in a database of etcd, which only a snapshot shows.
 enum StoredMemberList {
-    /// What is wrong with it on the step's host; the snapshot is removed again.
+    /// The faults in the stored member list of the step's host; the snapshot is removed afterwards.
     static func faults(_ context: StepContext) async throws -> [String] {
         let workspace = try context.service(BackupWorkspace.self)
         let scratch = try workspace.store.beginStaging(workspace.newID())
@@ -18,7 +18,7 @@ enum StoredMemberList {
         return differences(stored, status.members)
     }
 
-    /// What a database has otherwise than the members themselves have it.
+    /// The differences between a database's member list and the live member list.
     static func differences(_ stored: [StoredMember], _ members: [EtcdMemberEntry]) -> [String] {
         guard !stored.isEmpty else { return [] }
         let lacking = members.filter { member in !stored.contains { $0.id == member.hexID } }

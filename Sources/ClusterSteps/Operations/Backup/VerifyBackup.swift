@@ -2,10 +2,10 @@ import BackupStore
 import ClusterModel
 import RunEngine
 
-/// `backup.verify`: verifies the set that this run has published at level 3 or 4, if the inventory asks for that.
+/// `backup.verify`: verifies this run's published backup at level 3 or 4, if the inventory asks for that.
 struct VerifyBackup: RepeatableStep {
     static let kind = "backup.verify"
-    static let summary = "Restore the new backup on the controller, and let its API server read it"
+    static let summary = "Restore the new backup on the admin machine, and read it with its API server"
     static let stepClass = StepClass.idempotent
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {

@@ -1,6 +1,6 @@
-# Each program judges the files it was started with.
+# Each load balancer binary checks the files that it was started with.
 #
-# Output: `\1program code command`, then what it said.
+# Output: `\1program code command`, then the command's output.
 check() { program=$1; shift; command -v "$1" >/dev/null 2>&1 || return 0
     said=$("$@" 2>&1 </dev/null); printf '\001%s %d %s\n%s\n' "$program" "$?" "$*" "$said"; }
 files=; for d in /proc/[0-9]*; do

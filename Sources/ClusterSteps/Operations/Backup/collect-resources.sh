@@ -1,7 +1,7 @@
 # $1 the run, $2 `with-secrets` where those are wanted; prints an archive.
 #
-# The archive needs every file's size before its bytes, so one kind at a time lies on the master's disk, in a folder that
-# only root may read and that goes with the script; what a killed one left goes after a day.
+# tar needs each file's size before its bytes, so one kind at a time is stored on the master's disk, in a folder that only root can read.
+# The folder is removed when the script exits; if the script is killed, a later run removes it after a day.
 . Access/Kubernetes/kubernetes-list.sh
 
 base=/var/lib/rollbook-host; dir=$base/resources.$1; secrets=$2

@@ -1,4 +1,4 @@
-# `judge` reads lines of classes and paths and prints `path`, `missing`, and `read` for what is to be looked into.
+# `judge` reads lines of classes and paths. It prints `path`, `missing`, and `read` for files to search for further names.
 judge() { while read -r class named; do for p in $named; do
     usable "$p" || continue
     if [ ! -e "$p" ]; then

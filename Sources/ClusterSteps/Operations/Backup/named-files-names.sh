@@ -1,9 +1,9 @@
-# How the files that a configuration names are found on a host: fixed shell functions; where to begin is the caller's.
+# Shell functions that find the files which a configuration names on a host. The caller decides where to start.
 #
-# A line is a class and a path. `t`: taken with all in it, where it is there. `c`: a configuration, taken and read
-# for further names. `f`: perhaps a file, so only a small ordinary one is taken. `v`: a static pod's hostPath, taken
-# when it is small, for it may be `/` or a folder of backups. A capital says that the program does not work without
-# it, so that its absence is told. Programs, logs, run-time state and the distribution's own files are never taken.
+# Each line is a class and a path. `t`: archived with all its content, if it exists. `c`: a configuration, archived and searched for further
+# names. `f`: possibly a file, archived only if it is a small regular file. `v`: a static pod's hostPath, archived only if it is small,
+# because it may be `/` or a folder of backups. A capital letter means that the service needs the file, so its absence is reported.
+# Binaries, logs, run-time state and the distribution's own files are never archived.
 #
 # `names FILE…` prints what configurations name; needs `$kube`.
 #

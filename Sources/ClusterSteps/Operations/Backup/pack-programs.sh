@@ -1,4 +1,4 @@
-# Prints a flat tar.gz of the programs of the kit $3 in the version $4, with the C library and its loader if they need them.
+# Prints a flat tar.gz of the binaries of the kit $3 in the version $4, with the C library and its loader if they need them.
 #
 # $5 is an image to take them from, in place of what the host runs.
 # shellcheck disable=SC2154 # program-places.sh sets `version`, `tree`, `image` and `folders`

@@ -19,7 +19,7 @@ folders)
     done
     ;;
 files)
-    # A folder that belongs to another user must not keep backups from being sent; its made-up file keeps it from being touched.
+    # A folder of another user must not block sending backups. A placeholder file is listed for it, so that it is never touched.
     find . ! -type d -print -o ! -exec test -r {} -a -x {} \; -prune -exec printf '%s/(unreadable)\n' {} \;
     ;;
 contents)

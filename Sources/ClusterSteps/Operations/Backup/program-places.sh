@@ -1,7 +1,7 @@
-# Where a host has the cluster's own programs. $1 is empty, and $2 the folder of kubernetes.
+# Where a host has the cluster's own binaries. $1 is empty, and $2 the folder of kubernetes.
 #
-# `locate KIT` sets `version`, and either `tree`, the root of the file system that has the programs, or `image`, which has them.
-# No program of a container is run here: its version is the tag in the manifest, and the controller tries it in isolation.
+# `locate KIT` sets `version`, and either `tree`, the root of the file system that has the binaries, or `image`, which has them.
+# No binary from a container is run here: its version is the tag in the manifest, and the admin machine tests it in isolation.
 # shellcheck disable=SC2154 # etcd-access.sh sets `kubernetes`, `form`, `source` and `args`
 # shellcheck disable=SC2034 # sets variables for the scripts that include it
 . Components/Etcd/etcd-access.sh
@@ -31,7 +31,7 @@ locate_etcd() {
     elif [ "${unit_program##*/}" = etcd ]; then
         locate_installed "$unit_program" --version
     else
-        # A unit that starts a container: Kubespray copies the programs out of it.
+        # A unit that starts a container: Kubespray copies the binaries out of it.
         [ "$form" = unit ] && locate_installed "$(command -v etcd)" --version
     fi
 }

@@ -1,12 +1,12 @@
-# $1 run id, $2 programs that the controller can undo a compression with, the best first; prints the snapshot.
+# $1 run id, $2 the compressors that the admin machine supports, the best first; prints the snapshot.
 #
-# etcdctl opens FILE.part, writes the snapshot, and wants to have it on the disk before it renames it. Where that is a pipe it has
-# sent every byte, then ends with an error, and removes it (etcd 3.4 to 3.6, `v3_snapshot.go`). The pipe is made in memory where
-# there is any, so that a read-only root is no obstacle; in the data directory it would be a name without content. Its name goes with
-# the first byte, whoever is killed later. One that an earlier backup left goes after an hour: before, it may be that of a backup
-# that somebody else takes right now.
+# etcdctl opens FILE.part, writes the snapshot, and syncs the file before renaming it. If FILE.part is a pipe, etcdctl sends every byte,
+# then fails at the sync and removes the pipe (etcd 3.4 to 3.6, `v3_snapshot.go`). The pipe is created in a memory file system if there is
+# one, so a read-only root does not matter; in the data directory it would take no space. The pipe's name is removed after the first byte,
+# so nothing stays behind if a process is killed later. A pipe from an earlier backup is removed only after an hour, because a younger one
+# may belong to a backup that is running now.
 #
-# Earlier versions stored snapshots on the host, and could leave one there: those go.
+# Earlier releases stored snapshots on the host and could leave one behind, so those are removed.
 # shellcheck disable=SC2094 # the pipe is removed while it is open
 . Components/Etcd/etcd-access.sh
 

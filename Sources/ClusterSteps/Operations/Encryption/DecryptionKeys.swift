@@ -16,7 +16,7 @@ struct DecryptionKeys {
     /// The paths of the sockets of its KMS plugins, as the API server sees them.
     private(set) var kmsSockets: [String] = []
 
-    /// Without a text, they are those of an API server that has no configuration.
+    /// With nil, the keys are those of an API server without an encryption configuration.
     init(_ text: String?) throws(OperatorMessage) {
         for group in try JSONValue(yaml: text ?? "")["resources"]?.arrayValue ?? [] {
             let providers = (group["providers"]?.arrayValue ?? []).flatMap { $0.objectValue ?? [:] }

@@ -53,7 +53,7 @@ struct EncryptionConfiguration {
     var resources: [String] { get throws { try groups.flatMap(Self.resources) } }
     var providers: [BlockYAML.Entry] { get throws { try groups.flatMap { try $0.entries(["providers"]) } } }
 
-    /// False only where every provider is seen to be `identity`: a file in a style that is not read may hold keys.
+    /// False only if every provider is known to be `identity`, because a file in an unsupported style may hold keys.
     var mayHoldKeys: Bool {
         guard let groups = try? yaml.entries(["resources"]).map(BlockYAML.init), !groups.isEmpty else { return true }
         return groups.contains { group in
@@ -137,7 +137,7 @@ struct EncryptionConfiguration {
         }
     }
 
-    /// A group with only `identity` is an exemption, unless it has the Secrets.
+    /// A group with only `identity` is an exemption from encryption, unless it includes Secrets.
     private static func isEncrypted(_ group: BlockYAML) throws -> Bool {
         try resources(of: group).contains("secrets")
             || group.entries(["providers"]).contains { type(of: $0) != "identity" }

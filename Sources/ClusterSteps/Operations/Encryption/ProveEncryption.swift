@@ -3,10 +3,10 @@ import RunEngine
 import BackupStore
 import EtcdSnapshot
 
-/// `encryption.prove`: looks into a fresh snapshot for objects that are not encrypted with this run's key.
+/// `encryption.prove`: searches a fresh snapshot for objects that are not encrypted with this run's key.
 struct ProveEncryption: RepeatableStep {
     static let kind = "encryption.prove"
-    static let summary = "Show in a snapshot that no object uses an old encryption key"
+    static let summary = "Verify in a snapshot that no object uses an old encryption key"
     static let stepClass = StepClass.read
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
@@ -32,7 +32,7 @@ struct ProveEncryption: RepeatableStep {
                 .stepFailed,
                 "\(stale.count) of \(all) objects do not use the new key: \(stale.prefix(5).listed)",
                 state: "The old keys stay",
-                next: "write or delete them, then rollbook resume \(context.run)"
+                next: "rewrite or delete those objects, then rollbook resume \(context.run)"
             )
         }
         return StepNote("in a snapshot, all \(all) \(resources.listed) use the key \(key)")

@@ -13,7 +13,7 @@ struct RotateEncryptionKey: RepeatableStep {
 
     enum Phase: String, ParameterValue, CaseIterable { case read, write, drop }
 
-    @Parameter("the phase; they run in this order, in one run") var phase: Phase
+    @Parameter("the phase; all phases run in this order, in one run") var phase: Phase
 
     func facts(on target: StepTarget) -> [FactRequest] {
         [FactRequest(EncryptionConfiguration.fact(target.cluster.paths), on: target.name)]
@@ -35,13 +35,13 @@ struct RotateEncryptionKey: RepeatableStep {
             case .write: "encrypt \(try own.resources.listed) with the new key"
             case .drop: "remove all other keys from \(own.path); backups keep them"
             }
-        let remarks = phase == .read && target.isFirst ? await unrecorded(facts, on: target) : []
-        return .change([PlannedChange("\(action); restart the API server", diff: remarks)])
+        let warnings = phase == .read && target.isFirst ? await unrecorded(facts, on: target) : []
+        return .change([PlannedChange("\(action); restart the API server", diff: warnings)])
     }
 
     /// A master that kubeadm writes without the flag could read no Secret.
     ///
-    /// Upgrades and joins refuse that; here it is only said early.
+    /// Upgrades and joins refuse that; this is only an early warning.
     private func unrecorded(_ facts: any FactReader, on target: StepTarget) async -> [String] {
         guard facts.cluster.paths.patches == nil, let master = target.host else { return [] }
         let recorded = ConfigMapText.kubeadm(KubernetesAPI(on: master, in: facts.cluster))
@@ -88,7 +88,7 @@ struct RotateEncryptionKey: RepeatableStep {
         )
         files[own.path] = own.text
         try await context.changeControlPlane(files, within: .minutes(3))
-        // They hold keys.
+        // The old files contain keys.
         try await context.discardOldFiles()
         return StepNote()
     }

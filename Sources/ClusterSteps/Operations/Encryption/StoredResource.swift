@@ -48,7 +48,7 @@ struct StoredResource: Sendable, Hashable {
 }
 
 extension StoredResource {
-    /// Nil for the API server's own records, which are no resource.
+    /// Nil for the API server's internal records, which are not resources.
     init?(folder: String, group: String?) {
         guard group != nil || !RegistryLayout.internalFolders.contains(folder) else { return nil }
         self = (group == nil ? Self.byFolder[folder] : nil) ?? StoredResource(name: folder, group: group)

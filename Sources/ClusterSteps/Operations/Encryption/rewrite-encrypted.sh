@@ -7,7 +7,7 @@
 . Access/Kubernetes/kubectl.sh
 identities='{{range .items}}{"apiVersion":"{{.apiVersion}}","kind":"{{.kind}}","metadata":{
 {{- with .metadata.namespace}}"namespace":"{{.}}",{{end}}"name":{{printf "%q" .metadata.name}}}}{{"\n"}}{{end}}'
-# RESOURCE: the configuration may name one whose CRD is not installed. If it is built in after all, the proof finds its objects.
+# RESOURCE: the configuration may name one whose CRD is not installed. If it is built in, `encryption.prove` finds its objects.
 lacks_definition() {
     case $1 in *.*.*) ;; *) return 1 ;; esac
     found=$(K get customresourcedefinition "$1" --ignore-not-found -o name) && [ -z "$found" ]

@@ -17,7 +17,7 @@ struct AdoptEndpoint: RepeatableStep {
         for master in target.present(cluster.hosts(in: .master))
         where try await !facts.traces(on: master.name).files.isEmpty { masters.append(master) }
         guard masters.count == 1, cluster.hosts(in: .master).count > 1, try await facts.isNode(host, creating: false)
-        else { return .noop("it needs no other address") }
+        else { return .noop("no change of address is needed") }
         let known = BlockYAML(try await ConfigMapText.kubeadm(.chosen(facts)).read(facts))["controlPlaneEndpoint"] ?? ""
         let endpoint = known.hostOfURL
         let own = try await facts.read(
@@ -73,7 +73,7 @@ struct AdoptEndpoint: RepeatableStep {
             guard repairs.external.isEmpty else {
                 throw OperatorMessage.refusal(
                     "ca.key is not on this master (external CA), so \(vip) cannot be added to apiserver.crt",
-                    next: "have it signed with that address, then: rollbook run certificates-install"
+                    next: "have apiserver.crt signed with that address, then: rollbook run certificates-install"
                 )
             }
             try await context.perform(repairs)
@@ -85,7 +85,7 @@ struct AdoptEndpoint: RepeatableStep {
         for map in [.clusterInfo(api), ConfigMapText(api: api, map: "kube-proxy", key: "kubeconfig.conf")] {
             try await map.update(in: context) { $0.replacing(/server: \S+/, with: "server: https://\(endpoint)") }
         }
-        // It reads its kubeconfig only when it starts. A cluster may have none.
+        // kube-proxy reads its kubeconfig only when it starts. Some clusters have no kube-proxy.
         let restart = ["rollout", "restart", "daemonset", "--selector=k8s-app=kube-proxy"]
         let proxies = try await api.kubectl(
             ["-n", "kube-system", "get", "daemonset", "--selector=k8s-app=kube-proxy", "-o", "name"],

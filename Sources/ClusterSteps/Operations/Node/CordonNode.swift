@@ -10,9 +10,9 @@ struct CordonNode: Step {
     var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, purpose: .preparation) }
 
     struct Output: Codable, Sendable {
-        /// By this run; else it was before.
+        /// True if this run cordoned the node; false if it was already cordoned.
         let cordoned: Bool
-        /// What makes its pods again, as it was before they had to leave; nil in what earlier programs wrote.
+        /// The workloads of the node's pods, as they were before the eviction; nil in journals of earlier releases.
         let workloads: [WorkloadEntry]?
     }
 
@@ -22,7 +22,7 @@ struct CordonNode: Step {
         let (_, node) = try await NodeFacts.node(facts, target)
         if node.isCordoned {
             return .noop(
-                node.cordonedBy.map { "it is cordoned, by run \($0)" } ?? "it was cordoned by an operator"
+                node.cordonedBy.map { "already cordoned by run \($0)" } ?? "already cordoned by an operator"
             )
         }
         return .change([PlannedChange("no new pods on \(node.name)", commands: ["kubectl cordon \(node.name)"])])
@@ -41,11 +41,11 @@ struct CordonNode: Step {
     func probe(_ context: StepContext) async throws -> Probe<Output> {
         let facts = context.freshFacts()
         let (api, node) = try await NodeFacts.node(facts, context.target)
-        guard node.isCordoned else { return .notDone(detail: "it is not cordoned") }
+        guard node.isCordoned else { return .notDone(detail: "the node is not cordoned") }
         let workloads = try await EvictedWorkloads.now(on: node.name, facts, api)
         return .done(
             output: Output(cordoned: node.cordonedBy == context.run.text, workloads: workloads),
-            detail: "it is cordoned"
+            detail: "the node is cordoned"
         )
     }
 

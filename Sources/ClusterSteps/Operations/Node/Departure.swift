@@ -1,13 +1,13 @@
 import ClusterModel
 import RunEngine
 
-/// What the cluster would lose with a node that still works, besides the node.
+/// What else the cluster would lose if a working node were removed.
 struct Departure {
     let host: Host
     let membership: Membership
     let facts: any FactReader
 
-    /// Refuses to take away the address at which kubelets and kube-proxy know the API: they would never find it again.
+    /// Refuses to remove the host through which kubelets and kube-proxy reach the API, because they would never find the API again.
     func requireOtherEndpoint() async throws {
         let api = membership.api
         let configured = BlockYAML(try await ConfigMapText.kubeadm(api).read(facts))["controlPlaneEndpoint"] ?? ""
@@ -29,7 +29,7 @@ struct Departure {
         )
     }
 
-    /// The claims whose only copy of the data is on this node.
+    /// The PVCs whose only copy of the data is on this node.
     func strandedClaims() async throws -> [String] {
         guard let node = membership.node else { return [] }
         let volumes = try await facts.read(LocalVolumes(membership.api), on: membership.api.master.name)
@@ -38,12 +38,12 @@ struct Departure {
 }
 
 extension Cluster {
-    /// Refuses a host with a member of an etcd that Kubernetes does not run: no step here would take it off the member list.
+    /// Refuses a host with a member of an external etcd, because no step here would remove that member from the member list.
     func requireNoExternalMember(on host: Host) throws(OperatorMessage) {
         guard topology == .external, host.has(.etcd) else { return }
         throw OperatorMessage.refusal(
             "\(host.name) also runs a member of the external etcd, whose files a reset would delete",
-            next: "first move that member to another host, and take \(host.name) out of 'etcd' in the inventory"
+            next: "first move that member to another host, and remove \(host.name) from 'etcd' in the inventory"
         )
     }
 }

@@ -1,16 +1,16 @@
 import ClusterModel
 import RunEngine
 
-/// `node.drain`: cordons a node and evicts its pods, as their disruption budgets allow.
+/// `node.drain`: cordons a node and evicts its pods, as their PodDisruptionBudgets allow.
 ///
-/// Done by short calls of `kubectl drain` on another master, so that a controller that dies leaves nothing running for long; each
-/// call may be repeated. At the deadline the pods that are left are named, with the budgets that hold them, and the node stays
-/// cordoned. DaemonSets' pods stay always; evictions always respect budgets.
+/// The step makes short, repeatable calls of `kubectl drain` on another master, so nothing keeps running for long if Rollbook dies. At the
+/// timeout it names the remaining pods and the PodDisruptionBudgets that block them, and the node stays cordoned. DaemonSet pods always
+/// stay, and evictions always respect PodDisruptionBudgets.
 struct DrainNode: ConsequentialStep {
     static let kind = "node.drain"
-    static let summary = "Cordon a node and evict its pods within their disruption budgets"
+    static let summary = "Cordon a node and evict its pods within their PodDisruptionBudgets"
     static let stepClass = StepClass.idempotent
-    var notice: String? { "pods are evicted, within their disruption budgets" }
+    var notice: String? { "pods are evicted, within their PodDisruptionBudgets" }
     var losses: [String] {
         (deleteLocalData ? ["the data in emptyDir volumes of evicted pods"] : [])
             + (allowUnmanaged ? ["evicted pods that have no controller to recreate them"] : [])
@@ -19,17 +19,17 @@ struct DrainNode: ConsequentialStep {
     var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, purpose: .preparation) }
 
     @Parameter("how long evictions may take") var timeout = Duration.minutes(10)
-    @Parameter("pods with emptyDir volumes may go, and their data with them") var deleteLocalData = false
+    @Parameter("also evict pods with emptyDir volumes; their data is lost") var deleteLocalData = false
     @Parameter("pods without a controller may be deleted; they are not recreated") var allowUnmanaged = false
     @Parameter("false: a host that is not a node is skipped") var required = true
 
     struct Output: Codable, Sendable {
-        /// By this run; else it was before.
+        /// True if this run cordoned the node; false if it was already cordoned.
         let cordoned: Bool
         let evicted: Int
-        /// The first of them by name.
+        /// The first evicted pods, sorted by name.
         let pods: [String]
-        /// What was to make them again, as it was before.
+        /// The workloads of these pods, as they were before the drain.
         let workloads: [WorkloadEntry]
     }
 
@@ -43,14 +43,14 @@ struct DrainNode: ConsequentialStep {
         if !required {
             let api = try await KubernetesAPI.chosen(facts, avoiding: target.name)
             if try await facts.read(ClusterNodes(api), on: api.master.name).node(of: target.requiredHost) == nil {
-                return .noop("it is not a node")
+                return .noop("not a node")
             }
         }
         let (api, node) = try await NodeFacts.node(facts, target)
         let pods = try await facts.read(ClusterPods(api), on: api.master.name).pods(on: node.name)
         let workloads = try await facts.read(ClusterWorkloads(api), on: api.master.name)
         let outlook = DrainOutlook(pods, workloads)
-        if node.isCordoned, outlook.evicted.isEmpty { return .noop("it is cordoned, and no pod has to leave") }
+        if node.isCordoned, outlook.evicted.isEmpty { return .noop("already cordoned, with no pods to evict") }
         if let obstacle = outlook.obstacle(
             deleteLocalData: deleteLocalData,
             allowUnmanaged: allowUnmanaged
@@ -97,7 +97,7 @@ struct DrainNode: ConsequentialStep {
         )
     }
 
-    /// Calls `kubectl drain` until nothing is left, the time is up, or it says that it never will.
+    /// Calls `kubectl drain` until no pod is left, the timeout expires, or kubectl reports a permanent refusal.
     private func evict(_ count: Int, from node: String, in context: StepContext, until end: Duration) async throws {
         var left = count
         context.progress("\(left == 1 ? "1 pod" : "\(left) pods") to evict")
@@ -106,7 +106,7 @@ struct DrainNode: ConsequentialStep {
         let last: Awaited<Void> = try await context.watch(within: end - context.time.uptime, every: .seconds(2)) {
             let remaining = (end - context.time.uptime).components.seconds
             do {
-                // Chosen again each time: the master it began with may be gone.
+                // Choose the master again each time, because the previous one may be gone.
                 let api = try await KubernetesAPI.chosen(
                     context.freshFacts(),
                     avoiding: context.target.name,
@@ -130,16 +130,16 @@ struct DrainNode: ConsequentialStep {
                 lastProblem = OperatorMessage(.unreachable, error.description)
             }
             let why = refusals.first.map { "; \($0)" } ?? ""
-            return .notYet((left == 1 ? "1 pod left" : "\(left) pods left") + why, next: Self.wayOn(context))
+            return .notYet((left == 1 ? "1 pod left" : "\(left) pods left") + why, next: Self.nextStep(context))
         }
         if case .notYet = last { throw try await late(node, evicted: count - left, lastProblem, refusals, in: context) }
     }
 
-    private static func wayOn(_ context: StepContext) -> String {
+    private static func nextStep(_ context: StepContext) -> String {
         "fix that, then rollbook resume \(context.run); or roll back: rollbook abandon \(context.run)"
     }
 
-    /// What keeps the node from being empty at the deadline.
+    /// Why the node is not empty when the timeout expires.
     private func late(
         _ node: String,
         evicted: Int,
@@ -147,7 +147,7 @@ struct DrainNode: ConsequentialStep {
         _ refusals: [String],
         in context: StepContext
     ) async throws -> OperatorMessage {
-        let next = Self.wayOn(context)
+        let next = Self.nextStep(context)
         let state = "\(node) stays cordoned; \(evicted) pods were evicted"
         do {
             let facts = context.freshFacts()
@@ -167,7 +167,7 @@ struct DrainNode: ConsequentialStep {
             let why = problem?.event ?? "the pods that are left cannot be listed"
             return OperatorMessage(
                 .deadline,
-                "it is not drained after \(timeout.brief): \(why)",
+                "the node is not drained after \(timeout.brief): \(why)",
                 state: state,
                 next: next
             )
@@ -181,12 +181,12 @@ struct DrainNode: ConsequentialStep {
     func probe(_ context: StepContext) async throws -> Probe<Output> {
         let facts = context.freshFacts()
         let (api, node) = try await NodeFacts.node(facts, context.target)
-        guard node.isCordoned else { return .notDone(detail: "it is not cordoned") }
+        guard node.isCordoned else { return .notDone(detail: "the node is not cordoned") }
         let pods = try await facts.read(ClusterPods(api, on: node.name), on: api.master.name).pods(on: node.name)
         let left = DrainOutlook(pods).evicted.count
         guard left == 0 else { return .notDone(detail: left == 1 ? "1 pod is left" : "\(left) pods are left") }
         let output = Output(cordoned: node.cordonedBy == context.run.text, evicted: 0, pods: [], workloads: [])
-        return .done(output: output, detail: "it is cordoned, and no pod has to leave")
+        return .done(output: output, detail: "already cordoned, with no pods to evict")
     }
 
     func undo(_ output: Output, _ context: StepContext) async throws {
@@ -197,13 +197,13 @@ struct DrainNode: ConsequentialStep {
 
 private struct DrainRefused: Error { let message: OperatorMessage }
 
-/// What one call of `kubectl drain` came to, and which pods are left.
+/// The result of one call of `kubectl drain`, and the pods that are left.
 struct DrainAnswer {
-    /// Nil when they could not be listed.
+    /// Nil if the pods could not be listed.
     let pods: [PodEntry]?
     let complaint: String?
-    /// The first three reasons why pods were not evicted, such as a webhook's; that a budget has nothing to give, or that time was up, is
-    /// none.
+    /// The first three reasons why pods were not evicted, such as a webhook's denial, but not an exhausted PodDisruptionBudget or a
+    /// timeout.
     let refusals: [String]
     private let code: Int?
 
@@ -223,7 +223,7 @@ struct DrainAnswer {
 
     var isDone: Bool { code == 0 }
 
-    /// What no waiting changes.
+    /// A failure that waiting does not fix.
     var refusal: OperatorMessage? {
         guard let complaint, code != 0 else { return nil }
         if complaint.contains("use --delete-emptydir-data to override") {
@@ -233,14 +233,14 @@ struct DrainAnswer {
                 next: "if that data may be lost, add --delete-emptydir-data (in a step: deleteLocalData: true)"
             )
         }
-        // A DaemonSet's pod whose DaemonSet is gone is called so.
+        // kubectl reports a pod whose DaemonSet was deleted with the second message.
         if complaint.contains("use --force to override")
             || (complaint.contains("daemonsets.apps") && complaint.contains("not found"))
         {
             return OperatorMessage(
                 .refused,
                 complaint,
-                next: "if they may be lost, add --allow-unmanaged (in a step: allowUnmanaged: true)"
+                next: "if these pods may be lost, add --allow-unmanaged (in a step: allowUnmanaged: true)"
             )
         }
         return complaint.contains("(NotFound): nodes") ? OperatorMessage(.refused, complaint) : nil

@@ -1,23 +1,23 @@
 import ClusterModel
 
-/// What draining a node means for its pods, by the rules of `kubectl drain`: pure.
+/// Predicts what a drain does to a node's pods, by the rules of `kubectl drain`, without side effects.
 ///
-/// Source: kubectl's filters of package `drain`: DaemonSets' pods and mirror pods stay, finished pods may always go, a pod with an
-/// `emptyDir` or without a controller, its DaemonSet deleted for instance, only when that was allowed. And of the API server's eviction:
-/// it refuses a pod that more than one budget covers, and minds no budget for one that is pending or ending.
+/// From the filters in kubectl's package `drain`: DaemonSet pods and mirror pods stay, and finished pods can always be evicted. A pod with
+/// an `emptyDir` or without a controller (its DaemonSet may be deleted) is evicted only if that was allowed. From the eviction API: it
+/// refuses a pod that several PodDisruptionBudgets cover, and ignores them for a pending or terminating pod.
 struct DrainOutlook: Sendable {
     /// What would be evicted, in order of namespace and name.
     let evicted: [PodEntry]
-    /// Of those: nothing makes them again.
+    /// The evicted pods that nothing recreates.
     let unmanaged: [PodEntry]
-    /// Of those: data in them is lost.
+    /// The evicted pods whose local data is lost.
     let local: [PodEntry]
-    /// Budgets that hold some of them back now, with these.
+    /// The PodDisruptionBudgets that block evictions now, each with the pods that it blocks.
     let held: [(budget: DisruptionBudget, pods: [PodEntry])]
-    /// Of those: several budgets cover the pod, so that no eviction of it is ever allowed.
+    /// The pods that several PodDisruptionBudgets cover, so that their eviction is never allowed.
     let contested: [(pod: PodEntry, budgets: [DisruptionBudget])]
 
-    /// `workloads`: budgets and DaemonSets; without them only what the pods themselves tell is known.
+    /// `workloads` has the PodDisruptionBudgets and DaemonSets; without it, the prediction uses only the pods.
     init(_ pods: [PodEntry], _ workloads: ClusterWorkloads.Value? = nil) {
         let daemonSets = workloads?.daemonSets.map(Set.init)
         func isOrphan(_ pod: PodEntry) -> Bool {
@@ -43,10 +43,10 @@ struct DrainOutlook: Sendable {
         }
     }
 
-    /// Budgets that will never let their pods go, however long one waits.
+    /// PodDisruptionBudgets that will never allow the eviction, however long the drain waits.
     ///
-    /// Not those of operators, which let go when they have moved what the pods hold: Longhorn takes its budget away once no volume is
-    /// attached there, Strimzi and KubeVirt deny the eviction and move the broker or the machine themselves.
+    /// This excludes those of Kubernetes operators, which allow the eviction once they have moved the data. Longhorn deletes its
+    /// PodDisruptionBudget once no volume is attached; Strimzi and KubeVirt deny the eviction and move the broker or VM themselves.
     var heldForGood: [(budget: DisruptionBudget, pods: [PodEntry])] {
         held.filter {
             $0.budget.isExhaustedForGood && $0.budget.owner == nil && !$0.pods.contains(where: \.isOfOperator)
@@ -74,34 +74,34 @@ struct DrainOutlook: Sendable {
         if let (pod, budgets) = contested.first {
             return OperatorMessage(
                 .refused,
-                "\(Self.list(contested.map(\.pod))) cannot be evicted: more than one budget covers \(pod.id), "
+                "\(Self.list(contested.map(\.pod))) cannot be evicted: several PodDisruptionBudgets cover \(pod.id), "
                     + budgets.map(\.id).joined(separator: " and "),
                 state: "Nothing was changed",
-                next: "leave it one: kubectl -n \(pod.namespace) delete pdb \(budgets.last?.name ?? "")"
+                next: "keep only one of them: kubectl -n \(pod.namespace) delete pdb \(budgets.last?.name ?? "")"
             )
         }
         guard let first = heldForGood.first else { return nil }
         return OperatorMessage(
             .refused,
-            "\(Self.list(first.pods)) cannot be evicted: the budget \(first.budget.words)",
+            "\(Self.list(first.pods)) cannot be evicted: PodDisruptionBudget \(first.budget.words)",
             state: "Nothing was changed",
-            next: "more replicas, or a budget that lets one go: kubectl -n \(first.budget.namespace) "
+            next: "add replicas, or relax the PodDisruptionBudget: kubectl -n \(first.budget.namespace) "
                 + "edit pdb \(first.budget.name)"
         )
     }
 
     /// What the plan says, in one line.
     var summary: String {
-        guard !evicted.isEmpty else { return "no pod has to leave" }
+        guard !evicted.isEmpty else { return "no pods to evict" }
         return "evict \(evicted.count == 1 ? "1 pod" : "\(evicted.count) pods"): \(Self.list(evicted))"
     }
 
-    /// What is lost by the drain, or holds it up.
+    /// Warnings about what the drain loses, and what delays it.
     var remarks: [String] {
         var remarks: [String] = []
         if !unmanaged.isEmpty { remarks.append("not recreated: \(Self.list(unmanaged))") }
-        if !local.isEmpty { remarks.append("local data is lost of: \(Self.list(local))") }
-        return remarks + held.map { budget, _ in "waits for the budget \(budget.words)" }
+        if !local.isEmpty { remarks.append("local data is lost in: \(Self.list(local))") }
+        return remarks + held.map { budget, _ in "waits for PodDisruptionBudget \(budget.words)" }
     }
 
     /// `a/b, c/d and 3 more`: ten at most.
@@ -110,16 +110,16 @@ struct DrainOutlook: Sendable {
         return pods.count > 10 ? "\(shown) and \(pods.count - 10) more" : shown
     }
 
-    /// Why pods are still there: those that budgets hold back by budget, then those that are on their way, then the rest.
+    /// Why pods are still there: first the blocked pods by PodDisruptionBudget, then terminating pods, then the rest.
     var culprits: String {
         var named: Set<String> = []
         var parts: [String] = []
         for (budget, pods) in held {
             named.formUnion(pods.map(\.id))
-            parts.append("\(Self.list(pods)) (the budget \(budget.words))")
+            parts.append("\(Self.list(pods)) (PodDisruptionBudget \(budget.words))")
         }
         let dying = evicted.filter { $0.isTerminating && !named.contains($0.id) }
-        if !dying.isEmpty { parts.append("\(Self.list(dying)) (still ending)") }
+        if !dying.isEmpty { parts.append("\(Self.list(dying)) (still terminating)") }
         let rest = evicted.filter { !$0.isTerminating && !named.contains($0.id) }
         if !rest.isEmpty { parts.append(Self.list(rest)) }
         return parts.joined(separator: "; ")

@@ -28,13 +28,13 @@ struct EndpointEntry {
         if found.contains(where: { one in own.contains { IPAddress.areSame($0, one) } }) {
             address = nil
         } else if found.isEmpty || endpoint == cluster.defaultEndpoint {
-            // No one has put Rollbook's own name into DNS: that answer comes from a wildcard in the search domain.
+            // Rollbook's default name is never in DNS, so that answer comes from a wildcard in the search domain.
             address = own.first
         } else if isInUse || hasNoFront || isExcused {
             address = nil
         } else {
             throw OperatorMessage.refusal(
-                "\(endpoint), the API's name, is \(found.listed) there, and not \(own.listed)",
+                "\(endpoint), the API's name, resolves to \(found.listed) on this host, not to \(own.listed)",
                 next: "correct it in DNS or /etc/hosts; if that address leads to the API, add to the inventory: "
                     + "preflight: { resolution: { severity: warn } }"
             )

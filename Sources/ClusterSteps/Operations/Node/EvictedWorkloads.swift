@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// What a run takes off nodes and has to bring back elsewhere: ReplicaSets and their like, with the ready replicas they had before.
+/// The workloads that lose pods to a run, such as ReplicaSets, with the number of ready replicas that they had before.
 struct EvictedWorkloads {
     private var ready: [WorkloadName: Int] = [:]
 
@@ -9,9 +9,9 @@ struct EvictedWorkloads {
 
     /// `results` of `node.cordon` and `node.drain`.
     ///
-    /// The cordon notes them as well, for a drain that was cut off does not know any more what it has evicted.
+    /// The cordon records the workloads too, because an interrupted drain no longer knows what it evicted.
     ///
-    /// - Throws: when an output is none of theirs.
+    /// - Throws: if an output belongs to neither of these steps.
     init(_ results: [StepResult]) throws {
         struct Output: Decodable { let workloads: [WorkloadEntry]? }
         for result in results where result.output != .null {
@@ -21,7 +21,7 @@ struct EvictedWorkloads {
         }
     }
 
-    /// What makes the pods again that would have to leave a node, as it is now.
+    /// The current state of the workloads whose pods a drain of the node would evict.
     static func now(on node: String, _ facts: any FactReader, _ api: KubernetesAPI) async throws -> [WorkloadEntry] {
         let pods = try await facts.read(ClusterPods(api, on: node), on: api.master.name).pods(on: node)
         let owners = Set(DrainOutlook(pods).evicted.compactMap(\.owner))
@@ -30,7 +30,7 @@ struct EvictedWorkloads {
             .filter { owners.contains($0.workload) }
     }
 
-    /// The same as the cordon before this step has noted it; read only where it has not, for the list of a large cluster takes seconds.
+    /// The workloads that the earlier cordon step recorded; read again only if it did not, because a large list takes seconds.
     static func noted(
         _ context: StepContext,
         on node: String,
@@ -44,7 +44,7 @@ struct EvictedWorkloads {
         return try await now(on: node, facts, api)
     }
 
-    /// Those that are not back, and how many ready replicas they need: as many as before, or fewer where fewer are wanted by now.
+    /// The workloads that have not recovered, and the ready replicas that they need: as many as before, or fewer if scaled down.
     func lacking(_ now: [WorkloadEntry]) -> [(entry: WorkloadEntry, needed: Int)] {
         now.compactMap { entry in
             let needed = min(ready[entry.workload] ?? 0, entry.desired)

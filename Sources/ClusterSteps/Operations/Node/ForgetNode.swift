@@ -1,25 +1,25 @@
 import ClusterModel
 import RunEngine
 
-/// `node.forget`: takes a host out of etcd and the API, through the other masters.
+/// `node.forget`: removes a host from etcd and the API, through the other masters.
 struct ForgetNode: RepeatableStep {
     static let kind = "node.forget"
     static let summary = "Remove a host's etcd member and its Node"
     static let stepClass = StepClass.idempotent
     static let reversal = Reversal.irreversible(reason: "a removed host has to join again")
 
-    @Parameter("its name; it need not be in the inventory") var host: String
-    @Parameter("true: earlier steps drain it, so it may still be running") var drained = false
-    @Parameter("true: go on although volumes in use have their only copy on it") var abandonVolumes = false
+    @Parameter("the host's name; it need not be in the inventory") var host: String
+    @Parameter("true: earlier steps drain the host, so it may still be running") var drained = false
+    @Parameter("true: continue even if the host has the only copy of a volume in use") var abandonVolumes = false
 
-    /// Asked for so that the plan learns of a member on a host for which the inventory names none.
+    /// Read so that the plan notices an etcd member on a host for which the inventory lists none.
     func facts(on target: StepTarget) -> [FactRequest] {
         target.present(target.cluster.etcdHosts).map {
             FactRequest(EtcdStatus(pki: target.cluster.paths.pki), on: $0.name)
         }
     }
 
-    /// Refuses what would break the cluster or strand data; returns the claims that are stranded with the operator's leave.
+    /// Refuses a removal that would break the cluster or strand data, and returns the PVCs that the operator agreed to abandon.
     private func abandonedClaims(
         _ found: Membership,
         _ facts: any FactReader,

@@ -3,21 +3,21 @@ import RunEngine
 
 /// `node.join`: makes a prepared host a master or a worker.
 ///
-/// Nothing secret is stored in the cluster for it. The host gets a client certificate of one hour instead of a token, and a master gets
-/// the authorities over SSH instead of `--upload-certs`, whose key expires (kubeadm 1988).
+/// No secret is stored in the cluster for the join. The host gets a one-hour client certificate instead of a token, and a master gets the
+/// CAs over SSH instead of through `--upload-certs`, whose key expires (kubeadm 1988).
 struct JoinNode: RepeatableStep {
     static let kind = "node.join"
     static let summary = "Join a prepared host to the cluster, as a master or a worker"
     static let stepClass = StepClass.guarded
-    static let reversal = Reversal.irreversible(reason: "it may run pods by now; node-remove takes it out")
+    static let reversal = Reversal.irreversible(reason: "the node may already run pods; use node-remove")
 
     @Parameter("true: the cluster is created by the same run") var creating = false
     @Parameter("kubeadm's own checks that may fail") var ignorePreflightErrors: [String] = []
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let host = try target.requiredHost
-        if try await facts.isNode(host, creating: creating) { return .noop("it is a node already") }
-        var summary = "join it as a \(host.role.displayName)"
+        if try await facts.isNode(host, creating: creating) { return .noop("already a node") }
+        var summary = "join the host as a \(host.role.displayName)"
         if !creating {
             let membership = try await Membership(of: host.name.text, UnboundFacts(facts))
             guard try await facts.certificates(on: membership.api.master.name)["ca"]?.condition == .sound else {
@@ -85,7 +85,7 @@ struct JoinNode: RepeatableStep {
             try await context.resetNode()
         }
         if host.has(.master) {
-            try await context.wait(within: .minutes(1), failure: "it cannot join") {
+            try await context.wait(within: .minutes(1), failure: "the host cannot join") {
                 let membership = try await Membership(of: host.name.text, context.freshFacts())
                 guard let obstacle = membership.obstacle(toJoining: host) else { return .done(()) }
                 return .notYet(obstacle.event, next: obstacle.next ?? Diagnosis.etcdMembers)

@@ -23,7 +23,7 @@ struct KubeadmImages {
     let etcd: Pin
     let dns: Pin
 
-    /// Of a new cluster; an empty tag is kubeadm's default.
+    /// The images of a new cluster; an empty tag means kubeadm's default.
     init(version: KubernetesVersion, registry: String, etcdTag: String, dnsTag: String) {
         self.version = version
         self.registry = registry
@@ -31,7 +31,7 @@ struct KubeadmImages {
         dns = Pin(tag: dnsTag)
     }
 
-    /// Of a running cluster, from its ClusterConfiguration; `registry` counts if that names none.
+    /// The images of a running cluster, from its ClusterConfiguration; `registry` is used if that names none.
     init(_ known: BlockYAML, registry: String) throws {
         guard let version = known["kubernetesVersion"].flatMap({ KubernetesVersion($0) }) else {
             throw OperatorMessage.refusal("kubeadm-config has no version")

@@ -14,10 +14,10 @@ struct KubeadmPatches {
     /// By path.
     let texts: [String: String]
 
-    /// More nodes than these are not asked.
+    /// At most this many nodes are compared.
     private static let mostPeers = 3
 
-    /// Nil if the inventory names no folder; refuses where it cannot be told which patches the host needs.
+    /// Nil if the inventory names no folder; refuses if it is unclear which patches the host needs.
     init?(for target: StepTarget, _ facts: any FactReader) async throws {
         guard let folder = facts.cluster.paths.patches else { return nil }
         self.folder = folder
@@ -34,12 +34,12 @@ struct KubeadmPatches {
         for role in [host.role, .master] where peers.isEmpty {
             for peer in target.present(facts.cluster.hosts(in: role)) where peer != host && peers.count < Self.mostPeers
             {
-                // One that does not answer may be the dead master that this one replaces.
+                // A peer that does not answer may be the dead master that this host replaces.
                 guard case .seen(let texts) = await facts.look(at: files, on: peer.name) else { continue }
                 if !texts.isEmpty { peers.append((peer, texts)) }
             }
         }
-        let next = "put the patches for \(host.name) into \(folder) there"
+        let next = "put the patches for \(host.name) into \(folder) on that host"
         guard let first = peers.first else {
             throw OperatorMessage.refusal(
                 "no node that answers has patches in \(folder), which paths.patches names",
@@ -48,7 +48,7 @@ struct KubeadmPatches {
         }
         let namesItsHost = first.texts.values.contains { $0.contains(first.host.clusterAddress) }
         guard !namesItsHost, peers.allSatisfy({ $0.texts == first.texts }) else {
-            throw OperatorMessage.refusal("it has no patches, and those of other nodes are each node's own", next: next)
+            throw OperatorMessage.refusal("the host has no patches, and other nodes' patches are per node", next: next)
         }
         source = first.host
         texts = first.texts

@@ -3,20 +3,20 @@ import RunEngine
 
 /// The file from which a kubelet takes the name servers of its pods.
 ///
-/// Without it no pod starts, not even a static one. A cluster that was made on Ubuntu names that of systemd-resolved, which other
-/// distributions lack.
+/// Without this file no pod starts, not even a static one. A cluster that was created on Ubuntu names the file of systemd-resolved, which
+/// other distributions lack.
 struct KubeletResolver {
-    /// Empty if there is none, or if only kubeadm or the kubelet can tell which it is.
+    /// Empty if there is no such file, or if only kubeadm or the kubelet can determine it.
     let path: String
 
-    /// A flag wins over kubeadm's patches, which are texts by path, and those over the configuration.
+    /// A flag overrides kubeadm's patches (texts by path), and the patches override the configuration.
     init(in configuration: String, patches: [String: String] = [:], flags: KubeletUnitFlags) {
         let named =
             Self.path(inFlags: flags) ?? Self.path(inPatches: patches) ?? BlockYAML(configuration)["resolvConf"] ?? ""
         path = named.hasPrefix("/") && !named.contains("$") ? named : ""
     }
 
-    /// That of a host that is about to join.
+    /// The resolver file of a host that is about to join.
     init(joining target: StepTarget, through api: KubernetesAPI, _ facts: any FactReader) async throws {
         let configuration = try await ConfigMapText.kubelet(api).read(facts)
         let flags = KubeletUnitFlags(
@@ -27,7 +27,7 @@ struct KubeletResolver {
             let patches = try await KubeadmPatches(for: target, facts)?.texts ?? [:]
             self.init(in: configuration, patches: patches, flags: flags)
         } catch is OperatorMessage {
-            // It is `node.join` that needs the patches, and says why they cannot be had.
+            // `node.join` needs the patches, and reports why they are not available.
             self.init(in: "", flags: flags)
         }
     }

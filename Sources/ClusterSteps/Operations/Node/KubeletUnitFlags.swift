@@ -10,18 +10,18 @@ struct KubeletUnitFlags {
 
     private let text: String
 
-    /// Of these texts by path, only those count that a host with this package manager reads.
+    /// Uses only those of the files (texts by path) that a host with this package manager reads.
     init(among files: [String: String], manager: PackageTool?) {
         let units = files.filter { $0.key.hasPrefix(Self.dropIns + "/") && $0.key.hasSuffix(".conf") }.map(\.value)
         let read = [Self.ofKubeadm] + Self.filesOfOperator(namedBy: units) + [Self.fileOfOperator(for: manager)]
         text = (units + read.compactMap { files[$0] }).flatMap(\.lines).filter(BlockYAML.isCode).asText
     }
 
-    /// The question for such files on a host.
+    /// The fact that reads these files on a host.
     static var files: FileTexts {
-        var question = FileTexts([ofKubeadm, ofOperator.deb, ofOperator.rpm, dropIns], isReliedOn: false)
-        question.takesAnyBytes = true
-        return question
+        var reading = FileTexts([ofKubeadm, ofOperator.deb, ofOperator.rpm, dropIns], isReliedOn: false)
+        reading.takesAnyBytes = true
+        return reading
     }
 
     static func fileOfOperator(for manager: PackageTool?) -> String {
@@ -33,7 +33,7 @@ struct KubeletUnitFlags {
         return [ofOperator.deb, ofOperator.rpm].filter { path in lines.contains { $0.contains(path) } }
     }
 
-    /// Several if the files disagree: which one wins is then the unit's matter.
+    /// Several values if the files disagree; the unit then decides which one wins.
     func values(of flag: String) -> Set<String> {
         Set(text.matches(of: /--([a-z-]+)(?:=| +(?!-))["']?([^\s"']*)/).filter { $0.1 == flag }.map { String($0.2) })
     }

@@ -8,7 +8,7 @@ struct Membership {
     /// Whether its kubelet renews its lease.
     let isAlive: Bool
     let member: EtcdMemberEntry?
-    /// Of the other members; nil where the host has nothing to do with etcd.
+    /// The health of the other members; nil if the host has nothing to do with etcd.
     private let etcd: EtcdHealth?
 
     init(of name: String, _ facts: any FactReader) async throws {
@@ -24,12 +24,12 @@ struct Membership {
         }
     }
 
-    /// Refuses where no other member told the list of members: `member` is then nil whether the host is one or not.
+    /// Refuses if no other member reported the member list, because `member` is then nil even if the host is a member.
     func requireListOfMembers() throws {
         guard let etcd, etcd.members.isEmpty else { return }
         let reason = (etcd.degradations + etcd.refusals).first?.description ?? "no member lists the others"
         throw OperatorMessage.refusal(
-            "whether it is a member of etcd cannot be determined: \(reason)",
+            "the host's etcd membership cannot be determined: \(reason)",
             next: Diagnosis.etcdMembers
         )
     }
@@ -63,7 +63,7 @@ struct Membership {
         return etcd.members.first { $0 != member && ($0.isLearner || !healthy.contains($0.id)) }.map {
             .refusal(
                 "the etcd member \($0.name.isEmpty ? $0.hexID : $0.name) is not a healthy voter",
-                next: "bring it back, or: rollbook run master-replace --host \($0.name)"
+                next: "repair that member, or: rollbook run master-replace --host \($0.name)"
             )
         }
     }

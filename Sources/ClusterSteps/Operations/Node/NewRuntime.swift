@@ -9,7 +9,7 @@ struct ContainerdSetup: ChangingFact {
 
     struct Value: Codable, Sendable, Hashable {
         let isConfigured: Bool
-        /// Both nil unless it is configured and installed; it need not run.
+        /// Both are nil unless containerd is configured and installed; it need not run.
         let version: ProgramVersion?
         let driver: String?
     }
@@ -27,7 +27,7 @@ struct ContainerdSetup: ChangingFact {
 
 /// The container runtime that a host has when it is prepared for kubeadm.
 struct NewRuntime {
-    /// What kubeadm gives a kubelet, and Rollbook a containerd, where nothing says otherwise.
+    /// The default cgroup driver, which kubeadm gives the kubelet and Rollbook gives containerd.
     static let usualDriver = "systemd"
 
     private let state: ContainerRuntime.Value
@@ -54,10 +54,10 @@ struct NewRuntime {
     /// For kubeadm, which refuses to choose among several.
     var endpoint: String { "unix://" + (chosen.first?.path ?? "/run/containerd/containerd.sock") }
 
-    /// The cgroup driver that suits it, for a kubelet that need not agree with others.
+    /// The cgroup driver that suits the runtime, for a kubelet that need not match other kubelets.
     var driver: String { kept?.driver ?? Self.usualDriver }
 
-    /// Refuses where it is not clear which runtime is meant, or where that one serves no kubelet.
+    /// Refuses if the choice of runtime is ambiguous, or if that runtime cannot serve a kubelet.
     func requireOneThatServes() throws {
         guard chosen.count <= 1 else {
             throw OperatorMessage.refusal("both CRI-O and cri-dockerd run", next: "stop and disable one of them")
@@ -73,7 +73,7 @@ struct NewRuntime {
         throw OperatorMessage.refusal(problem.text, next: problem.next)
     }
 
-    /// Refuses a runtime with which a kubelet of this version, and of this cgroup driver if it has to have one, would not run pods.
+    /// Refuses a runtime with which a kubelet of this version, and with this cgroup driver if one is required, could not run pods.
     func requireFit(for version: KubernetesVersion, driver wanted: String?) throws {
         let installed = containerd.version ?? state.sockets.first { $0.kind == .containerd }?.version
         if chosen.isEmpty, let installed, installed < SkewRules.nextContainerd,
@@ -81,7 +81,7 @@ struct NewRuntime {
         {
             throw OperatorMessage.refusal(
                 "Kubernetes \(version.release) refuses containerd \(installed.release)",
-                next: "install containerd \(SkewRules.nextContainerd.release) or later on it"
+                next: "install containerd \(SkewRules.nextContainerd.release) or later on this host"
             )
         }
         guard let wanted, let kept, let own = kept.driver, own != wanted,
@@ -94,12 +94,12 @@ struct NewRuntime {
         )
     }
 
-    /// Refuses to give a bare host containerd unasked where the cluster has another runtime.
+    /// Refuses to install containerd on an empty host by default if the cluster uses another runtime.
     func requireOne(like master: Self) throws {
         guard let theirs = master.chosen.first?.kind, state.sockets.isEmpty else { return }
         throw OperatorMessage.refusal(
             "the cluster runs \(theirs.displayName), and Rollbook would install containerd",
-            next: "install and start the runtime that this host is to have"
+            next: "install and start the runtime that this host should use"
         )
     }
 }

@@ -1,22 +1,22 @@
 import ClusterModel
 import RunEngine
 
-/// Taking a node out of scheduling and back, so that everybody can tell whose cordon it is.
+/// Cordons and uncordons a node, and records which run owns the cordon.
 ///
-/// A cordon of ours and its annotation are one write, made only to the node as it was read: an operator who cordons it at the same
-/// moment keeps it.
+/// A run's cordon and its annotation are one write, which succeeds only if the node has not changed since it was read. So if an operator
+/// cordons the node at the same moment, the cordon stays the operator's.
 enum NodeCordon {
     enum Outcome: Sendable, Hashable {
         /// Cordoned now, by this run.
         case cordoned
-        /// It was before: by the run that is named, or, when that is nil, by somebody else.
+        /// Already cordoned: by the named run or, if that is nil, from outside Rollbook.
         case wasCordoned(by: String?)
     }
 
     /// Repeatable.
     static func cordon(_ node: String, in context: StepContext, _ api: KubernetesAPI) async throws -> Outcome {
-        let said = try await api.output(of: cordonCommand(node, run: context.run.text, api), in: context)
-        let words = said.split(whereSeparator: \.isWhitespace).map(String.init)
+        let printed = try await api.output(of: cordonCommand(node, run: context.run.text, api), in: context)
+        let words = printed.split(whereSeparator: \.isWhitespace).map(String.init)
         switch words.first {
         case "cordoned": return .cordoned
         case "already": return .wasCordoned(by: words.dropFirst().first)
@@ -26,13 +26,13 @@ enum NodeCordon {
 
     enum Return: Sendable, Hashable {
         case uncordoned
-        /// It was schedulable.
+        /// The node was already schedulable.
         case wasNot
-        /// Somebody else's cordon, which stays.
+        /// The cordon has another owner, so it stays.
         case kept
     }
 
-    /// Takes a cordon of ours away: of this run only, or of any.
+    /// Removes a cordon that Rollbook set: only this run's, or any run's.
     static func uncordon(
         _ node: String,
         onlyOwn: Bool,
@@ -40,8 +40,8 @@ enum NodeCordon {
         _ api: KubernetesAPI
     ) async throws -> Return {
         let command = uncordonCommand(node, run: onlyOwn ? context.run.text : nil, api)
-        let said = try await api.output(of: command, in: context)
-        switch said.split(whereSeparator: \.isWhitespace).first {
+        let printed = try await api.output(of: command, in: context)
+        switch printed.split(whereSeparator: \.isWhitespace).first {
         case "uncordoned": return .uncordoned
         case "schedulable": return .wasNot
         case "kept": return .kept
@@ -49,13 +49,13 @@ enum NodeCordon {
         }
     }
 
-    /// Takes this run's cordon back, wherever that is still possible; for undoing.
+    /// Removes this run's cordon if that is still possible, as part of a rollback.
     static func takeBack(_ context: StepContext) async throws {
         guard let host = context.target.host else { return }
         let facts = context.freshFacts()
         let api = try await KubernetesAPI.chosen(facts, avoiding: host.name, orItself: true)
         let nodes = try await facts.read(ClusterNodes(api), on: api.master.name)
-        // A node that left the cluster has no cordon to take back.
+        // A node that left the cluster has no cordon to remove.
         guard let node = nodes.node(of: host) else { return }
         _ = try await uncordon(node.name, onlyOwn: true, in: context, api)
     }
@@ -73,7 +73,7 @@ enum NodeCordon {
 
 /// What steps on nodes read before they decide.
 enum NodeFacts {
-    /// Only of the master that is asked first; the others matter when that one does not serve.
+    /// Only the facts of the master that is asked first; the other masters matter only if its API server is down.
     static func requests(_ target: StepTarget) -> [FactRequest] {
         Array(KubernetesAPI.facts(in: target.cluster).filter { $0.host != target.name }.prefix(1))
     }

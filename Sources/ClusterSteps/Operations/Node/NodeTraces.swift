@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// What a host has of a cluster, and which run made it.
+/// The cluster files that exist on a host, and the run that created them.
 struct NodeTraces: ChangingFact {
     static let name = "node.traces"
 
@@ -14,7 +14,7 @@ struct NodeTraces: ChangingFact {
 
     struct Value: Codable, Sendable, Hashable {
         let files: [String]
-        /// The run that found the host bare, and its attempt; both empty if none did.
+        /// The run that found the host empty, and its attempt; both are empty if no run did.
         let run: String
         let attempt: String
         /// Whether that run's kubeadm has succeeded.
@@ -25,17 +25,17 @@ struct NodeTraces: ChangingFact {
             files.first { file in ["/k3s", "/rke2", "/k0s", "/microk8s"].contains(where: file.hasSuffix) }
         }
 
-        /// Whether all it has is the kubelet that a run has set up for an external etcd.
+        /// Whether the host has only the kubelet that a run set up for an external etcd.
         var isUnusedEtcdHost: Bool {
             let others = files.filter { !$0.hasSuffix("/kubelet/config.yaml") }
             return !run.isEmpty && others.count == 1 && others[0].hasSuffix("/20-rollbook-etcd.conf")
         }
 
-        /// Refuses a host with traces that `own` did not make.
+        /// Refuses a host with cluster files that the run `own` did not create.
         func requireBare(besides own: RunID? = nil, next: String? = nil) throws {
             guard !files.isEmpty, run != own?.text else { return }
             throw OperatorMessage.refusal(
-                "it has traces of a cluster: \(files.prefix(3).listed)",
+                "the host has files from an earlier cluster: \(files.prefix(3).listed)",
                 next: next
                     ?? "check the inventory. node-join adds hosts to a running cluster; node-remove cleans up after a join that failed"
             )
@@ -59,7 +59,7 @@ extension FactReader {
         try await read(NodeTraces(cluster.paths), on: host)
     }
 
-    /// Whether a host is a node of the cluster already; one that is not must be bare.
+    /// Whether a host is already a node of the cluster; any other host must be empty.
     func isNode(_ host: Host, creating: Bool) async throws -> Bool {
         let traces = try await traces(on: host.name)
         if !creating, traces.files.contains(where: { $0.hasSuffix("/kubelet.conf") }),

@@ -1,12 +1,12 @@
 import ClusterModel
 import RunEngine
 
-/// `firewall.open`: has firewalld or ufw let in what the cluster needs, from its own hosts and pods, and forward for the pods.
+/// `firewall.open`: configures firewalld or ufw to allow the traffic of the cluster's own hosts and pods, and to forward pod traffic.
 ///
-/// It never switches a firewall on or off, and removes no rule.
+/// The step never switches a firewall on or off, and removes no rule.
 struct OpenFirewall: RepeatableStep {
     static let kind = "firewall.open"
-    static let summary = "Have firewalld or ufw let in what the hosts of the cluster need of each other"
+    static let summary = "Allow the traffic between the cluster's hosts in firewalld or ufw"
     static let stepClass = StepClass.idempotent
 
     @Parameter("addresses and ranges that may reach the API and the ingress") var clients: [String] = []
@@ -15,10 +15,10 @@ struct OpenFirewall: RepeatableStep {
         target.host.map { [FactRequest(HostSecurity(of: $0), on: $0.name)] } ?? []
     }
 
-    /// Strictly, for `10.1.2.3/1` would let half of the internet in.
+    /// Parses strictly, because `10.1.2.3/1` would let half of the internet in.
     private func clientRanges() throws -> [CIDR] {
         try clients.map { entry in
-            // Many write a space after the comma.
+            // Users often write a space after the comma.
             let text = String(entry.trimmingPrefix(while: \.isWhitespace))
             if let address = IPAddress(text) { return CIDR(only: address) }
             guard let range = try? CIDR(text) else {
@@ -31,7 +31,7 @@ struct OpenFirewall: RepeatableStep {
         }
     }
 
-    /// Those of the inventory, else those that kubeadm was given, else the one that a new cluster gets.
+    /// The pod ranges from the inventory, else from kubeadm's configuration, else the default of a new cluster.
     private func podRanges(_ facts: any FactReader) async throws -> [CIDR] {
         if let named = facts.cluster.networks.pods { return [try CIDR(named)] }
         for master in facts.cluster.hosts(in: .master) {
@@ -45,7 +45,7 @@ struct OpenFirewall: RepeatableStep {
         return [try CIDR(facts.cluster.podRange)]
     }
 
-    /// The pod range gets a zone of firewalld, and so would that host and whoever else is in its network.
+    /// The pod range gets its own firewalld zone, which would also apply to such a host and to anything else in its network.
     private func requireNoHost(in pods: [CIDR], of cluster: Cluster) throws {
         for host in cluster.hosts {
             let addresses = [host.ssh.address, host.clusterAddress].compactMap { IPAddress($0) }
@@ -57,7 +57,7 @@ struct OpenFirewall: RepeatableStep {
         }
     }
 
-    /// For each firewall that runs.
+    /// The missing rules of each running firewall.
     private func missing(on host: Host, _ facts: any FactReader) async throws -> [FirewallRules] {
         let clients = try clientRanges()
         let state = try await facts.read(HostSecurity(of: host), on: host.name)
@@ -66,14 +66,14 @@ struct OpenFirewall: RepeatableStep {
         let pods = host.isNode ? try await podRanges(facts) : []
         try requireNoHost(in: pods, of: facts.cluster)
         let needs = NeededTraffic(host: host, cluster: facts.cluster).all(pods: pods, clients: clients)
-        // A running node forwards in whatever way its operator chose, and a reload could take the rules of its pods away.
-        let isBare = try await facts.traces(on: host.name).files.isEmpty
+        // A running node already forwards as its operator configured it, and a reload could remove the rules of its pods.
+        let isEmptyHost = try await facts.traces(on: host.name).files.isEmpty
         return state.firewalls.map {
-            FirewallRules($0, interface: state.interface, needs: needs, pods: pods, forwards: isBare)
+            FirewallRules($0, interface: state.interface, needs: needs, pods: pods, forwards: isEmptyHost)
         }
     }
 
-    /// Refuses where the new rules would cost one of the operator's; returns the reload, if one is needed.
+    /// Refuses if the new rules would remove one of the operator's rules; returns the reload, if one is needed.
     @discardableResult
     private func requireHarmless(
         _ firewalls: [FirewallRules],
@@ -93,11 +93,11 @@ struct OpenFirewall: RepeatableStep {
         let reload = try await requireHarmless(firewalls, on: host, facts)
         let changes = reload + firewalls.filter { !$0.isEmpty }.map(\.change)
         guard changes.isEmpty else { return .change(changes) }
-        guard firewalls.isEmpty else { return .noop("its firewall lets in what is needed") }
+        guard firewalls.isEmpty else { return .noop("the firewall allows the needed traffic") }
         let dropping = try await facts.read(HostSecurity(of: host), on: host.name).dropping
         guard !dropping.isEmpty else { return .noop("neither firewalld nor ufw is on") }
         return .warning(
-            "rules of its own drop what they do not let in (\(dropping.listed)), and are left alone",
+            "custom rules drop traffic by default (\(dropping.listed)), and are left alone",
             next: "rollbook plan preflight --only reachability"
         )
     }
@@ -105,7 +105,7 @@ struct OpenFirewall: RepeatableStep {
     func perform(_ context: StepContext) async throws -> StepNote {
         let host = try context.target.requiredHost
         let firewalls = try await missing(on: host, context.facts)
-        // Asked anew: a rule may have been added since the step decided.
+        // Check again, because a rule may have been added since the step decided.
         try await requireHarmless(firewalls, on: host, context.freshFacts())
         for command in firewalls.flatMap(\.commands) {
             try await context.output(of: command, deadline: .minutes(10))
@@ -114,8 +114,8 @@ struct OpenFirewall: RepeatableStep {
         guard left.isEmpty else {
             throw OperatorMessage(
                 .stepFailed,
-                "an earlier rule of its firewall still keeps out \(left.prefix(3).joined(separator: "; "))",
-                next: "on \(host.name): ufw status numbered, or firewall-cmd --list-all; take that rule out, and resume"
+                "an earlier firewall rule still blocks \(left.prefix(3).joined(separator: "; "))",
+                next: "on \(host.name): ufw status numbered, or firewall-cmd --list-all; remove that rule, and resume"
             )
         }
         return StepNote()

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// `window.open`: holds the run unless this host can be finished inside the daily window; `resume` asks again.
+/// `window.open`: stops the run unless this host can be finished inside the daily window; `resume` checks again.
 struct OpenWindow: Step {
     static let kind = "window.open"
     static let summary = "Start a host only if it can be finished inside a daily window"
@@ -9,11 +9,11 @@ struct OpenWindow: Step {
     var traits: StepTraits { StepTraits(Self.stepClass, purpose: .preparation) }
 
     @Parameter("as 22:00-05:00, in the inventory's time zone; empty for always") var between = ""
-    @Parameter("the time that a host is given; more if one before it took longer") var needs = Duration.minutes(30)
+    @Parameter("the time needed for one host; more if an earlier host took longer") var needs = Duration.minutes(30)
 
     struct Output: Codable, Sendable {
         let start: UTCMoment
-        /// Of the window.
+        /// The end of the window.
         let end: UTCMoment
     }
 
@@ -96,5 +96,5 @@ struct OpenWindow: Step {
         return Output(start: now, end: UTCMoment(seconds: now.seconds + left))
     }
 
-    func probe(_ context: StepContext) async throws -> Probe<Output> { .notDone(detail: "it only looks") }
+    func probe(_ context: StepContext) async throws -> Probe<Output> { .notDone(detail: "the step only reads") }
 }

@@ -43,32 +43,32 @@ struct PatchHost: RepeatableStep {
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let pending = try await facts.read(PendingPatches(), on: target.name)
-        var remarks = pending.withheld.map { offer in
+        var warnings = pending.withheld.map { offer in
             let runbook = offer.hasPrefix("containerd") ? ": runtime-upgrade does that" : ""
             return "\(offer) is more than a patch, and is not installed\(runbook)"
         }
         if !pending.hasSecuritySource {
-            remarks.append("none of its repositories marks security updates, so it may lack some")
+            warnings.append("none of its repositories marks security updates, so it may lack some")
         }
         if !pending.actors.isEmpty {
-            remarks.append("\(pending.actors.listed) may also reboot it, without these gates")
+            warnings.append("\(pending.actors.listed) may also reboot the host, without these gates")
         }
         guard !pending.packages.isEmpty else {
-            return remarks.isEmpty
+            return warnings.isEmpty
                 ? .noop("it has all security updates that its repositories mark")
-                : .warning(remarks.joined(separator: "; "))
+                : .warning(warnings.joined(separator: "; "))
         }
         if case .seen(let state) = await UnboundFacts(facts).look(at: PackageState(), on: target.name),
             state.manager != nil, !state.isDatabaseSound
         {
             throw OperatorMessage.refusal(
-                "its package manager cannot read its database",
+                "the package manager cannot read its database",
                 next: "rollbook plan preflight --only packages"
             )
         }
         return .change([
             PlannedChange(
-                (["install these updates, and any that come out before its turn"] + remarks).joined(separator: "; "),
+                (["install these updates, and any that come out before its turn"] + warnings).joined(separator: "; "),
                 diff: pending.packages.map { "+ \($0)" }
             )
         ])

@@ -1,20 +1,20 @@
 import ClusterModel
 import RunEngine
 
-/// `node.prepare`: makes a bare host ready for kubeadm, and leaves nodes alone.
+/// `node.prepare`: makes an empty host ready for kubeadm, and leaves existing nodes alone.
 struct PrepareNode: RepeatableStep {
     static let kind = "node.prepare"
-    static let summary = "Make a bare host ready for kubeadm: fixes, container runtime, held packages, images"
+    static let summary = "Make an empty host ready for kubeadm: fixes, container runtime, held packages, images"
     static let stepClass = StepClass.guarded
 
-    @Parameter("of a new cluster; without it, all values are those of the running one") var version: KubernetesVersion?
+    @Parameter("a new cluster's version; if unset, the running cluster's values apply") var version: KubernetesVersion?
     @Parameter("address of the package repository (default: the host's, a master's, or the official one)")
     var repository = ""
     @Parameter("where the images of a new cluster come from") var registry = "registry.k8s.io"
     @Parameter("the tag of a new cluster's etcd image, if not kubeadm's default") var etcdImageTag = ""
     @Parameter("the same for CoreDNS") var corednsImageTag = ""
     @Parameter("the name of a new cluster's API") var endpoint = ""
-    @Parameter("a manifest on the controller whose images the host must be able to pull") var network = ""
+    @Parameter("a manifest on the admin machine whose images the host must be able to pull") var network = ""
     /// Filled in when the plan is made.
     var images: [String]?
     /// Set by `rebuild.prepare`: `images` has those of the control plane, and an empty endpoint is an address.
@@ -52,7 +52,7 @@ struct PrepareNode: RepeatableStep {
     private struct Setup {
         let images: KubeadmImages
         let endpoint: EndpointEntry
-        /// That of the cluster's kubelets; nil for a rebuilt master and an etcd host, whose kubelets have their own.
+        /// The driver of the cluster's kubelets; nil for a rebuilt master and an etcd host, whose kubelets have their own.
         let cgroupDriver: String?
     }
 
@@ -85,7 +85,7 @@ struct PrepareNode: RepeatableStep {
 
     /// Which of kubeadm's images the host runs.
     ///
-    /// A rebuilt master, and an etcd host of a running cluster, go by manifests instead.
+    /// A rebuilt master, and an etcd host of a running cluster, take their images from manifests instead.
     private func ownImages(of host: Host, in cluster: Cluster) -> [String] {
         if isRebuild == true { return ["pause"] }
         guard host.isNode else { return version == nil ? ["pause"] : ["pause", "etcd"] }
@@ -97,7 +97,7 @@ struct PrepareNode: RepeatableStep {
 
     private func furtherImages(of host: Host) -> [String] { host.isNode ? images ?? [] : [] }
 
-    /// etcd listens at that address; and if another machine has it, the member that is listed there may be alive.
+    /// etcd listens at the cluster address, and if another machine has that address, the member there may still be alive.
     private func requireOwnAddress(of host: Host, _ facts: any FactReader) async throws {
         guard facts.cluster.etcdHosts.contains(host), let address = IPAddress(host.clusterAddress) else { return }
         let own = try await facts.read(HostAddresses(facts.cluster.paths), on: host.name)
@@ -114,15 +114,15 @@ struct PrepareNode: RepeatableStep {
             let traces = try await facts.traces(on: host.name)
             if version == nil, traces.isUnusedEtcdHost {
                 try await requireOwnAddress(of: host, facts)
-                return .noop("an earlier run has prepared it")
+                return .noop("already prepared by an earlier run")
             }
             try traces.requireBare(next: NodeTraces.adviceForEtcdHost)
         } else if try await facts.isNode(host, creating: version != nil) {
-            return .noop("it is a node already")
+            return .noop("already a node")
         }
         guard IPAddress(host.clusterAddress) != nil else {
             throw OperatorMessage.refusal(
-                "kubeadm needs its IP address",
+                "kubeadm needs the host's IP address",
                 next: "set its clusterAddress in the inventory"
             )
         }

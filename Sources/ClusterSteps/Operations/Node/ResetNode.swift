@@ -13,7 +13,7 @@ struct ResetNode: RepeatableStep {
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let traces = try await facts.traces(on: target.name)
-        guard !traces.files.isEmpty else { return .noop("it has nothing of a cluster") }
+        guard !traces.files.isEmpty else { return .noop("the host has no cluster files") }
         let unbound = UnboundFacts(facts)
         try await requireOurs(target.name, traces, unbound)
         try await facts.requireRuntimeClient(on: target.name)
@@ -27,23 +27,23 @@ struct ResetNode: RepeatableStep {
         ])
     }
 
-    /// Only its CA proves that a node is this cluster's; a host without one must not be able to work as a node at all.
+    /// Only the CA shows that a node belongs to this cluster, so a host without a CA must not be able to work as a node at all.
     private func requireOurs(_ host: HostName, _ traces: NodeTraces.Value, _ facts: any FactReader) async throws {
         let check = "check its address in the inventory"
         let authority = CertificateAuthority(pki: facts.cluster.paths.pki)
         guard let own = try await facts.read(authority, on: host).fingerprint else {
             if let folder = traces.otherDistribution {
-                throw OperatorMessage.refusal("it has \(folder), which is not kubeadm's", next: check)
+                throw OperatorMessage.refusal("the host has \(folder), which is not kubeadm's", next: check)
             }
             guard let file = traces.files.first(where: { $0.hasSuffix("/kubelet.conf") }) else { return }
             throw OperatorMessage.refusal(
-                "it has \(file), but no readable \(facts.cluster.paths.pki)/ca.crt to show whose node it is",
+                "the host has \(file), but no readable \(facts.cluster.paths.pki)/ca.crt to show whose node it is",
                 next: "\(check); if that is right, install openssl there, or copy ca.crt from a master"
             )
         }
         let ours = try await facts.read(authority, on: KubernetesAPI.chosen(facts, avoiding: host).master.name)
         guard own == ours.fingerprint || ours.retired?.contains(own) == true else {
-            throw OperatorMessage.refusal("it belongs to another cluster: its CA differs", next: check)
+            throw OperatorMessage.refusal("the host belongs to another cluster: its CA differs", next: check)
         }
     }
 
@@ -53,7 +53,7 @@ struct ResetNode: RepeatableStep {
         let installed = try await facts.read(EtcdInstallation(paths: facts.cluster.paths), on: host.name)
         if facts.cluster.etcdHosts.contains(host) {
             guard installed.form == .unit else { return false }
-            // It is listed while the plan is made.
+            // The member is still listed while the plan is made.
             let member = try await Membership(of: host.name.text, facts).member
             if let member,
                 !installed.peerURL.split(separator: ",").contains(where: { member.peerURLs.contains(String($0)) })
@@ -67,8 +67,8 @@ struct ResetNode: RepeatableStep {
         }
         guard installed.form != .staticPod else {
             throw OperatorMessage.refusal(
-                "it has etcd's static pod, and neither the inventory nor etcd names it as a member",
-                next: "if that etcd is of no use, move \(facts.cluster.paths.kubernetes)/manifests/etcd.yaml away"
+                "the host has etcd's static pod, but neither the inventory nor etcd names it as a member",
+                next: "if that etcd is not needed, move \(facts.cluster.paths.kubernetes)/manifests/etcd.yaml away"
             )
         }
         return false
@@ -78,14 +78,14 @@ struct ResetNode: RepeatableStep {
         let left = try await Membership(of: context.target.name.text, context.facts)
         try left.requireListOfMembers()
         guard left.node == nil, left.member == nil else {
-            throw OperatorMessage.refusal("it is still part of the cluster", next: "put node.forget before this step")
+            throw OperatorMessage.refusal("the host is still in the cluster", next: "put node.forget before this step")
         }
         let paths = context.cluster.paths
         let unit = try await hasMemberAsUnit(try context.target.requiredHost, context.facts) ? ["unit"] : []
-        let said = try await context.guarded(
+        let printed = try await context.guarded(
             paths.command(Script.resetNode, [paths.etcdData, context.run.text, "all"] + unit),
             deadline: .minutes(20)
         ).text
-        return StepNote((said.lines + ["take \(context.target.name) out of the inventory"]).listed)
+        return StepNote((printed.lines + ["remove \(context.target.name) from the inventory"]).listed)
     }
 }

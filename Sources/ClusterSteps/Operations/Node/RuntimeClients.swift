@@ -13,9 +13,9 @@ struct RuntimeClients: ChangingFact {
 }
 
 extension FactReader {
-    /// Refuses a host whose container runtime `runtime-client.sh` could not ask, or would take another one for.
+    /// Refuses a host on which `runtime-client.sh` could not reach the container runtime, or would reach the wrong one.
     ///
-    /// Without crictl it asks the containerd at the default socket. A bare host may have none yet, and gets it with ctr.
+    /// Without crictl, the script uses containerd at the default socket. An empty host may have no containerd yet, and gets it with ctr.
     func requireRuntimeClient(on host: HostName) async throws {
         let clients = try await read(RuntimeClients(), on: host)
         guard !clients.contains("crictl") else { return }
@@ -24,7 +24,7 @@ extension FactReader {
         let unserved = used.first { $0 != "/run/containerd/containerd.sock" || !clients.contains("ctr") }
         guard let unserved else { return }
         throw OperatorMessage.refusal(
-            "its container runtime at \(unserved) can only be asked with crictl, which is not installed",
+            "its container runtime at \(unserved) can only be reached with crictl, which is not installed",
             next: "install the package cri-tools on \(host)"
         )
     }

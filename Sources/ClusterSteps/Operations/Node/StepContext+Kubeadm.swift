@@ -2,10 +2,10 @@ import ClusterModel
 import RunEngine
 
 extension StepContext {
-    /// Runs `kubeadm init` or `join` once.
+    /// Runs `kubeadm init` or `join` once, and returns how long it took, as text.
     ///
     /// What an earlier attempt of this run left is removed first, and nothing else ever is.
-    /// `prepare` is told whether it was so, and returns the files that kubeadm needs, by name.
+    /// `prepare` gets true if there are such leftovers, and returns the files that kubeadm needs, by name.
     func kubeadm(
         _ arguments: [String],
         ignoring: [String],
@@ -40,7 +40,7 @@ extension StepContext {
         )
     }
 
-    /// Notes on the host that this run found it bare.
+    /// Records on the host that this run found it empty.
     func claim(_ attempt: String) async throws {
         try await output(
             of: RemoteCommand(Script.unpackFiles),

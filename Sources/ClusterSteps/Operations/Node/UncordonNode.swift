@@ -1,9 +1,9 @@
 import ClusterModel
 import RunEngine
 
-/// `node.uncordon`: pods may be scheduled to the node again, if it was a run of ours that forbade it.
+/// `node.uncordon`: allows pods on the node again, if a Rollbook run cordoned it.
 ///
-/// Whose cordon it is, its annotation tells: this run's, or one of an earlier run that did not come so far. An operator's stays.
+/// The annotation shows who owns the cordon: this run, or an earlier run that stopped before this step. An operator's cordon stays.
 struct UncordonNode: Step {
     static let kind = "node.uncordon"
     static let summary = "Uncordon a node, unless an operator cordoned it"
@@ -12,19 +12,19 @@ struct UncordonNode: Step {
 
     struct Output: Codable, Sendable {
         let uncordoned: Bool
-        /// Somebody else's cordon, which stays.
+        /// The cordon has another owner, so it stays.
         let kept: Bool
     }
 
     func facts(on target: StepTarget) -> [FactRequest] { NodeFacts.requests(target) }
 
-    /// A node that is not ours to uncordon now may be when its turn comes, for this run drains it before.
+    /// A node without a run's cordon may have one when its turn comes, because this run drains it first.
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let (_, node) = try await NodeFacts.node(facts, target, orItself: true)
         if node.isCordoned, let run = node.cordonedBy {
             return .change([
                 PlannedChange(
-                    "pods may come to \(node.name) again; run \(run) had cordoned it",
+                    "allow pods on \(node.name) again; run \(run) had cordoned it",
                     commands: ["kubectl uncordon \(node.name)"]
                 )
             ])
@@ -41,10 +41,10 @@ struct UncordonNode: Step {
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
         let (_, node) = try await NodeFacts.node(context.freshFacts(), context.target, orItself: true)
-        if node.isCordoned, node.cordonedBy != nil { return .notDone(detail: "it is still cordoned") }
+        if node.isCordoned, node.cordonedBy != nil { return .notDone(detail: "the node is still cordoned") }
         return .done(
             output: Output(uncordoned: !node.isCordoned, kept: node.isCordoned),
-            detail: node.isCordoned ? "an operator's cordon stays" : "it is schedulable"
+            detail: node.isCordoned ? "an operator's cordon stays" : "the node is schedulable"
         )
     }
 }

@@ -3,11 +3,11 @@ import RunEngine
 
 /// `kubernetes.wait-workloads`: waits until what this run evicted runs again elsewhere.
 ///
-/// On a node of what its own drain evicted, on the controller of all drains. As many ready replicas as before are wanted, or fewer
-/// where fewer are wanted by now.
+/// On a node, the step waits for the pods of that node's drain; on the admin machine, for those of all drains. Each workload needs as many
+/// ready replicas as before, or fewer if it has been scaled down.
 struct WaitForWorkloads: Step {
     static let kind = "kubernetes.wait-workloads"
-    static let summary = "Wait until what was evicted runs again elsewhere"
+    static let summary = "Wait until the evicted pods run again elsewhere"
     static let stepClass = StepClass.read
 
     @Parameter("how long to wait") var timeout = Duration.minutes(10)
@@ -30,7 +30,7 @@ struct WaitForWorkloads: Step {
         try await context.wait(
             within: timeout,
             every: .seconds(5),
-            failure: "not all that was evicted runs again",
+            failure: "some evicted pods are not running again",
             next: "kubectl get pods -A --field-selector status.phase!=Running; then rollbook resume \(context.run)"
         ) {
             let lacking = try await lacking(of: evicted, context)

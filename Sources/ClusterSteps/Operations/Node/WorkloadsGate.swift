@@ -3,8 +3,8 @@ import RunEngine
 
 /// `kubernetes.workloads`: what this run evicted runs again elsewhere.
 ///
-/// Meant for after a batch. What was broken before, what other people roll out, and what quotas or admission hold back of it is
-/// nothing that waiting for this run would fix: a remark.
+/// The gate is meant to run after a batch. Workloads that were already broken, that others are rolling out, or that quotas or admission
+/// block only cause a warning, because waiting for this run would not fix them.
 struct WorkloadsGate: Gate {
     static let kind = "kubernetes.workloads"
     static let summary = "Workloads that lost pods to this run have as many ready replicas as before"
@@ -41,7 +41,7 @@ struct WorkloadsGate: Gate {
 
     /// A resumed run asks about a finished batch while a later node is still drained.
     ///
-    /// That node's pods may have no other place to run, so waiting for them would keep it cordoned for good.
+    /// That node's pods may have no other place to run, so waiting for them would keep the node cordoned forever.
     private static func evictedFromLaterNodes(_ occasion: GateOccasion) throws -> EvictedWorkloads {
         let results = try occasion.results(of: CordonNode.kind, DrainNode.kind, UncordonNode.kind)
         guard let batch = occasion.batch,
@@ -55,13 +55,13 @@ struct WorkloadsGate: Gate {
     /// What its first pod that is not ready waits for.
     private static func reason(_ entry: WorkloadEntry, _ pods: [PodEntry]) -> String {
         guard let pod = pods.first(where: { $0.owner == entry.workload && !$0.isReady && !$0.isFinished }) else {
-            return "(no pod is made: kubectl -n \(entry.workload.namespace) get events)"
+            return "(no pod is created: kubectl -n \(entry.workload.namespace) get events)"
         }
         let state = pod.waiting.isEmpty ? pod.phase : pod.waiting
         return "(\(pod.name) \(state)\(pod.node.isEmpty ? ", on no node" : ""))"
     }
 
-    /// Five of them.
+    /// Lists at most five texts.
     static func list(_ texts: [String]) -> String {
         texts.prefix(5).joined(separator: "; ") + (texts.count > 5 ? " and \(texts.count - 5) more" : "")
     }

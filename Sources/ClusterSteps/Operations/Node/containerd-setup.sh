@@ -1,6 +1,6 @@
 # Read-only: the fact `runtime.configured`, parsed by ContainerdSetup.
 #
-# A node's cgroup driver is chosen by it, so on a busy host it waits, and it fails rather than leaving that out.
+# This fact decides a node's cgroup driver. So the script waits on a busy host, and fails instead of omitting the driver.
 . Basics/shell-basics.sh
 . Operations/Node/containerd-as-packaged.sh
 echo '[configured]'

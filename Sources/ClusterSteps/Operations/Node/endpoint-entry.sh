@@ -1,12 +1,12 @@
-# Sees to it that the API's name $1 stays in /etc/hosts. $2 is its address; if that is empty, no entry is added there.
+# Keeps the API's name $1 in /etc/hosts. $2 is its address; if that is empty, no entry is added there.
 #
-# With `manage_etc_hosts: true`, cloud-init writes that file anew at every boot, from a template.
+# With `manage_etc_hosts: true`, cloud-init rewrites that file from a template at every boot.
 # Source: its module cc_update_etc_hosts.
 . Basics/shell-basics.sh
 name=$1
 # FILE: prints the address.
 entry_in() { awk -v name="$name" '{ sub(/#.*/, ""); for (i = 2; i <= NF; i++) if (tolower($i) == tolower(name)) { print $1; exit } }' "$1"; }
-# ADDRESS FILE: it is appended to, because /etc/hosts may be a mount point.
+# ADDRESS FILE: appends to the file, because /etc/hosts may be a mount point.
 add_entry() {
     found=$(entry_in "$2")
     [ "$found" != "$1" ] || return 0

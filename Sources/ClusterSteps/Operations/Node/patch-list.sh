@@ -1,7 +1,7 @@
 # Defines `patches [OPTION…]`, which reads the repositories and prints `NAME VERSION` of each wanted update.
 #
-# A new major version of the container runtime is no patch: it may not understand its configuration. Nor is a containerd that skips
-# a minor, which its makers do not support. Both are printed as `NAME VERSION withheld`.
+# A new major version of the container runtime does not count as a patch, because it may reject the old configuration. Nor does a containerd
+# that skips a minor version, which is unsupported. Both are printed as `NAME VERSION withheld`.
 . Access/Packages/package-manager.sh
 . Access/Packages/update-lists.sh
 export LC_ALL=C

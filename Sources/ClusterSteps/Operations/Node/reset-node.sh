@@ -25,7 +25,7 @@ move_etcd_data() {
     find "$1/" -mindepth 1 -maxdepth 1 ! -name lost+found -exec mv -t "$2" {} + || exit 1
     echo "etcd's data is in $2"
 }
-# PKI: the folder may hold other things too, such as the CA of an identity provider. So only what kubeadm names goes.
+# PKI: the folder may hold other files too, such as the CA of an identity provider. So only kubeadm's files are deleted.
 delete_certificates() {
     rm -rf --one-file-system -- "${1:?}/rotation" || exit 1
     rm -f -- "$1"/sa.key "$1"/sa.pub "$1"/retired/*.pem || exit 1
@@ -35,7 +35,7 @@ delete_certificates() {
     done
     for folder in "$1/etcd" "$1/retired" "$1"; do [ -L "$1" ] || rmdir -- "$folder" 2>/dev/null || :; done
 }
-# PKI KUBERNETES: ca.crt goes last, because it shows another attempt whose node this is.
+# PKI KUBERNETES: ca.crt is deleted last, because a later attempt needs it to see which cluster the node belongs to.
 delete_files() {
     if cmp -s "$2/admin.conf" /root/.kube/config; then rm /root/.kube/config; fi
     node_files "$2" | while IFS= read -r file; do rm -f -- "$file" || exit 1; done || exit 1
@@ -78,7 +78,7 @@ systemctl disable -q --now kubelet || exit 1
 within 120 stop_pods || fail 'its containers do not stop, or the container runtime does not answer'
 unmount_volumes
 data=$(etcd_data "$2" "$3")
-# The manifests go after the member. An etcd.service that is found once they are gone is another program's.
+# The manifests are deleted after the member is stopped. Once they are gone, any etcd.service belongs to another application.
 is_unit=no
 if [ "${6-}" = unit ] && [ -e "$2/manifests/kube-apiserver.yaml" ]; then is_unit=yes; fi
 if [ "$is_unit" = yes ]; then systemctl disable -q --now etcd || exit 1; fi

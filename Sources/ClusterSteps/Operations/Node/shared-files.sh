@@ -1,4 +1,4 @@
-# Read-only: the files that all masters share: authorities, and what flags name besides kubeadm's own, such as the audit
+# Read-only: the files that all masters share: CAs, and what flags name besides kubeadm's own, such as the audit
 # policy. $1 the folder of certificates, $2 that of kubernetes.
 . Access/Kubernetes/manifest-flags.sh
 pki=$1

@@ -1,6 +1,6 @@
 # Has the node's kubelet start a pod, with the pod network, and removes it again.
 #
-# It is a static pod, so that a node can judge a change, and take it back, without the controller. The node must be drained:
+# It is a static pod, so that a node can check a change and roll it back without the admin machine. The node must be drained:
 # the kubelet would evict other pods to make room for a static one.
 #
 #   runs_test_pod IMAGE PULL_POLICY SECONDS
@@ -27,7 +27,7 @@ has_ended() { ! runs_container "$1"; }
 remove_test_pod() { [ -z "$static_pods" ] || rm -f -- "$test_manifest"; }
 runs_test_pod() {
     [ -n "$static_pods" ] && [ -n "$1" ] || return 1
-    # A name of its own, so that no container of an earlier test is taken for it.
+    # Use a unique name, so that a container of an earlier test is not mistaken for this one.
     tests=$((tests + 1))
     test_name=rollbook-test-$$-$tests
     replace "$test_manifest" <<POD || return 1

@@ -2,7 +2,7 @@ import ClusterModel
 import RunEngine
 
 extension ConfigurationChange {
-    /// The parameters of a step, with the section of its `file` that is about a program as `change`.
+    /// The parameters of a step, plus the component's section of its `file` as `change`.
     static func completing(
         _ parameters: [String: JSONValue],
         for program: Program,
@@ -14,7 +14,7 @@ extension ConfigurationChange {
         return parameters.merging(["change": try JSONValue(encoding: change)]) { $1 }
     }
 
-    /// A key that a configuration does not yet have as it is wanted; `new` is nil to take it out.
+    /// A key that does not yet have the wanted value; `new` is nil to remove the key.
     private typealias Difference = (path: [String], old: JSONValue?, new: String?)
 
     private func differences(from configuration: JSONValue) throws -> [Difference] {
@@ -32,7 +32,7 @@ extension ConfigurationChange {
         var edited = BlockYAML(text)
         for difference in wanted { try edited.replace(difference.path, with: difference.new) }
 
-        // The edit goes by lines, so a YAML parser reads back that exactly the wanted keys have changed.
+        // The edit works on lines, so parse the result to verify that exactly the wanted keys changed.
         let paths = wanted.map(\.path)
         guard let after = try? JSONValue(yaml: edited.text), try differences(from: after).isEmpty,
             before.leaves(besides: paths) == after.leaves(besides: paths)
@@ -49,7 +49,7 @@ extension ConfigurationChange {
     func diff(from text: String) throws -> [String] {
         try differences(from: JSONValue(yaml: text)).flatMap { path, old, new in
             let name = path.joined(separator: ".")
-            // It may hold a credential.
+            // This key may hold a credential.
             guard path.first != "staticPodURLHeader" else { return ["\(new == nil ? "-" : "+") \(name): (not shown)"] }
             return [old.map { "- \(name): \($0.inOneLine)" }, new.map { "+ \(name): \($0)" }].compactMap(\.self)
         }

@@ -3,7 +3,7 @@ import RunEngine
 
 /// `kubeProxy.settings`: changes keys of kube-proxy's ConfigMap, and restarts its pods: one first, then a fifth at a time.
 ///
-/// If one of them fails, the ConfigMap and all pods go back. kubeadm keeps that ConfigMap's settings at an upgrade.
+/// If a pod fails, the ConfigMap and all pods are rolled back. kubeadm keeps that ConfigMap's settings at an upgrade.
 struct ConfigureKubeProxy: RepeatableStep {
     static let kind = "kubeProxy.settings"
     static let summary =
@@ -13,7 +13,7 @@ struct ConfigureKubeProxy: RepeatableStep {
         reason: "only settings that fail are rolled back; for others, run control-plane-settings with the old values"
     )
 
-    @Parameter("the file of settings on the controller") var file: String
+    @Parameter("the settings file on the admin machine") var file: String
     @Parameter("how long a pod of kube-proxy may take to start, and to serve") var timeout = Duration.minutes(1)
     /// Filled in when the plan is made.
     var change: ConfigurationChange?
@@ -35,7 +35,7 @@ struct ConfigureKubeProxy: RepeatableStep {
         guard !old.isEmpty else {
             throw OperatorMessage.refusal(
                 "there is no ConfigMap kube-proxy",
-                next: "take kubeProxy out of the settings file"
+                next: "remove kubeProxy from the settings file"
             )
         }
         let new = try change.applied(to: old)
@@ -44,15 +44,15 @@ struct ConfigureKubeProxy: RepeatableStep {
         try await change.requireKnownKeys(on: api.master.name, facts)
         let edit =
             new == old
-            ? PlannedChange("finish the change of kube-proxy that was cut off")
+            ? PlannedChange("finish the interrupted change of kube-proxy")
             : PlannedChange("change the ConfigMap kube-proxy", diff: try change.diff(from: old))
         let restart = "restart kube-proxy on one node, then on a fifth at a time; roll all back if one does not serve"
         let own = "create and delete, in kube-system: the Service rollbook-test, the ConfigMap \(KubeProxyWayBack.name)"
-        return .change([edit, PlannedChange(restart), PlannedChange(own)] + (try Self.remarks(from: old, to: new)))
+        return .change([edit, PlannedChange(restart), PlannedChange(own)] + (try Self.warnings(from: old, to: new)))
     }
 
     /// Source: `platformCleanup` of kube-proxy.
-    private static func remarks(from old: String, to new: String) throws -> [PlannedChange] {
+    private static func warnings(from old: String, to new: String) throws -> [PlannedChange] {
         func mode(_ text: String) throws -> String {
             let named = try JSONValue(yaml: text).value(at: "mode")?.stringValue ?? ""
             return named.isEmpty ? "iptables" : named
@@ -75,7 +75,7 @@ struct ConfigureKubeProxy: RepeatableStep {
         let nodes = try await KubeProxyNodes(api, context)
         var restart = KubeProxyRestart(api: api, timeout: timeout, context: context)
 
-        // Only what works before the change has to work after it. What an earlier attempt has restarted is not excused.
+        // Only nodes that work before the change must work after it, and also those that an earlier attempt restarted.
         let touched = try await restartedSinceTheChange(api, context)
         let unserved = try await restart.unserved(among: nodes.hosts, within: .seconds(20))
         restart.witnesses = nodes.hosts.filter { !unserved.contains($0.key) || touched.contains($0.key) }
@@ -102,17 +102,17 @@ struct ConfigureKubeProxy: RepeatableStep {
         }
         try await KubeProxyWayBack(api: api).remove(context)
 
-        var remarks: [String] = []
+        var warnings: [String] = []
         if !nodes.skipped.isEmpty {
-            remarks.append("on \(nodes.skipped.listed), kube-proxy gets the settings when it next starts")
+            warnings.append("on \(nodes.skipped.listed), kube-proxy gets the settings when it next starts")
         }
         if case let untried = nodes.names.filter({ restart.witnesses[$0] == nil }), !untried.isEmpty {
-            remarks.append("kube-proxy runs on \(untried.listed), but no Service could be tried from there")
+            warnings.append("kube-proxy runs on \(untried.listed), but no Service could be tested from there")
         }
-        return StepNote(remarks.isEmpty ? nil : remarks.joined(separator: "; "))
+        return StepNote(warnings.isEmpty ? nil : warnings.joined(separator: "; "))
     }
 
-    /// The nodes whose kube-proxy may have the unproven configuration, also through a restart of its own.
+    /// The nodes whose kube-proxy may have read the unverified configuration, even through a restart of its own.
     private func restartedSinceTheChange(_ api: KubernetesAPI, _ context: StepContext) async throws -> [String] {
         guard let moment = try await KubeProxyWayBack(api: api).beginning(context) else { return [] }
         return try await KubeProxyPod.all(api, context).filter { $0.mayHaveRead(changeOf: moment) }.map(\.node)
@@ -126,12 +126,12 @@ struct ConfigureKubeProxy: RepeatableStep {
         after problem: String
     ) async throws -> OperatorMessage {
         let (api, context) = (restart.api, restart.context)
-        let wayBack = KubeProxyWayBack(api: api)
-        let old = try await wayBack.before.read(context.freshFacts())
+        let savedCopy = KubeProxyWayBack(api: api)
+        let old = try await savedCopy.before.read(context.freshFacts())
         guard !old.isEmpty else {
             return OperatorMessage(
                 .stepFailed,
-                "\(problem); and the way back, the ConfigMap \(KubeProxyWayBack.name), is gone",
+                "\(problem); and the rollback copy, the ConfigMap \(KubeProxyWayBack.name), is gone",
                 next: "rollbook abandon \(context.run), and run it again with the old values"
             )
         }
@@ -142,7 +142,7 @@ struct ConfigureKubeProxy: RepeatableStep {
         for batch in nodes.batches(of: (restarted.reversed() + others).uniqued) {
             if let problem = try await restart.problem(replacingOn: batch) { remaining.append(problem) }
         }
-        try await wayBack.remove(context)
+        try await savedCopy.remove(context)
         let state = "kube-proxy has its old configuration again"
         return OperatorMessage(
             .stepFailed,

@@ -3,7 +3,7 @@ import RunEngine
 
 /// `kubelet.settings`: changes keys of a drained node's kubelet configuration, or leaves them as they were.
 ///
-/// A kubelet admits its pods anew when it starts, and ends those that no longer fit; so the node has to be drained.
+/// A starting kubelet admits its pods again, and kills those that no longer fit, so the node must be drained.
 struct ConfigureKubelet: RepeatableStep {
     static let kind = "kubelet.settings"
     static let summary =
@@ -15,11 +15,11 @@ struct ConfigureKubelet: RepeatableStep {
     var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true) }
 
     private static let configuration = "/var/lib/kubelet/config.yaml"
-    /// It exists from a change until that is proven or taken back.
+    /// The saved configuration, which exists from a change until the change is verified or rolled back.
     private static let earlier = "/var/lib/rollbook-host/kubelet-settings/before.yaml"
     private static let files = FileTexts([configuration, earlier])
 
-    @Parameter("the file of settings on the controller") var file: String
+    @Parameter("the settings file on the admin machine") var file: String
     @Parameter("how long a kubelet may take to start a pod, and to report to the API") var timeout = Duration.minutes(1)
     /// Filled in when the plan is made.
     var change: ConfigurationChange?
@@ -54,7 +54,7 @@ struct ConfigureKubelet: RepeatableStep {
         try await change.requireKnownKeys(on: target.name, facts)
         let edit =
             new == old
-            ? PlannedChange("prove the change of \(Self.configuration) that was cut off")
+            ? PlannedChange("verify the interrupted change of \(Self.configuration)")
             : PlannedChange("change \(Self.configuration)", diff: try change.diff(from: old))
         return .change(
             [edit] + (try Self.lostThresholds(from: old, to: new)) + (try Self.removedCheckpoints(from: old, to: new))
@@ -90,7 +90,7 @@ struct ConfigureKubelet: RepeatableStep {
         guard let change else { return StepNote() }
         let files = try await context.freshFacts().read(Self.files, on: context.target.name)
         var proof = KubeletProof(of: try context.target.requiredHost)
-        // Once the file may have changed, nothing that is wrong can be put down to the time before.
+        // Take the baseline only before the first change, because later problems may come from the change itself.
         if files[Self.earlier] == nil { try await proof.excuseWhatIsWrongAlready(context) }
 
         let command = RemoteCommand(
@@ -107,9 +107,9 @@ struct ConfigureKubelet: RepeatableStep {
             throw failure(try await context.guardedOutcome(undo, part: "back", deadline: .minutes(5)), context)
         }
         try await context.output(of: RemoteCommand(Script.changeKubeletEnd))
-        let untested = "\(context.target.name): it started no test pod before the change, so none was tried after it"
-        let remarks = [isUntested ? untested : nil, await proof.overridden(change, context)].compactMap(\.self)
-        return StepNote(remarks.isEmpty ? nil : remarks.joined(separator: "; "))
+        let untested = "\(context.target.name): no test pod started before the change, so none was tried after it"
+        let warnings = [isUntested ? untested : nil, await proof.overridden(change, context)].compactMap(\.self)
+        return StepNote(warnings.isEmpty ? nil : warnings.joined(separator: "; "))
     }
 
     private func failure(_ outcome: OperationOutcome, _ context: StepContext) -> OperatorMessage {
@@ -117,7 +117,7 @@ struct ConfigureKubelet: RepeatableStep {
         return OperatorMessage(
             .stepFailed,
             outcome.reason,
-            state: wentBack ? "It runs with its old configuration again, and is still drained" : "It is still drained",
+            state: wentBack ? "The node has its old configuration again, still drained" : "The node is still drained",
             next: wentBack
                 ? "rollbook abandon \(context.run), fix the file, and run it again"
                 : Diagnosis.journal(of: "kubelet", on: context.target.name)

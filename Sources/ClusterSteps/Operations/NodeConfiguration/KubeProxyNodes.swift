@@ -3,11 +3,11 @@ import RunEngine
 
 /// The nodes that have a pod of kube-proxy.
 struct KubeProxyNodes {
-    /// Those to restart it on: the inventory's workers first, the masters last.
+    /// The nodes on which kube-proxy is restarted: the inventory's workers first, the masters last.
     let names: [String]
-    /// Those of them that are in the inventory.
+    /// Those of `names` that are in the inventory.
     let hosts: [String: Host]
-    /// Left out of the run, or not Ready: there the old pod would never end.
+    /// Nodes that are excluded from the run, or not Ready, so that their old pod would never terminate.
     let skipped: [String]
     let notReady: Set<String>
 
@@ -29,7 +29,7 @@ struct KubeProxyNodes {
         skipped = all.subtracting(taken).sorted()
         guard !names.isEmpty else {
             throw OperatorMessage.refusal(
-                "no Ready node has a pod of kube-proxy, so its settings cannot be proven",
+                "no Ready node has a pod of kube-proxy, so its settings cannot be verified",
                 next: "kubectl -n kube-system get pods --selector=k8s-app=kube-proxy -o wide"
             )
         }

@@ -1,11 +1,11 @@
 import ClusterModel
 import RunEngine
 
-/// Replaces kube-proxy's pods on some nodes, and proves the new ones.
+/// Replaces kube-proxy's pods on some nodes, and verifies the new pods.
 ///
-/// kube-proxy has no readiness probe, so the DaemonSet's own rollout would go on over pods that crash.
+/// kube-proxy has no readiness probe, so the DaemonSet's own rollout would continue even if the new pods crash.
 struct KubeProxyRestart {
-    /// How long a new pod has to live; one that cannot use its mode ends within a second or two.
+    /// How long a new pod must stay up; a pod that cannot use its mode exits within a second or two.
     private static let watched = Duration.seconds(10)
 
     let api: KubernetesAPI
@@ -37,7 +37,7 @@ struct KubeProxyRestart {
             let pods = try await KubeProxyPod.all(api, context).filter {
                 nodes.contains($0.node) && !old.contains($0.name) && !$0.isLeaving
             }
-            // One restart is forgiven: the container may have met its predecessor's port.
+            // One restart is tolerated, because the previous container may still have held the port.
             if let crashed = pods.first(where: { $0.restarts > 1 }) { return .done(crashed) }
             if let node = nodes.first(where: { node in !pods.contains { $0.node == node && !$0.started.isEmpty } }) {
                 steady = nil
@@ -57,13 +57,13 @@ struct KubeProxyRestart {
         }
     }
 
-    /// The nodes among some that do not reach a Service which is made now.
-    func unserved(among hosts: [String: Host], within patience: Duration) async throws -> [String] {
+    /// The given nodes that cannot reach a newly created Service.
+    func unserved(among hosts: [String: Host], within limit: Duration) async throws -> [String] {
         guard !hosts.isEmpty else { return [] }
         let address = try await api.output(of: api.command(Script.testService), in: context)
         let probe = ServiceProbe(EssentialServices.Address(host: address, port: 443))
         var left = hosts
-        try await context.linger(upTo: patience) {
+        try await context.linger(upTo: limit) {
             let facts = await context.freshFacts(readingAhead: left.values.map { FactRequest(probe, on: $0.name) })
             for (node, host) in left {
                 if case .seen(let answer) = await facts.look(at: probe, on: host.name), answer.reachesService == true {

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// A ConfigMap with kube-proxy's configuration from before a change; it exists until that is proven or taken back.
+/// A ConfigMap with kube-proxy's configuration from before a change, kept until the change is verified or rolled back.
 struct KubeProxyWayBack {
     static let name = "rollbook-kube-proxy"
 
@@ -18,7 +18,7 @@ struct KubeProxyWayBack {
         return try await api.kubectl(["-n", "kube-system"] + question, in: context).words.first
     }
 
-    /// That of an attempt that was cut off stays, unless an upgrade or an operator has written the configuration since.
+    /// Keeps the saved copy from an interrupted attempt, unless an upgrade or an operator has changed the configuration since.
     func keep(_ current: String, beforeWriting new: String, _ context: StepContext) async throws {
         let facts = context.freshFacts()
         if try await [before.read(facts), wanted.read(facts)].contains(current) {

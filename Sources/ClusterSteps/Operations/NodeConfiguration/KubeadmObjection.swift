@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// What a node's kubeadm says against the keys of a change; empty for nothing.
+/// The error that a node's kubeadm reports for the keys of a change; empty if the keys are valid.
 ///
 /// The kubelet and kube-proxy only log a key that they do not know, and start without it.
 struct KubeadmObjection: ChangingFact {
@@ -17,7 +17,7 @@ struct KubeadmObjection: ChangingFact {
 }
 
 extension ConfigurationChange {
-    /// The keys that are set, as a configuration of their own: what is wrong with those that are there already is not this change's.
+    /// A configuration with only the changed keys, so that faults in existing keys are not blamed on this change.
     var document: String { get throws { try applied(to: program.emptyConfiguration) } }
 
     func factsOfCheck(on host: HostName) -> [FactRequest] {

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// Whether a kubelet that was restarted does its work for the cluster, which its own host cannot see.
+/// Verifies through the API that a restarted kubelet works for the cluster, which cannot be seen on its own host.
 struct KubeletProof {
     private let host: Host
     private var excusedConditions: [String] = []
@@ -30,7 +30,7 @@ struct KubeletProof {
 
     /// Whether the node's pods are ready, by `NAMESPACE/OWNER`; a static pod's owner is the node.
     ///
-    /// A kubelet admits them anew when it starts. It always admits the test pod, so that one shows nothing of this.
+    /// A starting kubelet admits its pods again. It always admits the test pod, so the test pod cannot reveal a rejected pod.
     private func pods(
         _ seen: (node: NodeEntry, api: KubernetesAPI),
         _ context: StepContext
@@ -55,7 +55,7 @@ struct KubeletProof {
 
     /// Nil once it has renewed its lease, is Ready without new pressure, runs its pods, and answers the API server.
     func problem(within timeout: Duration, _ context: StepContext) async throws -> String? {
-        // The lease of the first look may be the old kubelet's.
+        // The first lease that is read may still be the old kubelet's.
         var first: NodeEntry?
         let found: Awaited<Void> = try await context.watch(within: timeout, every: .seconds(2)) {
             do {
@@ -73,7 +73,7 @@ struct KubeletProof {
                 let owners = Set(now.keys).union(earlierPods.keys)
                 let unready = owners.filter { now[$0] != true && earlierPods[$0] != false }.sorted()
                 guard unready.isEmpty else {
-                    return .notYet("the pods of \(unready.listed) are not ready on it", next: "")
+                    return .notYet("the pods of \(unready.listed) are not ready on the node", next: "")
                 }
                 if mustAnswer { _ = try await ask("healthz", seen, context) }
                 return .done(())
@@ -85,7 +85,7 @@ struct KubeletProof {
         return obstacle.text
     }
 
-    /// A note on the keys for which a flag or a drop-in of this node has the last word; nil for none, or if the kubelet does not say.
+    /// A note on the keys that a flag or a drop-in of this node overrides; nil if there are none, or if the kubelet does not answer.
     func overridden(_ change: ConfigurationChange, _ context: StepContext) async -> String? {
         guard let answer = try? await ask("configz", look(context), context),
             let running = try? JSONValue(yaml: answer).value(at: "kubeletconfig")
@@ -98,6 +98,6 @@ struct KubeletProof {
             return "\(entry.name) \(value.inOneLine)"
         }
         guard !others.isEmpty else { return nil }
-        return "\(host.name): its kubelet runs with \(others.listed), because a flag or a drop-in has the last word"
+        return "\(host.name): its kubelet runs with \(others.listed), because a flag or a drop-in overrides it"
     }
 }

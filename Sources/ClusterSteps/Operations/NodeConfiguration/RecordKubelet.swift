@@ -7,7 +7,7 @@ struct RecordKubelet: RepeatableStep {
     static let summary = "Write the kubelet's section of a settings file to kubelet-config"
     static let stepClass = StepClass.idempotent
 
-    @Parameter("the file of settings on the controller") var file: String
+    @Parameter("the settings file on the admin machine") var file: String
     /// Filled in when the plan is made.
     var change: ConfigurationChange?
 

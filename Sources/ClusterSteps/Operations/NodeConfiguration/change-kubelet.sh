@@ -2,7 +2,7 @@
 #
 # Exits with 4 if the kubelet stays up, but started no test pod before the change either.
 . Operations/NodeConfiguration/kubelet-configuration.sh
-# The copy of an attempt that was cut off is the way back, unless an upgrade or an operator has written the file since.
+# Keep the saved copy from an interrupted attempt, unless an upgrade or an operator has changed the file since.
 is_cut_off() { [ -e "$unproven/before.yaml" ] && cmp -s "$config" "$unproven/wanted.yaml"; }
 
 remove_test_pod

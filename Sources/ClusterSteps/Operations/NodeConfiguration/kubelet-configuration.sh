@@ -1,4 +1,4 @@
-# The kubelet's configuration, and the copy that is kept from a change until that is proven.
+# The kubelet's configuration, and the saved copy that is kept until a change is verified.
 #
 #   restart_with FILE     restarts the kubelet with this configuration
 #   go_back REASON        exits with 3 once the kubelet runs with its old configuration again

@@ -1,6 +1,6 @@
 # Replaces the Service `rollbook-test` by a new one that leads to this master's API server, and prints its address.
 #
-# The rules of the Services that are there outlive kube-proxy, so only a new one shows that it works. $1 `end` only removes it.
+# The rules of existing Services outlive kube-proxy, so only a new Service shows that it works. With $1 `end`, only removes it.
 . Access/Kubernetes/kubectl.sh
 K -n kube-system delete service/rollbook-test endpointslice/rollbook-test --ignore-not-found >/dev/null || exit
 [ "$1" != end ] || exit 0

@@ -1,14 +1,14 @@
-/// What is known about single kinds: what of an object comes back, and in which order.
+/// The rules for individual kinds: which parts of an object are restored, and in which order.
 extension ClusterObject {
     /// Says from which backup an object was restored.
     static let mark = "rollbook.io/restored"
 
-    /// The field manager of what was just written, until the fields have the backup's managers again.
+    /// The field manager of newly written fields, until the backup's managers are restored.
     static let fieldManager = "rollbook-restore"
 
     /// The object as its author would write it.
     ///
-    /// Owners come later: the garbage collector deletes what names one that is gone.
+    /// Owners are added later, because the garbage collector deletes an object whose owner is missing.
     var forCreating: ObjectValue {
         var object = value
         if resource.hasStatusSubresource { object["status"] = nil }
@@ -21,7 +21,7 @@ extension ClusterObject {
         case "daemonsets.apps":
             object["metadata", "annotations", "deprecated.daemonset.template.generation"] = nil
         case "persistentvolumeclaims":
-            // With these, a claim whose volume does not name its new UID counts as lost.
+            // With these annotations, a PVC counts as lost if its PV does not name the PVC's new UID.
             object["metadata", "annotations", "pv.kubernetes.io/bind-completed"] = nil
             object["metadata", "annotations", "pv.kubernetes.io/bound-by-controller"] = nil
         case "persistentvolumes":
@@ -63,12 +63,12 @@ extension ClusterObject {
         }
         let hasOtherPods = ["replicas", "ordinals"].contains { value["spec", $0] != live["spec", $0] }
         return deletesClaims && hasOtherPods
-            ? "with whenScaled: Delete, other replicas could delete claims; scale it yourself first" : nil
+            ? "with whenScaled: Delete, other replicas could delete PVCs; scale it yourself first" : nil
     }
 
     /// The live object with this one's content.
     ///
-    /// What makes it the same object stays, and so do its status and a Service's address.
+    /// The live object keeps its identity, its status and, for a Service, its address.
     func overwriting(_ live: ObjectValue) -> ObjectValue {
         var object = forCreating
         for key in ["uid", "resourceVersion", "ownerReferences", "finalizers"] {
@@ -83,7 +83,7 @@ extension ClusterObject {
 
     /// The `managedFields` that the live object should have: the backup's, and those of whatever has written to it since.
     ///
-    /// Without them, the next server-side apply of Helm, Flux or Argo CD fails with a conflict. Nil if there is nothing to put right.
+    /// Without them, the next server-side apply of Helm, Flux or Argo CD fails with a conflict. Nil if there is nothing to fix.
     func managedFields(for live: ObjectValue) -> ObjectValue? {
         func isOurs(_ entry: ObjectValue) -> Bool { entry["manager"]?.text == Self.fieldManager }
         let present = live["metadata", "managedFields"]?.items ?? []
@@ -100,7 +100,7 @@ extension ClusterObject {
         return .list(saved + later)
     }
 
-    /// What an operator must know before it is created: what it does not get back.
+    /// A warning about what the object does not get back when it is created.
     var warningOnCreation: String? {
         if let field = dataSource?.field { return "its operator may fill its volumes from \(field) again" }
         guard isOf("services"), value["spec", "type"]?.text == "LoadBalancer" else { return nil }
@@ -114,17 +114,17 @@ extension ClusterObject {
             + "(MetalLB: the annotation metallb.io/loadBalancerIPs)"
     }
 
-    /// Whether it must not be created while the other one is missing.
+    /// Whether this object must not be created while `other` is missing.
     ///
-    /// A claim would wait in vain without its volume, a controller would make an empty claim in place of a missing one,
-    /// and an operator a new password or record in place of a missing Secret or ConfigMap. A namespace's labels count when a pod starts.
+    /// A PVC would wait forever without its PV, and a controller would create an empty PVC in place of a missing one. A Kubernetes operator
+    /// would generate a new password or record for a missing Secret or ConfigMap. A namespace's labels apply when a pod starts.
     func mustFollow(_ other: ClusterObject) -> Bool {
         if other.isOf("namespaces") { return other.name == namespace }
         if other.isStorage { return other.rank < rank }
         return resource.isCustom && (other.isOf("secrets") || other.isOf("configmaps"))
     }
 
-    /// Of a volume: where its claim is in the API.
+    /// For a PV, the API path of its PVC.
     var claimPath: String? {
         guard isOf("persistentvolumes"), let namespace = value["spec", "claimRef", "namespace"]?.text,
             let name = value["spec", "claimRef", "name"]?.text
@@ -134,7 +134,7 @@ extension ClusterObject {
 
     /// What others need comes first, and what restricts pods comes before pods.
     ///
-    /// Custom resources follow the workloads, one of which may be their webhook. A new quota refuses all until it is counted.
+    /// Custom resources follow the workloads, one of which may be their webhook. A new quota rejects everything until usage is counted.
     var rank: Int {
         let first = [
             "customresourcedefinitions.apiextensions.k8s.io", "namespaces", "storageclasses.storage.k8s.io",
@@ -162,7 +162,7 @@ extension ObjectValue {
             && self["metadata", "labels"] == nil
     }
 
-    /// A volume that the next claim of its old claim's name binds to, and no other.
+    /// A PV that only the next PVC with the name of its old PVC can bind.
     var reservedByNameOnly: ObjectValue {
         var volume = self
         volume["spec", "claimRef", "uid"] = nil

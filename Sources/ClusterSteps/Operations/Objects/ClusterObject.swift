@@ -2,11 +2,11 @@
 package struct ClusterObject: Sendable, Hashable {
     let resource: ServedResource
     var value: ObjectValue
-    /// The operator named it, and not only its namespace.
+    /// The operator named this object, and not only its namespace.
     var isNamed = false
-    /// It is only there because others need it, as a CRD, a volume or a PriorityClass.
+    /// The object is included only because others need it, like a CRD, a PV or a PriorityClass.
     ///
-    /// Such a one is never overwritten.
+    /// Such an object is never overwritten.
     var isNeededOnly = false
 
     /// Items of a list have no type of their own.
@@ -42,7 +42,7 @@ package struct ClusterObject: Sendable, Hashable {
 
     var isStorage: Bool { isOf("persistentvolumeclaims") || isOf("persistentvolumes") }
 
-    /// The names of roles, for one, may hold anything but `/` and `%`.
+    /// Some names, such as those of roles, may contain anything except `/` and `%`.
     static func escaped(_ name: String) -> String {
         name.utf8.map { byte in
             let character = Character(Unicode.Scalar(byte))

@@ -1,13 +1,13 @@
 /// Why an object of a namespace is not restored unless it is named.
 enum LeftOut: Hashable {
     case wasBeingDeleted
-    /// By a controller of Kubernetes, of which that is known.
+    /// A built-in controller is known to recreate the object.
     case madeAgain(by: String)
-    /// What the operator of this kind does is not known.
+    /// The owner is a custom resource, so it is unknown what its Kubernetes operator does.
     case leftToOperator(of: String)
     case withItsOwner
     case finished
-    /// An order to restore data, finished or not.
+    /// A request to restore data, finished or not.
     case restoresData
     case newSnapshot
     case notNeeded
@@ -19,7 +19,7 @@ enum LeftOut: Hashable {
         case .leftToOperator(let kind): "it is left to its \(kind)"
         case .withItsOwner: "its owner is left out too"
         case .finished: "it had finished, and would run again"
-        case .restoresData: "it is an order to restore data, and would run again"
+        case .restoresData: "it is a request to restore data, and would run again"
         case .newSnapshot: "it would be a new snapshot under the old name"
         case .notNeeded: "no restored object needs it"
         }
@@ -27,7 +27,7 @@ enum LeftOut: Hashable {
 }
 
 extension ObjectGraph {
-    /// By the kind of a built-in controller, what it makes again.
+    /// The resources that each kind of built-in controller recreates.
     private static let products: [String: [String]] = [
         "Deployment": ["replicasets.apps"], "ReplicaSet": ["pods"], "ReplicationController": ["pods"],
         "StatefulSet": ["pods", "controllerrevisions.apps"], "DaemonSet": ["pods", "controllerrevisions.apps"],
@@ -36,7 +36,7 @@ extension ObjectGraph {
         "Pod": ["persistentvolumeclaims", "resourceclaims.resource.k8s.io"],
     ]
 
-    /// Those that the live cluster is asked about.
+    /// The objects that are looked up in the live cluster.
     var candidates: [ClusterObject] { all.filter { reasonToLeaveOut($0) == nil } }
 
     /// Nil for an object that is restored where it is missing.
@@ -53,7 +53,7 @@ extension ObjectGraph {
         return object.hasFinished ? .finished : nil
     }
 
-    /// Of a ReplicaSet with pods: a paused Deployment makes no new one.
+    /// The paused Deployment that owns a ReplicaSet with pods, and so would not recreate it.
     func pausedDeployment(of object: ClusterObject) -> ClusterObject? {
         guard object.isOf("replicasets.apps"), object.value["spec", "replicas"]?.number != 0,
             let deployment = object.controller.flatMap(owner), deployment.isOf("deployments.apps"),
@@ -78,7 +78,7 @@ extension ObjectGraph {
 
     private func reasonFromOwners(of object: ClusterObject, depth: Int) -> LeftOut? {
         guard !object.owners.isEmpty else { return nil }
-        // An operator would make a new claim with an empty volume, or a new password for the old data.
+        // A Kubernetes operator would create a new PVC with an empty volume, or a new password for the old data.
         if object.isOf("persistentvolumeclaims") { return nil }
         let isOfPods = object.owners.allSatisfy { $0["kind"]?.text == "Pod" }
         if object.isOf("secrets"), !isOfPods { return nil }
@@ -86,7 +86,7 @@ extension ObjectGraph {
         let ofOwners = object.owners.map { reference in
             owner(reference).flatMap { reasonToLeaveOut($0, depth: depth + 1) }
         }
-        // A ConfigMap may be an operator's only record, as of the addresses of Ceph's monitors.
+        // A ConfigMap may be a Kubernetes operator's only record, for example of the addresses of Ceph's monitors.
         if object.isOf("configmaps"), object.owners.contains(where: isCustom) {
             return ofOwners.allSatisfy { $0 == .finished || $0 == .restoresData } ? .withItsOwner : nil
         }
@@ -96,7 +96,7 @@ extension ObjectGraph {
         return ofOwners.contains(nil) ? nil : .withItsOwner
     }
 
-    /// Of an owner that is not among the objects, only its group tells.
+    /// For an owner that is not among the objects, only its API group shows whether it is a custom resource.
     private func isCustom(_ reference: ObjectValue) -> Bool {
         if let known = owner(reference) { return known.resource.isCustom }
         let group = reference["apiVersion"]?.text?.split(separator: "/").dropLast().first ?? ""
@@ -104,9 +104,9 @@ extension ObjectGraph {
     }
 }
 
-/// Kubernetes has no rule for how a custom resource says that it is a one-time order. These are the habits of common operators.
+/// The conventions of common operators, since Kubernetes has no standard way to mark a custom resource as a one-time request.
 extension ClusterObject {
-    /// Whether it would start again: an object that keeps its status does not.
+    /// Whether the object has finished, and would run again because it is restored without its status.
     var hasFinished: Bool {
         if isOf("pods") { return ["Succeeded", "Failed"].contains(value["status", "phase"]?.text) }
         if isOf("jobs.batch") { return value.hasCondition("Complete", "Failed") }
@@ -145,7 +145,7 @@ extension ClusterObject {
 
     /// The field that tells an operator to fill volumes from a backup, such as `spec.bootstrapFrom`.
     ///
-    /// Only the status, which does not come back, says that this was done long ago.
+    /// Only the status, which is not restored, shows that this was already done.
     var dataSource: (field: String, value: ObjectValue)? {
         guard resource.isCustom, resource.hasStatusSubresource else { return nil }
         var fields = [

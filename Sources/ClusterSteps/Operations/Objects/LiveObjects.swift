@@ -1,9 +1,9 @@
 import ClusterModel
 import RunEngine
 
-/// What the live cluster has in the places of some objects.
+/// The live objects at the API paths of some backed-up objects.
 ///
-/// It holds Secrets, so no plan holds it.
+/// The value contains Secrets, so it is never stored in a plan.
 struct LiveObjects: ChangingFact {
     static let name = "kubernetes.objects"
     let api: KubernetesAPI
@@ -67,9 +67,9 @@ extension LiveObjects {
     /// For a plan about these objects of a backup.
     init(for graph: ObjectGraph, through api: KubernetesAPI) {
         let objects = graph.candidates + graph.runnable.flatMap(\.needs).filter(\.isRequired).map(\.object)
-        // A claim may have outlived its volume.
+        // A PVC may still exist although its PV is gone.
         let claims = objects.compactMap(\.claimPath)
-        // Claims that are newer than the backup can be in danger too.
+        // PVCs that are newer than the backup can be in danger too.
         let ofClaims = Set(objects.compactMap(\.namespace)).map { "/api/v1/namespaces/\($0)/persistentvolumeclaims" }
         let whole = Set(ofClaims + [Self.volumes.path()])
         let paths = objects.map { $0.namespace == nil && !$0.isStorage ? $0.path : $0.collection }
@@ -83,9 +83,9 @@ extension LiveObjects {
     }
 }
 
-/// The live objects as a plan relies on them: that those are missing which it creates, and the versions of those that it changes.
+/// What a plan relies on: the objects that it creates are missing, and the objects that it changes keep their versions.
 ///
-/// Others may change as often as they like, as a leader's ConfigMap does every few seconds.
+/// Other objects may change freely, as a leader's ConfigMap does every few seconds.
 struct PlannedObjects: Fact {
     static let name = "kubernetes.planned-objects"
     let saved: [ClusterObject]

@@ -17,7 +17,7 @@ struct ObjectDifference {
         paths = Set(before.keys).union(after.keys).filter { before[$0] != after[$0] && $0 != Self.lastApplied }.sorted()
     }
 
-    /// A variable's value is hidden too: its name, which would tell a password, is on another line.
+    /// Environment values are hidden too, because the name that would identify a password is on another line.
     func lines(hidingValues: Bool) -> [String] {
         func text(of values: [String: ObjectValue], _ whose: String) -> [UInt8] {
             let lines = paths.compactMap { path in

@@ -1,8 +1,8 @@
-/// Another object that one needs in order to work, inside or outside its namespace.
+/// An object that another object needs in order to work, inside or outside its namespace.
 struct ObjectNeed: Hashable {
     /// Only its name and its place.
     let object: ClusterObject
-    /// False where things can work without it, as a claim whose storage class is only a name.
+    /// False if the user can work without it, like a PVC whose storage class is only a name.
     let isRequired: Bool
 
     fileprivate enum Kind: String {
@@ -60,9 +60,9 @@ extension ClusterObject {
         }
     }
 
-    /// Why it is only named when others need it: its return would change the whole cluster.
+    /// Why a needed object is only reported and not restored: restoring it would affect the whole cluster.
     ///
-    /// Nil for one that is brought back.
+    /// Nil for an object that is restored.
     var reasonToOnlyName: String? {
         let command = "--objects \(label) restores it"
         if isOf("nodes") { return "it has left the cluster since the backup" }
@@ -105,7 +105,7 @@ extension ClusterObject {
         return found + nodes(in: spec["affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution"])
     }
 
-    /// Without its claims, a StatefulSet would start on new, empty volumes.
+    /// Without its PVCs, a StatefulSet would start on new, empty volumes.
     private var needsOfStatefulSet: [ObjectNeed] {
         let first = value["spec", "ordinals", "start"]?.number ?? 0
         let ordinals = first..<(first + max(0, value["spec", "replicas"]?.number ?? 1))
@@ -158,7 +158,7 @@ extension ClusterObject {
 }
 
 extension ObjectGraph {
-    /// Those that will run again if their root comes back: not old ReplicaSets, or finished Jobs.
+    /// The objects that run again if their root is restored, which excludes old ReplicaSets and finished Jobs.
     var runnable: [ClusterObject] {
         all.filter { object in
             switch reasonToLeaveOut(object) {

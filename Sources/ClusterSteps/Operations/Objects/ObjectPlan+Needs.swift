@@ -1,7 +1,7 @@
 import ClusterModel
 
 extension ObjectPlan {
-    /// Creates an object that was not asked for only where another one needs it.
+    /// Creates an object that was not requested only if another object needs it.
     ///
     /// Returns entries for what is needed, and is neither in the cluster nor in the backup.
     mutating func followNeeds(_ live: LiveObjects.Value) -> [Entry] {
@@ -30,7 +30,7 @@ extension ObjectPlan {
         return missing
     }
 
-    /// By their paths: the first user of each object that is needed, and those of them without which a user cannot work.
+    /// By path: the first user of each needed object, and the objects without which a user cannot work.
     private func usersOfObjects(
         _ places: [String: Int]
     ) -> (users: [String: ClusterObject], required: [String: ClusterObject]) {
@@ -59,7 +59,7 @@ extension ObjectPlan {
 }
 
 extension ClusterObject {
-    /// Namespaces and CRDs are always needed, volumes are decided with their claims, and what has an owner comes with that.
+    /// Namespaces and CRDs are always needed, PVs are decided with their PVCs, and an owned object follows its owner.
     fileprivate var isOnlyForItsUsers: Bool {
         let always = ["namespaces", "customresourcedefinitions.apiextensions.k8s.io", "persistentvolumes"]
         return !always.contains(resource.fullName) && (owners.isEmpty || !resource.isNamespaced)

@@ -1,9 +1,9 @@
 import ClusterModel
 
 extension ObjectPlan {
-    /// Refuses while a volume is on its way to being wiped.
+    /// Refuses while a volume is about to be wiped.
     ///
-    /// It comes before every other refusal: whoever removes what holds a claim, such as its pod, loses the data within seconds.
+    /// This refusal comes first, because removing what still holds a PVC, such as its pod, loses the data within seconds.
     static func requireSafeVolumes(of candidates: [ClusterObject], _ live: LiveObjects.Value) throws(OperatorMessage) {
         let going = candidates.filter { live.objects[$0.path]?.isBeingDeleted == true }
         let wanted = Set(candidates.filter { $0.isOf("persistentvolumeclaims") }.map(\.path))
@@ -17,7 +17,7 @@ extension ObjectPlan {
             guard let claim = live.objects[path] else { return wanted.contains(path) }
             if going.contains(where: { $0.isOf("namespaces") && $0.name == namespace }) { return true }
             if claim.isBeingDeleted { return namespaces.contains(namespace) && !going.isEmpty }
-            // The garbage collector deletes a claim after its owner.
+            // The garbage collector deletes a PVC after its owner.
             let mayLoseOwner = going.contains { $0.resource.isCustom || $0.isOf("statefulsets.apps") }
             return mayLoseOwner && claim["metadata", "ownerReferences"] != nil
         }
@@ -32,9 +32,9 @@ extension ObjectPlan {
         )
     }
 
-    /// Decides for each claim that comes back which volume it gets.
+    /// Decides which PV each restored PVC gets.
     ///
-    /// A volume is touched only for the sake of such a claim.
+    /// A PV is changed only for such a PVC.
     mutating func pairClaimsWithVolumes(_ live: LiveObjects.Value) throws(OperatorMessage) {
         for volume in entries.indices
         where entries[volume].object.isOf("persistentvolumes") && entries[volume].object.isNeededOnly {
@@ -63,7 +63,7 @@ extension ObjectPlan {
         }
     }
 
-    /// A claim that has outlived its volume is `Lost` until a volume of that name has the claim's UID.
+    /// A PVC whose PV is gone is `Lost` until a PV of that name refers to the PVC's UID.
     mutating func returnVolumesToLostClaims(_ live: LiveObjects.Value) {
         for index in entries.indices {
             let volume = entries[index].object
@@ -73,14 +73,14 @@ extension ObjectPlan {
             guard Self.mayStillHaveStorage(volume) else {
                 entries[index].action = .missing(
                     why:
-                        "its claim has lost it; it had the policy Delete; if its storage is still there, name it in objects"
+                        "its PVC is Lost, and its policy was Delete; if its storage still exists, name it in --objects"
                 )
                 continue
             }
             var wanted = volume.forCreating
             wanted["spec", "claimRef", "uid"] = claim["metadata", "uid"]
             entries[index].action = .create(wanted)
-            entries[index].remark = "its claim has lost it, and gets it back"
+            entries[index].remark = "its PVC has lost this volume, and gets it back"
         }
     }
 
@@ -88,7 +88,7 @@ extension ObjectPlan {
         volume.isNamed || volume.value["spec", "persistentVolumeReclaimPolicy"]?.text == "Retain"
     }
 
-    /// Nil if the storage is gone, or going.
+    /// Nil if the storage is gone or is being deleted.
     private static func action(
         on volume: ClusterObject,
         for claim: ClusterObject,
@@ -101,8 +101,8 @@ extension ObjectPlan {
         let (namespace, name) = (holder["namespace"]?.text, holder["name"]?.text ?? "")
         guard namespace == claim.namespace, name == claim.name else {
             throw .refusal(
-                "the volume \(volume.name) of \(claim.label) belongs to the claim \(namespace ?? "")/\(name) now",
-                next: "create the claim yourself, with the volume that it should have; then plan again"
+                "the volume \(volume.name) of \(claim.label) belongs to the PVC \(namespace ?? "")/\(name) now",
+                next: "create the PVC yourself, with the volume that it should have; then plan again"
             )
         }
         guard !present.isBeingDeleted else {

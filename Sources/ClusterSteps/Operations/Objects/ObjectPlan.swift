@@ -6,7 +6,7 @@ struct ObjectPlan {
         case create(ObjectValue)
         /// With the live object's version in it, so that a later change is not lost.
         case overwrite(ObjectValue, diff: [String])
-        /// A volume whose claim was deleted is made to wait for the restored one.
+        /// Reserves a PV whose PVC was deleted for the restored PVC.
         case reserve(ObjectValue)
         /// An earlier run restored it before its owner.
         case repairOwners
@@ -23,7 +23,7 @@ struct ObjectPlan {
         let object: ClusterObject
         var action: Action
         var remark: String?
-        /// A remark that the run's summary repeats.
+        /// A note that the run's summary repeats.
         var warning: String?
     }
 
@@ -61,7 +61,7 @@ struct ObjectPlan {
     private func action(onMissing object: ClusterObject, _ live: LiveObjects.Value) throws(OperatorMessage) -> Action {
         try requireServed(object, live)
         guard !object.isNamed else { return .create(object.forCreating) }
-        // A Deployment that was not restored has gone its own way, and must not get pods of an old version.
+        // A Deployment that was not restored has changed since the backup, and must not get pods of an old version.
         if let present = graph.pausedDeployment(of: object).flatMap({ live.objects[$0.path] }),
             !present.isRestored || present["spec", "paused"] != .bool(true)
         {
@@ -70,7 +70,7 @@ struct ObjectPlan {
         if let field = object.dataSource?.field, graph.all.contains(where: { $0.isOf("persistentvolumeclaims") }) {
             return .missing(
                 why: "its operator may overwrite the volumes from \(field): create it yourself without that field "
-                    + "(rollbook backups kubectl shows it). Name it in objects only if you accept that"
+                    + "(rollbook backups kubectl shows it). Name it in --objects only if you accept that"
             )
         }
         return .create(object.forCreating)
@@ -88,16 +88,16 @@ struct ObjectPlan {
         toBe object: ClusterObject,
         overwrites: Bool
     ) throws(OperatorMessage) -> Action {
-        // A volume may be on its way out, and is judged with its claim.
+        // A PV may be in deletion; that is checked together with its PVC.
         guard !live.isBeingDeleted || (object.isOf("persistentvolumes") && object.isNeededOnly) else {
             throw .refusal(
-                "\(object.label) is being deleted in the cluster, and cannot be made again until it is gone",
+                "\(object.label) is being deleted in the cluster, and cannot be recreated until it is gone",
                 next:
-                    "kubectl \(object.namespace.map { "-n \($0) " } ?? "")describe \(object.label) shows what holds it"
+                    "kubectl \(object.namespace.map { "-n \($0) " } ?? "")describe \(object.label) shows what blocks it"
             )
         }
         if object.isNeededOnly { return .same }
-        // A controller keeps it up to date, and the backup's is only older. Data may have been made again in place of the old.
+        // A controller keeps the object up to date, so the backup's copy is just older. But data may have been replaced with new data.
         let isData = object.isOf("secrets") || object.isOf("configmaps") || object.isStorage
         if object.controller != nil, !object.isNamed, !isData { return .same }
         let wanted = object.overwriting(live)
@@ -149,7 +149,7 @@ extension ObjectPlan.Entry {
         if object.resource.isCustom, object.resource.hasStatusSubresource,
             object.value["status"]?.entries.isEmpty == false
         {
-            remark = "its status does not come back, so its operator takes it for new"
+            remark = "its status is not restored, so its operator treats it as new"
         }
     }
 
@@ -159,9 +159,9 @@ extension ObjectPlan.Entry {
             switch action {
             case .create: "create"
             case .overwrite: "overwrite"
-            case .reserve: "reserve for its restored claim"
-            case .repairOwners: "give it its owners back"
-            case .repairManagers: "give it its managedFields back"
+            case .reserve: "reserve for its restored PVC"
+            case .repairOwners: "restore its owners"
+            case .repairManagers: "restore its managedFields"
             case .same: "is there"
             case .differs(let paths, let why):
                 "stays, and differs in \(paths.prefix(4).listed)\(paths.count > 4 ? ", …" : ""); \(why)"

@@ -10,14 +10,14 @@ package struct ObjectSelection: Sendable, Hashable {
     }
 
     let namespace: String?
-    /// None for all of the namespace.
+    /// Empty to select the whole namespace.
     let names: [Name]
 
     init(namespace: String, objects: [String]) throws(OperatorMessage) {
         guard !namespace.isEmpty || !objects.isEmpty else {
             throw OperatorMessage(
                 .usage,
-                "it is not said what to restore",
+                "nothing is selected to restore",
                 next: "--namespace NAME, and for single objects --objects deploy/web"
             )
         }
@@ -65,7 +65,7 @@ package struct ObjectSelection: Sendable, Hashable {
         let resources: [ServedResource]
         let id: BackupID
 
-        /// What happened is not restored, nor who leads.
+        /// Events and leases are not restored.
         private static let passing = ["events", "events.events.k8s.io", "leases.coordination.k8s.io"]
 
         func all(in namespace: String?) async throws -> [ClusterObject] {
@@ -104,7 +104,7 @@ package struct ObjectSelection: Sendable, Hashable {
             guard !roots.isEmpty else { return [] }
             let data = ["secrets", "configmaps", "persistentvolumeclaims"]
             var others = try await all(in: namespace) { data.contains($0.fullName) || $0.keepsPodsRunning }
-            // A claim may belong to its root through other custom resources. Those that need a webhook cannot be read.
+            // A PVC may belong to its root through other custom resources. Resources that need a conversion webhook cannot be read.
             others += try await all(in: namespace) { $0.isCustom && $0.isNamespaced && !$0.hasConversionWebhook }
             let graph = ObjectGraph(roots + others)
             return others.filter {
@@ -167,7 +167,7 @@ package struct ObjectSelection: Sendable, Hashable {
                 throw OperatorMessage(
                     .usage,
                     at: id.text,
-                    "it has no resource '\(name.type)'",
+                    "the backup has no resource '\(name.type)'",
                     next: "rollbook backups kubectl \(id) -- api-resources"
                 )
             }
@@ -193,9 +193,9 @@ package struct ObjectSelection: Sendable, Hashable {
             OperatorMessage(
                 .refused,
                 at: id.text,
-                "\(what) cannot be read from it: \(why)",
+                "\(what) cannot be read from the backup: \(why)",
                 next:
-                    "name the objects that can be read with --objects …; rollbook backups verify \(id) --level 4 tells which cannot"
+                    "name the objects that can be read with --objects …; rollbook backups verify \(id) --level 4 reports which cannot"
             )
         }
     }

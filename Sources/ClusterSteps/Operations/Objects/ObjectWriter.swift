@@ -8,7 +8,7 @@ struct ObjectWriter {
     /// The value of `ClusterObject.mark`.
     let mark: String
 
-    /// As a Job with `ttlSecondsAfterFinished`, or what an operator prunes.
+    /// For example a Job with `ttlSecondsAfterFinished`, or an object that a Kubernetes operator prunes.
     private static let goneAgain = "it is gone again"
 
     enum Outcome {
@@ -18,7 +18,7 @@ struct ObjectWriter {
         case refused(String)
     }
 
-    /// The reasons of the API's answers that are told apart.
+    /// The failure reasons of the API that need different handling.
     private enum Reason: String {
         case alreadyExists = "AlreadyExists", conflict = "Conflict", invalid = "Invalid", badRequest = "BadRequest",
             other
@@ -49,7 +49,7 @@ struct ObjectWriter {
         }
     }
 
-    /// A Service whose address or node port is another's by now gets what is free, or keeps what it has.
+    /// If another Service has taken the address or node port, the Service gets free ones, or keeps those that it has now.
     private func put(
         _ verb: String,
         _ value: ObjectValue,
@@ -70,14 +70,14 @@ struct ObjectWriter {
     private func adopt(_ object: ClusterObject) async throws -> Outcome {
         guard !object.isOf("persistentvolumeclaims") else {
             return .refused(
-                "a controller has just made a claim of this name, which may get another volume: scale its workload to 0, and delete that claim"
+                "a controller has just created a PVC of this name, which may get another volume: scale its workload to 0, and delete that PVC"
             )
         }
         if object.isOf("secrets"), let saved = object.forCreating["data"], try await read(object)["data"] != saved {
-            return .refused("something else has just made it, with other values; --overwrite would replace it")
+            return .refused("something else has just created it, with other values; --overwrite would replace it")
         }
         guard object.isDefaultAccount else {
-            return .done(remark: "something else has just made it, so the backup's was not used")
+            return .done(remark: "something else has just created it, so the backup's was not used")
         }
         let wanted = marked(object.overwriting(try await read(object)))
         return try await write("replace", wanted, to: object.path, object).map { .notYet($1) } ?? .done(remark: nil)
@@ -85,7 +85,7 @@ struct ObjectWriter {
 
     /// Gives a restored object its owners back, by their present UIDs.
     ///
-    /// An owner that does not exist is left away.
+    /// An owner that does not exist is omitted.
     func repairOwners(of object: ClusterObject) async throws -> Outcome {
         guard var live = try await live(at: object.path) else { return .done(remark: Self.goneAgain) }
         guard live.isRestoredWithoutOwners else {
@@ -104,7 +104,7 @@ struct ObjectWriter {
         return try await write("replace", live, to: object.path, object).map { .notYet($1) } ?? .done(remark: remark)
     }
 
-    /// It takes a request of its own: the API server gives every field that a request changes to the sender.
+    /// This needs a separate request, because the API server assigns every field that a request changes to the sender.
     func repairManagers(of object: ClusterObject) async throws -> Outcome {
         guard var live = try await live(at: object.path) else { return .done(remark: Self.goneAgain) }
         guard let managers = object.managedFields(for: live) else { return .done(remark: nil) }
@@ -116,7 +116,7 @@ struct ObjectWriter {
         return .done(remark: "its managedFields were refused, so a server-side apply needs --force-conflicts: \(why)")
     }
 
-    /// Nil for one that is gone or going: the garbage collector would take along what names it.
+    /// Nil for an owner that is gone or being deleted, because the garbage collector would delete any object that names it.
     private func uid(
         of kind: String,
         _ name: String,
@@ -181,7 +181,7 @@ struct ObjectWriter {
         // A webhook may quote what it refuses.
         let why =
             object.isOf("secrets")
-            ? "the API server refused it (\(reason.rawValue)); its words may hold the values, and are not kept" : said
+            ? "the API server refused it (\(reason.rawValue)); its message may hold the values, and is not kept" : said
         return (reason, String(why.prefix(400)))
     }
 }

@@ -11,7 +11,7 @@ struct ReadyPods {
         let graph = ObjectGraph(objects)
         let counted = objects.filter { object in
             guard object.resource.keepsPodsRunning, !object.value.isBeingDeleted else { return false }
-            // A pod that is meant to end is not waited for. Those of KubeVirt's machines only look like one.
+            // Do not wait for a pod that is meant to finish. The pods of KubeVirt's VMs only look like such pods.
             let mayEnd =
                 object.isOf("pods") && ["Never", "OnFailure"].contains(object.value["spec", "restartPolicy"]?.text)
             if mayEnd, object.controller?["kind"]?.text != "VirtualMachineInstance" { return false }
@@ -26,7 +26,7 @@ struct ReadyPods {
 
     func count(of root: ClusterObject) -> Int { (workloads[root.path] ?? []).map(\.readyPods).reduce(0, +) }
 
-    /// The same, without pods of an earlier template: after an overwrite, those say nothing about the restored one.
+    /// Like `count(of:)`, but without pods of an earlier template, which say nothing about an overwritten workload.
     func updatedCount(of root: ClusterObject) -> Int {
         (workloads[root.path] ?? []).map { $0.isObserved ? max(0, $0.readyPods - $0.outdatedPods) : 0 }.reduce(0, +)
     }
@@ -73,7 +73,7 @@ extension ClusterObject {
         return resource.keepsPodsRunning ? value["spec", "replicas"]?.number : nil
     }
 
-    /// What its own status says against it.
+    /// The problems that the object's own status reports.
     var complaints: [String] {
         let containers = ["initContainerStatuses", "containerStatuses"].flatMap { value["status", $0]?.items ?? [] }
         let waiting = containers.compactMap { $0["state", "waiting"] }

@@ -1,7 +1,7 @@
 import ClusterModel
 
 extension ArchivedAPIServer {
-    /// The beginnings of the names of flags that are about the world outside, or that the isolation sets itself.
+    /// Prefixes of flags that refer to the outside world, or that the isolation sets itself.
     private static let flagsOfTheWorld = [
         "advertise-", "anonymous-", "api-audiences", "audit-", "authentication-", "authorization-", "bind-", "cert-dir",
         "client-ca-", "egress-", "enable-priority-", "encryption-", "endpoint-reconciler-", "etcd-ca", "etcd-cert",

@@ -1,7 +1,7 @@
 import BackupStore
 import ClusterModel
 
-/// What a master's API server read etcd with, as the backup's own files tell it.
+/// The settings with which a master's API server read etcd, according to the backup's own files.
 package struct ArchivedAPIServer: Sendable {
     let master: HostName
     var version: ProgramVersion
@@ -46,7 +46,7 @@ package struct ArchivedAPIServer: Sendable {
         return encryption
     }
 
-    /// One for each set of keys that the masters had, the newest version first: in the midst of an upgrade, only that reads all.
+    /// One server for each set of keys that the masters had, newest version first, because during an upgrade only that reads everything.
     static func all(in id: BackupID, of store: BackupStore, _ access: SnapshotAccess) async throws -> [Self] {
         let manifest = try store.manifest(of: id).manifest
         let kept = manifest.apiServer
@@ -72,7 +72,7 @@ package struct ArchivedAPIServer: Sendable {
             throw OperatorMessage(
                 .refused,
                 at: id.text,
-                "it has no manifest of an API server, so it is not known how to read it",
+                "the backup has no manifest of an API server, which is needed to read it",
                 next: "choose a backup that nightly-backup made: rollbook backups list"
             )
         }
@@ -92,7 +92,7 @@ struct OfflineEncryption: Sendable, Hashable {
     let resourcesOfKMS: [String]
     private let namesOfKMS: [String]
 
-    /// A file that is not understood stays as it is: the API server says best what is wrong with it.
+    /// A file that cannot be parsed stays unchanged, because the API server explains best what is wrong with it.
     init(_ original: String) {
         var top = (try? JSONValue(yaml: original))?.objectValue ?? [:]
         var ofKMS: [String] = []

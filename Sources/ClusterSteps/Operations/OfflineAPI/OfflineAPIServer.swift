@@ -15,11 +15,11 @@ package struct OfflineAPIServer {
     package let token: String
 
     struct Response {
-        /// 0 if there was none.
+        /// 0 if there was no response.
         let status: Int
         let body: [UInt8]
 
-        /// A server that says nothing says nothing about the backup either.
+        /// A missing response is a failure of the tool, and says nothing about the backup.
         func decoded<Value: Decodable>(as type: Value.Type) throws -> Value {
             guard status != 0 else {
                 throw BackupError.toolFailed("kube-apiserver", why: "it did not answer; memory may have run out")
@@ -52,7 +52,7 @@ package struct OfflineAPIServer {
         }
     }
 
-    /// Throws an `OperatorMessage` if it does not come up on this data with these keys, and a `BackupError` for trouble of this machine.
+    /// Throws an `OperatorMessage` if the server does not start with this data and these keys, and a `BackupError` for a local problem.
     init(on backup: LiveBackup, _ settings: ArchivedAPIServer, withSecrets: Bool) async throws {
         self.backup = backup
         self.settings = settings
@@ -74,7 +74,7 @@ package struct OfflineAPIServer {
         try await waitUntilAlive()
     }
 
-    /// It writes its default roles at its start, and dies if a webhook that fails closed is asked about them.
+    /// The API server writes its default roles at startup, and exits if a webhook that fails closed is asked about them.
     static let disabledPlugins = [
         "MutatingAdmissionWebhook", "ValidatingAdmissionWebhook", "ValidatingAdmissionPolicy",
     ]
@@ -82,7 +82,7 @@ package struct OfflineAPIServer {
     private static let isolationFlags = [
         "--etcd-servers=\(ScratchEtcd.endpoint)", "--etcd-compaction-interval=0",
         "--bind-address=127.0.0.1", "--secure-port=\(port)", "--cert-dir=tls",
-        // It must not be a loopback address, and is published nowhere.
+        // The advertised address must not be a loopback address, and is published nowhere.
         "--advertise-address=192.0.2.1", "--endpoint-reconciler-type=none",
         "--service-account-issuer=https://backup.invalid", "--service-account-key-file=accounts.key",
         "--service-account-signing-key-file=accounts.key",
@@ -94,7 +94,7 @@ package struct OfflineAPIServer {
         "--watch-cache=false", "--enable-priority-and-fairness=false", "--profiling=false", "--request-timeout=10m",
     ]
 
-    /// Not `/readyz`: that never passes while a key is missing, and it is the lists that tell which objects need one.
+    /// Uses `/livez`, because `/readyz` never passes while a key is missing, and only the lists show which objects need that key.
     private func waitUntilAlive() async throws {
         let room = backup.room
         let end = room.time.uptime + Self.startLimit
@@ -103,7 +103,7 @@ package struct OfflineAPIServer {
             let name = "kube-apiserver \(settings.version)"
             if log.wasKilled { throw BackupError.toolFailed(name, why: "it was killed; memory may have run out") }
             if log.hasEnded {
-                throw OperatorMessage(.integrity, "\(name) ended at its start: \(Self.reason(in: log.lines))")
+                throw OperatorMessage(.integrity, "\(name) exited at startup: \(Self.reason(in: log.lines))")
             }
             guard room.time.uptime < end else {
                 throw BackupError.deadline("the start of \(name)", limit: Self.startLimit)
@@ -112,7 +112,7 @@ package struct OfflineAPIServer {
         }
     }
 
-    /// Returns after that time, and throws as soon as the server ends by itself.
+    /// Returns after `span`, and throws as soon as the server exits unexpectedly.
     package func keepRunning(for span: Duration) async throws {
         let room = backup.room
         let end = room.time.uptime + span
@@ -151,9 +151,9 @@ package struct OfflineAPIServer {
 
     private static func randomBytes() -> [UInt8] { (0..<32).map { _ in .random(in: .min ... .max) } }
 
-    /// It insists on a key for service accounts' tokens.
+    /// The API server requires a key for service account tokens.
     ///
-    /// With the backup's own, the cluster's tokens would be valid here.
+    /// With the backup's own key, the cluster's tokens would be valid here.
     ///
     /// A P-256 key is 32 random bytes; around them is the DER of RFC 5915's ECPrivateKey.
     private static func signingKey() -> String {

@@ -23,7 +23,7 @@ package struct OfflineKubectl {
         try await room.put(configuration, as: ".kube/config")
     }
 
-    /// Gives its output to `sink` once it has ended.
+    /// Passes kubectl's output to `sink` after kubectl has exited.
     package func run(
         _ arguments: [String],
         into sink: (ArraySlice<UInt8>) throws -> Void

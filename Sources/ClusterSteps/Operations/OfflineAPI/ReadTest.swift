@@ -44,12 +44,12 @@ package struct ReadTest: Sendable, Hashable {
         let server: OfflineAPIServer
         let served: ServedResources
         do {
-            let begun = backup.room.time.uptime
+            let startedAt = backup.room.time.uptime
             server = try await OfflineAPIServer(on: backup, settings, withSecrets: true)
-            test.start = backup.room.time.uptime - begun
+            test.start = backup.room.time.uptime - startedAt
             served = try await ServedResources(of: server)
         } catch let failure as OperatorMessage {
-            // It can start without Secrets, but not without everything else.
+            // The API server can start without reading Secrets, but may need any other resource.
             let needed = (settings.encryption?.resourcesOfKMS ?? []).filter { $0 != "secrets" }
             if needed.isEmpty {
                 test.findings.append(failure.event)
@@ -136,7 +136,7 @@ extension ReadTest {
 
     /// Every key must be the key of a listed object.
     ///
-    /// One with a lease, such as an event, may be on its way out.
+    /// A key with a lease, such as an event, may be about to expire.
     mutating func compare(_ listings: [ServedResource: Listing], with keys: [ScratchEtcd.Key], below root: String) {
         guard keys.contains(where: { $0.name.hasPrefix(root + "namespaces/") }) else {
             findings.append("etcd has no objects of Kubernetes below \(root)")
@@ -186,9 +186,9 @@ extension [ReadTest] {
 
     package var unchecked: [String] { Set(flatMap(\.unchecked)).sorted() }
 
-    /// Notes the result beside the set.
+    /// Records the result next to the backup.
     ///
-    /// One that Kubernetes cannot read is no good backup until it passes.
+    /// A backup that Kubernetes cannot read does not count as good until it passes.
     package func record(for id: BackupID, in store: BackupStore, at moment: UTCMoment, run: RunID? = nil) throws {
         if hasPassed { try store.noteVerified(id, level: 4, at: moment, run: run) }
         if !findings.isEmpty { try store.noteUnreadable(id, why: findings.summary, at: moment) }
@@ -200,10 +200,10 @@ extension [ReadTest] {
         return OperatorMessage(
             .integrity,
             at: id.text,
-            "Kubernetes cannot read all of it: \(findings.summary)",
-            state: "etcd restores it, so it stays, but it no longer counts as a good backup",
+            "Kubernetes cannot read all of the backup: \(findings.summary)",
+            state: "etcd can restore the backup, so it is kept, but it no longer counts as good",
             next:
-                "put the masters' encryption configuration right while their API servers still have the keys, then rollbook run nightly-backup"
+                "fix the masters' encryption configuration while their API servers still have the keys, then rollbook run nightly-backup"
         )
     }
 }

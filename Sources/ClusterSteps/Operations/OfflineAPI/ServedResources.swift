@@ -20,7 +20,7 @@ package struct ServedResource: Sendable, Hashable {
 
     /// As in `secrets` and `deployments.apps`.
     package var fullName: String { group.isEmpty ? name : "\(name).\(group)" }
-    /// What leaves kubectl no choice of version or group.
+    /// The fully qualified name, so that kubectl cannot choose another version or group.
     package var kubectlName: String { "\(name).\(version).\(group)" }
 
     var apiVersion: String { group.isEmpty ? version : "\(group)/\(version)" }

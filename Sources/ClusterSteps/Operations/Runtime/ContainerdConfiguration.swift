@@ -2,7 +2,7 @@ import ClusterModel
 
 /// What `containerd config dump` prints, by names that stay the same from one version of the configuration to the next.
 ///
-/// A dump is written by a program, with one value on each line, so no more of TOML is needed. Sources: `migrateConfig` of
+/// A dump is machine-written, with one value per line, so no full TOML parser is needed. Sources: `migrateConfig` of
 /// containerd's CRI plugins, and `serviceMigrate` of its server.
 struct ContainerdConfiguration {
     /// Version 3 splits the CRI plugin into these.
@@ -31,7 +31,7 @@ struct ContainerdConfiguration {
             } else if let equals = line.firstRange(of: " = ") {
                 let name = Self.name(table + Self.keys(in: line[..<equals.lowerBound]))
                 let value = line[equals.upperBound...].filter { !"\"'[]".contains($0) }
-                // A setting that has moved may still stand, empty, in its old place.
+                // A setting that has moved may still appear, empty, in its old place.
                 let known = [values[name] ?? "", value].filter { !Self.unset.contains($0) }
                 values[name] = known.uniqued.listed
             }

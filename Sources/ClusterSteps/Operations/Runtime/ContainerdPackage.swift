@@ -15,13 +15,13 @@ struct ContainerdPackage: Fact {
         let manager: PackageTool?
         /// What systemd starts; empty where there is no such unit.
         let program: String
-        /// Empty unless dpkg or rpm has installed the program.
+        /// Empty unless dpkg or rpm installed the binary.
         let package: String
         let installed: ProgramVersion?
-        /// The wanted version of a switch that has neither been proven nor taken back.
+        /// The target version of a switch that has been neither verified nor rolled back.
         let unfinished: String?
         let offered: [Offer]
-        /// What containerd has seen in use since it started, by the ids of `ctr deprecations list`.
+        /// The deprecated features that were used since containerd started, by the ids of `ctr deprecations list`.
         let deprecations: [String]
     }
 

@@ -1,10 +1,10 @@
 import ClusterModel
 import RunEngine
 
-/// `runtime.prepare`: downloads the versions of containerd on a node's way, and lets the last one read the node's configuration.
+/// `runtime.prepare`: downloads the containerd versions of a node's upgrade path, and lets the last one read the node's configuration.
 struct PrepareRuntime: RepeatableStep {
     static let kind = "runtime.prepare"
-    static let summary = "Download a newer containerd, and compare what it makes of the configuration"
+    static let summary = "Download a newer containerd, and check how it migrates the configuration"
     static let stepClass = StepClass.idempotent
 
     @Parameter(RuntimeWork.help) var version: String
@@ -26,7 +26,7 @@ struct PrepareRuntime: RepeatableStep {
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         guard case .route(let route, let found) = try await RuntimeWork(toward: version, on: target.name, facts) else {
-            return .noop("it needs no download")
+            return .noop("no download is needed")
         }
         try requireAllowed(route, found)
         let jumps = route.steps.filter { !$0.isSupported }.map {
@@ -59,7 +59,7 @@ struct PrepareRuntime: RepeatableStep {
         let names = (acceptLoss + refused.map(\.name)).uniqued.joined(separator: ",")
         throw OperatorMessage.refusal(
             "with containerd \(version), \(refused.map(\.text).joined(separator: "; "))",
-            next: "\(next); or go on without: --accept-loss \(names)"
+            next: "\(next); or accept the loss: --accept-loss \(names)"
         )
     }
 
@@ -90,9 +90,9 @@ struct PrepareRuntime: RepeatableStep {
         )
 
         let others = try output.lines("others")
-        let remarks =
+        let notes =
             (comparison.otherDefaults.isEmpty ? [] : ["has other defaults: \(comparison.otherDefaults.listed)"])
             + (others.isEmpty ? [] : ["brings \(others.listed)"])
-        return StepNote(remarks.isEmpty ? nil : "containerd \(destination) \(remarks.joined(separator: "; it "))")
+        return StepNote(notes.isEmpty ? nil : "containerd \(destination) \(notes.joined(separator: "; it "))")
     }
 }

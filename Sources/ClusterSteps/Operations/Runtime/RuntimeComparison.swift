@@ -17,7 +17,7 @@ struct RuntimeComparison {
         "io.containerd.runtime.v1.linux": "io.containerd.runc.v2", "io.containerd.runc.v1": "io.containerd.runc.v2",
         "aufs": "overlayfs",
     ]
-    /// What no configuration shows, by its id in `ctr deprecations list`, and the release that no longer has it.
+    /// Features that no configuration shows, by their id in `ctr deprecations list`, with the release that removes them.
     private static let removedFeatures = [
         "pull-schema-1-image": ProgramVersion(2, 0, 0), "cri-api-v1alpha2": ProgramVersion(2, 0, 0),
         "restart-logpath": ProgramVersion(2, 0, 0), "go-plugin-library": ProgramVersion(2, 1, 0),
@@ -49,7 +49,7 @@ struct RuntimeComparison {
         // 2.2.0 and 2.2.1 give config_path a default, and then load no CRI plugin beside mirrors.
         let hasMirrors = new.values.keys.contains { $0.hasPrefix("cri.registry.mirrors.") }
         if hasMirrors, !new["cri.registry.config_path"].isEmpty {
-            let text = "cri.registry.mirrors cannot stand beside config_path: move them into hosts.toml files"
+            let text = "cri.registry.mirrors cannot be used with config_path: move them into hosts.toml files"
             losses.append(Loss(name: "cri.registry.mirrors", text: text))
         }
         return losses

@@ -5,7 +5,7 @@ import RunEngine
 enum RuntimeWork {
     /// Nothing is to be done, for the reason in the decision.
     case none(Decision)
-    /// An earlier attempt was cut off.
+    /// An earlier attempt was interrupted.
     case unfinished
     case route(ContainerdRoute, ContainerdPackage.Value)
 
@@ -39,7 +39,7 @@ enum RuntimeWork {
         if let other = found.unfinished {
             guard other == version else {
                 throw OperatorMessage.refusal(
-                    "its upgrade to containerd \(other) was cut off, and has to end first",
+                    "its upgrade to containerd \(other) was interrupted, and must finish first",
                     next: "rollbook run runtime-upgrade --version \(other) --on \(host)"
                 )
             }
@@ -51,8 +51,8 @@ enum RuntimeWork {
         if let destination = offered.filter(wanted.admits).max(), destination > installed {
             guard found.manager != .dnf || offered.contains(installed) else {
                 throw OperatorMessage.refusal(
-                    "its repositories no longer have \(found.package) \(installed), which is the way back",
-                    next: "add one that has it, or install a patch that they have: host-maintenance does"
+                    "its repositories no longer have \(found.package) \(installed), which a rollback needs",
+                    next: "add a repository that has it, or install an available patch with host-maintenance"
                 )
             }
             self = .route(ContainerdRoute(from: installed, to: destination, offered: offered), found)
@@ -65,16 +65,16 @@ enum RuntimeWork {
             let listing = found.manager == .dnf ? "dnf list --showduplicates" : "apt-cache madison"
             throw OperatorMessage.refusal(
                 "its repositories have no \(found.package) \(wanted)\(others.isEmpty ? "" : ", only \(others)")",
-                next: "add one that has it; \(listing) \(found.package) lists what is offered"
+                next: "add a repository that has it; \(listing) \(found.package) lists what is offered"
             )
         }
     }
 
     private static func installed(_ found: ContainerdPackage.Value) throws -> ProgramVersion {
-        let byHand = "upgrade it in the way it was installed, and leave this node out with --without"
+        let byHand = "upgrade containerd the way it was installed, and leave this node out with --without"
         guard !found.program.isEmpty else {
             throw OperatorMessage.refusal(
-                "it has no containerd.service",
+                "the host has no containerd.service",
                 next: "rollbook plan preflight --only runtime"
             )
         }

@@ -3,14 +3,14 @@ import RunEngine
 
 /// `runtime.upgrade`: installs the containerd that `runtime.prepare` has fetched, on a drained node.
 ///
-/// The node proves it, and goes back, without the controller. Its configuration file stays as it is: containerd migrates that at
-/// every start, and the old containerd could not read a migrated one.
+/// The node verifies the upgrade and rolls it back without the admin machine. The configuration file stays unchanged: containerd migrates
+/// it at every start, and the old containerd could not read a migrated file.
 struct UpgradeRuntime: RepeatableStep {
     static let kind = "runtime.upgrade"
-    static let summary = "Upgrade containerd on a drained node, and go back if it does not run pods"
+    static let summary = "Upgrade containerd on a drained node, and roll back if it does not run pods"
     static let stepClass = StepClass.guarded
     static let reversal = Reversal.irreversible(
-        reason: "a node goes back to its old containerd only when the new one fails"
+        reason: "a node rolls back to its old containerd only when the new one fails"
     )
     var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true) }
 
@@ -33,7 +33,7 @@ struct UpgradeRuntime: RepeatableStep {
         let work: String
         switch try await RuntimeWork(toward: version, on: target.name, UnboundFacts(facts)) {
         case .none(let decision): return decision
-        case .unfinished: work = "finish the upgrade to containerd \(version) that was cut off"
+        case .unfinished: work = "finish the interrupted upgrade to containerd \(version)"
         case .route(let route, let found):
             work = "install containerd \(route.stops), in place of \(found.installed?.description ?? "")"
         }
@@ -42,7 +42,7 @@ struct UpgradeRuntime: RepeatableStep {
             PlannedChange(
                 "keep its configuration; if the new unit has another limit of open files, keep the old in a drop-in"
             ),
-            PlannedChange("start the pods again, and a test pod; go back to the old containerd if that fails"),
+            PlannedChange("start the pods again, and a test pod; roll back to the old containerd if that fails"),
         ])
     }
 
@@ -58,7 +58,7 @@ struct UpgradeRuntime: RepeatableStep {
         guard let running, try RuntimeWork.wanted(version).admits(running) else {
             throw OperatorMessage(
                 .stepFailed,
-                "it runs containerd \(running?.description ?? "of an unknown version"), not \(version)",
+                "the node runs containerd \(running?.description ?? "of an unknown version"), not \(version)",
                 next: "rollbook abandon \(context.run), and plan again"
             )
         }
@@ -67,12 +67,12 @@ struct UpgradeRuntime: RepeatableStep {
 
     private func failure(_ outcome: OperationOutcome, _ context: StepContext) -> OperatorMessage {
         let log = Diagnosis.journal(of: "containerd", on: context.target.name)
-        let (unchanged, wentBack) = (2, 3)
-        guard [unchanged, wentBack].contains(outcome.exitCode) else {
+        let (unchanged, rolledBack) = (2, 3)
+        guard [unchanged, rolledBack].contains(outcome.exitCode) else {
             return OperatorMessage(
                 .stepFailed,
                 outcome.reason,
-                state: "It is out of service, and its old packages are in /var/lib/rollbook-host/runtime/old",
+                state: "The node is out of service, and its old packages are in /var/lib/rollbook-host/runtime/old",
                 next: "\(log); then rollbook resume \(context.run)"
             )
         }

@@ -9,7 +9,7 @@ echo '[package]'; echo "$package"
 echo '[installed]'; [ -z "$package" ] || case $pm in apt-get) dpkg-query -W -f '${Version}\n' "$package" ;; *) installed "$package" ;; esac
 echo '[unfinished]'; [ ! -e "$store_of_runtime/switching" ] || sed -n 1p "$store_of_runtime/route"
 echo '[offered]'
-# A switch that was cut off has what it needs, and must not wait for a repository.
+# An interrupted switch has what it needs, and must not wait for a repository.
 if [ -n "$package" ] && [ ! -e "$store_of_runtime/switching" ]; then
     case $pm in
     apt-get)

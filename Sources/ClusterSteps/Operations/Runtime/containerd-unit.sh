@@ -1,5 +1,5 @@
 # Read-only: what systemd starts as containerd. Defines `program`, `config`, `package` (empty unless dpkg or rpm has installed the
-# program), and `store_of_runtime`, where an upgrade keeps its route and the way back.
+# binary), and `store_of_runtime`, where an upgrade keeps its route and the files for a rollback.
 # shellcheck disable=SC2034 # the including script uses them
 store_of_runtime="/var/lib/rollbook-host/runtime"
 started=$(systemctl show --property=ExecStart --value containerd 2>/dev/null)

@@ -1,5 +1,5 @@
-# The way back to the packages that a host has now. Distributions take a package out of their repositories once it has a
-# successor, so a deb is packed again from the installed files. An rpm cannot be, and is downloaded: Docker keeps all of its own.
+# Saves a host's current packages for a rollback. Distributions remove a package from their repositories once it has a successor, so a deb
+# is repacked from the installed files. An rpm cannot be repacked and is downloaded instead; Docker keeps all of its versions.
 #
 #   keep_package NAME FOLDER     writes it into FOLDER
 #   install_kept FOLDER          installs those of them that the host no longer has in that version
@@ -26,7 +26,7 @@ pack_again() (
     dpkg-deb -Znone --build "$tree" "$2/$name.deb" >/dev/null && sync "$2/$name.deb" && rm -rf "$tree"
 )
 
-# FILES…: fails only while another program has dpkg's lock; rpm waits for its own. What became of them is looked at afterwards.
+# FILES…: fails only while another process holds dpkg's lock; rpm waits for its own lock. The caller checks the result afterwards.
 gets_its_turn() {
     if [ "$pm" = dnf ]; then
         said=$(rpm --upgrade --oldpackage --replacepkgs "$@" 2>&1)

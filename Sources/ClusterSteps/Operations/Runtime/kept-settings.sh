@@ -1,4 +1,4 @@
-# What a package of containerd would change besides its programs, and what is kept as it was.
+# Preserves the settings that a containerd package would change besides its binaries.
 #
 #   keep_settings FOLDER        notes them
 #   put_settings_back FOLDER    after an installation
@@ -8,7 +8,7 @@
 . Operations/Runtime/containerd-unit.sh
 limit_file="/etc/systemd/system/containerd.service.d/50-rollbook-open-files.conf"
 
-# Containers inherit it. The unit of 1.x has no limit, and that of 2.x leaves systemd's 1024, with which proxies and databases fail.
+# Containers inherit this limit. The 1.x unit has no limit, and the 2.x unit leaves systemd's 1024, with which proxies and databases fail.
 open_files() {
     printf '%s:%s\n' "$(systemctl show --property=LimitNOFILESoft --value containerd)" \
         "$(systemctl show --property=LimitNOFILE --value containerd)"
@@ -17,7 +17,7 @@ keep_settings() {
     open_files | replace "$1/open-files" || return 1
     if [ -e "$config" ]; then replace "$1/config.toml" <"$config" || [ ! -s "$config" ]; else echo none | replace "$1/no-config"; fi
 }
-# An installation replaces a file that is as it was packaged. One that is not has been edited by an operator, perhaps just now, and stays.
+# An installation replaces an unmodified file. A modified file was edited by an operator, perhaps just now, so it stays.
 put_settings_back() {
     if is_packaged_file "$config" "$package" && [ -e "$1/no-config" ]; then
         rm -- "$config" || return 1

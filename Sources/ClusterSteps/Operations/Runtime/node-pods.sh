@@ -20,7 +20,7 @@ names_of() {
 has_no_container() { [ -z "$(running_containers)" ]; }
 stop_node() {
     systemctl stop kubelet || return 1
-    # A containerd that is too broken for that has started none.
+    # A containerd that does not answer has started no containers.
     runtime_answers || return 0
     for id in $(running_containers); do
         pods_ctr --timeout 20s tasks kill --signal TERM "$id" 2>/dev/null

@@ -25,13 +25,13 @@ fetch_debs() {
     apt-get -s -o APT::Install-Recommends=0 --allow-change-held-packages install "$request" |
         awk -v own="$package" '$1 == "Inst" && $2 != own { print $2 }' >others
 }
-# The way back is fetched too, so that no node is drained in vain.
+# The packages for a rollback are fetched too, so that no node is drained in vain.
 fetch_rpms() {
     said=$(dnf -q -y makecache --refresh 2>&1) || fail "dnf makecache: $(printf '%s\n' "$said" | tail -n 1)"
     for name in "$package" runc; do
         [ -z "$(installed "$name")" ] || download_rpm "$name-$(installed "$name")" "$PWD/old" || exit 1
     done
-    # dnf 4 minds a version lock whatever is said of excludes. The switch takes the lock off.
+    # dnf 4 obeys a version lock even if excludes are disabled. The switch removes the lock.
     unlocked=--disableplugin=versionlock
     if is_dnf5; then unlocked=; fi
     for version; do
@@ -49,7 +49,7 @@ if [ "$pm" = dnf ]; then fetch_rpms "$@"; else fetch_debs "$@"; fi
 new=$PWD$(readlink -f "$program")
 [ -x "$new" ] || fail "$request has no $program"
 
-# SECTION COMMAND…: a line of the configuration stands behind a colon, because it may itself be a heading in brackets.
+# SECTION COMMAND…: each line of the configuration gets a colon as prefix, because it may itself be a heading in brackets.
 show() {
     echo "[$1]"
     shift

@@ -1,6 +1,6 @@
-# Takes a drained node along the route that `runtime.prepare` left, and back to its old containerd if the new one fails.
+# Upgrades a drained node along the route that `runtime.prepare` saved, and rolls back if the new containerd fails.
 #
-# $1 the wanted version, $2 seconds for the node's pods to run again. Exits with 2 if the node is as it was, with 3 if it went back.
+# $1 the wanted version, $2 seconds for the node's pods to run again. Exits with 2 if the node is unchanged, with 3 after a rollback.
 #
 # All pods are stopped first, as by a reboot. So the new containerd has started every pod that runs afterwards, and none has a shim
 # of another version.
@@ -41,7 +41,7 @@ is_before() {
     if [ "$pm" = apt-get ]; then dpkg --compare-versions "$1" lt "$2"; return; fi
     [ "$(printf '%s\n' "${1%-*}" "$2" | sort -V | tail -n 1)" != "${1%-*}" ]
 }
-# The mark goes first: while it is there, the way back must be whole.
+# Remove the marker first: while it exists, the files for a rollback must be complete.
 end_switch() { rm -f "$store_of_runtime/switching" && sync "$store_of_runtime" && rm -rf "$old"; }
 
 # These set `reason` when they fail.
@@ -89,7 +89,7 @@ go_back() {
         systemctl start kubelet
         fail "$failure; and going back failed: $(printf '%s\n' "$reason" | tail -n 1)"
     fi
-    # What does not run now does not depend on containerd's version, so the next attempt must not ask for it again.
+    # What fails after the rollback does not depend on containerd's version, so the next attempt must not require it.
     remainder=
     start_pods || remainder=", but $reason"
     end_switch
@@ -101,7 +101,7 @@ remove_test_pod
 [ "$(sed -n 1p "$store_of_runtime/route" 2>/dev/null)" = "$wanted" ] || refuse "runtime.prepare has not fetched containerd $wanted"
 route=$(sed 1d "$store_of_runtime/route")
 if [ ! -e "$store_of_runtime/switching" ]; then
-    # An attempt whose outcome was lost has done all of it.
+    # An earlier attempt, whose outcome was lost, has already finished the upgrade.
     if is_at "$package" "$(tail -n 1 "$store_of_runtime/route")"; then exit 0; fi
     echo 'trying a test pod before the change'
     rm -rf "$old" && mkdir -m 700 "$old" && note_what_works || refuse "nothing can be written to $old"

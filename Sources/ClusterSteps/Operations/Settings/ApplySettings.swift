@@ -1,7 +1,7 @@
 package import ClusterModel
 import RunEngine
 
-/// Reads a file of settings on the controller; the composition root provides it.
+/// Reads a settings file on the admin machine; the composition root provides it.
 package protocol SettingsFiles: Sendable {
     func settings(at path: String) throws -> ControlPlaneSettings
 }
@@ -33,14 +33,14 @@ extension ControlPlaneSettings {
 /// `controlplane.settings`: gives a master's components the wanted flags, volumes and files, or leaves them as they were.
 struct ApplySettings: RepeatableStep {
     static let kind = "controlplane.settings"
-    static let summary = "Apply a file of settings to a master, and roll back if it does not serve"
+    static let summary = "Apply a settings file to a master, and roll back if it does not serve"
     static let stepClass = StepClass.guarded
     static let reversal = Reversal.irreversible(
         reason: "masters restart one at a time only; run control-plane-settings with the old values"
     )
     var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true) }
 
-    @Parameter("the file of settings on the controller") var file: String
+    @Parameter("the settings file on the admin machine") var file: String
     @Parameter("how long a component may take to serve, once the old one has stopped") var timeout = Duration.minutes(1)
     @Parameter("flags of the API server whose values may be dropped, by the names that the refusal gives")
     var acceptLoss: [String] = []
@@ -85,7 +85,7 @@ struct ApplySettings: RepeatableStep {
         let paths = facts.cluster.paths
         let live = try await facts.read(files(paths), on: target.name)
         let wanted = try wanted(live, paths)
-        guard !wanted.isEmpty else { return .noop("it has these settings") }
+        guard !wanted.isEmpty else { return .noop("this master has these settings") }
         if let obstacle = try await facts.read(ControlPlanePods(paths: paths), on: target.name).obstacle(in: paths) {
             return .blocked(obstacle)
         }
@@ -99,7 +99,7 @@ struct ApplySettings: RepeatableStep {
         if restarted.contains(.controllerManager), !target.otherMasters.isEmpty {
             changes.append(
                 PlannedChange(
-                    "unless a changed one leads by then: pause and restart the other kube-controller-managers, so that this one does"
+                    "unless an updated kube-controller-manager leads by then: pause and restart the others, so that this one leads"
                 )
             )
         }
@@ -167,7 +167,7 @@ struct ApplySettings: RepeatableStep {
 
     /// Whether another master has the wanted controller manager, and leads with it now.
     ///
-    /// That it has the files proves nothing: its own proof may have been cut off.
+    /// Having the files is not enough, because that master's own verification may have been interrupted.
     private func leadsElsewhere(_ context: StepContext) async throws -> Bool {
         let paths = context.cluster.paths
         let component = ControlPlaneSettings.Component.controllerManager
@@ -178,7 +178,7 @@ struct ApplySettings: RepeatableStep {
         guard let leader = context.target.otherMasters.first(where: { $0.isCalled(name) }) else { return false }
         let facts = context.freshFacts()
         let state = try await facts.read(ControlPlaneState(of: leader, in: context.cluster), on: leader.name)
-        // One that has crashed keeps the lease for a while, but its process is young.
+        // A crashed controller manager keeps the lease for a while, but its process is young.
         guard state.ages[component.program] ?? 0 >= 30 else { return false }
         return try wanted(try await facts.read(files(paths), on: leader.name), paths)[component.manifest(in: paths)]
             == nil

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// Where what runs on some nodes differs from what kubeadm would write there.
+/// The differences between the running settings of some nodes and what kubeadm would write there.
 struct HandMadeSettings {
     /// A setting that kubeadm would drop or replace.
     struct Loss: Hashable, Sendable {
@@ -69,7 +69,7 @@ struct HandMadeSettings {
     /// The files of all nodes that answered, also of those whose kubeadm did not.
     private var seen: [(host: Host, live: NodeSettings.Value)] = []
 
-    /// So many nodes are asked at once.
+    /// How many nodes are queried at once.
     private static let parallel = 50
 
     init(on hosts: [Host], withKubelets: Bool, _ facts: any FactReader) async throws {
@@ -118,10 +118,10 @@ struct HandMadeSettings {
         }
     }
 
-    /// All that kubeadm-config can keep.
+    /// The settings that kubeadm-config can keep.
     var adoptions: [ControlPlaneSettings.Part] { losses.compactMap { adoption(of: $0.loss) } }
 
-    /// What it cannot keep, and the nodes that were not seen.
+    /// The settings that kubeadm-config cannot keep, and the nodes that were not compared.
     var remainder: [String] {
         losses.filter { adoption(of: $0.loss) == nil }.map { loss, hosts in
             "kubeadm-config cannot keep \(loss.setting.text) of \(loss.setting.program) on \(hosts.inBrief)"
@@ -145,13 +145,13 @@ struct HandMadeSettings {
             part.set(name, to: values)
         case .volume(var volume):
             guard component != .etcd else { return nil }
-            // Only under the same name does it replace one of kubeadm's own; two mounts at one path make the pod invalid.
+            // A volume replaces one of kubeadm's own only if it has the same name, and two mounts at one path make the pod invalid.
             if case .volume(let replaced) = loss.replacement?.content { volume.name = replaced.name }
             part.volumes = [volume]
         case .field:
             return nil
         }
-        // It may be there already, and be overruled by a patch or sorted by kubeadm.
+        // kubeadm-config may already have the setting, which a patch overrides or kubeadm reorders.
         guard let adopted = try? part.applied(toConfiguration: configuration), adopted != configuration else {
             return nil
         }

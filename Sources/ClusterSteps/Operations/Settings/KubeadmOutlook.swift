@@ -9,7 +9,7 @@ struct KubeadmOutlook: ChangingFact {
 
     /// Stands for the folder of certificates where kubeadm must not look into the real one.
     ///
-    /// Beside a ca.crt without its key it wants all files of the first master, which workers and joined masters lack.
+    /// If kubeadm finds a ca.crt without its key, it requires all files of the first master, which workers and joined masters lack.
     private static let nowhere = "/run/rollbook-no-certificates"
 
     let command: RemoteCommand
@@ -33,7 +33,7 @@ struct KubeadmOutlook: ChangingFact {
 extension KubeadmOutlook {
     /// Asks for those files that the node has; `kubelet` is empty to leave its configuration out.
     ///
-    /// With `fetched`, it is the kubeadm of that version that is asked, where `upgrade.fetch` has left it.
+    /// With `fetched`, the fact runs the kubeadm of that version, which `upgrade.fetch` has downloaded.
     init(
         for live: NodeSettings.Value,
         on host: Host,
@@ -43,7 +43,7 @@ extension KubeadmOutlook {
         fetched: KubernetesVersion? = nil
     ) {
         var own = BlockYAML(configuration)
-        // In an upgrade that was cut off, the ConfigMap is ahead of this master.
+        // After an interrupted upgrade, the ConfigMap is ahead of this master.
         if let version = fetched ?? live[.apiServer].flatMap({ KubernetesVersion($0.imageTag) }) {
             own.set("kubernetesVersion", to: version.tag)
         }

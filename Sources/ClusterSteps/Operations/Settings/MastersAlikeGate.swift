@@ -3,13 +3,13 @@ import RunEngine
 
 /// `controlplane.alike`: the masters have the same flags and shared files, and every file that a flag names exists.
 ///
-/// A component reads most of these only when it starts. So a file that is gone closes the gate: it would not start again. A difference
-/// may be meant, and is a remark.
+/// A component reads most of these files only when it starts. So a missing file closes the gate, because the component would not start
+/// again. A difference may be intended, and is only a warning.
 struct MastersAlikeGate: Gate {
     static let kind = "controlplane.alike"
     static let summary = "Every file that the masters' flags name exists; what differs between masters is named"
 
-    @Parameter("true: the run may be there to bring a missing file, so that is only a remark") var repairing = false
+    @Parameter("true: the run may supply a missing file, so that is only a warning") var repairing = false
 
     /// The flags whose file is read; `log-file` is written.
     private static func namesInput(_ flag: String) -> Bool {
@@ -50,7 +50,7 @@ struct MastersAlikeGate: Gate {
         return .open(detail: detail, remarks: missing.map(\.text) + remarks)
     }
 
-    /// One remark for each thing that is not the same on all masters that run its component.
+    /// One warning for each setting that differs between the masters that run its component.
     private static func differences(between masters: [Master]) -> [String] {
         ControlPlaneSettings.Component.allCases.flatMap { component -> [String] in
             let running = masters.compactMap { master in

@@ -4,10 +4,10 @@ import RunEngine
 /// `kubeadm.settings`: writes settings to the ConfigMap `kubeadm-config`, so that upgrades and new masters keep them.
 struct RecordSettings: RepeatableStep {
     static let kind = "kubeadm.settings"
-    static let summary = "Write a file of settings, or those made by hand, to kubeadm-config"
+    static let summary = "Write a settings file, or the settings made by hand, to kubeadm-config"
     static let stepClass = StepClass.idempotent
 
-    @Parameter("the file of settings on the controller") var file = ""
+    @Parameter("the settings file on the admin machine") var file = ""
     @Parameter("true: also write the flags and volumes that all masters got by hand") var adopt = false
     /// Filled in when the plan is made.
     var settings: ControlPlaneSettings?
@@ -29,7 +29,7 @@ struct RecordSettings: RepeatableStep {
         return try ControlPlaneSettings.completing(parameters, at: location, views)
     }
 
-    /// Nil unless they are to be adopted.
+    /// The settings that were made by hand; nil unless `adopt` is set.
     ///
     /// All masters count, also those that the plan leaves out: they share the ConfigMap.
     private func handMade(_ facts: any FactReader) async throws -> HandMadeSettings? {

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// One thing that a component is set up with, under the name by which an operator accepts its loss.
+/// One setting of a component, under the name by which an operator accepts its loss.
 struct Setting: Hashable, Sendable {
     enum Content: Hashable, Sendable {
         case flag(String, values: [String])
@@ -41,7 +41,7 @@ struct Setting: Hashable, Sendable {
         return Dictionary(settings.map { ($0.name, $0) }) { first, _ in first }
     }
 
-    /// What counts only when a member first starts, or is the node's own, which kubeadm looks up when it really writes.
+    /// Settings that matter only at a member's first start, or that kubeadm looks up on the node when it really writes the files.
     private static let namesOfNoEffect: Set = [
         "etcd.name", "etcd.initial-cluster", "etcd.initial-cluster-state", "etcd.initial-cluster-token",
         "kubelet.containerRuntimeEndpoint",

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// Changes of an API server that it starts with, so that nothing would roll them back, and that break the cluster all the same.
+/// Changes that break the cluster although the API server starts with them, so that nothing would roll them back.
 struct SettingsHazards {
     let old: ComponentSettings
     let new: ComponentSettings
@@ -48,7 +48,7 @@ struct SettingsHazards {
     private static func lossOf(_ keys: EncryptionConfiguration) -> OperatorMessage {
         .refusal(
             "these settings would replace the keys in \(keys.path)",
-            next: "take that out of the file; rollbook run encryption-rotate changes keys"
+            next: "remove that from the settings file; rollbook run encryption-rotate changes keys"
         )
     }
 }

@@ -30,7 +30,7 @@ struct SettingsKeptGate: Gate {
         let found = try await HandMadeSettings(on: hosts, withKubelets: version != nil, facts)
         var refused: [(name: String, place: String, text: String, next: String)] = []
         var remarks = self.remarks(on: found)
-        func judge(_ name: String, on place: String, _ text: String, next: String) {
+        func check(_ name: String, on place: String, _ text: String, next: String) {
             if acceptLoss.contains(name) {
                 remarks.append("accepted: \(place): \(text)")
             } else {
@@ -38,7 +38,7 @@ struct SettingsKeptGate: Gate {
             }
         }
         for (loss, hosts) in found.losses {
-            judge(loss.setting.name, on: place(hosts), loss.text, next: Self.remedy(for: loss, in: found))
+            check(loss.setting.name, on: place(hosts), loss.text, next: Self.remedy(for: loss, in: found))
         }
         for reason in found.unchecked.map(\.reason).uniqued {
             let hosts = found.unchecked.filter { $0.reason == reason }.map(\.host)
@@ -47,7 +47,7 @@ struct SettingsKeptGate: Gate {
             if version == nil, !found.compared.isEmpty {
                 remarks.append("\(hosts.inBrief): \(text)")
             } else {
-                judge(Self.unchecked, on: hosts.inBrief, text, next: "fix that, or compare these nodes by hand")
+                check(Self.unchecked, on: hosts.inBrief, text, next: "fix that, or compare these nodes by hand")
             }
         }
         let known = found.losses.map(\.loss.setting.name) + [Self.unchecked]
@@ -67,7 +67,7 @@ struct SettingsKeptGate: Gate {
             .refused,
             findings.joined(separator: "; "),
             state: "Nothing was changed",
-            next: (refused.map(\.next).uniqued + ["or go on without: --accept-loss \(names)"]).joined(
+            next: (refused.map(\.next).uniqued + ["or accept the loss: --accept-loss \(names)"]).joined(
                 separator: "; "
             )
         )
@@ -76,7 +76,7 @@ struct SettingsKeptGate: Gate {
 
     /// For an upgrade, the nodes that are not at its version.
     ///
-    /// For a join, the masters that are there, unless all are.
+    /// For a join, the masters that are already nodes; none if every master is.
     private func hostsToCompare(_ facts: any FactReader, without: [HostName]) async throws -> [Host] {
         let api = try await KubernetesAPI.chosen(facts)
         let nodes = try await facts.read(ClusterNodes(api), on: api.master.name)
@@ -86,7 +86,7 @@ struct SettingsKeptGate: Gate {
         var present: [Host] = []
         for master in masters where nodes.node(of: master) != nil {
             switch await facts.look(at: NodeTraces(facts.cluster.paths), on: master.name) {
-            // One that was reinstalled still has its Node.
+            // A reinstalled master still has its Node object.
             case .seen(let traces) where traces.files.isEmpty: continue
             case .seen, .couldNotLook: present.append(master)
             }

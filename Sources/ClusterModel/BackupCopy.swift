@@ -1,11 +1,11 @@
-/// A place outside of the controller that keeps copies of backups, as the inventory names it.
+/// A place outside of the admin machine that keeps copies of backups, as the inventory names it.
 package struct BackupCopy: Sendable, Hashable, Codable {
-    /// Permanent: what is known of the place is kept by it.
+    /// Permanent: what is known about the place is stored under this name.
     package var name: HostName
     /// A folder on the host of `ssh`, or without one a path for rclone, such as `offsite:bucket/folder`.
     package var path: String
     package var ssh: SSHSettings?
-    /// rclone's own configuration file on the controller, which has the credentials.
+    /// rclone's own configuration file on the admin machine, which has the credentials.
     package var rcloneConfig: String?
     /// Nil where Rollbook never removes anything: `retention: none`.
     package var retention: RetentionPolicy?

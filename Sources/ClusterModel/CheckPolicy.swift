@@ -3,14 +3,14 @@ package struct CheckPolicy: Sendable, Hashable, Codable {
     package enum Severity: String, Sendable, Hashable, Codable, CaseIterable {
         /// What it finds must be fixed.
         case fail
-        /// What it finds is said, and nothing more.
+        /// A finding is only a warning.
         case warn
-        /// Not looked at.
+        /// The check is not run.
         case off
     }
 
     package var severity: Severity
-    /// Whether a run that is told to fix may fix this.
+    /// Whether a run that fixes findings may fix this one.
     package var fix: Bool
 
     package init(severity: Severity = .fail, fix: Bool = true) {

@@ -1,4 +1,4 @@
-/// Who runs etcd: kubeadm, as a static pod on the masters, or somebody else, on hosts of its own.
+/// Who runs etcd: kubeadm, as a static pod on the masters, or another tool, on separate hosts.
 package enum EtcdTopology: String, Sendable, Hashable, Codable, CaseIterable { case stacked, external }
 
 /// Files and folders on the hosts, with kubeadm's and Debian's defaults.
@@ -15,7 +15,7 @@ package struct ClusterPaths: Sendable, Hashable, Codable {
     package init() {}
 }
 
-/// What the nightly backup takes, keeps and tells.
+/// What the nightly backup contains, and how it is verified, kept and copied.
 package struct BackupPolicy: Sendable, Hashable {
     package enum SnapshotSource: String, Sendable, Hashable, Codable, CaseIterable { case all, one }
     package enum Encryption: String, Sendable, Hashable, Codable, CaseIterable { case none, optional, required }
@@ -26,7 +26,7 @@ package struct BackupPolicy: Sendable, Hashable {
     package struct Verification: Sendable, Hashable, Codable {
         /// 3 or 4.
         package var level: Int
-        /// Path of the age identity file on the controller, for encrypted backups.
+        /// Path of the age identity file on the admin machine, for encrypted backups.
         package var identity: String?
 
         package init(level: Int, identity: String?) {
@@ -37,9 +37,9 @@ package struct BackupPolicy: Sendable, Hashable {
 
     package var snapshotFrom: SnapshotSource = .all
     package var encryption: Encryption = .none
-    /// age recipients (`age1…` or an SSH public key); public, so they may stand in the inventory.
+    /// age recipients (`age1…` or an SSH public key); public, so they may be in the inventory.
     package var recipients: [String] = []
-    /// Only in plans of earlier programs, which stored this file's name and never read it.
+    /// Only in plans of earlier releases, which stored this file's name and never read it.
     package var recipientsFile: String?
     package var whenDegraded: WhenDegraded = .store
     package var retention = RetentionPolicy()
@@ -50,7 +50,7 @@ package struct BackupPolicy: Sendable, Hashable {
     /// Without effect: older plans have these two, and a plan is written again exactly as it was read.
     var metricsFile: String?
     var pingURL: String?
-    /// How often backups are expected, used to doubt the clock and by `backups status`.
+    /// How often backups are expected, used to detect a wrong clock and by `backups status`.
     package var interval: Duration = .seconds(86400)
 
     package init() {}
@@ -96,11 +96,11 @@ package struct Cluster: Sendable, Hashable, Codable {
     package let networks: ClusterNetworks
     package let paths: ClusterPaths
     package private(set) var backup: BackupPolicy
-    /// What is wanted of checks, where it is not the usual; nil for nothing special.
+    /// The checks whose policy is not the default; nil for none.
     package let preflight: [String: CheckPolicy]?
     /// Nil for the defaults.
     package var drills: DrillPolicy?
-    /// Of maintenance windows, such as `Asia/Seoul`; nil for UTC.
+    /// The time zone of maintenance windows, such as `Asia/Seoul`; nil for UTC.
     package var timeZone: String?
     /// Nil for none.
     package var ingress: [IngressPort]?
@@ -136,7 +136,7 @@ package struct Cluster: Sendable, Hashable, Codable {
     /// The hosts that have a role, whatever else they do.
     package func hosts(in role: Role) -> [Host] { hosts.filter { $0.has(role) } }
 
-    /// The hosts that run etcd members: those that are said to, else the masters when stacked.
+    /// The hosts that run etcd members: those with the etcd role, else the masters when stacked.
     package var etcdHosts: [Host] {
         let named = hosts(in: .etcd)
         return named.isEmpty && topology == .stacked ? hosts(in: .master) : named
@@ -144,7 +144,7 @@ package struct Cluster: Sendable, Hashable, Codable {
 
     /// The cluster with etcd on every host that has the address of a member, whatever the inventory says of that host.
     ///
-    /// Nothing is taken away: a host that should run a member, and has none, is still one to look at.
+    /// No role is removed: a host that should run a member, and has none, must still be checked.
     package func placingEtcd(at members: [String]) -> Cluster {
         let known = Set(etcdHosts.map(\.name))
         let found = hosts.filter { host in !known.contains(host.name) && members.contains(where: host.hasAddress) }

@@ -35,9 +35,9 @@ package struct ContainerdRoute: Sendable, Hashable {
 
     package let steps: [Step]
 
-    /// The shortest supported way through the versions that can be had.
+    /// The shortest supported path through the available versions.
     ///
-    /// Where there is none, it is the way through every release between, whose jumps are the shortest.
+    /// If there is none, the path goes through every release in between, which keeps each jump as short as possible.
     package init(from installed: ProgramVersion, to destination: ProgramVersion, offered: [ProgramVersion]) {
         let between = offered.filter {
             $0 > installed && $0 < destination && $0.release != installed.release && $0.release != destination.release

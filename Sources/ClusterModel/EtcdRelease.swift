@@ -1,16 +1,16 @@
-/// What one minor release of etcd asks of a cluster that goes to it.
+/// What one minor release of etcd requires of a cluster that upgrades to it.
 ///
 /// Sources: etcd's guides "Upgrade etcd from v3.5 to v3.6" and "from v3.6 to v3.7"; kubeadm's `SupportedEtcdVersion`.
 package struct EtcdRelease: Sendable, Hashable, CustomStringConvertible {
     package let minor: Int
-    /// What every member must run before the first one goes to this release; nil for any patch of the one before.
+    /// What every member must run before the first is upgraded to this release; nil for any patch of the previous release.
     package var leastBefore: ProgramVersion?
-    /// kubeadm brings it from this minor of Kubernetes on.
+    /// The first minor version of Kubernetes whose kubeadm installs this release.
     package var firstKubernetes: Int?
     /// From this minor of Kubernetes on, kubeadm writes flags that no older etcd knows.
     package var requiredFrom: Int?
 
-    /// After an older 3.5 it may bring removed members back (etcd.io/blog/2025/zombie_members_upgrade).
+    /// After an older 3.5, etcd 3.6 may bring removed members back (etcd.io/blog/2025/zombie_members_upgrade).
     ///
     /// kubeadm 1.36 knows no older one (kubernetes/kubernetes#135701).
     package static let v36 = EtcdRelease(
@@ -26,13 +26,13 @@ package struct EtcdRelease: Sendable, Hashable, CustomStringConvertible {
 
     package static func of(minor: Int) -> EtcdRelease { known.first { $0.minor == minor } ?? EtcdRelease(minor: minor) }
 
-    /// The one that an upgrade to this Kubernetes goes to: that of the pinned tag, or else kubeadm's own choice.
+    /// The release that an upgrade to this Kubernetes version installs: the pinned tag's, or else kubeadm's own choice.
     package static func brought(by kubernetes: KubernetesVersion, pinned: ProgramVersion? = nil) -> EtcdRelease {
         if let pinned { return of(minor: pinned.minor) }
         return known.last { $0.isBrought(by: kubernetes) } ?? of(minor: 4)
     }
 
-    /// The oldest that runs with the manifest of this Kubernetes' kubeadm; nil for any.
+    /// The oldest release that runs with the manifest of this Kubernetes version's kubeadm; nil for any.
     package static func required(by kubernetes: KubernetesVersion) -> EtcdRelease? {
         known.last { $0.requiredFrom.map { kubernetes.minor >= $0 } == true }
     }

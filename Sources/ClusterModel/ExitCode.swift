@@ -1,4 +1,4 @@
-/// Exit codes of the program; documented API (Docs/ExitCodes.md), an unknown code must be taken as failure.
+/// Rollbook's exit codes; documented API (Docs/ExitCodes.md), an unknown code must be taken as failure.
 package enum ExitCode: Int32, Sendable, Codable, CaseIterable {
     case done = 0
     case fault = 1

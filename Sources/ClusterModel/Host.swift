@@ -8,7 +8,7 @@ package enum Role: String, Sendable, Hashable, Codable, CaseIterable {
     /// A member of an etcd that does not simply run on the masters.
     case etcd
 
-    /// From what a machine is above all to what it is besides.
+    /// The roles by priority: a machine's main role is the first of these that it has.
     package static let byWeight: [Role] = [.master, .worker, .etcd, .loadBalancer]
 }
 
@@ -18,7 +18,7 @@ package enum Become: Sendable, Hashable {
     case no
     /// `sudo -n`: never asks.
     case sudo
-    /// `sudo -S` with the password from this controller-side file, on standard input only.
+    /// `sudo -S` with the password from this file on the admin machine, on standard input only.
     case sudoWithPassword(file: String)
 }
 
@@ -32,7 +32,7 @@ package enum SSHIdentity: Sendable, Hashable {
     case agent
 }
 
-/// One hop on the way to a host: a host of the inventory, or `user@address:port` written out.
+/// One jump host on the way to a host: a host of the inventory, or `user@address:port` written out.
 package struct JumpHop: Sendable, Hashable, Codable {
     package let name: String
     package let address: String
@@ -64,9 +64,9 @@ package struct JumpHop: Sendable, Hashable, Codable {
         self.proxyCommand = proxyCommand
     }
 
-    /// The hop on the way to a host with these settings, whose keys serve here as well.
+    /// This jump host on the way to a host with these settings, whose keys are tried here as well.
     ///
-    /// Files that are named for the hop come first; where the agent does, nothing is named for it.
+    /// Key files that are named for the jump host come first; if the agent is first in its list, no file is named for it.
     package func before(_ host: SSHSettings) -> JumpHop {
         let own = identities ?? []
         let (first, rest) = own.first == .agent ? (host.identities, own) : (own, host.identities)
@@ -96,9 +96,9 @@ package struct SSHSettings: Sendable, Hashable {
     package var knownHosts: [String]
     /// The name looked up in known hosts instead of the address, as OpenSSH's `HostKeyAlias`.
     package var hostKeyAlias: String?
-    /// Hops from the controller outwards; empty means a direct connection.
+    /// Jump hosts from the admin machine outwards; empty means a direct connection.
     package var jump: [JumpHop]
-    /// A command whose standard input and output are the connection, where there are no hops.
+    /// A command whose standard input and output are the connection, if there are no jump hosts.
     package var proxyCommand: String?
     package var become: Become
     /// Limit for TCP connect, and again for handshake and login.
@@ -134,7 +134,7 @@ package struct SSHSettings: Sendable, Hashable {
 /// One machine of the cluster, in however many groups and under however many names the inventory lists it.
 package struct Host: Sendable, Hashable {
     package let name: HostName
-    /// What it is above all: a node is a master or a worker, whatever else runs there.
+    /// Its main role: a node is a master or a worker, whatever else runs there.
     package let role: Role
     /// What else it does, in the order of ``Role/byWeight``.
     package let otherRoles: [Role]
@@ -163,7 +163,7 @@ package struct Host: Sendable, Hashable {
         self.labels = labels
     }
 
-    /// All it does, the weightiest first.
+    /// All its roles, the main one first.
     package var roles: [Role] { [role] + otherRoles }
 
     package func has(_ role: Role) -> Bool { self.role == role || otherRoles.contains(role) }

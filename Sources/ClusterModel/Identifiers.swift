@@ -12,7 +12,7 @@ package struct HostName: Sendable, Hashable, Codable, Comparable, CustomStringCo
 
     private init(checked text: String) { self.text = text }
 
-    /// The place where Rollbook itself runs; steps that work on stored backups are planned on it.
+    /// The admin machine, where Rollbook itself runs; steps that work on stored backups are planned on it.
     package static let controller = HostName(checked: "controller")
 
     package var description: String { text }

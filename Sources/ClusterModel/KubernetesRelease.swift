@@ -1,11 +1,11 @@
-/// What one minor release of Kubernetes no longer accepts: the one table that readiness for an upgrade is judged by.
+/// What one minor release of Kubernetes no longer accepts: the one table that upgrade readiness is checked against.
 ///
-/// A release's own programs judge flags and gates better. The table is for plans, which are made before those are on any host.
+/// A release's own binaries check flags and gates better. The table is for plans, which are made before those are on any host.
 package struct KubernetesRelease: Sendable, CustomStringConvertible {
     package let minor: Int
-    /// By program.
+    /// By component.
     package var removedFlags: [String: [String]] = [:]
-    /// Of all programs but kubeadm.
+    /// Feature gates of all components except kubeadm.
     package var removedGates: [String] = []
     package var removedKubeadmGates: [String] = []
     /// As `GROUP/VERSION`.
@@ -23,12 +23,12 @@ package struct KubernetesRelease: Sendable, CustomStringConvertible {
     package static let firstWithoutCgroupV1 = 35
     /// kubeadm's `ContainerRuntimeVersion` warns of containerd 1.x from this minor on.
     package static let firstWarningOfContainerd = 35
-    /// From this one on it refuses it (#139122).
+    /// From this minor on, kubeadm refuses containerd 1.x (#139122).
     package static let firstRefusingContainerd = 38
     /// kubeadm takes this flag out of its own `kubeadm-flags.env` when the kubelet loses it.
     package static let kubeletFlagThatKubeadmRemoves = "pod-infra-container-image"
 
-    /// Those after one minor, up to another.
+    /// The releases after one minor version, up to and including another.
     package static func between(_ present: Int, and destination: Int) -> [KubernetesRelease] {
         all.filter { $0.minor > present && $0.minor <= destination }
     }

@@ -1,7 +1,7 @@
 extension String {
     /// This text with `***` in the place of each login in a URL: `https://***@mirror.example/`.
     ///
-    /// Hosts quote such URLs in their answers and error messages. The user name goes too, since a token often stands there.
+    /// Hosts quote such URLs in their answers and error messages. The user name is masked too, since it is often a token.
     /// `ssh://user@host` has no password, and stays.
     package var withLoginsMasked: String {
         guard utf8.contains(UInt8(ascii: "@")) else { return self }

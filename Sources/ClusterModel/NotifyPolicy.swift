@@ -1,19 +1,19 @@
-/// Who is told of runs, from the `notify:` section of an inventory.
+/// Who is notified of runs, from the `notify:` section of an inventory.
 ///
 /// It is not part of `Cluster`: plans store that, and addresses of webhooks are often secrets.
 package struct NotifyPolicy: Sendable, Hashable {
-    /// What may be told of.
+    /// The events that can be reported.
     package enum Occasion: String, Sendable, Hashable, CaseIterable { case start, success, partial, failure, expiry }
     /// What a webhook understands.
     package enum Preset: String, Sendable, Hashable, CaseIterable { case generic, slack }
 
-    /// An address, or the file on the controller that holds it.
+    /// An address, or the file on the admin machine that holds it.
     package enum Address: Sendable, Hashable {
         case url(WebAddress)
         case file(String)
     }
 
-    /// Which runs are told of.
+    /// Which runs are reported.
     package struct Filter: Sendable, Hashable {
         package var on: Set<Occasion>
         /// Names of runbooks; empty for all.
@@ -46,7 +46,7 @@ package struct NotifyPolicy: Sendable, Hashable {
     }
 
     package struct Command: Sendable, Hashable {
-        /// The program's absolute path, and its arguments.
+        /// The binary's absolute path, and its arguments.
         package let words: [String]
         package let filter: Filter
 
@@ -56,7 +56,7 @@ package struct NotifyPolicy: Sendable, Hashable {
         }
     }
 
-    /// A dead-man switch: it is told of every start and every end, and misses what does not come.
+    /// A dead-man switch: it gets a ping at every start and every end, and alerts when one is missing.
     package struct Ping: Sendable, Hashable {
         package let address: Address
         package let filter: Filter
@@ -70,7 +70,7 @@ package struct NotifyPolicy: Sendable, Hashable {
     package var webhooks: [Webhook] = []
     package var commands: [Command] = []
     package var pings: [Ping] = []
-    /// File for node_exporter's textfile collector on the controller, or nil.
+    /// File for node_exporter's textfile collector on the admin machine, or nil.
     package var metricsFile: String?
     /// The inventory's `backup.ping`: a ping for the runbooks with `report: backup`.
     package var backupPing: WebAddress?
@@ -84,7 +84,7 @@ package struct NotifyPolicy: Sendable, Hashable {
 package struct WebAddress: Sendable, Hashable, CustomStringConvertible {
     package let text: String
 
-    /// Returns nil for what is no such address, or has characters that an address cannot have.
+    /// Returns nil if the text is not such an address, or has characters that an address cannot have.
     package init?(_ text: String) {
         let isPlain = text.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F && !"\"'`<>\\{}|^".utf8.contains($0) }
         let scheme = ["https://", "http://"].first { text.hasPrefix($0) }

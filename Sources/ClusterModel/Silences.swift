@@ -25,7 +25,7 @@ package enum HealthPart: String, Sendable, Hashable, CaseIterable {
     case aggregatedAPI = "aggregated-api"
     case dns, service, webhook, backup
 
-    /// Those that can be so on purpose, or that a cluster's own network rules can make seem wrong.
+    /// The parts that can be silenced: their findings may be intended, or caused by a cluster's own network rules.
     package static let optional: [Self] = [
         .aggregatedAPI, .backup, .dns, .kubeletEndpoint, .nodeCondition, .pendingPods, .restarts, .service, .systemPods,
         .webhook,
@@ -53,7 +53,7 @@ package enum AdviceRule: String, Sendable, Hashable, CaseIterable {
     case networkPolicies = "network-policies"
 }
 
-/// The findings and remarks that an inventory has silenced, each with the operator's reason.
+/// The findings and warnings that an inventory has silenced, each with the operator's reason.
 package struct Silences: Sendable, Hashable {
     package static let names = HealthPart.optional.map(\.rawValue) + AdviceRule.allCases.map(\.rawValue)
 

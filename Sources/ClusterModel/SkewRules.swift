@@ -1,4 +1,4 @@
-/// Whether a cluster may go to a release, from the versions that run in it: pure arithmetic.
+/// Whether a cluster may upgrade to a release, from the versions that run in it: pure arithmetic.
 ///
 /// Sources: <https://kubernetes.io/releases/version-skew-policy/>, kubeadm's own checks (one minor at a time, no downgrade), and
 /// `EtcdRelease`.
@@ -7,7 +7,7 @@ package struct SkewRules: Sendable, Hashable {
     package struct Component: Sendable, Hashable {
         package let name: String
         package let version: KubernetesVersion
-        /// Of a kubelet that talks to its own master's API server alone: the version of that one.
+        /// For a kubelet that talks only to its own master's API server: that server's version.
         package let ownServer: KubernetesVersion?
 
         package init(_ name: String, _ version: KubernetesVersion, ownServer: KubernetesVersion? = nil) {
@@ -52,7 +52,7 @@ package struct SkewRules: Sendable, Hashable {
             return ["no API server reports its version"]
         }
         guard Set((apiServers + kubelets).map(\.version.major) + [target.major]).count == 1 else {
-            return ["\(target) is of another major release than what runs"]
+            return ["\(target) has a different major version than the cluster"]
         }
         return now(newest, oldest) + steps(to: target) + kubelets(at: target)
     }
@@ -84,7 +84,7 @@ package struct SkewRules: Sendable, Hashable {
         let far = apiServers.filter { target.minor - $0.version.minor > 1 }
         if let lowest = far.map(\.version).min() {
             found.append(
-                "one minor release at a time: from \(list(far)) to \(target.release) goes by way of "
+                "one minor release at a time: to get from \(list(far)) to \(target.release), first upgrade to "
                     + "\(lowest.major).\(lowest.minor + 1)"
             )
         } else if let configured, target.minor - configured.minor > 1 {
@@ -117,12 +117,12 @@ package struct SkewRules: Sendable, Hashable {
         let next = EtcdRelease.brought(by: target, pinned: pinned)
         func members(where isMeant: (String, ProgramVersion?) -> Bool) -> String? {
             let found = etcd.filter { isMeant($0.name, ProgramVersion($0.version)) }
-            let words = found.map { "\($0.name) has \($0.version.isEmpty ? "an unknown one" : $0.version)" }
+            let words = found.map { "\($0.name) has \($0.version.isEmpty ? "an unknown version" : $0.version)" }
             return found.isEmpty ? nil : words.joined(separator: ", ")
         }
         let bringing = "Kubernetes \(target.release) brings etcd \(next)"
         if let far = members(where: { $1.map { next.minor - $0.minor > 1 } == true }) {
-            return ("\(bringing), and etcd goes one minor at a time: \(far)", "3.\(next.minor - 1).PATCH")
+            return ("\(bringing), and etcd cannot skip a minor version: \(far)", "3.\(next.minor - 1).PATCH")
         }
         if let required = EtcdRelease.required(by: target), next.minor < required.minor {
             let why = "kubeadm \(target.release) needs etcd \(required), and kubeadm-config pins \(next)"
@@ -133,7 +133,7 @@ package struct SkewRules: Sendable, Hashable {
                 version.map { next.needsPatch(of: $0) && !patched.contains(name) } ?? true
             })
         else { return nil }
-        return ("\(bringing), which only members of \(least) or later may go to: \(old)", least.description)
+        return ("\(bringing), which needs members of \(least) or later: \(old)", least.description)
     }
 
     /// `master1 1.31.14, master2 1.32.1`; of many the first five.

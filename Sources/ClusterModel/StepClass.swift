@@ -1,4 +1,4 @@
-/// Whether a step may be sent again when nobody knows what came of it.
+/// Whether a step may be sent again when its outcome is unknown.
 package enum StepClass: String, Sendable, Hashable, Codable, CaseIterable {
     /// Changes nothing; repeats freely.
     case read
@@ -6,6 +6,6 @@ package enum StepClass: String, Sendable, Hashable, Codable, CaseIterable {
     case idempotent
     /// Runs under an operation record on the host, which makes the same operation id run at most once.
     case guarded
-    /// Never repeated by the program: an operator is asked.
+    /// Never repeated automatically: an operator is asked.
     case manual
 }

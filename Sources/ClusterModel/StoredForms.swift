@@ -97,7 +97,7 @@ extension SSHSettings: Codable {
     }
 }
 
-/// `otherRoles` and `otherNames` are absent where there are none, as in plans of earlier programs.
+/// `otherRoles` and `otherNames` are absent where there are none, as in plans of earlier releases.
 extension Host: Codable {
     private enum Field: String, CodingKey { case name, role, otherRoles, otherNames, ssh, clusterAddress, labels }
 
@@ -126,7 +126,7 @@ extension Host: Codable {
     }
 }
 
-/// Plans of today hold no ping URL; those of earlier programs may, and are written again as read.
+/// New plans have no ping URL; plans of earlier releases may have one, and are written again as read.
 extension BackupPolicy: Codable {
     private enum Field: String, CodingKey {
         case snapshotFrom, encryption, recipients, recipientsFile, whenDegraded, retention, metricsFile

@@ -1,10 +1,10 @@
-/// The hops that lead from the versions of a cluster to a wanted one: one for each minor, because kubeadm skips none.
+/// The upgrades that lead from a cluster's versions to a wanted one: one for each minor version, because kubeadm skips none.
 package struct UpgradeRoute: Sendable, Hashable {
     /// Of the masters' API servers, by their manifests.
     package let apiServers: [KubernetesVersion]
     /// Of the nodes that are to be upgraded.
     package let kubelets: [KubernetesVersion]
-    /// The versions to which kubeadm began to upgrade a master, and did not end.
+    /// The versions to which kubeadm started to upgrade a master, and did not finish.
     package let begun: [KubernetesVersion]
 
     package init(apiServers: [KubernetesVersion], kubelets: [KubernetesVersion], begun: [KubernetesVersion]) {
@@ -15,7 +15,7 @@ package struct UpgradeRoute: Sendable, Hashable {
 
     /// The last of `named` is the destination; the others choose the patches of minors on the way.
     ///
-    /// A destination that is not ahead is the only hop: the skew rules judge it.
+    /// A destination that is not ahead is the only upgrade: the skew rules check it.
     package func hops(through named: [WantedVersion]) -> [WantedVersion] {
         guard let destination = named.last, let present = apiServers.max() else { return named }
         guard destination.minor > present.minor else { return [destination] }

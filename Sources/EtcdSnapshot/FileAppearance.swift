@@ -19,7 +19,7 @@ package enum FileAppearance: String, Sendable, Hashable, Codable, CaseIterable {
         }
     }
 
-    /// Text is told from binary data by the absence of control bytes.
+    /// Recognises text by the absence of control bytes.
     private init(text head: [UInt8]) {
         guard !head.contains(where: { $0 < 0x20 && $0 != 0x09 && $0 != 0x0a && $0 != 0x0d }) else {
             self = .unknown
@@ -72,7 +72,7 @@ package enum FileAppearance: String, Sendable, Hashable, Codable, CaseIterable {
         case .age: "a file encrypted with age; decrypt it first"
         case .gpg: "a file encrypted with OpenPGP; decrypt it first"
         case .sqlite: "an SQLite database"
-        case .elf: "a program"
+        case .elf: "an executable binary"
         case .unknown: "data of no known kind"
         }
     }

@@ -38,7 +38,7 @@ package final class SnapshotFile: SnapshotBytes {
 
     /// Takes over `descriptor`, which is open for reading; it is closed even where this throws.
     ///
-    /// For a file that has no name, such as a decrypted copy that nobody else is to find.
+    /// For a file that has no name, such as a decrypted copy that no other process must find.
     package init(adopting descriptor: CInt) throws(SnapshotReadFailure) {
         do throws(SnapshotReadFailure) {
             opened = try Self.identity(of: descriptor)

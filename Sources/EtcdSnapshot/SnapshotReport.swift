@@ -35,7 +35,7 @@ package struct SnapshotReport: Codable, Sendable, Hashable {
     package let liveKeys: Int
     /// Those of them under the registry prefix, which is where Kubernetes keeps its objects.
     package let liveRegistryKeys: Int
-    /// Live keys with a lease: etcd removes them once nobody renews it.
+    /// Live keys with a lease: etcd removes them once the lease is no longer renewed.
     package let leasedKeys: Int
     /// The revision up to which history was compacted, where that ever happened.
     package let compactedRevision: Int64?

@@ -9,7 +9,7 @@
 package struct SnapshotVerifier: Sendable {
     /// SHA-256 of the database, appended by the server's Snapshot call (etcd server/etcdserver/api/v3rpc/maintenance.go).
     static let trailerLength: UInt64 = 32
-    /// etcd tells a trailer by this: pages are multiples of 512 (etcd etcdutl/snapshot/v3_snapshot.go, hasChecksum).
+    /// etcd detects a trailer by this: pages are multiples of 512 (etcd etcdutl/snapshot/v3_snapshot.go, hasChecksum).
     private static let sectorLength: UInt64 = 512
     /// Sixteen times the largest database that etcd's documentation calls sensible; bounds the page bitmaps to 16 MiB.
     private static let sizeLimit: UInt64 = 128 << 30

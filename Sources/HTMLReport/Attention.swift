@@ -14,7 +14,7 @@ struct Attention {
     }
 
     private var order: [Item] = []
-    /// Hosts and next commands of those items that are alike but for them.
+    /// The hosts and next commands of items that are otherwise equal.
     private var members: [Item: (hosts: [HostName], nexts: [String])] = [:]
     /// Warnings of preflight's checks, which have a section of their own.
     private var checkWarnings = 0
@@ -102,7 +102,7 @@ struct Attention {
         if let next = item.next, members[key]?.nexts.contains(next) == false { members[key]?.nexts.append(next) }
     }
 
-    /// Phases that nobody may overlook.
+    /// The word and tone of a phase that an operator must not overlook.
     static func trouble(_ phase: StepState.Phase) -> (String, Tone)? {
         switch phase {
         case .failed, .refused, .unknown, .started, .notDone: Optional(phase).displayName

@@ -10,7 +10,7 @@ struct BackupSection {
     private let state: RunState
     private let outputs: any OutputStore
 
-    /// Nil for a run that published no set.
+    /// Nil for a run that published no backup.
     init?(_ reported: ReportedRun, _ outputs: any OutputStore) {
         plan = reported.plan
         state = reported.state
@@ -68,7 +68,7 @@ struct BackupSection {
                     "keys: hash \(String(hash.hash, radix: 16)) at revision \(hash.revision), equal on \(members)"
                 )
             }
-            if let remark = output.remark { notes.append("keys: \(remark)") }
+            if let warning = output.remark { notes.append("keys: \(warning)") }
         }
         for (host, output) in results(of: CollectFiles.self) {
             notes += output.missing.map { "missing: \(host) \($0)" } + output.remarks.map { "\(host): \($0)" }

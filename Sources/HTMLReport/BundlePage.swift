@@ -45,7 +45,7 @@ package struct BundlePage {
         self.verdict = verdict
     }
 
-    /// - Throws: only when the template that is part of the program cannot be read.
+    /// - Throws: only if the built-in template cannot be read.
     package var html: String {
         get throws {
             _ = PageContentType.registration
@@ -73,7 +73,7 @@ package struct BundlePage {
         ]
     }
 
-    /// Failures and changes come first for a place on the page, then the newest errors.
+    /// The events that fit on the page: failures and changes have priority, then the newest errors.
     private var shownEvents: [LogEvent] {
         let weighty = events.filter { $0.weight != .error }.suffix(Self.mostRows * 3 / 4)
         let errors = events.filter { $0.weight == .error }.suffix(Self.mostRows - weighty.count)
@@ -85,7 +85,7 @@ package struct BundlePage {
     private func fields(_ place: Place) -> Fields {
         let own = events.filter { $0.place == place.name }
         let firstError = own.first { $0.weight != .change }
-        // Programs complain all day; the first that ended says more.
+        // Components log errors all day; the first one that exited says more.
         let firstFailure = own.first { $0.weight == .failure && $0 != firstError }.flatMap {
             firstError?.weight == .failure ? nil : $0
         }

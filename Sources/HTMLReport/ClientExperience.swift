@@ -8,7 +8,7 @@ package struct ClientExperience {
     package struct Failure {
         package let requests: FailedRequests
         package let during: [StepID]
-        /// The last step that had ended, if none ran: the run waited for a gate, or was held.
+        /// The last step that had ended, if none was running: the run waited for a gate, or was stopped.
         package let after: StepID?
 
         package var text: String {
@@ -45,7 +45,7 @@ package struct ClientExperience {
     private struct Attempt {
         let step: StepID
         let began: UTCMoment
-        /// Nil while its outcome is not recorded; a step goes on on its host when the controller dies.
+        /// Nil while the outcome is not recorded; a step continues on its host if the admin machine dies.
         var ended: UTCMoment?
 
         static func all(in records: [JournalRecord]) -> [Attempt] {

@@ -42,7 +42,7 @@ struct History {
         let word = reported.verdict.word
         let those =
             done.count == 1
-            ? "the earlier one that is \(word) took" : "the median of \(done.count) earlier ones that are \(word) is"
+            ? "the earlier run that is \(word) took" : "the median of \(done.count) earlier runs that are \(word) is"
         return "It took \(mine.brief); \(those) \(median.brief) (\(sign)\(abs(difference)) %)."
     }
 }

@@ -2,7 +2,7 @@ import ClusterModel
 import FoundationEssentials
 import Journal
 
-/// A value as an operator reads it: short members beside their names, long ones below, and nothing longer than the page can bear.
+/// A value as an operator reads it: short members beside their names, long ones below, and very long ones shortened.
 struct OutputView {
     /// Most bytes of one long text.
     static let longest = 8 * 1024
@@ -10,7 +10,7 @@ struct OutputView {
     private static let shortest = (text: 96, structure: 40)
 
     private let value: JSONValue
-    /// Where all of it is, for the note below what was cut.
+    /// Where the full value is, for the note below a shortened text.
     private let place: String
 
     init(_ value: JSONValue, place: String) {

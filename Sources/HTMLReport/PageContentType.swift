@@ -3,9 +3,9 @@ import Mustache
 
 /// How every value gets into the page: control characters made visible, then HTML's own characters escaped, by bytes.
 ///
-/// Mustache's own escaping works on whole characters, so a quote that a combining mark follows is another character to it and
-/// would leave an attribute. Here each `<`, `>`, `&`, `"`, `'` and backtick is escaped whatever stands beside it, which is enough
-/// for text and for quoted attributes; values stand nowhere else in the template.
+/// Mustache's own escaping works on whole characters, so it misses a quote that a combining mark follows, and that quote would end an
+/// attribute. Here each `<`, `>`, `&`, `"`, `'` and backtick is escaped whatever is beside it, which is enough for text and for quoted
+/// attributes; the template has values nowhere else.
 struct PageContentType: MustacheContentType {
     static let name = "ROLLBOOK"
     /// Makes the name known to templates, once.

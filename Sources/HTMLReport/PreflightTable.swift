@@ -2,7 +2,7 @@ import ClusterModel
 import Journal
 import RunEngine
 
-/// Preflight's checks of a run: hosts by checks, and below what is not in order.
+/// The preflight checks of a run: a table of hosts and checks, and below it the findings.
 struct PreflightTable {
     private static let prefix = "preflight."
 
@@ -56,7 +56,7 @@ struct PreflightTable {
         ]
     }
 
-    /// What is not in order, told once for all hosts on which it is the same.
+    /// The findings, each listed once for all hosts that have it.
     private var findings: [Fields] {
         struct Finding: Hashable {
             let check: String
@@ -91,20 +91,20 @@ struct PreflightTable {
     private static func name(_ kind: String) -> String { String(kind.dropFirst(prefix.count)) }
 
     private static func cell(_ step: PlannedStep, _ known: StepState?, _ reported: ReportedRun) -> Cell {
-        let said = known?.outcome?.message
+        let recorded = known?.outcome?.message
         switch known?.phase {
         case .ok?:
-            let proof = known?.output?["finding"]?.stringValue ?? said ?? "the fix was done and proven"
+            let proof = known?.output?["finding"]?.stringValue ?? recorded ?? "the fix was done and verified"
             return Cell(sign: "+", tone: .good, word: "fixed", finding: proof, fix: nil)
         case .failed?:
             let next = reported.problems.first { $0.place == "\(step.host)/\(step.kind)" }?.next
-            return Cell(sign: "!", tone: .bad, word: "failed", finding: said ?? "it failed", fix: next)
+            return Cell(sign: "!", tone: .bad, word: "failed", finding: recorded ?? "it failed", fix: next)
         case .unknown?, .started?, .notDone?:
             return Cell(
                 sign: "?",
                 tone: .unknown,
                 word: "not known",
-                finding: said ?? "no outcome is recorded",
+                finding: recorded ?? "no outcome is recorded",
                 fix: nil
             )
         case .skipped?, .refused?, nil: break
@@ -115,17 +115,17 @@ struct PreflightTable {
             return Cell(sign: "w", tone: .warning, word: "warning", finding: reason, fix: next)
         case .unknown(let until):
             if known?.phase == .skipped {
-                return Cell(sign: "=", tone: .plain, word: "in order", finding: said ?? "", fix: nil)
+                return Cell(sign: "=", tone: .plain, word: "in order", finding: recorded ?? "", fix: nil)
             }
             if known?.phase == .refused {
-                return Cell(sign: "!", tone: .bad, word: "failed", finding: said ?? "refused", fix: nil)
+                return Cell(sign: "!", tone: .bad, word: "failed", finding: recorded ?? "refused", fix: nil)
             }
             return Cell(sign: "?", tone: .unknown, word: "not known", finding: "known only after \(until)", fix: nil)
         case .blocked(let message):
             return Cell(sign: "!", tone: .bad, word: "failed", finding: message.event, fix: message.next)
         case .change(let changes):
             if known?.phase == .skipped {
-                return Cell(sign: "=", tone: .plain, word: "in order", finding: said ?? "", fix: nil)
+                return Cell(sign: "=", tone: .plain, word: "in order", finding: recorded ?? "", fix: nil)
             }
             return Cell(
                 sign: "+",

@@ -2,7 +2,7 @@ package import ClusterModel
 package import Journal
 package import RunEngine
 
-/// A verified run, with the words that the text view uses of it.
+/// A verified run, with the same texts that the text view shows for it.
 package struct ReportedRun: Sendable {
     package let run: RunID
     package let plan: Plan
@@ -68,7 +68,7 @@ package struct EarlierRun: Sendable {
     }
 }
 
-/// How a run stands, in one word, with the exit code of its last session.
+/// A run's status in one word, with the exit code of its last session.
 package struct Verdict: Sendable, Hashable {
     let word: String
     let tone: Tone
@@ -101,7 +101,7 @@ package struct Verdict: Sendable, Hashable {
     }
 }
 
-/// How something is to be taken; each has a colour, and a sign for those who see none.
+/// How good or bad something is; each tone has a colour, and a sign for readers who do not see colours.
 enum Tone: String, Sendable, Hashable {
     case good, warning, bad, unknown, plain
 
@@ -117,7 +117,7 @@ enum Tone: String, Sendable, Hashable {
 }
 
 extension Optional where Wrapped == StepState.Phase {
-    /// The word for it, and how to take it.
+    /// The word and the tone of the phase.
     var displayName: (word: String, tone: Tone) {
         switch self {
         case nil: ("not started", .plain)

@@ -14,10 +14,10 @@ package struct RunPage {
     private let reported: ReportedRun
     private let outputs: any OutputStore
 
-    /// What is longer than this has a line of its own below the others.
+    /// A value that is longer than this gets a line of its own below the others.
     private static let longestFact = 40
 
-    /// `outputs` is where the run's long outputs lie; one that is missing or altered is told of in the page.
+    /// `outputs` has the run's long outputs; the page reports any that is missing or altered.
     package init(_ reported: ReportedRun, outputs: any OutputStore) {
         self.reported = reported
         self.outputs = outputs
@@ -25,7 +25,7 @@ package struct RunPage {
 
     /// The page's text.
     ///
-    /// - Throws: only when the template that is part of the program cannot be read.
+    /// - Throws: only if the built-in template cannot be read.
     package var html: String {
         get throws {
             _ = PageContentType.registration
@@ -98,7 +98,7 @@ package struct RunPage {
         }
     }
 
-    /// The status without the word that stands before it already.
+    /// The status without the verdict, which the page already shows before it.
     private var status: String {
         let word = reported.verdict.word
         guard reported.status.hasPrefix(word) else { return reported.status }
@@ -125,7 +125,7 @@ func hostList(_ hosts: [HostName]) -> String {
     return "\(hosts.count) hosts from \(first) to \(last)"
 }
 
-/// Next commands of what is told once for several hosts: the first three, and how many more there are like them.
+/// The next commands of an item that several hosts share: the first three, and how many more there are.
 struct Commands {
     private static let most = 3
     private let all: [String]

@@ -8,11 +8,11 @@ struct StageSections {
     private let stories: StepStories
     private let outputs: any OutputStore
 
-    /// In a run of more steps those with nothing to tell are shown only when asked.
+    /// In a run with more steps than this, uneventful steps are collapsed.
     private static let most = 40
-    /// So few are never worth a click.
+    /// Fewer uneventful steps than this are never collapsed.
     private static let fewest = 4
-    /// Looks at a stage's gates; those of one wait that found a gate the same are told once.
+    /// The most gate checks that a stage lists; equal results during one wait are listed once.
     private static let mostLooks = 24
     private static let longestFact = 1200
 
@@ -59,7 +59,7 @@ struct StageSections {
         return "\(quiet.count) steps \(hadNothingToDo ? "had nothing to do" : "went as planned")"
     }
 
-    /// Whether an operator may pass over it.
+    /// Whether an operator can skip reading the step.
     private func isQuiet(_ step: PlannedStep) -> Bool {
         if case .warning = step.decision { return false }
         return reported.state[step.id]?.isSatisfied ?? false
@@ -71,7 +71,7 @@ struct StageSections {
         return phase.displayName
     }
 
-    /// What an abandoned run took back.
+    /// What an abandoned run rolled back.
     private var undone: [Fields] {
         let undos = reported.state.steps.filter { $0.key.text.hasPrefix("undo.") }.sorted { $0.key < $1.key }
         guard !undos.isEmpty else { return [] }
@@ -101,7 +101,7 @@ struct StageSections {
         }
         if let order = stage.order { words.append(order) }
         if stage.onFailure == .continue { words.append("continues after failures") }
-        if let budget = stage.maxFailures { words.append("\(budget) may fail") }
+        if let limit = stage.maxFailures { words.append("\(limit) may fail") }
         return words.joined(separator: "; ")
     }
 
@@ -130,7 +130,7 @@ struct StageSections {
             rows.append(["kind": gate.kind, "text": "after each batch", "tone": "plain", "clock": "waits for"])
         }
         for look in looks(at: index) {
-            let words = look.isAlike ? "\(look.count) looks in a row" : "the last of \(look.count) looks"
+            let words = look.isAlike ? "\(look.count) checks in a row" : "the last of \(look.count) checks"
             let again = look.count > 1 ? " (\(words))" : ""
             rows.append([
                 "kind": look.passed ? "open" : "CLOSED",
@@ -144,7 +144,7 @@ struct StageSections {
         return Array(rows.prefix(Self.mostLooks / 2)) + [note] + Array(rows.suffix(Self.mostLooks / 2))
     }
 
-    /// Looks at one gate that found it the same, with no step between them.
+    /// Checks of one gate that had the same result, with no step between them.
     private struct Look {
         let time: UTCMoment
         let kind: String?
@@ -155,7 +155,7 @@ struct StageSections {
         var isAlike = true
     }
 
-    /// What the stage's gates were found to be; gates of a stage are looked at by turns.
+    /// The results of the stage's gates, which are checked in turn.
     private func looks(at stage: Int) -> [Look] {
         var looks: [Look] = []
         var wait = 0
@@ -223,7 +223,7 @@ struct StageSections {
     private func evidence(of step: PlannedStep) -> [Fields] {
         step.preconditions.map { fact in
             let (shown, isCut) = OutputView.cut(OutputView.text(of: fact.value), to: Self.longestFact)
-            let note = isCut ? "cut; all of it is in plan.json of the run's folder" : nil
+            let note = isCut ? "shortened; the full value is in plan.json of the run's folder" : nil
             return ["host": fact.host.text, "fact": fact.fact, "value": shown, "note": optional(note)]
         }
     }

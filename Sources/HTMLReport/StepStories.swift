@@ -4,7 +4,7 @@ import Journal
 /// What the journal says of each step, in the order it was recorded.
 struct StepStories {
     private var events: [StepID: [(time: UTCMoment, text: String, tone: Tone)]] = [:]
-    /// When a step was first begun.
+    /// When a step was first started.
     private var begins: [StepID: UTCMoment] = [:]
 
     init(_ records: [JournalRecord]) {
@@ -43,9 +43,9 @@ struct StepStories {
                 switch probe.finding {
                 case .done: "done"
                 case .notDone: "not done"
-                case .cannotTell: "cannot tell"
+                case .cannotTell: "still unknown"
                 }
-            return ("looked at again: \(word): \(probe.detail)", probe.finding == .cannotTell ? .unknown : .plain)
+            return ("checked again: \(word): \(probe.detail)", probe.finding == .cannotTell ? .unknown : .plain)
         case .stepResolved(let resolved):
             let word = resolved.answer == .done ? "done" : "not done"
             return ("\(resolved.by) says it is \(word): \(resolved.why)", .plain)

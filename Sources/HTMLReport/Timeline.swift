@@ -2,14 +2,14 @@ package import ClusterModel
 package import Journal
 package import RunEngine
 
-/// Where everything of a run stands in its picture: a pure function of the plan and the journal's records.
+/// The layout of a run's timeline: a pure function of the plan and the journal's records.
 ///
 /// Time runs from left to right and is time at work, measured as the journal measures it; between two sessions of a run
 /// there is a break of fixed width, whatever time went by. Lengths are in the units of the picture, which is `width` wide.
 package struct Timeline: Sendable, Hashable {
     package static let width = 1000.0
 
-    /// What came of one attempt, as far as the picture tells.
+    /// The outcome of one attempt, as the picture shows it.
     package enum Mark: String, Sendable, Hashable { case ok, failed, unknown, refused, skipped, cut }
 
     /// One attempt of a step, or the part of it that one session saw.
@@ -24,7 +24,7 @@ package struct Timeline: Sendable, Hashable {
         package let title: String
     }
 
-    /// A gate from the first look at it to the decision.
+    /// A gate from its first check to the decision.
     package struct Gate: Sendable, Hashable {
         package let stage: Int?
         package let passed: Bool
@@ -38,7 +38,7 @@ package struct Timeline: Sendable, Hashable {
     package struct Break: Sendable, Hashable {
         package let x: Double
         package let width: Double
-        /// The session before did not end by itself: its process died.
+        /// The session before did not end normally: its process died.
         package let isDeath: Bool
         package let title: String
     }

@@ -106,10 +106,10 @@ struct TimelineAxis {
         switch before.event {
         case .runEnd(let ended):
             (end, isDeath) = ("\(ended.result.rawValue), exit code \(ended.exitCode.rawValue)", false)
-        case .runInterrupted(let signal): (end, isDeath) = ("let go after SIG\(signal.signal.rawValue)", false)
+        case .runInterrupted(let signal): (end, isDeath) = ("detached after SIG\(signal.signal.rawValue)", false)
         default: (end, isDeath) = ("its process died", true)
         }
-        let restart = before.boot == record.boot ? "" : ", the controller was restarted"
+        let restart = before.boot == record.boot ? "" : ", the admin machine was restarted"
         let word: String =
             switch resumed.purpose {
             case .resume: "resumed"

@@ -11,12 +11,12 @@ struct TimelineGatherer {
     private let lanes: [HostName: Int]
     private let steps: [StepID: PlannedStep]
     private let plan: Plan
-    /// Attempts that were begun and have no outcome yet.
+    /// Attempts that were started and have no outcome yet.
     private var open: [StepID: (attempt: Int, since: TimelineAxis.Place, at: UTCMoment)] = [:]
     private var wait: Wait?
     private var last = TimelineAxis.Place(elapsed: .zero, session: 0)
 
-    /// Looks at a stage's gates that follow one another.
+    /// Consecutive checks of a stage's gate.
     private struct Wait {
         let stage: String
         let kind: String?
@@ -52,15 +52,15 @@ struct TimelineGatherer {
         last = place
     }
 
-    /// What was started and never ended, ends where the journal does.
+    /// Ends the attempts that have no outcome at the end of the journal.
     mutating func end() {
         finishWait()
         cut()
     }
 
     private mutating func take(_ outcome: StepOutcome, _ record: JournalRecord, at place: TimelineAxis.Place) {
-        let begun = open.removeValue(forKey: outcome.step)
-        let from = begun?.since.elapsed ?? max(axis.start(of: place.session), place.elapsed - outcome.duration)
+        let started = open.removeValue(forKey: outcome.step)
+        let from = started?.since.elapsed ?? max(axis.start(of: place.session), place.elapsed - outcome.duration)
         let mark: Timeline.Mark =
             switch outcome.result {
             case .ok: .ok
@@ -73,13 +73,13 @@ struct TimelineGatherer {
         if outcome.duration > .zero { words += " in \(outcome.duration.brief)" }
         if outcome.reattached { words += ", read from the host's record" }
         if let message = outcome.message { words += ": \(message)" }
-        add(outcome.step, outcome.attempt, mark, from, place, words, begun?.at ?? record.time)
+        add(outcome.step, outcome.attempt, mark, from, place, words, started?.at ?? record.time)
     }
 
-    /// The session is over, or the journal is: what came of the attempts still open is not in this session.
+    /// Closes the open attempts at the end of a session or of the journal, since their outcome is not in this session.
     private mutating func cut() {
-        for (step, begun) in open.sorted(by: { $0.key < $1.key }) {
-            add(step, begun.attempt, .cut, begun.since.elapsed, last, "no outcome in this session", begun.at)
+        for (step, started) in open.sorted(by: { $0.key < $1.key }) {
+            add(step, started.attempt, .cut, started.since.elapsed, last, "no outcome in this session", started.at)
         }
         open = [:]
     }
@@ -139,7 +139,7 @@ struct TimelineGatherer {
         wait = nil
         let x = axis.x(known.from, session: known.to.session)
         let time = (known.to.elapsed - known.from).brief
-        let reads = known.reads == 1 ? "1 look" : "\(known.reads) looks"
+        let reads = known.reads == 1 ? "1 check" : "\(known.reads) checks"
         gates.append(
             Timeline.Gate(
                 stage: known.place,

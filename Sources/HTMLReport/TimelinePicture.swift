@@ -63,7 +63,7 @@ struct TimelinePicture {
     }
 
     private var lanes: [Fields] {
-        // Of thin lanes five are shaded alike: stripes that fine would flicker.
+        // Thin lanes are shaded in groups of five, because finer stripes would flicker.
         let shade = timeline.laneHeight < 15 ? 5 : 1
         return timeline.lanes.enumerated().map { index, lane in
             let most = Int((timeline.left - 14) / 6.6)

@@ -52,7 +52,7 @@ struct JournalChain {
         return members
     }
 
-    /// The first record tells version and plan itself, so it is read before its hash is checked.
+    /// The first record itself names the version and the plan, so it is read before its hash is checked.
     private func verifiedFirstMembers(of object: [UInt8], hash: ContentHash) throws(ChainBreak) -> [String: JSONValue] {
         let members = try parse(object)
         guard let version = members["v"]?.integerValue.flatMap({ Int(exactly: $0) }),

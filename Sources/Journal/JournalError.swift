@@ -53,7 +53,7 @@ package enum JournalError: Error, Sendable, Hashable {
             OperatorMessage(
                 .stale,
                 at: path,
-                "the journal has format version \(version), this program knows \(RecordFrame.version)",
+                "the journal has format version \(version), this Rollbook reads \(RecordFrame.version)",
                 state: "It is not used",
                 next: "finish the run with the release of Rollbook that began it"
             )

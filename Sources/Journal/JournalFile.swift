@@ -48,7 +48,7 @@ final class DiskJournalFile: JournalFile {
         } catch { throw .writing(path, "create the journal", error, state: "Nothing was sent") }
     }
 
-    /// Opens the file of an earlier process, provided that nobody else writes it or could.
+    /// Opens the file of an earlier process, provided that no other process writes it or could.
     static func open(_ path: FilePath) throws(JournalError) -> DiskJournalFile {
         let file: DiskJournalFile
         let status: Stat

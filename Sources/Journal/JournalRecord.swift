@@ -8,7 +8,7 @@ package struct JournalRecord: Sendable, Hashable {
     package let number: Int
     /// For people; never used to order or to measure.
     package let time: UTCMoment
-    /// Time since the controller's boot; differences measure time while `boot` stays the same.
+    /// Time since the admin machine's boot; differences measure time while `boot` stays the same.
     package let uptime: Duration
     package let boot: String
     package let event: JournalEvent

@@ -42,11 +42,11 @@ extension JournalWriter {
         return writer
     }
 
-    /// Goes on with a run that an earlier process left, dead or alive no more.
+    /// Continues a run that an earlier process left, whether that process died or exited.
     ///
-    /// Verifies everything first and changes nothing when something is wrong. A torn last record is saved beside the
-    /// journal, cut off, and told of in `run.resumed`; interrupted anywhere, this can simply be called again.
-    /// `witnesses` as in `JournalReader.verify`.
+    /// Verifies everything first and changes nothing when something is wrong. A torn last record is saved beside the journal, truncated,
+    /// and reported in `run.resumed`. After an interruption at any point, this can simply be called again. `witnesses` as in
+    /// `JournalReader.verify`.
     package static func reopen(
         _ folder: RunFolder,
         purpose: RunResumed.Purpose,
@@ -99,7 +99,7 @@ extension JournalWriter {
 
 /// The one repair a journal gets.
 enum JournalRepair {
-    /// Saves and cuts a torn end; returns all cuts no `run.resumed` has told of yet, also those of an interrupted try.
+    /// Saves and truncates a torn end; returns all cuts that no `run.resumed` has reported yet, including those of an interrupted try.
     static func cutTornEnd(
         _ scan: JournalScan,
         of file: DiskJournalFile,

@@ -6,9 +6,9 @@ import SystemPackage
 /// The journal of a run on disk, for the one process that writes it.
 ///
 /// Guarantee: `append` returns only when the record is durable (`write(2)`, then `fdatasync(2)`). An error in either
-/// ends the writing for good: a half-written record is cut off, nothing is tried twice, and every later call throws.
+/// ends the writing for good: a half-written record is truncated, nothing is tried twice, and every later call throws.
 /// Calls from several tasks are put in order; each takes about as long as the disk needs for one sync. `run.end` is the
-/// last record of a writer: a run that is held goes on with `reopen`.
+/// last record of a writer: a stopped run continues with `reopen`.
 package final class JournalWriter: RunJournal {
     private struct Core {
         var chain: JournalChain
@@ -44,7 +44,7 @@ package final class JournalWriter: RunJournal {
     }
 
     package var state: RunState { core.withLock { $0.chain.state } }
-    /// Hash of the last record, to be told to witnesses.
+    /// Hash of the last record, for witnesses to store.
     package var head: ContentHash { core.withLock { $0.chain.head ?? plan } }
     /// Why head.json could not be written at the end of the run, which itself is recorded; a warning.
     package var headFailure: JournalError? { core.withLock { $0.headFailure } }

@@ -1,7 +1,7 @@
 import LocalFiles
 import SystemPackage
 
-/// A run as its folder tells it, after everything was verified.
+/// A run as its folder records it, after everything was verified.
 package struct RecordedRun: Sendable {
     package let folder: RunFolder
     /// The bytes of plan.json, whose hash is the plan id of the journal; nil when the run stopped before it was started.
@@ -109,7 +109,7 @@ package enum JournalReader {
                 throw .integrity(
                     path: folder.journal.string,
                     reason:
-                        "head.json knows record \(head.number), but the journal ends with \(records.count): its end was cut off"
+                        "head.json knows record \(head.number), but the journal ends with \(records.count): it was truncated"
                 )
             }
             guard records[head.number - 1].hash == head.hash else {
@@ -125,7 +125,7 @@ package enum JournalReader {
             throw .integrity(
                 path: folder.journal.string,
                 reason:
-                    "another place remembers its record \(witness), which is not in it: its end was cut off, or it was rewritten"
+                    "another place remembers its record \(witness), which is not in it: it was truncated or rewritten"
             )
         }
     }

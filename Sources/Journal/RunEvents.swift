@@ -2,7 +2,7 @@ package import ClusterModel
 
 /// Who runs Rollbook: written at the begin of a run and whenever another process goes on with it.
 package struct Operator: Sendable, Hashable {
-    /// Name and version of the program, such as `rollbook 0.9.0`.
+    /// Name and version of the binary, such as `rollbook 0.9.0`.
     package let program: String
     package let host: String
     package let user: String
@@ -92,7 +92,7 @@ package struct LockTaken: Sendable, Hashable {
     package init(epoch: Int) { self.epoch = epoch }
 }
 
-/// `run.interrupted`: a signal asked the run to stop; no new step is begun.
+/// `run.interrupted`: a signal asked the run to stop; no new step is started.
 package struct RunInterrupted: Sendable, Hashable {
     package enum Signal: String, Sendable, Hashable, CaseIterable {
         case hangUp = "HUP"

@@ -10,7 +10,7 @@ package protocol RunJournal: AnyObject, Sendable {
     @discardableResult
     func append(_ event: JournalEvent) throws(JournalError) -> JournalRecord
 
-    /// Records a remark that may be lost in a crash, with everything else that is not durable yet.
+    /// Records a note that may be lost in a crash, with everything else that is not durable yet.
     func note(_ note: Note) throws(JournalError)
 
     /// The fold over everything recorded so far.
@@ -20,7 +20,7 @@ package protocol RunJournal: AnyObject, Sendable {
 /// The time and the boot a journal stamps its records with.
 package struct JournalClock: Sendable {
     package let time: any TimeSource
-    /// The controller's boot id.
+    /// The admin machine's boot id.
     package let boot: String
 
     package init(time: any TimeSource, boot: String) {

@@ -39,7 +39,7 @@ package struct RunState: Sendable, Hashable {
     package private(set) var interruption: RunInterrupted.Signal?
     /// How the last session ended, when it did so orderly.
     package private(set) var end: RunEnd?
-    /// Torn ends already told of in a run.resumed.
+    /// Torn ends that a run.resumed has already reported.
     package private(set) var cuts: [JournalCut] = []
     private var operations: Set<String> = []
 

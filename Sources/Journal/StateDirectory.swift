@@ -3,10 +3,10 @@ package import ClusterModel
 import FoundationEssentials
 package import SystemPackage
 
-/// The folder in which this controller keeps what it remembers: runs, locks, backups.
+/// The folder in which this admin machine keeps its state: runs, locks, backups.
 ///
-/// Guarantee: a value exists only after owner, mode and every folder above were checked, so nobody but root and this
-/// user can exchange anything in it; symbolic links are refused wherever they stand.
+/// Guarantee: a value exists only after owner, mode and every folder above were checked, so only root and this user can exchange anything
+/// in it; symbolic links are refused anywhere in the path.
 package struct StateDirectory: Sendable, Hashable {
     package let path: FilePath
 
@@ -86,7 +86,7 @@ package struct StateDirectory: Sendable, Hashable {
         return hashes
     }
 
-    /// What tells this controller from others: 16 hexadecimal digits, made once out of `candidate`.
+    /// The id of this admin machine: 16 hexadecimal digits, made once out of `candidate`.
     ///
     /// Two processes that ask for the first time at once get the same answer.
     package func controllerID(orElse candidate: UInt64) throws(JournalError) -> String {
@@ -97,7 +97,7 @@ package struct StateDirectory: Sendable, Hashable {
             let text = String(repeating: "0", count: 16 - digits.count) + digits + "\n"
             try publishNew(Array(text.utf8), as: "controller", in: path, mode: .readOnlyFile)
             if let made = try readFile(file, limit: 64), let id = Self.identifier(made) { return id }
-        } catch { throw .writing(file, "keep this controller's id", error, state: "Nothing was sent") }
+        } catch { throw .writing(file, "keep this machine's id", error, state: "Nothing was sent") }
         throw .integrity(path: file.string, reason: "it does not hold 16 hexadecimal digits")
     }
 

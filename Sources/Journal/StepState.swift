@@ -5,7 +5,7 @@ package struct StepState: Sendable, Hashable {
     package enum Phase: String, Sendable, Hashable, CaseIterable {
         /// The newest attempt was sent, or may have been, and has no outcome yet.
         case started
-        /// Started, and nobody knows what came of it: to be probed, or asked about.
+        /// Started, with an unknown outcome: to be probed, or resolved by an operator.
         case unknown
         /// A probe or an operator found that the effect is not there.
         case notDone

@@ -30,9 +30,9 @@ func checkFormat(_ top: Section) -> Bool {
     guard let format = top.integer("format", in: 1...Int(Int32.max)) else { return true }
     guard format.value == 1 else {
         top.log.error(
-            "format \(format.value) is newer than this program, which reads format 1",
+            "format \(format.value) is newer than this Rollbook, which reads format 1",
             at: format.mark,
-            suggestion: "use the program this file was written for, or write the file in format 1"
+            suggestion: "use the Rollbook release this file was written for, or write the file in format 1"
         )
         return false
     }

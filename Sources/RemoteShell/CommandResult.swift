@@ -1,4 +1,4 @@
-/// What a command did, proven by its own trailer: without one there is no result but an error.
+/// What a command did, verified by its own trailer: without a trailer there is no result but an error.
 package struct CommandResult: Sendable, Hashable {
     /// The command's own exit code (128 + n when a signal ended it).
     package let exitCode: Int

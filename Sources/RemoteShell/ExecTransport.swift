@@ -73,7 +73,7 @@ package protocol ByteSource: Sendable {
     func read(upTo limit: Int) throws -> [UInt8]
 }
 
-/// How a channel ended, as the server told it.
+/// How a channel ended, as the server reported it.
 package struct ChannelEnd: Sendable, Hashable {
     package let exitStatus: Int32
     package let signal: String?

@@ -1,4 +1,4 @@
-/// Tells a command's own output from the frame around it, byte stream in, byte stream out.
+/// Separates a command's own output from the frame around it, byte stream in, byte stream out.
 ///
 /// A pure value: it holds back only as many bytes as an end line can be long, whatever passes through.
 package struct FrameScanner: Sendable {
@@ -23,7 +23,7 @@ package struct FrameScanner: Sendable {
     package enum Ending: Sendable, Hashable {
         /// The command ended with this code; the last bytes of output come along.
         case ended(exitCode: Int, rest: [UInt8])
-        /// The outer shell ended without the command having begun: `sudo` refused.
+        /// The outer shell ended before the command started: `sudo` refused.
         case neverBegan(exitCode: Int)
         /// No end line: nothing is known.
         case unfinished(rest: [UInt8])

@@ -1,7 +1,7 @@
 package import ClusterModel
 import Synchronization
 
-/// A host connection whose results are proven by the command frame, over any byte transport.
+/// A host connection whose results are verified by the command frame, over any byte transport.
 package struct FramedConnection: HostConnection {
     private let transport: any ExecTransport
     private let become: Become

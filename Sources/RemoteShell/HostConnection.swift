@@ -1,6 +1,6 @@
 package import ClusterModel
 
-/// A logged-in host as steps see it: commands in, proven results out.
+/// A logged-in host as steps see it: commands in, verified results out.
 package protocol HostConnection: Sendable {
     var host: HostName { get }
 

@@ -1,4 +1,4 @@
-/// Which run owns a host: the fence against a second controller (Format.md, section 4).
+/// Which run owns a host: the fence against a second admin machine (Format.md, section 4).
 package struct HostFence: Sendable, Hashable {
     package let epoch: Int
     /// The run's id; the ids of its operations begin with its last eight digits.
@@ -74,7 +74,7 @@ package struct HostFence: Sendable, Hashable {
         """
     )
 
-    /// What `survey` told; nil when it is no such answer.
+    /// Parses the output of `survey`; nil if the text is not such an answer.
     package static func survey(from text: String) -> (epoch: Int, owner: Owner?)? {
         let lines = text.split(separator: "\n").map { $0.split(separator: " ") }
         guard lines.count == 2, lines[0].first == "epoch", lines[0].count == 2, let epoch = Int(lines[0][1]),
@@ -95,7 +95,7 @@ package struct HostFence: Sendable, Hashable {
         }
     }
 
-    /// `$1` epoch, `$2` run, `$3` controller id, `$4` its name, `$5` whether to take over, `$6` how own operations begin.
+    /// `$1` epoch, `$2` run, `$3` admin machine's id, `$4` its name, `$5` whether to take over, `$6` how own operations begin.
     ///
     /// An operation counts as working while its process lives; one that began within the last minute may not have written
     /// down its process yet.

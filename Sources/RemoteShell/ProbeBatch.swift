@@ -27,7 +27,7 @@ package struct ProbeBatch: Sendable {
         package let exitCode: Int
         package let output: [UInt8]
         package let errorOutput: [UInt8]
-        /// The controller's uptime when the batch was sent, and when the end of this answer had come; nil when nobody looked.
+        /// The admin machine's uptime when the batch was sent, and when the end of this answer arrived; nil if it was not measured.
         package var window: ClosedRange<Duration>?
 
         package init(exitCode: Int, output: [UInt8], errorOutput: [UInt8] = []) {

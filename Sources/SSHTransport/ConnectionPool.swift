@@ -5,7 +5,7 @@ import RemoteShell
 ///
 /// Confined to one event loop.
 final class ConnectionPool {
-    /// Somebody who waits for a connection.
+    /// A caller that waits for a connection.
     typealias Waiter = (Result<SSHSession, LinkFault>) -> Void
 
     private final class Entry {
@@ -103,7 +103,7 @@ final class ConnectionPool {
         return number
     }
 
-    /// Takes a waiter back; a connection nobody waits for any more is abandoned.
+    /// Removes a waiter; a connection without any waiter is abandoned.
     func forget(_ number: Int, of route: Route) {
         guard let entry = entries[route], entry.waiters.removeValue(forKey: number) != nil, entry.waiters.isEmpty else {
             return
@@ -132,11 +132,11 @@ final class ConnectionPool {
         }
     }
 
-    /// Ends every connection, and is done when no program of a ProxyCommand is left.
+    /// Ends every connection, and is done when no ProxyCommand process is left.
     ///
     /// Those behind a jump host come first: their good-bye travels through it.
     func closeAll() -> EventLoopFuture<Void> {
-        let shut = LinkFault(.cancelled, "the program stops using SSH")
+        let shut = LinkFault(.cancelled, "Rollbook is closing its SSH connections")
         for (route, entry) in entries.sorted(by: { $0.key.endpoints.count > $1.key.endpoints.count }) {
             entry.session?.hangUp()
             entry.attempt?.cancel(shut)

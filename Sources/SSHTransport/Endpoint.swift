@@ -18,7 +18,7 @@ struct Endpoint: Sendable, Hashable {
     var text: String { address.contains(":") ? "[\(address)]:\(port)" : "\(address):\(port)" }
 }
 
-/// The way to one machine: the jump hosts from the controller outwards, and the machine itself last.
+/// The way to one machine: the jump hosts from the admin machine outwards, and the machine itself last.
 ///
 /// Two hosts behind the same jump hosts have routes with the same beginning, and share the connections of it.
 struct Route: Sendable, Hashable {

@@ -43,7 +43,7 @@ struct Greeting: Sendable, Hashable {
         return []
     }
 
-    /// Judges the line that just ended.
+    /// Checks the line that just ended.
     ///
     /// Returns true when it is the version line.
     private mutating func endLine() -> Bool {

@@ -18,7 +18,7 @@ package protocol HostKeyPolicy: Sendable {
     /// The verdict on `key`, the raw public key blob that the server proved to hold.
     func verdict(forHost name: String, port: Int, keyType: String, key: [UInt8]) -> HostKeyVerdict
 
-    /// Whether the host is known by the authority that signs its keys, which is not supported.
+    /// Whether the host is known by the CA that signs its keys, which is not supported.
     func hasAuthority(forHost name: String, port: Int) -> Bool
 }
 

@@ -7,7 +7,7 @@ struct Credentials: Sendable {
     static let none = Credentials(keys: [], problems: [])
 
     let keys: [LoginKey]
-    /// Why other keys are not among them; told when these do not serve.
+    /// Why other keys are not among them; reported if none of these is accepted.
     let problems: [LinkFault]
 }
 
@@ -169,7 +169,7 @@ actor KeyRing {
 }
 
 extension LinkFault {
-    /// Several problems as one: all are told, and the remedy is that of a key of one's own before the agent's.
+    /// Several problems as one: all are reported, and the remedy for a key file has priority over the agent's.
     init?(joining problems: [LinkFault]) {
         guard let first = problems.first(where: { $0.kind == .localFile }) ?? problems.first else { return nil }
         let remedies = problems.filter { !$0.isOfAgent }.compactMap(\.next)

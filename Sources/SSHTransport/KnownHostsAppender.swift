@@ -75,7 +75,7 @@ package struct KnownHostsAppender: Sendable {
         return .added(line: line, file: path)
     }
 
-    /// Writes all of `bytes` durably, or takes back what was written of them.
+    /// Writes all of `bytes` durably, or removes what was written of them.
     private func append(
         _ bytes: [UInt8],
         to descriptor: FileDescriptor,
@@ -89,7 +89,7 @@ package struct KnownHostsAppender: Sendable {
             }
             guard fsync(descriptor.rawValue) == 0 else { throw Errno(rawValue: errno) }
         } catch {
-            // Half a line would swallow the next one; cut it off unless somebody else wrote behind it.
+            // Half a line would swallow the next one; truncate it unless another process wrote after it.
             let end = try? descriptor.seek(offset: 0, from: .end)
             if end == Int64(size + written) { try? descriptor.resize(to: Int64(size)) }
             throw failure(path, "cannot write: \(error)")

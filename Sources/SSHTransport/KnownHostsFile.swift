@@ -16,7 +16,7 @@ enum KnownHostsFile {
         if path == "/dev/null" || path == "none" { return nil }
         let descriptor: FileDescriptor
         do {
-            // Without O_NONBLOCK a named pipe would hold the program up before it can be refused.
+            // Without O_NONBLOCK a named pipe would block the process before it can be refused.
             descriptor = try FileDescriptor.open(
                 FilePath(path),
                 .readOnly,

@@ -1,6 +1,6 @@
 import Glibc
 
-/// The shared libraries behind the transport, as they are at run time; distributions exchange them under the program.
+/// The shared libraries behind the transport, as they are at run time; distributions update them separately.
 package enum LinkedLibraries {
     /// Name and version of each: libssh2, and the libcrypto and zlib it uses.
     package static var versions: [(name: String, version: String)] {

@@ -2,7 +2,7 @@ import LocalFiles
 package import ClusterModel
 package import RemoteShell
 
-/// The password for `sudo` on a host, kept in a file of the controller.
+/// The password for `sudo` on a host, kept in a file on the admin machine.
 package enum PasswordFile {
     /// Reads the password: the file's first line, from a file that group and others cannot read.
     package static func read(_ path: String, for host: HostName) throws(TransportError) -> Secret {

@@ -3,17 +3,17 @@ import NIOCore
 import NIOPosix
 import RemoteShell
 
-/// The program of a `ProxyCommand`, whose standard input and output are a connection.
+/// The process of a `ProxyCommand`, whose standard input and output are a connection.
 ///
 /// It is signalled when the connection ends and always waited for. Confined to one event loop.
 final class ProxyLink {
     private static let step = TimeAmount.milliseconds(10)
-    /// Steps that a program may take to end by itself, and then to heed the signal.
+    /// Steps that the process may take to exit without a signal, and then to react to the signal.
     private static let patience = 50
 
     private let process: ShellProcess
     private let loop: any EventLoop
-    /// A file without a name that takes what the program says.
+    /// A file without a name that collects the process's error output.
     private let errors: Int32
     private var isEnding = false
     private let reaped: EventLoopPromise<Int>
@@ -27,7 +27,7 @@ final class ProxyLink {
 
     deinit { close(errors) }
 
-    /// Starts the program and returns it with this end of its connection.
+    /// Starts the process and returns it with this end of its connection.
     static func start(
         _ command: String,
         environment: [String: String],
@@ -60,7 +60,7 @@ final class ProxyLink {
         LinkFault(.localFile, "cannot start the ProxyCommand: \(SystemError.text(number))")
     }
 
-    /// Ends the program unless it has ended; the future has its exit code.
+    /// Ends the process unless it has ended; the future has its exit code.
     @discardableResult
     func end() -> EventLoopFuture<Int> {
         if !isEnding {
@@ -82,7 +82,7 @@ final class ProxyLink {
         loop.scheduleTask(in: Self.step) { bound.value.wait(steps: steps + 1) }
     }
 
-    /// What became of the program, with the last line that it wrote.
+    /// How the process ended, with the last line that it wrote.
     func story(of code: Int) -> String {
         let said = lastLine
         return "the ProxyCommand ended with \(code)" + (said.isEmpty ? "" : ", saying '\(said)'")
@@ -100,7 +100,7 @@ final class ProxyLink {
     }
 }
 
-/// The programs that were started, until each was waited for.
+/// The processes that were started, until each was waited for.
 ///
 /// Confined to one event loop.
 final class ProxyLinks {

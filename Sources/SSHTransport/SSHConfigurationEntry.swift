@@ -17,7 +17,7 @@ package struct SSHConfigurationEntry: Sendable, Hashable {
     package private(set) var identityAgent: String?
     /// As written.
     package private(set) var certificateFiles: [String] = []
-    /// From the controller outwards; empty is `none`, a direct connection.
+    /// From the admin machine outwards; empty is `none`, a direct connection.
     package private(set) var proxyJump: [SSHConfigurationHop]?
     /// As written; never `none`.
     package private(set) var proxyCommand: String?
@@ -75,7 +75,7 @@ package struct SSHConfigurationEntry: Sendable, Hashable {
         case .proxyJump(let hops):
             guard !isProxySet, proxyJump == nil else { return }
             proxyJump = hops
-            // Hops switch a later ProxyCommand off; `none` does so to later hops only.
+            // Jump hosts switch a later ProxyCommand off; `none` only switches later jump hosts off.
             isProxySet = !hops.isEmpty
         case .proxyCommand(let command):
             guard !isProxySet else { return }

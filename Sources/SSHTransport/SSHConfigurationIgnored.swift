@@ -2,7 +2,7 @@ import ClusterModel
 
 /// Directives by which ssh would take another way to a host, or log in otherwise, and Rollbook does not.
 ///
-/// Who relies on one has to be told; all others that are passed over change neither.
+/// An operator who relies on one of these needs a warning; the other ignored directives change neither route nor login.
 enum SSHConfigurationIgnored: String, Sendable, CaseIterable {
     case addressFamily = "AddressFamily"
     case bindAddress = "BindAddress"

@@ -41,7 +41,7 @@ extension SSHSession {
         try advanceLogin()
     }
 
-    /// Judges the key the server proved to own.
+    /// Checks the key that the server proved to own.
     ///
     /// It comes before the first byte of a login.
     private func hostKeyFault() -> LinkFault? {
@@ -62,7 +62,7 @@ extension SSHSession {
             return LinkFault(
                 .hostKeyUnknown,
                 isCertified
-                    ? "offers \(offered), known only by its authority, and @cert-authority is not supported \(place)"
+                    ? "offers \(offered), known only by its CA, and @cert-authority is not supported \(place)"
                     : "offers \(offered) which is not in known_hosts; Rollbook never adds keys automatically \(place)",
                 next: "rollbook hosts scan --on \(endpoint.name)"
             )

@@ -32,9 +32,9 @@ final class SSHSession {
     let handle: SessionHandle
     var phase = Phase.greeting(Greeting())
     var carrier: (any Carrier)?
-    /// Told once: nil when the login succeeded, else why there is no session.
+    /// Called once: nil when the login succeeded, else why there is no session.
     var whenDecided: ((LinkFault?) -> Void)?
-    /// Told once when a session that was ready has ended.
+    /// Called once when a session that was ready has ended.
     var whenEnded: ((LinkFault) -> Void)?
     var timer: Scheduled<Void>?
     var lastReceived = NIODeadline.uptimeNanoseconds(0)
@@ -284,7 +284,7 @@ final class SSHSession {
     /// libssh2 is between the request and the answer for the first of `waiting`: it cannot be dropped now.
     private var openingIsUnderWay = false
 
-    /// Takes back what waits behind an opening that the server does not answer.
+    /// Removes and returns the channels that wait behind an opening that the server does not answer.
     func takeWaiting() -> [any SessionChannel] {
         defer { waiting.removeLast(max(0, waiting.count - 1)) }
         return Array(waiting.dropFirst())

@@ -63,7 +63,7 @@ package final class SSHTransport: Sendable {
         }
     }
 
-    /// Asks `host` for its host keys, one handshake for each kind of key; nobody is logged in and nothing is trusted.
+    /// Asks `host` for its host keys, one handshake for each kind of key; there is no login, and nothing is trusted.
     ///
     /// The jump hosts before it are logged in to as usual, with their keys checked.
     package func scan(_ host: Host) async throws(TransportError) -> [OfferedHostKey] {

@@ -9,7 +9,7 @@ private func edge(_ abstract: UnsafeMutablePointer<UnsafeMutableRawPointer?>?) -
     return unsafe Unmanaged<SessionEdge>.fromOpaque(pointer).takeUnretainedValue()
 }
 
-/// Memory is the C library's; the login request under way is told of what comes and goes.
+/// Memory is the C library's; the current login request is notified of what is allocated and freed.
 let allocateCallback:
     @convention(c) (Int, UnsafeMutablePointer<UnsafeMutableRawPointer?>?) -> UnsafeMutableRawPointer? = {
         size,

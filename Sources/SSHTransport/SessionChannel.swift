@@ -3,7 +3,7 @@ protocol SessionChannel: AnyObject {
     /// The `direct-tcpip` request when this is a tunnel, nil for a command.
     var tunnelTarget: [UInt8]? { get }
 
-    /// False when nobody waits for it any more; it is then not even opened.
+    /// False when no caller waits for the channel any more; it is then not even opened.
     var isWanted: Bool { get }
 
     /// The channel will be opened by another session than the one it was made for.

@@ -12,7 +12,7 @@ final class SinkWriter {
 
     private let sink: any ByteSink
     private let loop: any EventLoop
-    /// Told after every write.
+    /// Called after every write.
     private let progressed: () -> Void
     /// What came since the write under way began; this and the bytes being written take turns in two buffers.
     private var waiting: [UInt8] = []

@@ -90,7 +90,7 @@ final class SocketCarrier: ChannelInboundHandler, ChannelOutboundHandler, Carrie
         guard !isOver else { return }
         isOver = true
         guard let link else { return session.carrierEnded(reason) }
-        // The socket closes a moment before the program can say why.
+        // The socket closes a moment before the proxy process can say why.
         let bound = NIOLoopBound((session, link), eventLoop: session.loop)
         link.end().whenSuccess { code in
             let (session, link) = bound.value

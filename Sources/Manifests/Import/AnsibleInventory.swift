@@ -100,7 +100,7 @@ package struct AnsibleInventory: Sendable, Hashable {
 
     /// Reads an inventory in any of Ansible's forms.
     ///
-    /// Ansible tries YAML first where the file's name allows it, then INI; a file that is neither is told of as what it looks like.
+    /// Ansible tries YAML first if the file's name allows it, then INI. A file that is neither gets the error of the form it looks like.
     package init(_ saved: [UInt8], from file: String) throws(OperatorMessage) {
         let bytes = plainText(of: saved)
         let text = String(decoding: bytes, as: UTF8.self)
@@ -116,7 +116,7 @@ package struct AnsibleInventory: Sendable, Hashable {
             throw OperatorMessage(
                 .invalidInput,
                 at: file,
-                "is a program that lists hosts",
+                "is a script that lists hosts",
                 next: "ansible-inventory -i \(file) --list >hosts.json, and import that"
             )
         }

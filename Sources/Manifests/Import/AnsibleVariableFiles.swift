@@ -11,7 +11,7 @@ package struct AnsibleVariableFiles {
     private let folder: String
     private let names: (String) -> [String]?
 
-    /// `names` tells what is in a folder, and nil for what is none.
+    /// `names` lists a folder's entries, and returns nil if the path is not a folder.
     package init(beside inventory: String, names: @escaping (String) -> [String]?) {
         folder = inventory.lastIndex(of: "/").map { String(inventory[...$0]) } ?? "./"
         self.names = names

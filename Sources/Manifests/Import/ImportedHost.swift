@@ -8,7 +8,7 @@ struct ImportedHost: Hashable {
     /// Where the others reach it, when that is another address.
     let clusterAddress: String?
     var login: Login
-    /// Hops of its own, before their names are looked up.
+    /// The host's own jump hosts, before their names are looked up.
     let jump: [SSHArguments.Hop]
     let leftOut: [String]
 

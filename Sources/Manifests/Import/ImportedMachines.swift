@@ -54,7 +54,7 @@ struct ImportedMachines {
         return true
     }
 
-    /// A name that nodes may have, and that nobody has yet.
+    /// A valid node name that no host has yet.
     private func freeName(for name: String) -> String {
         let plain = ImportedInventory.identifier(name, limit: 240)
         var free = plain
@@ -66,7 +66,7 @@ struct ImportedMachines {
         return free
     }
 
-    /// Where etcd is exactly on the masters, nobody has to say so.
+    /// If etcd runs on exactly the masters, the inventory need not say so.
     mutating func settleEtcd() {
         let members = Set(order.filter { roles[$0]?.contains(.etcd) == true })
         let masters = Set(order.filter { roles[$0]?.first == .master })
@@ -74,7 +74,7 @@ struct ImportedMachines {
         if members == masters { for name in members { roles[name]?.removeAll { $0 == .etcd } } }
     }
 
-    /// Gives each host its hops: its own, or the bastion of all.
+    /// Gives each host its jump hosts: its own, or the common bastion.
     mutating func addJumps(through bastions: [String]) {
         for extra in bastions.dropFirst() { remarks.append("host \(extra): is a second bastion; the first is used") }
         for name in order {

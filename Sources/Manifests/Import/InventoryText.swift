@@ -26,7 +26,7 @@ struct InventoryText {
 
     static func list(_ items: [String]) -> String { "[" + items.map(scalar).joined(separator: ", ") + "]" }
 
-    /// Plain where nobody could read it as something else, else in quotes.
+    /// Plain if no parser could read it as something else, else in quotes.
     static func scalar(_ text: String) -> String {
         let isPlain =
             !text.isEmpty

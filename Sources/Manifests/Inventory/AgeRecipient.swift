@@ -1,4 +1,4 @@
-/// What a text is to age, as far as can be told without age.
+/// What a text is to age, as far as that is known without running age.
 ///
 /// Source: age's format (C2SP age.md): recipients are Bech32 (BIP 173, without its length limit) or SSH public keys.
 enum AgeRecipient {

@@ -7,7 +7,7 @@ struct BackupReader {
 
     /// The places for copies still lack what the rest of the file says of SSH.
     ///
-    /// Who is told of backups goes into `notify`: plans store the policy, and the address of a ping is a secret.
+    /// The receivers of backup notifications go into `notify`: plans store the policy, and the address of a ping is a secret.
     func read(_ top: Section, notify: inout NotifyPolicy) -> (policy: BackupPolicy, copies: [CopyDraft]) {
         var policy = BackupPolicy()
         guard let section = top.section("backup") else { return (policy, []) }

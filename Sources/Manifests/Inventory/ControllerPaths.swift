@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Makes paths on the controller absolute: `~` is the home directory, the rest is relative to the inventory's folder.
+/// Makes paths on the admin machine absolute: `~` is the home directory, the rest is relative to the inventory's folder.
 struct ControllerPaths {
     private let base: String
     private let home: String

@@ -13,7 +13,7 @@ struct HostResolution {
         var chains = JumpChains(drafts: drafts, settings: settings, defaults: defaults, context: context, log: log)
         for index in drafts.indices {
             settings[index].jump = chains.chain(of: index).map { $0.before(settings[index]) }
-            // The inventory's own hops are the way, whatever else is said; `jump: []` is none at all.
+            // The inventory's own jump hosts override all others; `jump: []` means none at all.
             if !settings[index].jump.isEmpty || (drafts[index].ssh.jump ?? defaults.jump) != nil {
                 settings[index].proxyCommand = nil
             }
@@ -85,8 +85,8 @@ struct HostResolution {
 extension SSHDraft {
     /// The keys for a host, where these are the inventory's common settings.
     ///
-    /// Files that somebody names come first, those of the inventory silence the agent unless `agent: true`; default files
-    /// come after the agent, as with ssh.
+    /// Named files come first, and those of the inventory switch the agent off unless `agent: true`; default files come after the agent, as
+    /// with ssh.
     func identities(_ own: SSHDraft?, _ entry: SSHDefaultsEntry, _ context: InventoryContext) -> [SSHIdentity] {
         let source = own?.identityFiles == nil ? self : own ?? self
         let wantsAgent = own?.agent ?? (own?.identityFiles == nil ? agent : nil)

@@ -5,7 +5,7 @@ package struct Inventory: Sendable, Hashable {
     /// The file's path as it was given, for messages.
     package let path: String
     package let cluster: Cluster
-    /// Who is told of runs.
+    /// Who is notified of runs.
     package let notify: NotifyPolicy
     package let silences: Silences
     /// What an operator should look at; none of it keeps the inventory from being used.
@@ -86,7 +86,7 @@ package struct SSHDefaultsEntry: Sendable, Hashable {
     package var identityAgent: String?
     package var knownHosts: [String] = []
     package var hostKeyAlias: String?
-    /// Hops as written, `[user@]host[:port]`; empty for none.
+    /// Jump hosts as written, `[user@]host[:port]`; empty for none.
     package var proxyJump: [String] = []
     package var proxyCommand: String?
 

@@ -78,7 +78,7 @@ package enum InventoryLoader {
         policy.keptBudget = read("keptBudget") ?? policy.keptBudget
         policy.limit = read("limit") ?? max(policy.limit, policy.budget)
         if policy.limit < policy.budget {
-            section.log.error("'drills.limit' is below the budget", at: section.keyMark("limit"))
+            section.log.error("'drills.limit' is below 'drills.budget'", at: section.keyMark("limit"))
         }
         section.finish()
         return policy

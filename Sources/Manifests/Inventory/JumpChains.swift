@@ -1,12 +1,12 @@
 import ClusterModel
 import YAMLParser
 
-/// Expands `jump:` lists into the hops from the controller outwards.
+/// Expands `jump:` lists into the jump hosts from the admin machine outwards.
 ///
-/// A hop that is a host of the inventory brings the hops it needs itself, before it. A host named in the common list uses
-/// only what stands before it there, so that a bastion need not be excepted by hand.
+/// A jump host that is in the inventory brings the jump hosts that it needs itself, before it. A host named in the common list uses only
+/// the entries before it there, so that a bastion need not be excepted by hand.
 struct JumpChains {
-    /// More hops than any network has; a longer chain is a mistake.
+    /// More jump hosts than any network has; a longer chain is a mistake.
     static let hopLimit = 8
 
     private let drafts: [HostDraft]

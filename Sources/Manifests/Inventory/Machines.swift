@@ -4,7 +4,7 @@ import YAMLParser
 /// Makes one host of all entries that mean one machine.
 ///
 /// A load balancer with the address of a master is that master, whatever it is called there, and so is a member of etcd. Two
-/// nodes are two machines: if they share an address, or entries of one group do, somebody mistyped it, and `checkHosts` says so.
+/// nodes are two machines: if they share an address, or entries of one group do, that is a typo, and `checkHosts` says so.
 struct Machines {
     private(set) var hosts: [HostDraft] = []
     private var byName: [HostName: Int] = [:]

@@ -46,13 +46,13 @@ struct NotifyReader {
             section.missing("command")
         } else if words.isEmpty {
             log.error(
-                "'\(section.name("command"))' expects a program and its arguments",
+                "'\(section.name("command"))' expects a binary and its arguments",
                 at: section.keyMark("command")
             )
         }
         if let program = words.first, !program.value.hasPrefix("/") {
             log.error(
-                "'\(section.name("command"))' begins with the absolute path of a program, and is run without a shell",
+                "'\(section.name("command"))' begins with the absolute path of a binary, and is run without a shell",
                 at: program.mark
             )
         }

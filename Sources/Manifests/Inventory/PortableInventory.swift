@@ -9,7 +9,7 @@ package struct PortableInventory: Sendable, Hashable {
     package static let knownHosts = "known_hosts"
 
     package let text: String
-    /// The controller's files by their new names, all of them secret.
+    /// The admin machine's files by their new names, all of them secret.
     package let secrets: [String: String]
 
     /// Returns nil when the result would not say the same: the original is then better than a guess.
@@ -80,7 +80,7 @@ package struct PortableInventory: Sendable, Hashable {
 }
 
 extension SSHSettings {
-    /// The files without which nobody logs in and becomes root as these settings say.
+    /// The files that are needed to log in and become root with these settings.
     fileprivate var secretFiles: [String] {
         var files = identities.flatMap { identity -> [String] in
             if case .file(let path, let passphrase) = identity { [path] + [passphrase].compactMap { $0 } } else { [] }

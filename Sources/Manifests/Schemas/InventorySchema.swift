@@ -21,7 +21,7 @@ enum InventorySchema {
             SchemaField(
                 "silence",
                 .mapping(silence),
-                "Findings of health and remarks of advise to leave out, by name."
+                "Findings of health and warnings of advise to leave out, by name."
             ),
         ]
     }
@@ -144,7 +144,7 @@ enum InventorySchema {
             .number(2...4),
             "3 restores it in a temporary etcd, 4 lets its API server read it; by default 2."
         ),
-        SchemaField("identity", .text, "The age key on the controller, for encrypted backups."),
+        SchemaField("identity", .text, "The age key on the admin machine, for encrypted backups."),
     ]
 
     static let retention = SchemaShape.mapping([
@@ -174,7 +174,7 @@ enum InventorySchema {
 
     static let notify = [
         SchemaField("webhooks", .list(.mapping(webhook)), "URLs that get a POST request."),
-        SchemaField("commands", .list(.mapping(command)), "Programs to run."),
+        SchemaField("commands", .list(.mapping(command)), "Commands to run."),
         SchemaField("pings", .list(.mapping(ping)), "Dead man's switches, pinged at every start and end."),
         SchemaField("metricsFile", .text(pattern: "\\.prom$"), "For node_exporter's textfile collector."),
     ]
@@ -190,7 +190,7 @@ enum InventorySchema {
         ] + filter
 
     static let command =
-        [SchemaField("command", .list(.text), required: true, "The absolute path of a program and its arguments.")]
+        [SchemaField("command", .list(.text), required: true, "The absolute path of a binary and its arguments.")]
         + filter
 
     static let ping = address + [runbooks]

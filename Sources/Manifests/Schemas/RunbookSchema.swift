@@ -16,7 +16,7 @@ enum RunbookSchema {
             SchemaField(
                 "hops",
                 .words(Runbook.Hops.allCases.map(\.rawValue)),
-                "first: no run follows for the later hops."
+                "first: run only the first minor version, and start no run for the later ones."
             ),
             SchemaField(
                 "inputs",
@@ -86,7 +86,7 @@ enum RunbookSchema {
         SchemaField(
             "laterHops",
             .text,
-            "Of a version several minors away: the input that gets the hops after the first."
+            "For a version several minor versions ahead: the input that gets the versions after the first."
         ),
     ]
 

@@ -111,7 +111,7 @@ final class Section {
         return log.string(node, name(key)).map { [$0] } ?? []
     }
 
-    /// Refuses the keys nobody asked for.
+    /// Refuses the keys that no reader asked for.
     func finish() {
         for entry in entries where !asked.contains(entry.key) {
             let suggestion =

@@ -21,7 +21,7 @@ struct YAMLNode {
         }
     }
 
-    /// Whether nothing stands here, as after `key:` at the end of a line.
+    /// Whether the value is empty, as after `key:` at the end of a line.
     var isNothing: Bool {
         if case .scalar("", .plain) = content { return true }
         return false

@@ -8,7 +8,7 @@ protocol AnswerFormat: ExpressibleByArgument, CaseIterable, Sendable {
     static var names: String { get }
 }
 
-/// Those of most commands.
+/// The formats that most commands support.
 enum OutputFormat: String, AnswerFormat {
     case text, json
 
@@ -121,13 +121,13 @@ struct ScopeOptions: ParsableArguments {
     }
 }
 
-/// What an operator may say who knows that another controller is gone for good.
+/// The option for an operator who knows that another admin machine is permanently gone.
 struct OwnershipOptions: ParsableArguments {
-    @Flag(help: "Take over hosts still owned by a controller that is permanently gone.")
+    @Flag(help: "Take over hosts still owned by an admin machine that is permanently gone.")
     var takeOver = false
 }
 
-/// Which of a runbook's checks take part: steps whose kind begins with `preflight.`, by the rest of it.
+/// Selects a runbook's checks: the steps whose kind starts with `preflight.`, named without that prefix.
 struct CheckOptions: ParsableArguments {
     @Option(help: ArgumentHelp("Only these checks, such as swap; may be repeated.", valueName: "check"))
     var only: [String] = []
@@ -136,7 +136,7 @@ struct CheckOptions: ParsableArguments {
 
     private static let prefix = "preflight."
 
-    /// Those of a runbook's kinds of steps that are left out.
+    /// The step kinds of a runbook that `--only` and `--skip` exclude.
     func skipped(of kinds: Set<String>) throws(OperatorMessage) -> Set<String> {
         let kinds = kinds.filter { $0.hasPrefix(Self.prefix) }
         var result = Set<String>()

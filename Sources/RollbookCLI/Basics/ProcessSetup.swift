@@ -1,7 +1,7 @@
 import ClusterModel
 import Glibc
 
-/// What a process must set right before anything else, wherever it was started from (cron, a closed terminal, a pipe).
+/// What the process must set up first, wherever it was started from (cron, a closed terminal, a pipe).
 enum ProcessSetup {
     /// Opens descriptors 0 to 2 on /dev/null when they are closed (else a journal could become descriptor 2), ignores
     /// SIGPIPE (a reader that went away must not end a run), and makes new files private.

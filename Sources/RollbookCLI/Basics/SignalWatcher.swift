@@ -7,7 +7,7 @@ import Synchronization
 
 /// Hands INT, TERM and HUP to what the process is doing at that moment.
 ///
-/// There is one for the process, and it never stops watching: a signal between two parts of a run must not be lost.
+/// The process has one watcher, which never stops: a signal between two parts of a run must not be lost.
 final class SignalWatcher: Sendable {
     typealias Signal = RunInterrupted.Signal
 
@@ -20,10 +20,10 @@ final class SignalWatcher: Sendable {
 
     private let queue = DispatchQueue(label: "rollbook.signals")
     private let sources = Mutex<[any DispatchSourceSignal]>([])
-    /// The last one gets the signals.
+    /// The last handler gets the signals.
     private let handlers = Mutex<[@Sendable (Signal) -> Void]>([])
     private let first = Mutex<Signal?>(nil)
-    /// As `nohup` arranges it.
+    /// Whether the process started with SIGHUP ignored, as under `nohup`.
     private let ignoresHangUp: Bool
 
     private init() {
@@ -40,7 +40,7 @@ final class SignalWatcher: Sendable {
         }
     }
 
-    /// A signal that has come, also one that was too late to stop anything.
+    /// The first signal received, even if it came too late to stop anything.
     ///
     /// No further run may start after it.
     var received: Signal? { first.withLock { $0 } }
@@ -91,8 +91,8 @@ final class SignalWatcher: Sendable {
 
     /// For the steps of a run: the first signal lets running steps end, and starts no new one.
     ///
-    /// The second cancels the waiting, and so do 30 s after TERM or HUP, when no operator is there to send a second: what runs on the
-    /// hosts goes on there, and is found again by `resume`. `show` learns of the first signal.
+    /// A second signal cancels the wait. So does a timeout of 30 s after TERM or HUP, because no operator is there to send a second signal.
+    /// Commands continue on the hosts, and `resume` finds them again. `show` is called for the first signal.
     func stopping<Value: Sendable>(
         by stop: StopRequest,
         show: @escaping @Sendable (Signal) -> Void,
@@ -102,7 +102,7 @@ final class SignalWatcher: Sendable {
         let handler: @Sendable (Signal) -> Void = { [queue] reason in
             guard stop.requested == nil else { return received.cancel(for: reason) }
             show(reason)
-            Terminal.error("rollbook: stopping after the steps that run now; once more to detach at once")
+            Terminal.error("rollbook: stopping after the steps that run now; send the signal again to detach at once")
             stop.stop(reason)
             guard reason != .interrupt else { return }
             queue.asyncAfter(deadline: .now() + Self.grace) { received.cancel(for: reason) }

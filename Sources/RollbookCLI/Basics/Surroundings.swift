@@ -17,7 +17,7 @@ struct Surroundings: Sendable {
     let pid: Int
     let time: any TimeSource
     let answersToTerminal: Bool
-    /// Whether standard error, where progress is told, is a terminal.
+    /// Whether standard error, where progress is printed, is a terminal.
     let tellsOnTerminal: Bool
     let asksOnTerminal: Bool
 

@@ -7,24 +7,24 @@ protocol TerminalView: Sendable {
     func leave(_ line: String)
 }
 
-/// The two streams of the program: standard output is the answer, standard error is progress and messages.
+/// The two output streams: standard output is the answer, standard error is progress and messages.
 ///
-/// A reader that went away (`| head`, a closed terminal) never ends a run. Nothing in an answer, a message or a question is obeyed
-/// by a terminal: views make controls visible where they put texts together, and what they left is made so here.
+/// A reader that went away (`| head`, a closed terminal) never ends a run. No answer, message or question can control the terminal: views
+/// escape control characters when they compose a text, and this type escapes any that remain.
 enum Terminal {
-    /// The live view that has the terminal, while one has.
+    /// The live view that currently owns the terminal, if any.
     private static let screen = Mutex<(any TerminalView)?>(nil)
 
     /// Gives standard error to a live view; messages go through it until it is given back with nil.
     static func lend(to view: (any TerminalView)?) { screen.withLock { $0 = view } }
 
-    /// Prints one line of the answer; a failure to write it is lost, for text is for people.
+    /// Prints one line of a text answer, and ignores write errors, since no script depends on the text format.
     static func answer(_ line: String) { _ = write(line.withLoginsMasked.escapedForTerminal + "\n", to: 1) }
 
     /// Prints an answer that a machine reads: whatever could not be written is an error (exit 12).
     ///
-    /// With `readerMayLeave` a reader that closed the pipe is no error: for the events of a run, whose exit code says how
-    /// the run ended.
+    /// With `readerMayLeave`, a reader that closed the pipe is not an error. This is for the events of a run, whose exit code says how the
+    /// run ended.
     static func machineAnswer(_ text: String, readerMayLeave: Bool = false) throws {
         try machineAnswer(
             bytes: Array((text.hasSuffix("\n") ? text : text + "\n").utf8),
@@ -32,7 +32,7 @@ enum Terminal {
         )
     }
 
-    /// The same for bytes, as they are.
+    /// Prints raw bytes as an answer that a machine reads.
     static func machineAnswer(bytes: [UInt8], readerMayLeave: Bool = false) throws {
         let error = write(bytes, to: 1)
         guard error == 0 || (error == EPIPE && readerMayLeave) else {
@@ -44,7 +44,7 @@ enum Terminal {
         }
     }
 
-    /// Prints one line of messages or progress; false when nobody reads any more.
+    /// Prints one line of messages or progress; false if the stream has no reader any more.
     @discardableResult
     static func error(_ line: String) -> Bool {
         let line = line.withLoginsMasked
@@ -55,7 +55,7 @@ enum Terminal {
         return write(line.escapedForTerminal + "\n", to: 2)
     }
 
-    /// Writes a text as it is; false when nobody reads any more.
+    /// Writes a text unchanged; false if the stream has no reader any more.
     static func write(_ text: String, to descriptor: Int32) -> Bool { write(Array(text.utf8), to: descriptor) == 0 }
 
     private static func write(_ whole: [UInt8], to descriptor: Int32) -> Int32 {
@@ -83,7 +83,7 @@ struct TerminalLine {
 
     private var bytes: [UInt8] = []
 
-    /// What is there by now.
+    /// Reads the input that is available, without waiting.
     mutating func read() -> Reading {
         while true {
             var descriptor = pollfd(fd: 0, events: Int16(POLLIN), revents: 0)

@@ -4,12 +4,12 @@ import ClusterSteps
 import Manifests
 import RunEngine
 
-/// `advise`: remarks on the cluster's design and security; changes nothing.
+/// `advise`: warnings about the cluster's design and security; changes nothing.
 struct AdviseCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "advise",
-        abstract: "Judge the cluster's design and security by measured facts; changes nothing.",
-        discussion: "Exit code 0: every rule is met or silenced; 13: there are remarks, or a rule could not be judged."
+        abstract: "Check the cluster's design and security against measured facts; changes nothing.",
+        discussion: "Exit code 0: every rule is met or silenced; 13: there is a warning, or a rule was not checked."
     )
 
     @OptionGroup var cluster: ClusterOptions

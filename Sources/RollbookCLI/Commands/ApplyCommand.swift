@@ -34,7 +34,7 @@ struct ApplyCommand: AsyncParsableCommand {
             return try await RunFlow(session: session, view: session.view, asks: !yes, takesOver: ownership.takeOver)
                 .execute(saved, run: run, since: began, report)
         }
-        // A saved plan was approved as it is, and the next hop has none yet.
+        // The operator approved only the saved plan, not the upgrade to the next minor version.
         guard let entry = try? session.source.find(saved.bindings.runbookFile ?? saved.runbook) else { return }
         FollowingRun(after: saved, of: entry.runbook)?.announce()
     }

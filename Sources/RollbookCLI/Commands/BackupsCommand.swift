@@ -96,7 +96,7 @@ struct BackupsListCommand: AsyncParsableCommand {
 }
 
 extension BackupsListCommand {
-    /// How each member of the newest backup grew.
+    /// The database growth of each member in the newest backup.
     private func trends(_ backups: Backups, _ sets: [BackupSummary]) -> [(HostName, DatabaseTrend)] {
         let kept = KeptDatabases(sets, now: backups.surroundings.time.now)
         return (sets.first?.databases ?? []).compactMap { size in kept.trend(of: size.host).map { (size.host, $0) } }
@@ -110,7 +110,7 @@ extension BackupsListCommand {
 }
 
 extension DatabaseTrend {
-    /// What every answer tells of it.
+    /// The fields that every JSON answer has for a trend.
     var json: [String: JSONValue] {
         [
             "backups": .integer(Int64(backups)), "spanSeconds": .integer(span.components.seconds),
@@ -123,7 +123,7 @@ extension DatabaseTrend {
 struct BackupRow {
     private let summary: BackupSummary
     private let now: UTCMoment
-    /// The names of the places that have it, too.
+    /// The names of the places that have a copy of the backup.
     private let copies: [String]
 
     init(_ summary: BackupSummary, now: UTCMoment, _ copies: [String] = []) {
@@ -189,13 +189,13 @@ struct BackupsPruneCommand: AsyncParsableCommand {
 
     @OptionGroup var cluster: ClusterOptions
     @Flag(name: .shortAndLong, help: "Remove them; without this, only show what would be removed.") var yes = false
-    @Option(help: "Confirm this many removals, if over half of the good backups.") var confirmCount: Int?
+    @Option(help: "The number of removals, to confirm removing over half of the good backups.") var confirmCount: Int?
 
     func run() async throws {
         let backups = try Backups(cluster)
         let store = try backups.store()
         let policy = backups.cluster.backup
-        // What is decided must still be so when it is done.
+        // Hold the lock so that the decision is still valid when it is applied.
         let lock = yes ? try backups.lock(for: "backups prune") : nil
         defer { lock?.release() }
         let decision = try store.planRetention(

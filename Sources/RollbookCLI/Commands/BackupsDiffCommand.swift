@@ -11,7 +11,7 @@ struct BackupsDiffCommand: AsyncParsableCommand {
         commandName: "diff",
         abstract: "Compare two etcd snapshots: objects removed, added and changed, by kind, namespace and name.",
         discussion: """
-            Both are verified first. An object counts as changed if its stored value differs. Removed objects come first, then \
+            Verifies both first. An object counts as changed if its stored value differs. Removed objects come first, then \
             added ones, then changed ones; leases and events, which a cluster writes all the time, come last. \
             Prints names, but never values.
             """

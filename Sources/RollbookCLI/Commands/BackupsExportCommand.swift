@@ -43,7 +43,7 @@ struct BackupsExportCommand: AsyncParsableCommand {
             throw OperatorMessage(
                 .usage,
                 at: chosen.id.text,
-                "it has no objects" + (namespace.map { " in the namespace \($0)" } ?? ""),
+                "the backup has no objects" + (namespace.map { " in the namespace \($0)" } ?? ""),
                 next: "rollbook backups kubectl \(chosen.id) -- get namespaces"
             )
         }
@@ -83,12 +83,12 @@ private struct Export: Sendable {
         return !leftOut.contains(resource.fullName) && (namespace == nil || resource.isNamespaced)
     }
 
-    /// A file has its name only when it is whole.
+    /// Gives the file its final name only when it is complete.
     private func write(_ resource: ServedResource, with kubectl: OfflineKubectl) async throws {
-        // The names come from a program of a host.
+        // The names come from a binary that was copied from a host, so they are not trusted.
         let names = [resource.group.isEmpty ? "core" : resource.group, resource.name]
         guard names.allSatisfy({ $0.wholeMatch(of: /[a-z0-9][a-z0-9.-]*/) != nil }) else {
-            throw OperatorMessage(.stepFailed, "that is not a name for a file")
+            throw OperatorMessage(.stepFailed, "its name cannot be used as a file name")
         }
         let path = folder.appending(names[0]).appending(names[1] + ".yaml").string
         let part = path + ".part"

@@ -29,7 +29,7 @@ struct BackupsExtractCommand: AsyncParsableCommand {
 
     func validate() throws {
         guard !key.isEmpty else { throw ValidationError("--key takes a key") }
-        guard revision ?? 1 >= 1 else { throw ValidationError("--revision takes a number from 1 on") }
+        guard revision ?? 1 >= 1 else { throw ValidationError("--revision takes a number of 1 or more") }
     }
 
     func run() async throws {
@@ -85,13 +85,13 @@ struct BackupsExtractCommand: AsyncParsableCommand {
         if let out {
             return Terminal.answer("\(value.description), stored as \(out.escapedOnOneLine)")
         }
-        // What is stored may hold anything a terminal obeys.
+        // A stored value may contain terminal control sequences.
         guard decode || !surroundings.answersToTerminal else {
             throw OperatorMessage(
                 .usage,
                 at: key,
-                "standard output is a terminal, and a stored value may hold what it would obey",
-                next: "add --out FILE, --decode for JSON, or --format json for what it is"
+                "standard output is a terminal, and a stored value may contain control sequences",
+                next: "add --out FILE, --decode for JSON, or --format json for a description"
             )
         }
         if !cluster.state.quiet { Terminal.error("rollbook: note: \(value.description)") }

@@ -9,10 +9,10 @@ import RunEngine
 import SSHTransport
 import SystemPackage
 
-/// `backups fetch [ID] --from PLACE`: brings a copy back, also onto a controller that has nothing yet.
+/// `backups fetch [ID] --from PLACE`: fetches a copy of a backup, even to a new admin machine.
 ///
-/// What age encrypts, anybody who knows the recipient can have written: so nothing of the set goes anywhere but into
-/// the store and into one new folder, and whoever wrote the manifest's hash down can have it compared.
+/// Anyone who knows the age recipient can write an encrypted backup. So its files go only into the store and into one new folder, and an
+/// operator who noted the manifest's hash can have it compared.
 struct BackupsFetchCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "fetch",
@@ -132,10 +132,10 @@ struct BackupsFetchCommand: AsyncParsableCommand {
             SnapshotAccess(identity: key, time: surroundings.time)
         )
         try write(files, to: folder)
-        try tell(published, files.isEmpty ? nil : folder, files.keys.sorted(), key)
+        try report(published, files.isEmpty ? nil : folder, files.keys.sorted(), key)
     }
 
-    /// Into a folder that was not there, and by names that cannot leave it.
+    /// Writes the files into a new folder, and refuses names that could lead out of it.
     private func write(_ files: [String: [UInt8]], to folder: String) throws {
         let secret: [FileAttributeKey: Any] = [.posixPermissions: 0o700]
         for (name, content) in files {
@@ -144,7 +144,7 @@ struct BackupsFetchCommand: AsyncParsableCommand {
                 throw OperatorMessage(
                     .security,
                     at: name,
-                    "is not a name of a file of a backup",
+                    "is not a valid name for a file in a backup",
                     state: "It was not written"
                 )
             }
@@ -158,7 +158,7 @@ struct BackupsFetchCommand: AsyncParsableCommand {
         }
     }
 
-    private func tell(_ published: PublishedBackup, _ folder: String?, _ files: [String], _ key: String) throws {
+    private func report(_ published: PublishedBackup, _ folder: String?, _ files: [String], _ key: String) throws {
         if state.format == .json {
             let written = files.map { JSONValue.string("\(folder ?? "")/\($0)") }
             return try JSONAnswer.print(
@@ -169,7 +169,7 @@ struct BackupsFetchCommand: AsyncParsableCommand {
             )
         }
         Terminal.answer("\(published.id): \(byteCount(published.bytes)) verified, manifest \(published.manifestSHA256)")
-        guard let folder else { return Terminal.answer("It holds no inventory: an earlier program made it.") }
+        guard let folder else { return Terminal.answer("The backup has no inventory: an older Rollbook made it.") }
         Terminal.answer("Inventory, host keys and login keys: \(folder)")
         let cluster = published.manifest.cluster
         Terminal.answer(

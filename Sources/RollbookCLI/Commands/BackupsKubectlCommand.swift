@@ -44,7 +44,7 @@ struct BackupsKubectlCommand: AsyncParsableCommand {
         throw OperatorMessage(
             .stepFailed,
             at: chosen.id.text,
-            "kubectl ended with \(answer.exitCode)",
+            "kubectl exited with code \(answer.exitCode)",
             state: "A backup can only be read" + (backup.secrets ? "" : ", and its Secrets only with --secrets")
         )
     }

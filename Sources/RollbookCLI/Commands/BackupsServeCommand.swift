@@ -19,7 +19,7 @@ struct BackupsServeCommand: AsyncParsableCommand {
     @Option(help: "Port on 127.0.0.1 (else any free one).") var port: Int?
     @Option(name: .customLong("for"), help: "End after this time.") var time = "1h"
 
-    /// For opening the backup, on top of the time for which it is served.
+    /// The time allowed for opening the backup, in addition to the time for which it is served.
     private static let startLimit = Duration.minutes(30)
 
     func validate() throws {

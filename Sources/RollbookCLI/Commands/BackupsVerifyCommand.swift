@@ -23,7 +23,7 @@ struct BackupsVerifyCommand: AsyncParsableCommand {
 
     func validate() throws {
         guard (0...4).contains(level) else { throw ValidationError("--level takes 0, 1, 2, 3 or 4") }
-        guard !all || id == nil else { throw ValidationError("--all goes without a backup id") }
+        guard !all || id == nil else { throw ValidationError("--all cannot be used with a backup id") }
     }
 
     func run() async throws {
@@ -61,7 +61,7 @@ struct BackupsVerifyCommand: AsyncParsableCommand {
                     error.code,
                     at: id.text,
                     error.message.event,
-                    state: "It was set aside in bad/: it is not to be restored from and no longer counts as a backup",
+                    state: "It was set aside in bad/ and no longer counts as a backup; do not restore from it",
                     next: "rollbook run nightly-backup"
                 ).description
             )
@@ -79,7 +79,7 @@ struct BackupsVerifyCommand: AsyncParsableCommand {
     private struct Outcome {
         let report: VerificationReport
         private(set) var tests: [ReadTest] = []
-        /// Why level 4 could not be tried; with `--all`, the other backups still are.
+        /// Why level 4 could not be tried; with `--all`, the other backups are still verified.
         private(set) var obstacle: OperatorMessage?
 
         var findings: [Finding] { report.findings + tests.findings }

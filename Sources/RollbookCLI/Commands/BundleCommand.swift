@@ -9,7 +9,7 @@ struct BundleCommand: AsyncParsableCommand {
         commandName: "bundle",
         abstract: "Collect logs and state of all hosts into one archive, without secrets; changes nothing.",
         discussion:
-            "Exit code 0: every host is in it, however the cluster is; 13: it was written, but hosts are missing."
+            "Exit code 0: the bundle has every host, healthy or not; 13: it was written, but hosts are missing."
     )
 
     @OptionGroup var cluster: ClusterOptions

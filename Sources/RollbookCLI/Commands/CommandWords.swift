@@ -3,7 +3,7 @@ import ClusterModel
 
 /// A command line, as the names of commands and what follows them.
 ///
-/// The parser answers `--version` and `--help` wherever they stand, with exit code 0. A script must not take that for work done.
+/// The parser answers `--version` and `--help` at any position, with exit code 0. A script must not mistake that for success.
 struct CommandWords {
     private let commands: [String]
     private let rest: [String]

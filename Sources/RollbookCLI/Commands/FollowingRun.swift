@@ -3,17 +3,17 @@ import ClusterModel
 import Journal
 import RunEngine
 
-/// The run for the next hop, after one that is done.
+/// The run that upgrades to the next minor version, after the previous run is done.
 ///
 /// It is an ordinary `rollbook run`, with a plan, a backup and a journal of its own, so an operator can always type it as well.
 struct FollowingRun: Codable, Sendable {
     private static let noteKind = "hops.follow"
 
     private let versions: [String]
-    /// What decides the plan.
+    /// The arguments that determine the plan.
     private let request: [String]
 
-    /// Nil if no hop is left.
+    /// Nil if no minor version is left.
     init?(after plan: Plan, of runbook: Runbook) {
         guard let hop = NextHop(after: plan, of: runbook) else { return nil }
         let name = plan.bindings.runbookFile ?? plan.runbook
@@ -29,7 +29,7 @@ struct FollowingRun: Codable, Sendable {
         self.request = request
     }
 
-    /// Nil unless the operator asked for the whole way when that run began.
+    /// Nil unless that run was started as part of an upgrade across several minor versions.
     init?(notedIn run: RecordedRun) throws {
         for record in run.records {
             guard case .note(let note) = record.event, note.kind == Self.noteKind else { continue }
@@ -39,7 +39,7 @@ struct FollowingRun: Codable, Sendable {
         return nil
     }
 
-    /// For the journal of the run before it, so that `resume` goes on as `run` would have.
+    /// A note for the previous run's journal, so that `resume` continues as `run` would have.
     var note: Note { get throws { Note(kind: Self.noteKind, detail: try JSONValue(encoding: self)) } }
 
     private var command: String { (["rollbook", "run"] + request.map(\.asShellWord)).joined(separator: " ") }
@@ -55,15 +55,15 @@ struct FollowingRun: Codable, Sendable {
             throw OperatorMessage(
                 signal.exitCode,
                 "the signal \(signal.rawValue) came before the upgrade to \(versions.joined(separator: ", "))",
-                state: "The hop before is done",
+                state: "The previous upgrade is done",
                 next: command
             )
         }
         guard try !asks || Surroundings.current().asksOnTerminal else {
             throw OperatorMessage(
                 .refused,
-                "there is no terminal to ask whether to go on to \(versions.joined(separator: ", "))",
-                state: "The hop before is done",
+                "there is no terminal to ask whether to continue with \(versions.joined(separator: ", "))",
+                state: "The previous upgrade is done",
                 next: "\(command) --yes"
             )
         }
@@ -75,7 +75,7 @@ struct FollowingRun: Codable, Sendable {
         guard following.versions.count < versions.count else {
             throw OperatorMessage(
                 .partial,
-                "the hop before \(versions[0]) had to be run again",
+                "the upgrade before \(versions[0]) had to be run again",
                 next: following.command
             )
         }

@@ -33,11 +33,11 @@ struct HealthCommand: AsyncParsableCommand {
 
     func run() async throws {
         let surroundings = try Surroundings.current()
-        let code = all ? try await tellAll(surroundings) : try await tellOne(surroundings)
+        let code = all ? try await reportAll(surroundings) : try await reportOne(surroundings)
         guard code == .done else { throw CommandEnding(code: code) }
     }
 
-    private func tellOne(_ surroundings: Surroundings) async throws -> ExitCode {
+    private func reportOne(_ surroundings: Surroundings) async throws -> ExitCode {
         let context = try ClusterContext.load(cluster, surroundings)
         let reading = await read(context)
         let view = reading.view(isVerbose: cluster.state.verbose)
@@ -46,7 +46,7 @@ struct HealthCommand: AsyncParsableCommand {
         case .json: try JSONAnswer.print(view.json)
         case .prometheus: try give(HealthMetrics([view]), surroundings)
         }
-        // A timer that runs every minute would send as many mails.
+        // Otherwise a cron job that runs every minute would send a mail every minute.
         if output == nil || !cluster.state.quiet {
             for failure in SharedCauses(context.cluster).merged(reading.failures) {
                 Terminal.error(failure.description)
@@ -55,7 +55,7 @@ struct HealthCommand: AsyncParsableCommand {
         return reading.health.exitCode
     }
 
-    private func tellAll(_ surroundings: Surroundings) async throws -> ExitCode {
+    private func reportAll(_ surroundings: Surroundings) async throws -> ExitCode {
         let paths = try InventoryFinder(surroundings).all(cluster.inventory)
         let contexts = paths.map { load($0, surroundings) }
         var rows = paths.map { HealthTable.Row(inventory: $0) }
@@ -74,7 +74,7 @@ struct HealthCommand: AsyncParsableCommand {
         return table.exitCode
     }
 
-    /// One inventory that cannot be read must not hide the others; why is said here.
+    /// Prints why an inventory cannot be read and returns nil, so that the other inventories are still shown.
     private func load(_ path: String, _ surroundings: Surroundings) -> ClusterContext? {
         do {
             let inventory = try ClusterContext.loadInventory(path, surroundings)
@@ -97,7 +97,7 @@ struct HealthCommand: AsyncParsableCommand {
         return reading
     }
 
-    /// node_exporter may read at any moment, and as another user.
+    /// Prints the metrics, or replaces the file atomically, because node_exporter may read it at any moment and as another user.
     private func give(_ metrics: HealthMetrics, _ surroundings: Surroundings) throws {
         guard let output else { return try Terminal.machineAnswer(metrics.text) }
         let file = FilePath(surroundings.absolute(output))

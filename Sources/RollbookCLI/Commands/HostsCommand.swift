@@ -12,7 +12,7 @@ struct HostsCommand: AsyncParsableCommand {
     )
 }
 
-/// `hosts scan`: the keys that hosts offer, beside what known hosts says of them; trusts nothing.
+/// `hosts scan`: the keys that hosts offer, and whether known_hosts has them; trusts nothing.
 struct HostsScanCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "scan",
@@ -33,7 +33,7 @@ struct HostsScanCommand: AsyncParsableCommand {
         for host in hosts {
             do {
                 let keys = try await context.connections.scan(host)
-                let judged = keys.map { offered in
+                let checked = keys.map { offered in
                     context.hostKeys.verdict(
                         forHost: host.ssh.hostKeyAlias ?? host.ssh.address,
                         port: host.ssh.hostKeyAlias == nil ? host.ssh.port : 22,
@@ -41,10 +41,10 @@ struct HostsScanCommand: AsyncParsableCommand {
                         key: offered.key
                     )
                 }
-                verdicts += judged.filter { !Self.isFurtherType($0, among: judged) }
-                for (offered, verdict) in zip(keys, judged) {
+                verdicts += checked.filter { !Self.isFurtherType($0, among: checked) }
+                for (offered, verdict) in zip(keys, checked) {
                     let print = HostKeyFingerprint(ofKey: offered.key).description
-                    let word = Self.isFurtherType(verdict, among: judged) ? "not known" : Self.word(for: verdict)
+                    let word = Self.isFurtherType(verdict, among: checked) ? "not known" : Self.word(for: verdict)
                     table.add(host.name.text, offered.type, print, word)
                     entries.append(
                         .object([
@@ -73,7 +73,7 @@ struct HostsScanCommand: AsyncParsableCommand {
         }
     }
 
-    /// Whether a key is only one more of a host that is trusted by another: known hosts has none of its type.
+    /// Whether the host is trusted by another key, and known_hosts has no key of this type for it.
     static func isFurtherType(_ verdict: HostKeyVerdict, among all: [HostKeyVerdict]) -> Bool {
         guard all.contains(.trusted), case .changed(let known, let offered) = verdict else { return false }
         let type = offered.prefix { $0 != " " }
@@ -95,7 +95,7 @@ struct HostsScanCommand: AsyncParsableCommand {
             switch verdict {
             case .trusted, .unknown: continue
             case .changed, .revoked:
-                return "A host answers with another key than the known one: find out why before anything else."
+                return "A host's key differs from the known one: find out why before you continue."
             }
         }
         guard verdicts.contains(where: { $0 != .trusted }) else { return nil }

@@ -4,7 +4,7 @@ import FoundationEssentials
 import RemoteShell
 import SSHTransport
 
-/// `hosts trust`: accepts keys that somebody vouches for, when the hosts really offer them.
+/// `hosts trust`: accepts the keys that the operator names, if the hosts really offer them.
 struct HostsTrustCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "trust",
@@ -79,12 +79,12 @@ struct HostsTrustCommand: AsyncParsableCommand {
 
     private func bytes(_ path: String) throws -> [UInt8] {
         guard let data = FileManager.default.contents(atPath: path) else {
-            throw OperatorMessage(.usage, at: path, "there is no such file that can be read")
+            throw OperatorMessage(.usage, at: path, "the file does not exist or cannot be read")
         }
         return Array(data)
     }
 
-    /// Asks every host, stores what agrees, and tells of each what came of it.
+    /// Reads each host's keys, stores those that match, and reports the result for each host.
     private func trust(_ hosts: [Host], by vouched: VouchedHostKeys, _ context: ClusterContext) async throws {
         var table = Table(("HOST", .left), ("RESULT", .left), ("KEYS", .left))
         var entries: [JSONValue] = []
@@ -115,7 +115,7 @@ struct HostsTrustCommand: AsyncParsableCommand {
         let word: Word
         let text: String
         var keys: [OfferedHostKey] = []
-        /// Why not all is well.
+        /// The exit code for a host that was not trusted.
         var code: ExitCode?
     }
 

@@ -1,6 +1,6 @@
 import ArgumentParser
 
-/// `inventory example`: a start for an inventory of one's own, where there is nothing but the program.
+/// `inventory example`: an inventory to start from, for a machine that has only the binary.
 struct InventoryExampleCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "example",

@@ -3,7 +3,7 @@ import ClusterModel
 import FoundationEssentials
 import Manifests
 
-/// `inventory import FILE`: an inventory made from Ansible's or Kubespray's; what did not come along is said on stderr.
+/// `inventory import FILE`: converts an Ansible or Kubespray inventory, and lists on stderr what was not imported.
 struct InventoryImportCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "import",
@@ -47,14 +47,14 @@ struct InventoryImportCommand: ParsableCommand {
         _ = Terminal.error("\(count), \(imported.leftOut.count) things not carried over. Next: \(next)")
     }
 
-    /// ManifestFile refuses an empty file, with advice for one of Rollbook's own.
+    /// Accepts an empty file, which ManifestFile would refuse with advice that fits only Rollbook's own files.
     private static func read(_ path: String) throws(OperatorMessage) -> [UInt8] {
         let attributes = try? FileManager.default.attributesOfItem(atPath: path)
         let isEmpty = attributes?[.type] as? FileAttributeType == .typeRegular && attributes?[.size] as? Int == 0
         return isEmpty ? [] : try ManifestFile.read(path)
     }
 
-    /// What is in a folder; nil for what is none.
+    /// The entries of a folder; nil if the path is not a folder.
     private static func names(in folder: String) -> [String]? {
         try? FileManager.default.contentsOfDirectory(atPath: folder)
     }

@@ -7,7 +7,7 @@ import Glibc
 struct ManualCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "manual",
-        abstract: "Write manual pages of the program, its commands and its runbooks.",
+        abstract: "Write manual pages of Rollbook, its commands and its runbooks.",
         shouldDisplay: false
     )
 
@@ -22,7 +22,7 @@ struct ManualCommand: ParsableCommand {
             } catch {
                 throw OperatorMessage(.storage, at: path, "cannot write it: \(error)", next: "mkdir -p \(output)")
             }
-            // Manual pages are for everybody, whatever the umask of the program is.
+            // Every user must be able to read manual pages, whatever the process's umask is.
             _ = unsafe chmod(path, 0o644)
             Terminal.answer(page.name)
         }

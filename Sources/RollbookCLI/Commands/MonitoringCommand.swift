@@ -14,13 +14,13 @@ struct MonitoringCommand: ParsableCommand {
     )
 
     @Argument(help: "What to print (else the scrape configuration and the rules).") var part: MonitoringFiles.Part?
-    @Option(name: .customLong("format"), help: "Files of Prometheus, or resources of its operator.")
+    @Option(name: .customLong("format"), help: "Prometheus files, or Prometheus Operator resources.")
     var form: MonitoringFiles.Form = .prometheus
     @Option(name: [.customShort("i"), .long], help: "Inventory file.") var inventory: String?
-    @Option(help: ArgumentHelp("Where Prometheus reaches this controller's node_exporter.", valueName: "host:port"))
+    @Option(help: ArgumentHelp("Where Prometheus reaches this machine's node_exporter.", valueName: "host:port"))
     var controller: String?
     @Option(help: ArgumentHelp("The port of HAProxy's exporter.", valueName: "port")) var metricsPort = 8405
-    @Option(help: "Of the operator's resources, and of the account that reads metrics.") var namespace = "monitoring"
+    @Option(help: "Namespace of the Operator resources and of the metrics account.") var namespace = "monitoring"
     @Option(
         help: ArgumentHelp(
             "Where Prometheus finds ca.crt and token (else /etc/prometheus/CLUSTER).",
@@ -31,7 +31,7 @@ struct MonitoringCommand: ParsableCommand {
 
     @Option(
         name: .customLong("label"),
-        help: ArgumentHelp("For the operator's selectors; may be repeated.", valueName: "name=value")
+        help: ArgumentHelp("Label for Prometheus Operator's selectors; may be repeated.", valueName: "name=value")
     )
     var labels: [String] = []
 

@@ -19,7 +19,7 @@ struct OpenedBackupOptions: ParsableArguments {
     /// `deadline` is for the whole command.
     func choose(deadline: Duration) throws -> Chosen {
         guard cluster.state.format == .text else {
-            throw OperatorMessage(.usage, at: "--format", "this command has one form of output")
+            throw OperatorMessage(.usage, at: "--format", "this command has only one output format")
         }
         let backups = try Backups(cluster)
         let store = try backups.store()

@@ -32,7 +32,7 @@ struct PlanCommand: AsyncParsableCommand {
         let given = try inputs.given(to: entry.runbook)
         let context = try ClusterContext.load(cluster, surroundings)
         let view = RunView(cluster.state, surroundings)
-        // Who executes the plan may be somebody else, on a terminal: `apply` looks for them.
+        // Another operator may execute the plan, on a terminal, so `apply` checks later whether questions can be answered.
         let person = PersonAtTerminal(planningOnly: surroundings, answers: try answers.answers())
         let session = try RunSession(context, stateOption: cluster.state.stateDir, view: view, person: person)
         let plan = try await session.plan(entry, inputs: given, scope: scope, checks: checks)

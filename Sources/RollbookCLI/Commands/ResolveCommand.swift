@@ -4,11 +4,11 @@ import Journal
 import RunEngine
 import SystemPackage
 
-/// `resolve RUN STEP --as done|not-done --why TEXT`: an operator's answer where neither host nor probe could tell.
+/// `resolve RUN STEP --as done|not-done --why TEXT`: the operator states an outcome that neither host nor probe could determine.
 struct ResolveCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "resolve",
-        abstract: "Settle a step whose outcome is unknown; recorded with your name and reason."
+        abstract: "State whether a step with an unknown outcome is done; recorded with your name and reason."
     )
 
     enum Answer: String, ExpressibleByArgument, CaseIterable, Sendable { case done, notDone = "not-done" }

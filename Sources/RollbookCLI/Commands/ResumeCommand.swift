@@ -4,7 +4,7 @@ import Journal
 import RunEngine
 import SystemPackage
 
-/// `resume [RUN]`: goes on with a run that was interrupted; executes its stored plan, never plans again.
+/// `resume [RUN]`: continues an interrupted run; executes its stored plan, never plans again.
 struct ResumeCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "resume",
@@ -45,7 +45,7 @@ struct ResumeCommand: AsyncParsableCommand {
     }
 }
 
-/// `abandon RUN`: gives a run up and takes back what it set, as far as that can be rolled back.
+/// `abandon RUN`: ends a run, and rolls back its changes as far as possible.
 struct AbandonCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "abandon",
@@ -69,7 +69,7 @@ struct AbandonCommand: AsyncParsableCommand {
     }
 }
 
-/// A recorded run that a later process takes up: what `resume` and `abandon` share.
+/// A recorded run that a later process reopens: what `resume` and `abandon` share.
 struct ReopenedRun {
     let cluster: ClusterOptions
     let progress: ProgressOptions
@@ -83,7 +83,7 @@ struct ReopenedRun {
     func work(_ purpose: RunResumed.Purpose, retry: Set<StepID> = []) async throws -> FollowingRun? {
         let surroundings = try Surroundings.current()
         let began = surroundings.time.uptime
-        // Without a runbook's name, a failure up to here belongs to no runbook. Timers give that name.
+        // Without a runbook's name, an early failure cannot be reported for any runbook. Timers always pass the name.
         let start = runbook.map {
             RunStart(surroundings: surroundings, options: cluster, action: purpose.rawValue, runbook: $0)
         }
@@ -128,7 +128,7 @@ struct ReopenedRun {
                 next: "rollbook abandon \(folder.run) --yes"
             )
         }
-        guard Terminal.confirm("Abandon run \(folder.run) and undo what it set?") else {
+        guard Terminal.confirm("Abandon run \(folder.run) and undo its changes?") else {
             throw OperatorMessage(.refused, "not confirmed", state: "Nothing was changed")
         }
     }

@@ -63,7 +63,7 @@ struct RunCommand: AsyncParsableCommand {
                 try await yes
                 ? session.planPatiently(entry, inputs: given, scope: scope, checks: checks)
                 : session.plan(entry, inputs: given, scope: scope, checks: checks)
-            // A plan that a signal has cut short is full of obstacles that do not exist.
+            // If a signal interrupted planning, the plan has false obstacles.
             try Task.checkCancellation()
             let next = FollowingRun(after: plan, of: entry.runbook)
             following.withLock { $0 = next }
@@ -102,7 +102,7 @@ struct RunFlow: Sendable {
     let view: RunView
     let asks: Bool
     var takesOver = false
-    /// What the command goes on to when this run is done.
+    /// The run that the command starts when this run is done.
     var following: FollowingRun?
 
     func execute(_ plan: Plan, run: RunID, since began: Duration, _ report: Notifier) async throws -> RunOutcome {

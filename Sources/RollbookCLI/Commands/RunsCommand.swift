@@ -4,11 +4,11 @@ import Journal
 import RunEngine
 import SystemPackage
 
-/// `runs`: the history of this controller; with `--max-age` a verdict for monitoring.
+/// `runs`: the history of this admin machine; with `--max-age` a verdict for monitoring.
 struct RunsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "runs",
-        abstract: "List the runs of this controller; with --max-age, check that one succeeded recently."
+        abstract: "List the runs of this machine; with --max-age, check that one succeeded recently."
     )
 
     @OptionGroup var state: StateOptions
@@ -31,7 +31,7 @@ struct RunsCommand: ParsableCommand {
             }
             return id
         }
-        if let maxAge { return try judge(maxAge, wanted, surroundings) }
+        if let maxAge { return try checkAge(maxAge, wanted, surroundings) }
         guard let folder = try StateDirectory.existing(at: FilePath(surroundings.stateDirectory(state.stateDir))) else {
             if state.format == .json { return try JSONAnswer.print(.object(["v": .integer(1), "runs": .array([])])) }
             return Terminal.answer("No runs yet.")
@@ -68,7 +68,7 @@ struct RunsCommand: ParsableCommand {
         return (runbook == nil || begin.runbook == runbook) && (cluster == nil || begin.cluster == cluster)
     }
 
-    private func judge(_ text: String, _ cluster: ClusterID?, _ surroundings: Surroundings) throws {
+    private func checkAge(_ text: String, _ cluster: ClusterID?, _ surroundings: Surroundings) throws {
         guard let limit = parseDuration(text) else {
             throw OperatorMessage(
                 .usage,

@@ -19,7 +19,7 @@ struct ScheduleCommand: ParsableCommand {
     @Option(name: .customLong("format"), help: "systemd or cron.") var kind: Kind = .systemd
     @Option(name: [.customShort("i"), .long], help: "Inventory file.") var inventory: String?
     @Option(help: "Folder of runs, locks and backups.") var stateDir: String?
-    @Option(help: "The program's path (else this program's).") var program: String?
+    @Option(help: "Path of the rollbook binary (else this binary).") var program: String?
     @OptionGroup var inputs: InputOptions
     @OptionGroup var answers: AnswerOptions
 
@@ -42,7 +42,7 @@ struct ScheduleCommand: ParsableCommand {
         guard let at, output == nil else {
             let next =
                 runbook == "health" ? "rollbook schedule health --every 1m" : "rollbook schedule \(runbook) --at 02:15"
-            throw OperatorMessage(.usage, output == nil ? "it is not said when" : "--output needs --every", next: next)
+            throw OperatorMessage(.usage, output == nil ? "no time is given" : "--output needs --every", next: next)
         }
         guard DailyWindow.minuteOfDay(at) != nil else {
             throw OperatorMessage(.usage, at: "--at \(at)", "is not a time of day", next: "write it as 02:15")

@@ -23,7 +23,7 @@ struct UnitsCommand: ParsableCommand {
             } catch {
                 throw OperatorMessage(.storage, at: path, "cannot write it: \(error)", next: "mkdir -p \(output)")
             }
-            // Units are for everybody, whatever the umask of the program is.
+            // Every user must be able to read units, whatever the process's umask is.
             _ = unsafe chmod(path, 0o644)
             Terminal.answer(name)
         }

@@ -6,11 +6,11 @@ import RemoteShell
 import RunEngine
 import SSHTransport
 
-/// `version`: the program, the libraries it runs with, and the formats it reads and writes.
+/// `version`: the versions of Rollbook, of its libraries, and of the formats it reads and writes.
 struct VersionCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "version",
-        abstract: "Show versions of program, libraries and formats."
+        abstract: "Show the versions of Rollbook, its libraries and its formats."
     )
 
     @Option(help: "Output format: text or json.") var format: OutputFormat = .text

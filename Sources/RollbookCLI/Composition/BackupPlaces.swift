@@ -7,14 +7,14 @@ import RemoteShell
 import RunEngine
 import SSHTransport
 
-/// Opens the places for copies with the controller's own SSH connections and programs.
+/// Opens the places for copies with the admin machine's own SSH connections and binaries.
 struct BackupPlaces: CopyPlaces {
     let connections: any HostConnections
     let surroundings: Surroundings
 
     func open(_ copy: BackupCopy) throws -> any CopyPlace {
         if let ssh = copy.ssh {
-            // The role has no part in a connection; the host is none of the cluster's.
+            // The role does not affect a connection, and the host is not part of the cluster.
             let host = Host(name: copy.name, role: .worker, ssh: ssh)
             return FolderPlace(copy.path) { try await connections.connection(to: host) }
         }
@@ -29,7 +29,7 @@ struct BackupPlaces: CopyPlaces {
 }
 
 extension ClusterContext {
-    /// What a bare controller needs to reach the cluster: inventory and host keys, and login keys where all is encrypted.
+    /// What a new admin machine needs to reach the cluster: inventory and host keys, and login keys if the backup is encrypted.
     func ownFiles(withSecrets: Bool) throws -> [(name: String, content: [UInt8])] {
         let bytes = try ManifestFile.read(inventory.path)
         let portable = PortableInventory(bytes, of: inventory, context: try Self.inventoryContext(surroundings).context)

@@ -29,7 +29,7 @@ struct Backups {
         get throws { try local.existing() }
     }
 
-    /// The places that had each set when they were last looked at, in the order of the inventory.
+    /// The places that had each backup when they were last checked, in the order of the inventory.
     func copies() throws -> [BackupID: [String]] {
         var places: [BackupID: [String]] = [:]
         for copy in cluster.backup.copies {
@@ -38,7 +38,7 @@ struct Backups {
         return places
     }
 
-    /// Keeps runs, which make and remove backups, away until it is released.
+    /// Takes the cluster's lock, so that no run makes or removes a backup meanwhile.
     func lock(for command: String) throws -> RunLock {
         let run = RunID(moment: surroundings.time.now, random: UInt32.random(in: .min ... .max))
         return try StateDirectory.prepare(at: FilePath(state))

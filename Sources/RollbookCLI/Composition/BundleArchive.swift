@@ -7,10 +7,10 @@ import SystemPackage
 /// A new `.tar.gz` that only this user may read, whole or not at all.
 struct BundleArchive {
     let path: String
-    /// The one folder in it.
+    /// The name of the archive's only top-level folder.
     private let name: String
 
-    /// Refuses at once what would otherwise fail after all was collected.
+    /// Checks the path now, so that the command does not fail after everything was collected.
     init(_ path: String) throws(OperatorMessage) {
         let file = FilePath(path)
         guard let suffix = [".tar.gz", ".tgz"].first(where: file.name.hasSuffix), !file.name.hasPrefix(".") else {
@@ -28,7 +28,7 @@ struct BundleArchive {
             throw OperatorMessage(
                 .storage,
                 at: file.folder.string,
-                "no file can be made there",
+                "cannot create a file in this folder",
                 next: "choose another folder with --output"
             )
         }
@@ -36,10 +36,10 @@ struct BundleArchive {
         name = String(file.name.dropLast(suffix.count))
     }
 
-    /// Its first page, once it is unpacked.
+    /// The path of the index page after unpacking.
     var page: String { name + "/index.html" }
 
-    /// Returns its size.
+    /// Writes the archive and returns its size.
     func write(_ files: [(path: String, bytes: [UInt8])]) async throws(OperatorMessage) -> Int64 {
         let work = FilePath(path).folder.appending(".\(name).\(processNumber)")
         do {
@@ -60,10 +60,10 @@ struct BundleArchive {
                     .storage,
                     at: path,
                     "tar could not pack it",
-                    next: "see that tar and gzip are installed, and the disk has room"
+                    next: "check that tar and gzip are installed, and the disk has room"
                 )
             }
-            // A stick's file system may know neither modes nor links. Moving refuses a file that is there by now.
+            // A USB stick's file system may support neither modes nor links. The move fails if the file was created meanwhile.
             try? FileManager.default.setAttributes([.posixPermissions: 0o600], ofItemAtPath: packed.string)
             try FileManager.default.moveItem(atPath: packed.string, toPath: path)
             return Int64(try FileManager.default.attributesOfItem(atPath: path)[.size] as? Int ?? 0)

@@ -18,7 +18,7 @@ final class ClientConfiguration: SSHDefaults {
 
     private let configuration: SSHConfiguration
     private let client: SSHConfigurationClient
-    /// What was answered: a `Match exec` runs once for each host.
+    /// Cached answers, so that a `Match exec` runs only once for each host.
     private let memory = Mutex(Memory())
 
     init(_ configuration: SSHConfiguration, _ surroundings: Surroundings) {
@@ -34,7 +34,7 @@ final class ClientConfiguration: SSHDefaults {
         )
     }
 
-    /// One line for each thing in the configuration that was asked for and is not followed.
+    /// One line for each setting that applies to a host but that Rollbook does not follow.
     var notices: [String] { memory.withLock { $0.notices } }
 
     func entry(for alias: String) -> SSHDefaultsEntry { entry(for: alias, user: nil, port: nil) }
@@ -84,7 +84,7 @@ final class ClientConfiguration: SSHDefaults {
 
     /// The files of host keys; empty for the usual ones.
     ///
-    /// `/dev/null` stands for "check no keys". Here keys are always checked, and a file that forgets them is of no use.
+    /// `/dev/null` stands for "check no keys". Rollbook always checks keys, so it uses the default file instead.
     private func knownHosts(_ found: SSHConfigurationEntry, _ paths: ([String]) -> [String]) -> [String] {
         guard found.userKnownHostsFiles != nil || found.globalKnownHostsFiles != nil else { return [] }
         func files(_ named: [String]?, usual: String) -> [String] {

@@ -64,7 +64,7 @@ struct ClusterContext: Sendable {
         return inventory
     }
 
-    /// What inventories take from here, and what is doubtful in `~/.ssh/config`.
+    /// The defaults that inventories take from this machine, and the warnings about `~/.ssh/config`.
     static func inventoryContext(
         _ surroundings: Surroundings
     ) throws -> (context: InventoryContext, diagnostics: [Diagnostic]) {
@@ -80,7 +80,7 @@ struct ClusterContext: Sendable {
         return (context, configuration.diagnostics)
     }
 
-    /// The files of the inventory's hosts, each once, in order; OpenSSH's own when none is named.
+    /// The known_hosts files of the inventory's hosts, each once, in order; OpenSSH's defaults if none is named.
     static func knownHostsFiles(of cluster: Cluster, _ surroundings: Surroundings) -> [String] {
         var files: [String] = []
         for path in cluster.hosts.flatMap(\.ssh.knownHosts) where !files.contains(path) { files.append(path) }

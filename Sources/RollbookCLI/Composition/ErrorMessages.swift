@@ -3,7 +3,7 @@ package import Journal
 package import RemoteShell
 package import RunEngine
 
-// Errors of the modules below, as the command line tells them.
+// Errors of the lower modules, as the command line reports them.
 
 extension JournalError: OperatorMessageConvertible {
     package var operatorMessage: OperatorMessage { message }

@@ -5,7 +5,7 @@ import FoundationEssentials
 
 /// A value taken out of a snapshot, and what it is.
 struct ExtractedValue {
-    /// Forty times what etcd takes by default.
+    /// Forty times etcd's default request limit.
     static let limit = 64 << 20
 
     let key: String
@@ -13,7 +13,7 @@ struct ExtractedValue {
     let object: KubernetesObject
     let bytes: [UInt8]
 
-    /// The kind that the value itself names, also of JSON that is longer than the snapshot reader looks at.
+    /// The kind that the value names, even in JSON that is longer than the part that the snapshot reader parses.
     var kind: String? { object.kind ?? typeMeta?.kind }
     var apiVersion: String? { object.apiVersion ?? typeMeta?.apiVersion }
 
@@ -32,7 +32,7 @@ struct ExtractedValue {
         case .protobuf: "protobuf"
         case .json: "JSON"
         case .encrypted(let provider): "encrypted at rest by \(provider)"
-        case .unknown: "no encoding of Kubernetes"
+        case .unknown: "not a Kubernetes encoding"
         }
     }
 
@@ -42,7 +42,7 @@ struct ExtractedValue {
         return "\(key): \(named)\(encoding), \(bytes.count) bytes, revision \(change.revision.main)".escapedOnOneLine
     }
 
-    /// The value with line breaks, where it is JSON; otherwise what it is, and that it is not decoded.
+    /// The value as indented JSON; for any other encoding, throws a message that names the encoding.
     func readable() throws(OperatorMessage) -> [UInt8] {
         if case .encrypted(let provider) = object.encoding {
             throw OperatorMessage(

@@ -4,7 +4,7 @@ import ClusterSteps
 import Manifests
 import RunEngine
 
-/// A cluster's health, with what this controller's backups add to it.
+/// A cluster's health, with what the backups on this admin machine add to it.
 struct HealthReading: Sendable {
     let health: ClusterHealth
     /// Nil when no backup can be read here.
@@ -40,7 +40,7 @@ struct HealthReading: Sendable {
         HealthView(health: health, history: history, moment: moment, isVerbose: isVerbose)
     }
 
-    /// What kept hosts from being asked, where the answer does not say enough of it.
+    /// Why hosts could not be read, in the cases that the health report does not explain.
     var failures: [OperatorMessage] {
         health.observations.compactMap(\.failure).filter { $0.code == .security || health.verdict == .unknown }
     }
@@ -61,7 +61,7 @@ extension LocalBackups {
         return means
     }
 
-    /// Nil where the backups cannot be read, as by another user than their owner.
+    /// Nil if the backups cannot be read, for example by a user who does not own them.
     var age: BackupAge? {
         do {
             let store = try existing()

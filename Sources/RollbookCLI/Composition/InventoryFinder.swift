@@ -28,7 +28,7 @@ struct InventoryFinder {
         throw nothingFound
     }
 
-    /// All files of a folder: the one that is named, or has the named file; else the first known one that has any.
+    /// All inventories of a folder: the named folder, or that of the named file, or else the first default folder that has any.
     func all(_ option: String?) throws(OperatorMessage) -> [String] {
         func files(in folder: String) -> [String] {
             names(in: surroundings.absolute(folder)).filter(Self.isYAML).map { "\(folder)/\($0)" }
@@ -59,7 +59,7 @@ struct InventoryFinder {
         )
     }
 
-    /// What leads to an inventory from here: one that lies in this folder, one of Ansible, else the example.
+    /// How to get an inventory: use one in the current folder, import an Ansible one, or start from the example.
     private var advice: String {
         let here = names(in: surroundings.workingDirectory)
             .filter { Self.isYAML($0) || $0.hasSuffix(".ini") || $0 == "hosts" }.prefix(50)
@@ -80,7 +80,7 @@ struct InventoryFinder {
     private static func isYAML(_ name: String) -> Bool { name.hasSuffix(".yaml") || name.hasSuffix(".yml") }
 }
 
-/// Whose inventory a file is, by its first look.
+/// Whether a file looks like an inventory of Rollbook or of Ansible.
 enum InventoryKind {
     case rollbook
     case ansible
@@ -97,12 +97,12 @@ enum InventoryKind {
         }
     }
 
-    /// What whoever gives an inventory of Ansible's as one of ours is told.
+    /// The error for an Ansible inventory that was given in place of a Rollbook inventory.
     static func ansibleRefusal(_ path: String) -> OperatorMessage {
         OperatorMessage(
             .invalidInput,
             at: path,
-            "this is an inventory of Ansible",
+            "this is an Ansible inventory",
             state: "Nothing was contacted",
             next: "rollbook inventory import \(path) --output inventory.yaml"
         )

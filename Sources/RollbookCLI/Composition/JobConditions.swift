@@ -27,7 +27,7 @@ struct JobConditions {
         return isChosen || surroundings.userID != 0 ? ["--state-dir", surroundings.stateDirectory(state)] : []
     }
 
-    /// The mounts of this machine say nothing about another one.
+    /// The mount of the backups; nil if the job is for another machine, whose mounts are unknown.
     var mount: String? {
         guard let cluster, Self.isProgram(program) else { return nil }
         let folder = "\(surroundings.stateDirectory(state))/backups/\(cluster.id)"
@@ -37,7 +37,7 @@ struct JobConditions {
     var warnings: [String] {
         var found: [String] = []
         if !Self.isProgram(program) {
-            found.append("there is no program \(program) here; the job fails until Rollbook is installed there")
+            found.append("there is no binary \(program) here; the job fails until Rollbook is installed there")
         }
         guard let cluster else {
             return found + ["there is no inventory \(inventory) here, so the job's inputs were not checked"]
@@ -79,11 +79,11 @@ struct JobConditions {
             has($0, in: surroundings.etcdTools) && !has($0, in: .standard)
         }
         guard !names.isEmpty else { return nil }
-        return "the job will not have your PATH, which alone has \(names.joined(separator: ", ")). "
+        return "the job will not have your PATH, and only that has \(names.joined(separator: ", ")). "
             + "Next: if a restore test needs them, link them into /usr/local/bin"
     }
 
-    /// A path need not exist, but a mere name must: cron and systemd have another PATH.
+    /// Resolves a bare name to a path, because cron and systemd have another PATH; an absolute path need not exist.
     private static func program(_ given: String?, _ surroundings: Surroundings) throws(OperatorMessage) -> String {
         let own = try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")
         let name = given ?? own ?? "/usr/local/bin/rollbook"
@@ -91,7 +91,7 @@ struct JobConditions {
         let folders = name.contains("/") ? [] : (surroundings.environment["PATH"] ?? "").split(separator: ":")
         let places = (folders.map { "\($0)/\(name)" } + [name]).map(surroundings.absolute)
         if let path = places.first(where: isProgram) { return path }
-        throw OperatorMessage(.usage, at: name, "there is no such program", next: "give its whole path with --program")
+        throw OperatorMessage(.usage, at: name, "there is no such binary", next: "give its full path with --program")
     }
 
     private static func isProgram(_ path: String) -> Bool {

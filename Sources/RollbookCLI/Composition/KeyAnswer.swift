@@ -2,7 +2,7 @@ import ClusterModel
 import struct EtcdSnapshot.KeyHistory
 import struct EtcdSnapshot.StoredRevision
 
-/// What a key's history means for the one who asked for its value: the change to read, or why there is none.
+/// Picks the requested change from a key's history, or explains why there is none.
 struct KeyAnswer {
     let key: String
     /// The revision asked for; nil for the newest.
@@ -24,7 +24,7 @@ struct KeyAnswer {
             let older = history.kept.first { $0 < found.revision.main }
             throw refusal(
                 "it was deleted at revision \(found.revision.main)",
-                next: older.map { "its value before: add --revision \($0)" }
+                next: older.map { "to see the earlier value, add --revision \($0)" }
             )
         }
         return found
@@ -34,7 +34,7 @@ struct KeyAnswer {
         if history.changes == 0 {
             let names = history.longerKeys.map { String(decoding: $0, as: UTF8.self) }
             guard let first = names.first else {
-                let forgotten = compacted.map { "What was deleted up to revision \($0) is compacted away" }
+                let forgotten = compacted.map { "Keys that were deleted up to revision \($0) are lost to compaction" }
                 return refusal("there is no such key", state: forgotten, next: "rollbook backups inspect \(source)")
             }
             let number = names.count == KeyHistory.listLimit ? "many begin" : "\(names.count) begin"
@@ -45,7 +45,7 @@ struct KeyAnswer {
             "\(history.changes) of its changes are kept" + (oldest.map { ", the oldest of revision \($0)" } ?? "")
         if let revision, let compacted, revision < compacted {
             return refusal(
-                "what it was at revision \(revision) is not known: history up to \(compacted) is compacted",
+                "its value at revision \(revision) is not known: history up to \(compacted) is compacted",
                 state: state
             )
         }

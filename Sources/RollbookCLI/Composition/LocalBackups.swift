@@ -5,7 +5,7 @@ import Journal
 import RunEngine
 import SystemPackage
 
-/// The controller's backups of one cluster, as planning may see them: nothing here changes anything.
+/// A read-only view of one cluster's backups on the admin machine, for planning.
 struct LocalBackups: BackupOutlook {
     /// The existing folder of runs, locks and backups.
     let state: String
@@ -40,7 +40,7 @@ struct LocalBackups: BackupOutlook {
         )
     }
 
-    /// Found by what the plans of unfinished runs name: a restore that is held goes on with its backup, or goes back.
+    /// The backups that the plans of unfinished runs name: a stopped restore needs its backup to resume or to roll back.
     func inUse() throws -> Set<BackupID> {
         guard let folder = try StateDirectory.existing(at: FilePath(state)) else { return [] }
         var found: Set<BackupID> = []
@@ -56,7 +56,7 @@ struct LocalBackups: BackupOutlook {
         return found
     }
 
-    /// The id that a word stands for; nil if there is no such backup.
+    /// The id that an alias stands for; nil if there is no such backup.
     func find(_ alias: BackupAlias, without: [HostName], _ facts: any FactReader) async throws -> String? {
         switch alias {
         case .latest:
@@ -79,7 +79,7 @@ struct LocalBackups: BackupOutlook {
     }
 }
 
-/// The kept backups, read once, as what they say of the databases' growth.
+/// The kept backups, read once, as a history of the databases' growth.
 struct KeptDatabases: DatabaseHistory {
     private let sets: [BackupSummary]
     private let now: UTCMoment
@@ -103,7 +103,7 @@ extension TimeSource {
 }
 
 extension Surroundings {
-    /// Where etcd's tools are looked for: a controller may keep them in a folder of its own and name it in PATH.
+    /// Where to look for etcd's tools: an admin machine may keep them in a separate folder that is in PATH.
     var etcdTools: ToolPath {
         let path = (environment["PATH"] ?? "").split(separator: ":").map(String.init).filter { $0.hasPrefix("/") }
         return ToolPath(path + ToolPath.standard.directories)

@@ -3,9 +3,9 @@ import ClusterModel
 import ClusterSteps
 import struct EtcdSnapshot.SnapshotProblem
 
-/// The objects and files in the controller's backups.
+/// The objects and files in the backups on the admin machine.
 ///
-/// A backup never changes, and opening one starts an API server, so a plan and its run share one reading. It stays in memory.
+/// A backup never changes, and opening one starts an API server, so a plan and its run share what was read, in memory only.
 actor LocalContents: BackupContents {
     private let backups: LocalBackups
     private let tools: ToolPath

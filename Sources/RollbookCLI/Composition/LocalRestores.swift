@@ -2,7 +2,7 @@ import BackupStore
 import ClusterModel
 import ClusterSteps
 
-/// The controller's backups and etcd's programs, as the plan of a restore may see them: nothing here changes anything.
+/// A read-only view of the admin machine's backups and etcd binaries, for planning a restore.
 struct LocalRestores: RestoreOutlook {
     let backups: LocalBackups
     let tools: ToolPath

@@ -3,7 +3,7 @@ import FoundationEssentials
 import LocalFiles
 import SystemPackage
 
-/// Where file systems are mounted on the controller.
+/// Where file systems are mounted on the admin machine.
 struct MountPoints {
     private let paths: [String]
 
@@ -11,7 +11,7 @@ struct MountPoints {
     init(_ table: String) {
         paths = table.split(separator: "\n").compactMap { line in
             let fields = line.split(separator: " ")
-            // Its file system is a further line, once it is really mounted.
+            // An automounted file system gets a line of its own once it is really mounted.
             guard fields.count > 4, !line.contains(" - autofs ") else { return nil }
             return String(fields[4]).replacing(/\\([0-7]{3})/) { String(UnicodeScalar(UInt8($0.1, radix: 8) ?? 0x3F)) }
         }
@@ -24,14 +24,14 @@ struct MountPoints {
         self.init(String(decoding: bytes ?? [], as: UTF8.self))
     }
 
-    /// The disk or share of a folder; nil where that is one without which the system does not start.
+    /// The mount point of a folder's disk or share; nil if the system cannot boot without that mount.
     func separateMount(of folder: String) -> String? {
         let real = FilePath(Self.resolved(folder))
         let mount = paths.filter { real.starts(with: FilePath($0)) }.max { $0.count < $1.count }
         return ["/", "/var", "/var/lib", "/home", "/tmp"].contains(mount) ? nil : mount
     }
 
-    /// With the share away, a backup would go to the empty folder below it and end with 0.
+    /// Fails unless the folder is a mount point: otherwise a backup would go to the empty folder below the mount and exit with 0.
     static func require(_ folder: String) throws(OperatorMessage) {
         guard !Self(touching: folder).paths.contains(resolved(folder)) else { return }
         throw OperatorMessage(
@@ -43,7 +43,7 @@ struct MountPoints {
         )
     }
 
-    /// Also of a folder that does not exist yet, below a symbolic link.
+    /// Resolves symbolic links, even if the folder does not exist yet.
     private static func resolved(_ folder: String) -> String {
         let path = FilePath(folder).lexicallyNormalized()
         guard !FileManager.default.fileExists(atPath: path.string), let last = path.lastComponent else {

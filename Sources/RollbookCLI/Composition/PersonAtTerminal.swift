@@ -3,14 +3,14 @@ import ClusterSteps
 import Journal
 import RunEngine
 
-/// The person at the terminal, if there is one, and what they answered beforehand.
+/// The operator at the terminal, if there is one, and the answers given in advance.
 struct PersonAtTerminal: Attendance {
     let answers: [String: Bool]
     let absence: String?
     let person: String
     let time: any TimeSource
 
-    /// `mayAsk` is false when the command was told not to ask.
+    /// `mayAsk` is false with `--yes`.
     init(_ surroundings: Surroundings, answers: [String: Bool] = [:], mayAsk: Bool = true) {
         self.answers = answers
         let who = surroundings.operatorIdentity
@@ -44,7 +44,7 @@ struct PersonAtTerminal: Attendance {
         return nil
     }
 
-    /// Refuses to begin what nobody would answer, before anything is sent.
+    /// Refuses a plan with a question that no operator is there to answer, before anything is sent.
     ///
     /// - Throws: `OperatorMessage` with code `refused`.
     func check(_ plan: Plan, _ state: RunState? = nil) throws {

@@ -6,7 +6,7 @@ import SystemPackage
 enum PrivateFile {
     /// Writes `bytes` to a temporary file beside `path` (mode 0600), syncs it and gives it its name.
     ///
-    /// - Throws: `refused` where there is such a file already, `storage` where it cannot be written.
+    /// - Throws: `refused` if the file already exists, `storage` if it cannot be written.
     static func create(at path: String, _ bytes: [UInt8]) throws(OperatorMessage) {
         let file = FilePath(path)
         let isNew: Bool

@@ -2,21 +2,21 @@ import ClusterModel
 import Journal
 import RunEngine
 
-/// What an operator says when a run is taken up again.
+/// The operator's options for resuming or abandoning a run.
 struct Reopening: Sendable {
     let cluster: ClusterID
     var takesOver = false
     /// Failed steps to retry, although they are not retried automatically.
     var retry: Set<StepID> = []
 
-    /// Refuses what cannot go on, before the journal is touched.
+    /// Refuses a run that cannot continue, before the journal is changed.
     func check(_ plan: Plan, _ recorded: RecordedRun, _ purpose: RunResumed.Purpose) throws(OperatorMessage) {
         let run = recorded.folder.run
         guard plan.cluster.id == cluster else {
             throw OperatorMessage(
                 .refused,
                 at: run.text,
-                "the run is of cluster \(plan.cluster.id), the inventory of \(cluster)"
+                "the run belongs to cluster \(plan.cluster.id), but the inventory describes \(cluster)"
             )
         }
         let state = recorded.state
@@ -50,7 +50,7 @@ struct Reopening: Sendable {
     }
 }
 
-/// A run that was taken up again, and how that session ended.
+/// A run that was resumed or abandoned, and how that session ended.
 struct Reopened: Sendable {
     let plan: Plan
     let ending: Executor.Ending

@@ -2,10 +2,10 @@ import ClusterModel
 import LocalFiles
 import SystemPackage
 
-/// A report on its way into a file that only its owner reads, for it holds what the journal holds.
+/// A report file that only its owner can read, because it contains data from the journal.
 ///
-/// Guarantee: whoever opens the name finds the old file or all of the new one. A regular file is replaced; what is anything
-/// else under that name is left alone.
+/// Guarantee: a reader finds either the old file or the complete new one. A regular file is replaced; anything else with that name is left
+/// alone.
 struct ReportFile {
     private let path: FilePath
     private let shown: String
@@ -15,8 +15,7 @@ struct ReportFile {
         shown = path
     }
 
-    /// - Throws: `usage` for a folder or another thing that is no file, `security` for a symbolic link, `storage` when it cannot be
-    ///   written.
+    /// - Throws: `usage` if the path is not a regular file, `security` for a symbolic link, `storage` if it cannot be written.
     func write(_ text: String) throws(OperatorMessage) {
         try checkName()
         do {
@@ -36,7 +35,7 @@ struct ReportFile {
         let attributes: Stat
         do throws(Errno) { attributes = try Stat(path, followTargetSymlink: false) } catch {
             guard error == .noSuchFileOrDirectory else {
-                throw OperatorMessage(.storage, at: shown, "cannot look at it: \(error)", state: "Nothing was stored")
+                throw OperatorMessage(.storage, at: shown, "cannot access it: \(error)", state: "Nothing was stored")
             }
             return
         }

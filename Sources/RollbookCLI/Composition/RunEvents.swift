@@ -9,10 +9,10 @@ struct RunEvents {
     let cluster: ClusterID
     let since: UTCMoment
 
-    /// A run may be resumed long after its start, but not behind so many later ones.
+    /// How many of the newest runs are read: a run may be resumed long after its start, but hardly after this many later runs.
     private static let mostRuns = 200
 
-    /// Without the runs that cannot be read: the bundle is wanted most when things are broken.
+    /// The events of all readable runs: a damaged run is skipped, because a bundle is needed most when things are broken.
     var all: [LogEvent] {
         guard let folder = try? StateDirectory.existing(at: FilePath(state)), let runs = try? folder.runs() else {
             return []
@@ -23,14 +23,14 @@ struct RunEvents {
                 let run = try? JournalReader.verify(place)
             else { return [] }
             return run.records.filter { $0.time >= since }.compactMap { record in
-                Self.told(record).map {
+                Self.summary(record).map {
                     LogEvent(at: record.time, place: "Rollbook", source: begin.runbook, $0.weight, $0.text)
                 }
             }
         }
     }
 
-    private static func told(_ record: JournalRecord) -> (weight: LogEvent.Weight, text: String)? {
+    private static func summary(_ record: JournalRecord) -> (weight: LogEvent.Weight, text: String)? {
         switch record.event {
         case .runBegin: (.change, "run \(record.run) started")
         case .runResumed: (.change, "run \(record.run) resumed")

@@ -57,7 +57,7 @@ struct RunFinder {
         return found
     }
 
-    /// How the earlier run of middling length went, to estimate the time left from; nil when none was done.
+    /// The pace of the earlier run of median duration, for estimating the time left; nil if no run was done.
     func pace(for plan: Plan, before run: RunID) -> EarlierPace? {
         let earlier = (try? earlier(of: plan.runbook, on: plan.cluster.id, than: run)) ?? []
         let done = earlier.filter(\.verdict.isDone).sorted { ($0.duration ?? .zero) < ($1.duration ?? .zero) }

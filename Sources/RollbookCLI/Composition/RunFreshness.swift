@@ -15,7 +15,7 @@ struct RunFreshness: Sendable {
     let age: Duration?
     let verdict: Verdict
 
-    /// Judges by the end of the newest success; one more than five minutes in the future means that the clock is wrong.
+    /// Checks when the newest success ended; a time more than five minutes in the future means that the clock is wrong.
     init(_ newest: Success?, maxAge: Duration, now: UTCMoment) {
         self.newest = newest
         age = newest.map { .milliseconds(now.milliseconds - $0.ended.milliseconds) }
@@ -54,7 +54,7 @@ struct RunFreshness: Sendable {
         ])
     }
 
-    /// The success of a run, when it is one: every step done, and exit code 0.
+    /// The run as a success, if every step is done and the exit code is 0.
     static func success(of recorded: RecordedRun) -> Success? {
         guard recorded.state.status == .done, recorded.state.end?.exitCode == .done, let last = recorded.records.last
         else {
@@ -64,7 +64,7 @@ struct RunFreshness: Sendable {
     }
 }
 
-/// Finds the newest success among the runs of a controller.
+/// Finds the newest success among the runs of an admin machine.
 struct RunFreshnessFinder {
     let folder: StateDirectory
     let runbook: String?
@@ -72,7 +72,7 @@ struct RunFreshnessFinder {
 
     /// The success that was started last.
     ///
-    /// A journal that does not verify is no success.
+    /// A run whose journal fails verification does not count.
     func newest() throws -> RunFreshness.Success? {
         for id in try folder.runs().reversed() {
             guard let place = try folder.existingRun(id), let begin = JournalReader.begin(of: place),

@@ -20,7 +20,7 @@ struct RunOutputs: OutputStore {
     func load(_ record: OutputRecord) throws -> [UInt8] {
         let path = folder.path.appending(record.name).string
         guard let data = FileManager.default.contents(atPath: path), ContentHash(of: data) == record.sha256 else {
-            throw OperatorMessage(.integrity, at: path, "is not what the journal recorded")
+            throw OperatorMessage(.integrity, at: path, "differs from what the journal recorded")
         }
         return Array(data)
     }

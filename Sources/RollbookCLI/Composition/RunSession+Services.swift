@@ -6,7 +6,7 @@ import Manifests
 import RunEngine
 import SystemPackage
 
-/// What a run's steps may use of the controller, and who is told of it.
+/// What a run's steps may use on the admin machine, and who is notified of the run.
 extension RunSession {
     var localBackups: LocalBackups {
         LocalBackups(state: state.path.string, cluster: context.cluster, time: surroundings.time)
@@ -56,7 +56,7 @@ extension RunSession {
         return services
     }
 
-    /// Who is told of a run, by the inventory as it is now.
+    /// The notifier of a run, configured from the current inventory.
     func notifier(for run: RunID, _ runbook: String, _ report: Runbook.Report, action: String) -> Notifier {
         Notifier(
             policy: context.inventory.notify,

@@ -15,7 +15,7 @@ struct RunSession: Sendable {
     let registry: StepRegistry
     let source: RunbookSource
     let view: RunView
-    /// Who can be asked.
+    /// The operator who answers questions.
     let person: PersonAtTerminal
     let contents: LocalContents
 
@@ -43,18 +43,18 @@ struct RunSession: Sendable {
         try state.takeLock(of: context.cluster.id, for: run, runbook: runbook, surroundings)
     }
 
-    /// Makes the plan of a run that nobody watches: gates that are closed are looked at again before they refuse it.
+    /// Plans an unattended run: a closed gate is checked again before it refuses the run.
     func planPatiently(
         _ entry: RunbookSource.Entry,
         inputs: GivenInputs,
         scope: ScopeOptions,
         checks: CheckOptions
     ) async throws -> Plan {
-        func tell(_ stage: PlannedStage, _ gate: PlannedGate) {
+        func report(_ stage: PlannedStage, _ gate: PlannedGate) {
             let why = gate.closed?.event ?? ""
             _ = view.progress.show(.gate(stage: stage.name, kind: gate.kind, passed: false, detail: why))
         }
-        return try await Planner.patiently(time: surroundings.time, tell: tell) {
+        return try await Planner.patiently(time: surroundings.time, tell: report) {
             try await plan(entry, inputs: inputs, scope: scope, checks: checks)
         }
     }
@@ -99,7 +99,7 @@ struct RunSession: Sendable {
             return try await planner.plan(request)
         }
         var plan = try await made(of: context.cluster)
-        // What was read for it may tell of members on hosts that the inventory gives no etcd.
+        // The facts may show etcd members on hosts that have no etcd role in the inventory.
         let placed = await context.cluster.placingEtcd(by: facts)
         if placed != context.cluster { plan = try await made(of: placed) }
         try person.check(answersAreAskedIn: plan)
@@ -143,7 +143,7 @@ struct RunSession: Sendable {
         return try await go(executor) { try await $0.execute() }
     }
 
-    /// Begins the live view, where there is to be one.
+    /// Starts the live view, if it is enabled.
     private func showBoard(_ plan: Plan, _ run: RunID, after known: RunState? = nil, isUndoing: Bool = false) {
         guard view.isLive else { return }
         let finder = RunFinder(state)
@@ -168,7 +168,7 @@ struct RunSession: Sendable {
         return try Plan.read(bytes, from: folder.plan.string)
     }
 
-    /// Goes on with a run whose process ended, or gives it up.
+    /// Resumes or abandons a run whose process ended.
     func reopen(
         _ folder: RunFolder,
         _ purpose: RunResumed.Purpose,
@@ -278,7 +278,7 @@ struct RunSession: Sendable {
             detached.signal.exitCode,
             "let go of the run at once",
             state: running.isEmpty
-                ? "No step was under way"
+                ? "No step was running"
                 : "Still running on its host, or about to: \(running.joined(separator: ", "))",
             next: "rollbook resume \(run)"
         )

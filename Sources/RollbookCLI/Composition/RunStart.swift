@@ -9,14 +9,14 @@ import SystemPackage
 
 /// What comes before a run has its notifier: finding the runbook, loading the inventory, opening the state folder.
 ///
-/// If that fails where no terminal shows it, the failure is reported to those whom the inventory names, as far as it can be read.
+/// If that fails and no terminal shows the error, the inventory's notifications report it, as far as the inventory can be read.
 struct RunStart {
     let surroundings: Surroundings
     let options: ClusterOptions
     let action: String
     /// As the command line names it.
     let runbook: String
-    /// Nil until it was read.
+    /// Nil until the runbook is read.
     var known: (name: String, report: Runbook.Report)?
 
     func reportingFailure<Value>(_ work: () throws -> Value) async throws -> Value {
@@ -32,7 +32,7 @@ struct RunStart {
         }
     }
 
-    /// Of a runbook that does not load: from its own file, or from the shipped one that it stands in for.
+    /// The name and report of a runbook that does not load, taken from its file or from the shipped runbook that it overrides.
     private var salvagedRunbook: (name: String, report: Runbook.Report) {
         let bytes = (try? ManifestFile.read(runbook)) ?? ShippedRunbooks.all[runbook] ?? []
         let text = "\n" + String(decoding: bytes, as: UTF8.self)

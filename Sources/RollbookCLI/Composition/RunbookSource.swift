@@ -5,7 +5,7 @@ import Manifests
 import RunEngine
 import ShippedRunbooks
 
-/// Where runbooks come from: a file on disk wins over the one built into the program.
+/// Where runbooks come from: a file on disk overrides the runbook that is built into the binary.
 struct RunbookSource: Sendable {
     let registry: StepRegistry
     private let folders: [String]
@@ -19,10 +19,10 @@ struct RunbookSource: Sendable {
     }
 
     static let systemFolder = "/etc/rollbook/runbooks"
-    /// Ends the place of a runbook that is no file.
+    /// The suffix of a built-in runbook's path.
     static let builtInMark = " (built in)"
 
-    /// A runbook in reach.
+    /// A runbook that was found.
     struct Entry: Sendable {
         let name: String
         /// The file, or nil for the one built in.
@@ -36,7 +36,7 @@ struct RunbookSource: Sendable {
         /// Nil for a built-in runbook, and for an unchanged copy of one.
         var ownPath: String? { bytes == ShippedRunbooks.all[name] ? nil : path }
 
-        /// Whether its name leads to it in any folder and any environment.
+        /// Whether its name finds this runbook from any folder and with any environment.
         var isFoundFromAnywhere: Bool {
             let installed = "\(RunbookSource.systemFolder)/\(name).yaml"
             if path == nil || path == installed { return true }
@@ -85,7 +85,7 @@ struct RunbookSource: Sendable {
     }
 
     private func unknown(_ name: String) -> OperatorMessage {
-        // People type `upgrade` and `restore`; the names say more.
+        // Operators type `upgrade` and `restore`, which are only parts of the names.
         let guesses =
             nearest(to: name, among: names).map { [$0] }
             ?? names.filter { $0.split(separator: "-").contains(name[...]) }

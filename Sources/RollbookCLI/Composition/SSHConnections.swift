@@ -4,7 +4,7 @@ import RemoteShell
 import RunEngine
 import SSHTransport
 
-/// One SSH connection per host and run, with results proven by the command frame.
+/// One SSH connection per host and run, with results verified by the command frame.
 struct SSHConnections: HostConnections {
     private let transport: SSHTransport
     private let passwords = PasswordFiles()
@@ -21,7 +21,7 @@ struct SSHConnections: HostConnections {
         return FramedConnection(try await transport.connect(to: host), become: host.ssh.become, password: password)
     }
 
-    /// The transport forgets lost links by itself.
+    /// Does nothing, because the transport drops lost connections automatically.
     func drop(_ host: HostName) async {}
 
     /// The keys a host offers; nothing is authenticated and nothing trusted.

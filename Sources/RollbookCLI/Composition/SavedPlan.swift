@@ -6,8 +6,8 @@ import RunEngine
 
 /// A plan as a file: the plan's JSON object with its own id in it, so that an edit shows.
 ///
-/// The id is the SHA-256 of the plan's bytes without the member `id`. It proves that the file is as it was written, not who
-/// wrote it: somebody who executes another person's plan compares the id with the one they were told (`--expect`).
+/// The id is the SHA-256 of the plan's bytes without the member `id`. It proves that the file is as it was written, not who wrote it: an
+/// operator who executes another's plan compares the id with the one that its author gave (`--expect`).
 struct SavedPlan {
     let plan: Plan
     let id: String
@@ -30,7 +30,7 @@ struct SavedPlan {
             throw OperatorMessage(
                 .integrity,
                 at: path,
-                "this is not a whole plan",
+                "this is not a complete plan",
                 state: "Nothing was sent",
                 next: "make one: rollbook plan RUNBOOK --out FILE"
             )

@@ -4,12 +4,12 @@ import FoundationEssentials
 import Manifests
 import RunEngine
 
-/// The command line of a run that a timer starts: in another folder, without this environment, and with nobody to ask.
+/// The command line of a run that a timer starts: in another folder, without this environment, and without a terminal.
 ///
-/// What is wrong with it is refused now, while the operator is there to read why. What only this machine lacks is a warning, since
-/// the job may be meant for another.
+/// Mistakes are refused now, while the operator is there to read the error. Anything that is only missing on this machine gives a warning,
+/// since the job may be meant for another machine.
 struct ScheduledJob {
-    /// As options name them; nil for what a command typed here would use.
+    /// The paths from the options; nil for the default that a command typed here would use.
     struct Places {
         var program: String?
         var inventory: String?
@@ -88,7 +88,7 @@ struct ScheduledJob {
 
     private init(_ name: String, _ words: [String], warnings: [String]) throws(OperatorMessage) {
         if let word = words.first(where: { $0.escapedOnOneLine != $0 }) {
-            throw OperatorMessage(.usage, at: word, "a line break or an invisible character cannot stand in a schedule")
+            throw OperatorMessage(.usage, at: word, "a schedule cannot contain line breaks or invisible characters")
         }
         runbook = name
         self.words = words

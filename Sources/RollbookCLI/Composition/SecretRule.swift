@@ -1,9 +1,9 @@
 import ClusterModel
 import struct EtcdSnapshot.RegistryPath
 
-/// Values of Secrets leave a backup only by a restore.
+/// Keeps `backups extract` from printing or storing the value of a Secret.
 ///
-/// A key is judged before anything is read, a value by the kind it names, so that no other prefix gets around the rule.
+/// A key is checked before anything is read, and a value by the kind that it names, so that no other prefix avoids the rule.
 struct SecretRule {
     /// Where objects are kept, with a slash at its end.
     let prefix: String
@@ -11,7 +11,7 @@ struct SecretRule {
     func check(key: String) throws(OperatorMessage) {
         let parts = key.split(separator: "/", omittingEmptySubsequences: false)
         let path = RegistryPath(key: Array(key.utf8), prefix: prefix)
-        // The second place is that of the resource under any prefix of one part.
+        // Under any prefix of one component, the second component is the resource.
         guard path?.resource == "secrets" || (parts.count > 2 && parts[0].isEmpty && parts[2] == "secrets") else {
             return
         }

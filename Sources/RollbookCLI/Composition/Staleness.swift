@@ -2,13 +2,13 @@ import ClusterModel
 import Journal
 import RunEngine
 
-/// Whether everything a saved plan was made from is as it was.
+/// Checks that nothing a saved plan was made from has changed.
 ///
-/// Facts are not looked at here: each step reads its own again just before its turn.
+/// Facts are not checked here: each step reads its own facts again just before it runs.
 struct Staleness {
     let session: RunSession
 
-    /// - Throws: `OperatorMessage` with code `stale` that names what is another now.
+    /// - Throws: `OperatorMessage` with code `stale` that names what has changed.
     func check(_ plan: Plan, id: String) throws {
         let now = session.bindings(of: try session.source.find(plan.bindings.runbookFile ?? plan.runbook))
         if plan.bindings.inventory != now.inventory { throw stale("inventory", try inventoryDifference(plan), plan) }

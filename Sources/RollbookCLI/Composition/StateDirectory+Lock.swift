@@ -10,7 +10,7 @@ extension StateDirectory {
         _ surroundings: Surroundings
     ) throws -> RunLock {
         guard let process = ProcessIdentity.current else {
-            throw OperatorMessage(.fault, at: "/proc", "cannot tell this process from others")
+            throw OperatorMessage(.fault, at: "/proc", "cannot identify this process")
         }
         let hint = LockHint(
             run: run,

@@ -26,13 +26,13 @@ struct SnapshotOptions: ParsableArguments {
     var keyPrefix: String { prefix.hasSuffix("/") ? prefix : prefix + "/" }
 }
 
-/// A snapshot of a backup, or any snapshot file, that passed every check and can be looked into.
+/// A snapshot of a backup, or any snapshot file, that passed every check and can be inspected.
 struct VerifiedSnapshot {
     /// `<backup id>/etcd/<host>.db`, or the file as it was named.
     let label: String
     let report: SnapshotReport
     let contents: SnapshotContents
-    /// What the backup says of it; nil for a mere file.
+    /// What the backup's manifest says about the snapshot; nil for a plain file.
     let recorded: (manifest: Manifest, snapshot: StoredSnapshot)?
     let verificationTook: Duration
 
@@ -89,8 +89,8 @@ struct VerifiedSnapshot {
         throw OperatorMessage(
             .integrity,
             at: label,
-            "it is a sound snapshot, but not the one that the backup's manifest names",
-            state: "It was not looked into",
+            "it is a valid snapshot, but not the one that the backup's manifest names",
+            state: "It was not inspected",
             next: "rollbook backups verify \(recorded.manifest.id)"
         )
     }
@@ -120,15 +120,15 @@ struct VerifiedSnapshot {
 }
 
 extension SnapshotProblem {
-    /// The problem in the operator's words; what only the reading met does not condemn the file.
+    /// The problem as an operator's message; a failure to read the file does not count as damage.
     func message(at label: String, next: String?) -> OperatorMessage {
         switch fault {
         case .cancelled: OperatorMessage(.interrupted, at: label, description)
         case .unreadable: OperatorMessage(.storage, at: label, description)
         case .changedWhileRead: OperatorMessage(.refused, at: label, description)
         case .noTrailer:
-            OperatorMessage(.integrity, at: label, description, next: "to look all the same: add --no-trailer")
-        default: OperatorMessage(.integrity, at: label, description, state: "It was not looked into", next: next)
+            OperatorMessage(.integrity, at: label, description, next: "to read it anyway, add --no-trailer")
+        default: OperatorMessage(.integrity, at: label, description, state: "It was not inspected", next: next)
         }
     }
 }

@@ -1,7 +1,7 @@
 import ClusterModel
 import SSHTransport
 
-/// Host keys that somebody got another way than from the hosts: what a host offers is compared with them.
+/// Host keys that the operator got from a trusted source, to compare with the keys that the hosts offer.
 enum VouchedHostKeys {
     enum Verdict: Equatable {
         /// These of the offered keys are on the list for this host.
@@ -10,7 +10,7 @@ enum VouchedHostKeys {
         case notListed
     }
 
-    /// Fingerprints by the names that stand beside them, in lower case.
+    /// Fingerprints by the host names on their lines, in lower case.
     case fingerprints([String: Set<HostKeyFingerprint>])
     case knownHosts(KnownHosts)
 

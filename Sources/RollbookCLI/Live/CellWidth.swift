@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// How many cells of a terminal a text takes; never less than what a terminal makes of it.
+/// How many terminal cells a text takes; never fewer than a terminal really uses.
 ///
 /// Source: Unicode's East Asian Width (UAX #11), wide and fullwidth; what is ambiguous there counts as one cell, as terminals
 /// outside of East Asian legacy locales have it. Tests compare every scalar with the C library's `wcwidth`.
@@ -45,7 +45,7 @@ enum CellWidth {
         guard cells > 0 else { return "" }
         var kept = ""
         var used = 0
-        /// What still fits when the mark of omission has to stand at its end.
+        /// The part that still fits if an ellipsis must follow it.
         var marked = ""
         for character in text {
             let scalars = character.unicodeScalars.prefix(mostScalars)

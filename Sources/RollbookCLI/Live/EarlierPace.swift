@@ -4,10 +4,10 @@ import RunEngine
 
 /// How an earlier run of the same runbook went: what the time left is estimated from.
 ///
-/// A run is where the earlier one was when it had ended the same steps; from there it is expected to take as long.
+/// The estimate assumes that the remaining steps take as long as they did in the earlier run.
 struct EarlierPace: Sendable {
     let total: Duration
-    /// Time at work after which the earlier run had satisfied each step that both have.
+    /// For each step of both runs, how long the earlier run had worked when the step was satisfied.
     private let milestones: [StepID: Duration]
     private let moments: [Duration]
 
@@ -17,7 +17,7 @@ struct EarlierPace: Sendable {
         moments = Set(milestones.values).sorted()
     }
 
-    /// Reads the pace from a verified run; `steps` are those of the run that goes on now.
+    /// Reads the pace from a verified run; `steps` are the steps of the current run.
     init?(of run: RecordedRun, for steps: some Sequence<StepID>) {
         guard let total = run.duration, let first = run.records.first else { return nil }
         let wanted = Set(steps)
@@ -40,9 +40,9 @@ struct EarlierPace: Sendable {
     /// Where the earlier run was when it had satisfied `step`; nil when it had no such step.
     func milestone(of step: StepID) -> Duration? { milestones[step] }
 
-    /// What is left, `waited` after this run came to where the earlier one was after `position`.
+    /// The time left, when this run reached the earlier run's `position` a time of `waited` ago.
     ///
-    /// It does not fall below what was left at the next step's end: a step that takes longer makes the run longer.
+    /// The estimate never falls below the time that was left at the next step's end: a slower step makes the run longer.
     func left(at position: Duration, waited: Duration) -> Duration {
         let next = moments.first { $0 > position } ?? total
         return max(.zero, total - min(position + waited, max(next, position)))

@@ -4,7 +4,7 @@ import Journal
 extension LiveBoard {
     /// The board for a terminal of that size: never more lines than `height`, none wider than `width` cells.
     ///
-    /// When hosts are more than lines, those that failed come first, then those that have run longest; the others are counted.
+    /// If there are more hosts than lines, failed hosts come first, then those that have run longest; the others are counted.
     func lines(width: Int, height: Int, now: Duration) -> [LiveLine] {
         guard width > 0, height > 0 else { return [] }
         let head = [heading(width, now)] + (height > 2 ? [stageLine(width)] : []) + [countLine()]
@@ -30,7 +30,7 @@ extension LiveBoard {
         let steps = isUndoing ? "\(stepsEnded) steps rolled back" : "\(stepsEnded) of \(stepCount) steps"
         let name =
             isUndoing
-            ? "taking back" : stage.map { "stage \($0.index + 1) of \(stageCount): \($0.name)" } ?? "beginning"
+            ? "rolling back" : stage.map { "stage \($0.index + 1) of \(stageCount): \($0.name)" } ?? "beginning"
         return LiveLine(spread(signal.map { "stopping after SIG\($0.rawValue): " + name } ?? name, steps, width))
     }
 
@@ -82,8 +82,8 @@ extension LiveBoard {
             CellWidth.fit(host.kind.escapedOnOneLine, to: columns.kind),
             String(repeating: " ", count: max(0, 6 - CellWidth.of(time))) + time,
         ]
-        let said = host.phase == .done || host.phase == .waiting ? "" : host.detail
-        let end = [word, said].filter { !$0.isEmpty }.joined(separator: ": ")
+        let detail = host.phase == .done || host.phase == .waiting ? "" : host.detail
+        let end = [word, detail].filter { !$0.isEmpty }.joined(separator: ": ")
         var text = "\(mark) " + cells.joined(separator: "  ") + "  " + end
         while text.last == " " { text.removeLast() }
         return LiveLine(text, tone)
@@ -99,7 +99,7 @@ extension LiveBoard {
         }
     }
 
-    /// `3 done, 1 failed, 2 held, 4 running, 190 waiting`, without those that are none.
+    /// `3 done, 1 failed, 2 held, 4 running, 190 waiting`, without counts of zero.
     private func counted(_ hosts: [LiveHost]) -> String {
         var counts: [LiveHost.Phase: Int] = [:]
         for host in hosts { counts[host.phase, default: 0] += 1 }
@@ -119,7 +119,7 @@ extension Duration {
         return seconds < 60 ? "\(seconds)s" : Duration.seconds(seconds).brief
     }
 
-    /// `about 3m`: an estimate, no finer than it can be.
+    /// `about 3m`: an estimate, rounded so that it does not look exact.
     fileprivate var roughly: String {
         let seconds = (milliseconds + 999) / 1000
         if seconds < 10 { return "a few seconds" }

@@ -4,7 +4,7 @@ import RunEngine
 
 /// What the live view knows of a run: a fold over its events, without a clock and without a terminal.
 ///
-/// `LiveBoard+Lines` makes text of it. All times are those of one clock that the caller reads.
+/// `LiveBoard+Lines` renders the board. All times come from one clock that the caller reads.
 struct LiveBoard: Sendable {
     private(set) var hosts: [LiveHost]
     private(set) var stage: (index: Int, name: String)?
@@ -16,13 +16,13 @@ struct LiveBoard: Sendable {
     let run: String
     let stageCount: Int
     let stepCount: Int
-    /// It only rolls back what was done: how much that is, it finds out on the way.
+    /// Whether the run is rolling back, in which case the number of steps is not known in advance.
     let isUndoing: Bool
     let began: Duration
     let pace: EarlierPace?
     let widestHost: Int
     let widestKind: Int
-    /// Where the earlier run was when it had ended as much, and when that was reached.
+    /// The earlier run's time at the same progress, and when this run reached that point.
     private var position: (moment: Duration, at: Duration)
     private let stages: [PlannedStage]
     private let stageOfStep: [StepID: Int]
@@ -67,7 +67,7 @@ struct LiveBoard: Sendable {
         position = (satisfied.compactMap { pace?.milestone(of: $0) }.max() ?? .zero, began)
     }
 
-    /// Whether hosts that wait begin nothing any more, in this session.
+    /// Whether waiting hosts start no more steps in this session.
     var holds: Bool { signal != nil || isHolding }
 
     mutating func take(_ event: RunEvent, at now: Duration) {
@@ -80,7 +80,7 @@ struct LiveBoard: Sendable {
             let isSame = gate.map { $0.kind == kind && $0.passed == passed } ?? false
             gate = LiveGate(kind: kind, passed: passed, detail: detail, since: isSame ? gate?.since ?? now : now)
         case .stepBegan(_, let host, let kind, let attempt):
-            // Batches and their gates take turns: a step that begins means that the gate before it is behind.
+            // Batches and their gates alternate, so a step that starts means that the gate before it has passed.
             gate = nil
             change(host) { $0.begin(kind, attempt: attempt, at: now) }
         case .progress(_, let host, let text):
@@ -93,7 +93,7 @@ struct LiveBoard: Sendable {
         }
     }
 
-    /// A signal came; steps that run end first.
+    /// Records a signal; running steps finish first.
     mutating func stop(_ signal: RunInterrupted.Signal) { self.signal = signal }
 
     private mutating func change(_ name: HostName, _ work: (inout LiveHost) -> Void) {
@@ -120,7 +120,7 @@ struct LiveBoard: Sendable {
         }
     }
 
-    /// What is left, by the pace of an earlier run; nil when there was none, or when this one is slower than that can tell.
+    /// The time left, by the pace of an earlier run; nil if there was none, or if this run is too slow for an estimate.
     func timeLeft(at now: Duration) -> Duration? {
         guard let pace, signal == nil, !isHolding, !isUndoing else { return nil }
         let left = pace.left(at: position.moment, waited: max(.zero, now - position.at))

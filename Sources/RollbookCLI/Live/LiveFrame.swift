@@ -1,14 +1,14 @@
 import ClusterModel
 
-/// The bytes that change what stands at the bottom of a terminal into something else.
+/// The bytes that redraw the board at the bottom of a terminal.
 ///
-/// Controls in lines and messages are made visible, whoever composed them.
+/// Control characters in all lines and messages are escaped.
 ///
 /// Guarantee: each result is meant for one write, and leaves the cursor at the first cell of the line below the board and every
 /// mode of the terminal as it was: a process that dies between two frames leaves nothing behind but text.
 /// Source of the sequences: ECMA-48 (CUU, EL, ED, SGR) and DECAWM of the VT100, which all terminals with cursor movement know.
 struct LiveFrame: Sendable {
-    /// Cells of each line that stands there now.
+    /// The width in cells of each line that is on the screen now.
     private var widths: [Int] = []
     let inColour: Bool
 
@@ -16,9 +16,9 @@ struct LiveFrame: Sendable {
 
     var isEmpty: Bool { widths.isEmpty }
 
-    /// Puts `messages` for good where the board began, and the board below them.
+    /// Prints `messages` permanently where the board began, and draws the board below them.
     ///
-    /// `width` is the terminal's now; where it has become narrower, lines that were drawn before are taken to be wrapped.
+    /// `width` is the terminal's current width; if it has shrunk, the lines drawn before are assumed to have wrapped.
     mutating func draw(_ lines: [LiveLine], above messages: [String] = [], width: Int) -> String {
         var text = "\r" + up(width)
         if !messages.isEmpty {
@@ -27,7 +27,7 @@ struct LiveFrame: Sendable {
         }
         // A line that a terminal finds wider than expected must not wrap: then lines could not be counted any more.
         text += "\u{1B}[?7l"
-        // Erased before it is written: with the cursor held in the last cell, erasing afterwards would take that one away.
+        // Erase before writing: the cursor stays in the last cell of a full line, so erasing afterwards would clear that cell.
         for line in lines { text += "\u{1B}[K" + line.painted(inColour: inColour) + "\r\n" }
         text += "\u{1B}[?7h\u{1B}[J"
         widths = lines.map { CellWidth.of($0.text) }
@@ -42,7 +42,7 @@ struct LiveFrame: Sendable {
         return text
     }
 
-    /// Leaves what stands there where it is, for somebody else wrote below it.
+    /// Leaves the drawn board on the screen, because another process wrote below it.
     mutating func forgotten() -> String {
         widths = []
         return ""

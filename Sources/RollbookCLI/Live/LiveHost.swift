@@ -49,11 +49,11 @@ struct LiveHost: Sendable {
     }
 }
 
-/// A gate as it stood when it was last looked at.
+/// A gate's state at its last check.
 struct LiveGate: Sendable {
     let kind: String
     let passed: Bool
     let detail: String
-    /// Since when it has been like that.
+    /// When the gate entered this state.
     let since: Duration
 }

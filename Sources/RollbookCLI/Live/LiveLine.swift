@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// One line of the live view: what stands in it, and how it is to be taken.
+/// One line of the live view: its text and its tone.
 ///
 /// The tone only repeats what the line says, for those who see colours.
 struct LiveLine: Sendable, Hashable {

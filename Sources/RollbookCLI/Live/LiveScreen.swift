@@ -4,7 +4,7 @@ import Journal
 import RunEngine
 import Synchronization
 
-/// Keeps a board on the terminal while a run goes, and puts lasting messages above it.
+/// Keeps a board on the terminal during a run, and prints permanent messages above it.
 ///
 /// It draws when something changed, at most ten times a second, and once a second for the clocks; in between nothing runs.
 /// Drawing never holds up the run: events only change the board, a terminal that was stopped with ^S stops the drawing alone.
@@ -54,7 +54,7 @@ final class LiveScreen: TerminalView {
         }
     }
 
-    /// Takes an event in; with messages that stay on the terminal above the board.
+    /// Applies an event, and prints messages that stay on the terminal above the board.
     ///
     /// False when the terminal is gone.
     func take(_ event: RunEvent, leaving messages: [String]) -> Bool {
@@ -68,19 +68,19 @@ final class LiveScreen: TerminalView {
         return !isLost
     }
 
-    /// A signal came; steps that run end first.
+    /// Records a signal; running steps finish first.
     func stop(_ signal: RunInterrupted.Signal) {
         state.withLock { $0.board.stop(signal) }
         schedule()
     }
 
-    /// Puts lines above the board, for good.
+    /// Prints lines permanently above the board.
     func leave(_ text: String) {
         state.withLock { $0.messages += text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init) }
         schedule()
     }
 
-    /// Takes the board away; everything left with it is on the terminal when this returns.
+    /// Removes the board; all pending messages are on the terminal when this returns.
     func end() {
         signals.withLock { $0.take() }?.cancel()
         queue.sync {
@@ -115,7 +115,7 @@ final class LiveScreen: TerminalView {
             guard !state.isOver else { return nil }
             state.isScheduled = false
             state.lastDrawn = now
-            // In the background only what must be said is written, above the shell's own lines.
+            // In the background, print only the messages: the board would overwrite the shell's lines.
             let lines = isOurs ? state.board.lines(width: size.width, height: size.height - 1, now: now) : []
             defer { state.messages = [] }
             return (lines, state.messages)
@@ -133,7 +133,7 @@ final class LiveScreen: TerminalView {
 
     /// ^Z: the shell gets a clean terminal, and the board comes back with `fg`.
     private func suspend() {
-        // Below a script that stopped at once, the shell has the terminal already, and has written on it.
+        // If a parent script stopped first, the shell already has the terminal, and has written on it.
         write(frame.withLock { TerminalDevice.isForeground ? $0.erase(width: Self.size.width) : $0.forgotten() })
         TerminalDevice.suspend()
         draw()

@@ -1,17 +1,17 @@
 import ArgumentParser
 
-/// How a run tells of itself while it goes.
+/// How a run shows its progress.
 enum ProgressMode: String, ExpressibleByArgument, CaseIterable, Sendable {
-    /// Live where that can be seen, else plain.
+    /// Live on a terminal that supports it, else plain.
     case auto
     /// A board that is redrawn in place.
     case live
     /// One timed line after another.
     case plain
 
-    /// What is right for a standard error that is, or is no, terminal.
+    /// Whether to show the live view on standard error.
     ///
-    /// `live` on what is no terminal, or is one that cannot move its cursor, is still `plain`: escapes in a log help nobody.
+    /// Without a terminal that can move its cursor, even `live` gives plain lines, because escape sequences spoil a log.
     func isLive(onTerminal: Bool, environment: [String: String]) -> Bool {
         let terminal = environment["TERM"] ?? ""
         guard onTerminal, !terminal.isEmpty, terminal != "dumb" else { return false }

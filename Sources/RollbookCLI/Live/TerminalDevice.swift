@@ -4,7 +4,7 @@ import Glibc
 enum TerminalDevice {
     static let descriptor: Int32 = 2
 
-    /// Columns and lines; nil when the kernel does not know, or for what is no terminal.
+    /// Columns and lines; nil if the kernel does not know them, or if standard error is not a terminal.
     static var size: (width: Int, height: Int)? {
         var size = winsize()
         guard unsafe ioctl(descriptor, UInt(TIOCGWINSZ), &size) == 0, size.ws_col > 0, size.ws_row > 0 else {
@@ -13,15 +13,15 @@ enum TerminalDevice {
         return (Int(size.ws_col), Int(size.ws_row))
     }
 
-    /// Whether this process is in the terminal's foreground: in the background the terminal is somebody else's.
+    /// Whether this process is in the terminal's foreground: in the background, another process owns the terminal.
     static var isForeground: Bool {
         let group = tcgetpgrp(descriptor)
         return group == -1 || group == getpgrp()
     }
 
-    /// Stops this process as ^Z does where nobody catches it; returns when it was continued.
+    /// Stops this process as an uncaught ^Z does; returns when the process is continued.
     ///
-    /// Meant for the thread that takes the signal's place: the default action is put back for as long.
+    /// Call this from the thread that handles the signal: the default action is restored until the process continues.
     static func suspend() {
         var usual = sigaction()
         var kept = sigaction()

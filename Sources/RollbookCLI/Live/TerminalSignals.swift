@@ -2,7 +2,7 @@ import Dispatch
 import Glibc
 import Synchronization
 
-/// The signals by which a terminal tells that its size changed, and that ^Z was pressed.
+/// The signals by which a terminal reports that its size changed, and that ^Z was pressed.
 final class TerminalSignals: Sendable {
     private let sources: Mutex<[any DispatchSourceSignal]>
 
@@ -22,7 +22,7 @@ final class TerminalSignals: Sendable {
         sources = Mutex(made)
     }
 
-    /// Both signals do again what they do where nobody catches them.
+    /// Restores the default action of both signals.
     func cancel() {
         sources.withLock { held in
             for source in held { source.cancel() }

@@ -2,8 +2,8 @@ import ClusterModel
 
 /// One alert of a cluster.
 ///
-/// A target that Prometheus has never reached is not down: kubeadm's programs listen on the loopback until they are opened. What
-/// `health` sees over SSH counts in any case. The limits for etcd's latency are those of etcd's own monitoring mixin.
+/// A target that Prometheus has never reached does not count as down: kubeadm's components listen only on the loopback by default. What
+/// `health` sees over SSH always counts. The limits for etcd's latency come from etcd's own monitoring mixin.
 struct AlertRule {
     let name: String
     let expression: String
@@ -45,7 +45,7 @@ struct AlertRule {
             return "(\(up) == 0 and max_over_time(\(up)[7d]) == 1)"
         }
 
-        /// Down by `health`; or lost by Prometheus, unless `health` sees it work.
+        /// Targets that `health` finds down, or that Prometheus has lost and `health` does not find working.
         func down(_ part: String, by sample: HealthMetrics.Name) -> String {
             byHost("(\(lost(part)) unless on (host) \(self[sample]) == 1) or \(self[sample]) == 0")
         }

@@ -8,11 +8,11 @@ struct MonitoringFiles {
     let cluster: Cluster
     let form: Form
     let jobs: [ScrapeJob]
-    /// Of the operator's resources, and of the account whose token reads metrics.
+    /// The namespace of the Prometheus Operator resources, and of the account whose token reads metrics.
     let namespace: String
     /// Where Prometheus finds `ca.crt` and `token`.
     let credentials: String
-    /// By which the operator's Prometheus selects its resources.
+    /// The labels by which Prometheus Operator selects its resources.
     var labels: [String: String] = [:]
 
     private static let account = "rollbook-metrics"
@@ -53,7 +53,7 @@ struct MonitoringFiles {
         }
     }
 
-    /// Of all that node_exporter has, only Rollbook's samples of this cluster.
+    /// A pattern that keeps only Rollbook's samples of this cluster, out of everything that node_exporter has.
     private var ownSamples: String { "rollbook_.*;\(cluster.id.text.replacing(".", with: "[.]"))".quoted }
 
     private func scrapeConfiguration(_ job: ScrapeJob) -> [String] {
@@ -133,7 +133,7 @@ struct MonitoringFiles {
 }
 
 extension String {
-    /// As a text of YAML in which nothing but the quote has a meaning.
+    /// The text as a single-quoted YAML string, in which only the quote is special.
     fileprivate var quoted: String { "'\(replacing("'", with: "''"))'" }
 }
 

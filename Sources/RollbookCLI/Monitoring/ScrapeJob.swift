@@ -1,13 +1,13 @@
 import ClusterModel
 import ClusterSteps
 
-/// One kind of program that Prometheus scrapes, with its hosts from the inventory.
+/// One kind of component that Prometheus scrapes, with its hosts from the inventory.
 struct ScrapeJob {
     enum Access {
         case plain
         /// HTTPS with the token, and a certificate of the cluster's CA.
         case verified
-        /// HTTPS with the token; scheduler and controller manager make their certificate up at every start.
+        /// HTTPS with the token; scheduler and controller manager generate a self-signed certificate at every start.
         case selfSigned
     }
 
@@ -17,7 +17,7 @@ struct ScrapeJob {
     /// `ADDRESS:PORT`, each with the value of the label `host`.
     let targets: [(address: String, host: String)]
 
-    /// The controller's node_exporter has the metrics of `health`, maybe of other clusters too.
+    /// Whether the job scrapes the admin machine's node_exporter, which may also have `health` metrics of other clusters.
     var isOfController: Bool { part == "controller" }
 
     static func all(in cluster: Cluster, balancerPort: Int, controller: String) -> [ScrapeJob] {

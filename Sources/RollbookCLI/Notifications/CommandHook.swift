@@ -1,6 +1,6 @@
 import Subprocess
 
-/// A program of the operator's that is told of a run: fixed words, the notice on standard input, no shell.
+/// An operator's command that is notified of a run: fixed arguments, the notice on standard input, no shell.
 struct CommandHook: Sendable {
     let words: [String]
 
@@ -10,7 +10,7 @@ struct CommandHook: Sendable {
         switch status {
         case .exited(0): return
         case .exited(126), .exited(127): throw HTTPCall.Failure(description: "\(program) cannot be run")
-        case .exited(let code): throw HTTPCall.Failure(description: "\(program) ended with \(code)")
+        case .exited(let code): throw HTTPCall.Failure(description: "\(program) exited with code \(code)")
         default: throw HTTPCall.Failure(description: "\(program) was killed")
         }
     }

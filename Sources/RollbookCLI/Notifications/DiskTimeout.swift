@@ -3,7 +3,7 @@ import Dispatch
 import FoundationEssentials
 import Synchronization
 
-/// A deadline for looking at a disk: on a network share whose server is down, a call may never return, and cannot be cancelled.
+/// A timeout for disk access: on a network share whose server is down, a call may never return, and cannot be cancelled.
 enum DiskTimeout {
     /// Runs `work` on a thread of its own, which is left behind if it takes too long.
     static func run<Value: Sendable>(
@@ -24,7 +24,7 @@ enum DiskTimeout {
             at: path,
             "the disk has not answered within \(limit.brief)",
             state: "Nothing was contacted",
-            next: "if it is a network share, see whether its server is up: findmnt --target \(path ?? ".")"
+            next: "if it is a network share, check that its server is up: findmnt --target \(path ?? ".")"
         )
     }
 

@@ -10,10 +10,10 @@ struct HTTPCall: Sendable {
     var body: String?
     var program = "/usr/bin/curl"
 
-    /// The longest that may be waited for everything that is told of a run.
+    /// The timeout for all notifications of one event of a run.
     static let limit = Duration.seconds(10)
 
-    /// Why a call did not do what it was for.
+    /// Why a call failed.
     struct Failure: Error, CustomStringConvertible {
         let description: String
     }
@@ -63,12 +63,12 @@ struct HTTPCall: Sendable {
         guard case .exited(let number) = status else { return "curl was killed" }
         switch number {
         case 126, 127: return "curl cannot be run"
-        case 6: return "the host's name is not known"
+        case 6: return "the host name cannot be resolved"
         case 7: return "no connection"
         case 22: return "the answer was HTTP \(code)"
         case 28: return "no answer in time"
         case 35, 51, 58, 60, 77: return "TLS failed (curl \(number))"
-        default: return "curl ended with \(number)"
+        default: return "curl exited with code \(number)"
         }
     }
 }

@@ -101,7 +101,7 @@ struct Metrics {
                 writer: "\(processNumber)"
             )
         } catch {
-            // The file may be on the disk whose being full is the news. Its own blocks can still be written.
+            // The file may be on the very disk that is full. Its existing blocks can still be overwritten.
             if error == .noSpace || error == .diskQuotaExceeded, (try? overwrite(file, with: metrics.text)) != nil {
                 return
             }
@@ -109,7 +109,7 @@ struct Metrics {
         }
     }
 
-    /// Empty lines take the place of the old rest, so that the file keeps its blocks.
+    /// Overwrites the file in place, padded with empty lines so that it keeps its blocks.
     private static func overwrite(_ path: FilePath, with text: String) throws {
         let file = try FileDescriptor.open(path, .writeOnly, options: [.noFollow, .closeOnExec])
         try file.closeAfter {

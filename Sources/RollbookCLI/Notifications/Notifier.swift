@@ -7,7 +7,7 @@ import Journal
 import RunEngine
 import SystemPackage
 
-/// Tells of one run whoever the inventory's `notify:` names.
+/// Reports a run to the receivers that the inventory's `notify:` names.
 ///
 /// Guarantees: all deliveries of an occasion go out at the same time and end within ten seconds; what fails is one line on standard
 /// error; no outcome and no exit code depends on any of it.
@@ -31,12 +31,12 @@ struct Notifier: Sendable {
     /// Where warnings go.
     var warn: @Sendable (String) -> Void = { Terminal.error($0) }
 
-    /// Runs that are counted as runs of the runbook; giving one up is none.
+    /// Whether this counts as a run of the runbook; abandoning a run does not.
     private var counts: Bool { action != "abandon" }
 
-    /// Takes the lock, follows a run to its end, whatever that is, and tells of it; the links to the hosts are closed first.
+    /// Takes the lock, follows a run to any end, closes the connections to the hosts, and then reports the result.
     ///
-    /// Where the operator is asked before the start, a signal until then only ends the process, as a "no" does.
+    /// If the operator must confirm the start, a signal before that only ends the process, as a "no" does.
     func follow(
         since began: Duration,
         asks: Bool,
@@ -68,7 +68,7 @@ struct Notifier: Sendable {
         }
     }
 
-    func started() async { await tell(notice(.start, nil, nil), ping: "/start") }
+    func started() async { await send(notice(.start, nil, nil), ping: "/start") }
 
     /// Another run was active: neither success nor failure.
     func skipped() async {
@@ -85,7 +85,7 @@ struct Notifier: Sendable {
     }
 
     func ended(_ outcome: RunOutcome, took: Duration) async {
-        // An operator who answers no at the question must not page the one on call.
+        // Answering no at the confirmation must not page the operator on call.
         guard !outcome.isDeclined else { return }
         record { metrics in
             metrics[.end, runbook] = time.now.seconds
@@ -105,11 +105,11 @@ struct Notifier: Sendable {
             }
             countBackups(in: &metrics)
         }
-        await tell(notice(outcome.occasion, outcome, took), ping: outcome.code == .done ? "" : "/fail")
+        await send(notice(outcome.occasion, outcome, took), ping: outcome.code == .done ? "" : "/fail")
         await remind(outcome, took)
     }
 
-    /// A first backup that fails writes 0 sets: an alert cannot fire on a sample that was never written.
+    /// Writes a count of 0 if the first backup fails, because an alert cannot fire on a sample that was never written.
     private func countBackups(in metrics: inout Metrics) {
         do {
             let catalogue = try DiskTimeout.run(within: .seconds(20), backups)
@@ -129,7 +129,7 @@ struct Notifier: Sendable {
             let file = reminderFile.map({ FilePath($0) })
         else { return }
         let sent = Array("\(first.end) \(reminder)\n".utf8)
-        guard (try? readFile(file, limit: 100)) != sent, await tell(notice(.expiry, outcome, took), ping: nil) else {
+        guard (try? readFile(file, limit: 100)) != sent, await send(notice(.expiry, outcome, took), ping: nil) else {
             return
         }
         try? publish(sent, as: file.name, in: file.folder, mode: .privateFile, writer: "\(processNumber)")
@@ -150,14 +150,14 @@ struct Notifier: Sendable {
         )
     }
 
-    /// One thing to do, and how it is called when it fails.
+    /// One notification to send, and its name in a warning.
     struct Delivery: Sendable {
         let name: String
         let work: @Sendable () async throws -> Void
     }
 
     @discardableResult
-    private func tell(_ notice: RunNotice, ping: String?) async -> Bool {
+    private func send(_ notice: RunNotice, ping: String?) async -> Bool {
         let hooks = policy.webhooks.enumerated().filter { $1.filter.passes(notice.occasion, of: runbook) }.map {
             index,
             hook in
@@ -213,42 +213,42 @@ struct Notifier: Sendable {
     }
 
     /// How one delivery ended.
-    private struct Told: Sendable {
+    private struct DeliveryResult: Sendable {
         let name: String
         var failure: String?
     }
 
-    /// Starts all, waits for all, but no longer than the limit and a moment for those that are cancelled then.
+    /// Starts all deliveries, and waits for them until the timeout, plus a moment for those that are then cancelled.
     ///
-    /// They are tasks of their own and no children: a group would wait for one whose program's end nobody hears of, and a run that is
+    /// The deliveries are unstructured tasks: a task group would wait forever for a process whose exit is never noticed, and a run that is
     /// done would never end.
     ///
-    /// - Returns: whether there were any, and all arrived.
+    /// - Returns: whether there were any deliveries, and all of them arrived.
     @discardableResult
     func deliver(_ deliveries: [Delivery]) async -> Bool {
         guard !deliveries.isEmpty else { return false }
         let late = "no answer within \(limit.inSeconds)"
-        let (told, teller) = AsyncStream.makeStream(of: Told.self)
+        let (results, continuation) = AsyncStream.makeStream(of: DeliveryResult.self)
         let tasks = deliveries.map { delivery in
             Task {
-                var result = Told(name: delivery.name)
+                var result = DeliveryResult(name: delivery.name)
                 do { try await delivery.work() } catch {
                     let why = error is CancellationError || Task.isCancelled ? late : "\(error)"
                     result.failure = "\(delivery.name): \(why)"
                 }
-                teller.yield(result)
+                continuation.yield(result)
             }
         }
         let alarm = Task {
             try? await time.sleep(for: limit)
             for task in tasks { task.cancel() }
             try? await time.sleep(for: .seconds(2))
-            teller.finish()
+            continuation.finish()
         }
         var missing = Set(deliveries.map(\.name))
         var failures: [String] = []
         await withTaskCancellationHandler {
-            for await result in told {
+            for await result in results {
                 missing.remove(result.name)
                 if let failure = result.failure { failures.append(failure) }
                 if missing.isEmpty { break }
@@ -261,7 +261,7 @@ struct Notifier: Sendable {
         guard !failures.isEmpty else { return true }
         let list = failures.sorted().joined(separator: "; ").escapedOnOneLine
         let count = "\(failures.count) of \(deliveries.count) notifications of \(runbook)"
-        warn("rollbook: warning: \(count) did not go out: \(list). The run's outcome is not changed by that")
+        warn("rollbook: warning: \(count) did not go out: \(list). This does not change the run's outcome")
         return false
     }
 }

@@ -2,10 +2,10 @@ import Glibc
 import Subprocess
 import SystemPackage
 
-/// A local program that gets a text on standard input, in a session of its own: a ^C meant for the run does not end it.
+/// A local command that gets a text on standard input, in a session of its own: a ^C meant for the run does not end it.
 ///
-/// It is begun by a shell that does nothing but `exec`, and reads from memory instead of a pipe: so neither a program that cannot be
-/// begun nor one that does not read is a fault of this process.
+/// A shell that only calls `exec` starts the command, which reads from memory instead of a pipe. So a command that cannot start, or that
+/// does not read its input, causes no error in this process.
 struct QuietProgram: Sendable {
     /// The absolute path, and arguments; nothing in them is interpreted.
     let words: [String]
@@ -17,9 +17,9 @@ struct QuietProgram: Sendable {
         "PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL": "C.UTF-8",
     ])
 
-    /// Returns when it ended; when cancelled, it is killed first.
+    /// Returns when the command has exited; cancellation kills it first.
     ///
-    /// At most 64 bytes of what it prints are kept, more is an error: only for programs that print little.
+    /// More than 64 bytes of output is an error, so use this only for commands that print little.
     func run(reading text: String) async throws -> Result {
         let input = try Self.memory(holding: text)
         defer { try? input.close() }
@@ -34,7 +34,7 @@ struct QuietProgram: Sendable {
         )
     }
 
-    /// The same for programs that may print anything, which is thrown away.
+    /// Runs a command that may print any amount, and discards its output.
     func runSilently(reading text: String) async throws -> TerminationStatus {
         let input = try Self.memory(holding: text)
         defer { try? input.close() }

@@ -4,10 +4,10 @@ import Cryptography
 import FoundationEssentials
 import Journal
 
-/// What is told of a run; the format is specified in Docs/Notifications.md.
+/// A notification about a run; the format is specified in Docs/Notifications.md.
 struct RunNotice: Sendable {
     static let formatVersion = 1
-    /// Problems that are told; a run over hundreds of hosts may have as many.
+    /// How many problems a notice lists at most; a run on hundreds of hosts may have hundreds.
     private static let mostProblems = 20
 
     let occasion: NotifyPolicy.Occasion
@@ -40,7 +40,7 @@ struct RunNotice: Sendable {
         }
     }
 
-    /// Problems cut in number and length: what is told stays small whatever happened.
+    /// The problems, limited in number and length so that a notice always stays small.
     private var problems: [OperatorMessage] {
         func cut(_ text: String) -> String { text.count <= 500 ? text : text.prefix(499) + "…" }
         return (outcome?.problems ?? []).prefix(Self.mostProblems).map {
@@ -127,7 +127,7 @@ struct RunNotice: Sendable {
     }
 }
 
-/// How a run ended, as reports tell it.
+/// How a run ended, as notifications report it.
 struct RunOutcome: Sendable {
     let code: ExitCode
     /// `done`, `partial`, `held`, `stopped`, `abandoned`, or `refused` when nothing was started.
@@ -147,7 +147,7 @@ struct RunOutcome: Sendable {
         self.facts = facts
     }
 
-    /// What was thrown before a run could end by itself.
+    /// The outcome of an error that was thrown before the run could end normally.
     init(_ error: any Error) {
         let message = (error as? any OperatorMessageConvertible)?.operatorMessage
         let fallback = (error as? CommandEnding)?.code ?? .fault

@@ -33,17 +33,17 @@ struct AdviceView {
 
     private func all(_ status: Status) -> [Entry] { entries.filter { $0.status == status } }
 
-    /// What could not be judged is never taken for met.
+    /// A rule that could not be checked never counts as met.
     var exitCode: ExitCode { all(.remark).isEmpty && all(.unknown).isEmpty ? .done : .partial }
 
     func text(isVerbose: Bool) -> String {
-        let remarks = all(.remark)
+        let warnings = all(.remark)
         let counts = [
-            "\(remarks.isEmpty ? "no" : String(remarks.count)) \(remarks.count == 1 ? "remark" : "remarks")",
+            "\(warnings.isEmpty ? "no" : String(warnings.count)) \(warnings.count == 1 ? "warning" : "warnings")",
             "\(all(.met).count) of \(entries.count) rules met",
         ]
         var lines = ["\(cluster): \(counts.joined(separator: "; "))"]
-        for entry in remarks {
+        for entry in warnings {
             let (rule, source) = entry.rule.statement
             lines += [
                 "", entry.rule.rawValue, "  read  \(entry.read)", "  rule  \(rule) (\(source))",

@@ -2,12 +2,12 @@ import ClusterModel
 import ClusterSteps
 import HTMLReport
 
-/// A bundle's files with its first page, and what the command says of it.
+/// A bundle's files, including its index page, and the command's report about it.
 struct BundleView {
     private let view: HealthView
     private let parts: [BundlePart]
     private var bundle: DiagnosticBundle
-    /// These two quote hosts, so they are without secrets too.
+    /// The headline and `missing` quote hosts' output, so both are redacted too.
     private var headline = ""
     private var missing: [(place: String, why: String)] = []
     private(set) var files: [(path: String, bytes: [UInt8])]
@@ -62,9 +62,9 @@ struct BundleView {
         return page
     }
 
-    private static func problem(_ part: (place: String, why: String)) -> String { "not collected whole: \(part.why)" }
+    private static func problem(_ part: (place: String, why: String)) -> String { "not fully collected: \(part.why)" }
 
-    /// The API's part may be missing: that is what a bundle is for.
+    /// A missing API part is not a failure, because a bundle is meant for clusters that are down.
     var exitCode: ExitCode {
         let hosts = parts.filter { view.health.cluster.hosts.map(\.name.text).contains($0.place) }
         let codes = hosts.compactMap(\.failure?.code)

@@ -6,7 +6,7 @@ struct CauseList {
     private let health: ClusterHealth
     private let isVerbose: Bool
 
-    /// With the overview, so many fit one screen.
+    /// The limits at which the list and the overview fit on one screen.
     private static let mostCauses = 5
     private static let mostEffects = 4
     private static let mostHosts = 3
@@ -16,7 +16,7 @@ struct CauseList {
         self.isVerbose = isVerbose
     }
 
-    /// Those that have rows.
+    /// The sections that have rows.
     var sections: [(title: String, rows: [(String, String)])] {
         let causes = health.causes
         let ofFindings = HealthFinding.Severity.allCases.map { severity in
@@ -35,7 +35,7 @@ struct CauseList {
     }
 
     private func rows(_ cause: HealthCause) -> [(String, String)] {
-        // What the whole cluster suffers comes before what single hosts do.
+        // Effects on the whole cluster come before effects on single hosts.
         let effects = cause.effects.filter(\.hosts.isEmpty) + cause.effects.filter { !$0.hosts.isEmpty }
         let (shown, more) = cut(effects, at: Self.mostEffects)
         let lines = shown.map { effect in
@@ -54,7 +54,7 @@ struct CauseList {
         return shown.joined(separator: ", ") + more.map { " and \($0) more" }.joined()
     }
 
-    /// The first ones, and the number of the others if there are any.
+    /// The first items, and the number of the others if there are any.
     private func cut<Item>(_ all: [Item], at most: Int) -> (shown: [Item], more: [Int]) {
         isVerbose || all.count <= most ? (all, []) : (Array(all.prefix(most)), [all.count - most])
     }

@@ -10,7 +10,7 @@ struct DifferenceView {
         let label: String
         let revision: Int64
         let kubeSystemUID: String?
-        /// Of the backup's manifest: a snapshot does not hold it.
+        /// From the backup's manifest, because a snapshot does not contain the id.
         let etcdClusterID: String?
     }
 
@@ -22,7 +22,7 @@ struct DifferenceView {
     let difference: SnapshotDifference
     let prefix: String
 
-    /// Whether both are of one cluster; nil where neither side's identity can be compared.
+    /// Whether both snapshots come from the same cluster; nil if they have no identity to compare.
     var isSameCluster: Bool? {
         if let one = before.kubeSystemUID, let other = after.kubeSystemUID { return one == other }
         if let one = before.etcdClusterID, let other = after.etcdClusterID { return one == other }
@@ -33,12 +33,12 @@ struct DifferenceView {
     var notes: [String] {
         var notes: [String] = []
         if isSameCluster == false {
-            notes.append("these are of two clusters (the UIDs of kube-system, or etcd's cluster ids, differ)")
+            notes.append("the snapshots are from two clusters (the UIDs of kube-system, or etcd's cluster ids, differ)")
         } else if isSameCluster == nil {
-            notes.append("whether both are of one cluster cannot be determined: no UID of kube-system to compare")
+            notes.append("cannot check that both snapshots are from one cluster: no kube-system UID to compare")
         }
         if isSameCluster == true, after.revision < before.revision {
-            notes.append("the second is the older one by its revision: 'added' reads as lost since, 'removed' as new")
+            notes.append("B has an older revision than A, so 'added' means deleted since B, and 'removed' means new")
         }
         return notes
     }
@@ -110,7 +110,7 @@ struct DifferenceView {
         ((item.after ?? item.before)?.bytes).map { byteCount(Int64($0)) } ?? "-"
     }
 
-    /// Where a key is, as far as it is an object's.
+    /// The object that a key names, if it names one.
     private struct Place {
         let group: String?
         let resource: String?

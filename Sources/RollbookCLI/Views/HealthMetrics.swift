@@ -3,7 +3,7 @@ import ClusterSteps
 
 /// What `health` found, as samples for node_exporter's textfile collector.
 ///
-/// What could not be looked at has no sample: an alert must not take it for down.
+/// Anything that could not be checked has no sample, so that no alert reports it as down.
 struct HealthMetrics {
     enum Name: String, CaseIterable {
         case timestamp = "rollbook_health_timestamp_seconds"
@@ -51,7 +51,7 @@ struct HealthMetrics {
 
     private var lines: [Name: [String]] = [:]
 
-    /// Of two inventories with one id the first counts: node_exporter refuses a sample that it finds twice.
+    /// Uses the first of two inventories with the same id, because node_exporter refuses a sample that it finds twice.
     init(_ views: [HealthView]) {
         var known: Set<ClusterID> = []
         for view in views where known.insert(view.health.cluster.id).inserted {

@@ -11,7 +11,7 @@ struct HealthTable {
 
     let rows: [Row]
 
-    /// That of a cluster that does not serve comes first; it is 0 only if all are well.
+    /// The most severe exit code, with priority for a cluster that does not serve; 0 only if all clusters are healthy.
     var exitCode: ExitCode {
         let codes = rows.map { $0.view?.health.exitCode ?? .invalidInput }
         return [.security, .refused].first(where: codes.contains) ?? ExitCode.mostSevere(codes)
@@ -23,7 +23,7 @@ struct HealthTable {
             ("VERDICT", .left),
             ("VERSION", .left),
             ("BACKUP", .right),
-            ("CERTIFICATE ENDS", .left),
+            ("CERTIFICATE EXPIRES", .left),
             ("FIRST CAUSE", .left)
         )
         for row in rows {

@@ -9,7 +9,7 @@ struct HealthView {
     /// Nil when no backup can be read here.
     var history: (any DatabaseHistory)?
 
-    /// When it was looked at.
+    /// When the cluster was checked.
     var moment = UTCMoment(seconds: 0)
     /// Whether all causes, effects and hosts are listed, however many.
     var isVerbose = false
@@ -72,7 +72,7 @@ struct HealthView {
             rows.append(("workers", "\(workers.count { $0.failure == nil }) of \(workers.count) answer"))
         }
         if let versions { rows.append(("Kubernetes", versions)) }
-        rows.append(("backup", health.backup?.text.map { "proven, \($0) old" } ?? "no proven one on this controller"))
+        rows.append(("backup", health.backup?.text.map { "verified, \($0) old" } ?? "none verified on this machine"))
         if let obstacle = health.backup?.cannotRebuild { rows.append(("rebuild", obstacle.text)) }
         if let first = health.certificates { rows.append(("certificates", first.text)) }
         return rows
@@ -89,7 +89,7 @@ struct HealthView {
 
     private static func rows(of kubernetes: KubernetesHealth) -> [(String, String)] {
         var rows = kubernetes.leaderships.map { leadership in
-            let leads = leadership.leader.map { "\($0) leads" } ?? "none leads"
+            let leads = leadership.leader.map { "\($0) leads" } ?? "no leader"
             let name = leadership.program == "kube-scheduler" ? "scheduler" : "controllers"
             return (name, "\(leads), \(leadership.standbys.count) on standby")
         }
@@ -101,13 +101,13 @@ struct HealthView {
             let restarted = pods.restarted > 0 ? ", \(pods.restarted) restarted within an hour" : ""
             let pending = pods.pending > 0 ? "; \(pods.pending) without a node" : ""
             rows.append(
-                ("pods", "\(pods.system - pods.unready) of \(pods.system) of the system ready\(restarted)\(pending)")
+                ("pods", "\(pods.system - pods.unready) of \(pods.system) system pods ready\(restarted)\(pending)")
             )
         }
-        func told(_ what: String, _ tries: KubernetesHealth.Tries) -> String {
+        func counted(_ what: String, _ tries: KubernetesHealth.Tries) -> String {
             tries.tried == 0 ? "\(what) not tried" : "\(what) from \(tries.worked) of \(tries.tried) nodes"
         }
-        return rows + [("network", "\(told("DNS", kubernetes.dns)), \(told("a Service", kubernetes.service))")]
+        return rows + [("network", "\(counted("DNS", kubernetes.dns)), \(counted("a Service", kubernetes.service))")]
     }
 
     /// `1.33.4, kubelets 1.32.9 to 1.33.4; supported until 2026-06-28`.
@@ -118,19 +118,19 @@ struct HealthView {
         guard let kubernetes = health.kubernetes, let oldest = kubernetes.versions.first else { return nil }
         let areAlike = kubernetes.kubeletVersions.isEmpty || kubernetes.kubeletVersions == kubernetes.versions
         let kubelets = areAlike ? "" : ", kubelets \(range(kubernetes.kubeletVersions))"
-        let support = KubernetesSupport(of: oldest)?.text(at: moment) ?? "the end of its support is not known here"
+        let support = KubernetesSupport(of: oldest)?.text(at: moment) ?? "the end of its support is not known"
         return "\(range(kubernetes.versions))\(kubelets); \(support)"
     }
 
-    /// Of the fullest member, or when the backups do not know that one, of the next.
+    /// The growth of the fullest member, or of the next one if the backups have no data for it.
     private func growth(near fullest: (HostName, EtcdSpace)) -> String {
         let known = ([fullest] + members.sorted { $0.1.quotaPercent > $1.1.quotaPercent }).compactMap { host, space in
             history?.trend(of: host).map { (host: host, growth: DatabaseGrowth($0, now: space)) }
         }
-        guard let told = known.first(where: { $0.growth.trend.bytesPerDay != nil }) ?? known.first else {
+        guard let best = known.first(where: { $0.growth.trend.bytesPerDay != nil }) ?? known.first else {
             return "growth is not known: no backup of this cluster can be read here"
         }
-        return told.growth.text + (told.host == fullest.0 ? "" : " (\(told.host))")
+        return best.growth.text + (best.host == fullest.0 ? "" : " (\(best.host))")
     }
 
     private var vip: String {

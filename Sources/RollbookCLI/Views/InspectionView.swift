@@ -16,7 +16,7 @@ struct InspectionView {
     let recorded: (manifest: Manifest, snapshot: StoredSnapshot)?
     /// Rows of each table.
     let top: Int
-    /// How long the verification took; nil where it is not to be told.
+    /// How long the verification took; nil to leave it out.
     let took: Duration?
 
     /// The release whose servers write such a database.
@@ -75,7 +75,7 @@ struct InspectionView {
                 "\(byteCount(Int64(clamping: inspection.liveBytes))) live, "
                     + "\(byteCount(Int64(clamping: inspection.storedBytes))) with the history"
             ),
-            ("leases", "\(leases), \(inspection.leasedKeys) live keys end with one"),
+            ("leases", "\(leases), \(inspection.leasedKeys) live keys expire with a lease"),
         ]
         for (provider, count) in inspection.registry.encrypted.sorted(by: { $0.key < $1.key }) {
             facts.append(("encrypted", "at rest by \(provider): values \(count); a restored cluster needs its keys"))
@@ -108,18 +108,18 @@ struct InspectionView {
         return table
     }
 
-    /// What a learner in a database of etcd 3.5 may be, and why that matters (etcd issues 19557 and 20793).
+    /// A note on why a learner in an etcd 3.5 database may really be a voter, and why that matters (etcd issues 19557 and 20793).
     private var storedLearners: [String] {
         guard Self.format(of: report) == "3.5", report.members.contains(where: \.isLearner) else { return [] }
         return [
             "",
-            "note: etcd 3.5.1 to 3.5.19 keeps a learner that was promoted as one in its database, and works all the same:",
-            "      etcdctl member list shows who votes. etcd 3.6 (Kubernetes 1.34) may not start with it:",
-            "      rolling-upgrade and etcd-upgrade put it right on their way.",
+            "note: etcd 3.5.1 to 3.5.19 still stores a promoted member as a learner, but works normally:",
+            "      etcdctl member list shows who votes. etcd 3.6 (Kubernetes 1.34) may not start with this database:",
+            "      rolling-upgrade and etcd-upgrade correct the entry when they run.",
         ]
     }
 
-    /// By size, as it is asked for more often than the alphabet.
+    /// The resources by size, which operators need more often than alphabetical order.
     private var resources: [RegistrySummary.Row] {
         inspection.registry.rowsByResource.sorted { ($1.bytes, $0.resource) < ($0.bytes, $1.resource) }
     }

@@ -3,7 +3,7 @@ import FoundationEssentials
 
 /// JSON as it is stored, with line breaks and two spaces a level: no number is rounded, no key is moved.
 enum JSONIndenter {
-    /// The text, or nil where `bytes` are no JSON; what a terminal could obey is written as `\u` escapes.
+    /// The text, or nil if `bytes` are not JSON; terminal control characters are written as `\u` escapes.
     static func text(of bytes: [UInt8]) -> String? {
         guard let source = String(validating: bytes, as: UTF8.self),
             (try? JSONDecoder().decode(AnyDocument.self, from: Data(bytes))) != nil

@@ -3,8 +3,8 @@ import RunEngine
 
 /// A plan as JUnit XML, for the systems that collect test results: a suite for each host, a case for each step.
 ///
-/// What is in order passes, also with a warning, which is kept as output; what would be changed, is blocked, or cannot be
-/// known yet, fails, for the host is not as the runbook wants it. Source: the schema of Jenkins' xUnit plugin.
+/// A step with nothing to do passes, and so does a step with a warning, which is kept as output. A step that would change something, is
+/// blocked, or cannot be decided yet fails, because the host is not in the wanted state. Source: the schema of Jenkins' xUnit plugin.
 struct JUnitReport {
     private let plan: Plan
 

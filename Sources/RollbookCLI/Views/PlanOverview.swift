@@ -2,20 +2,20 @@ import ClusterModel
 import Journal
 import RunEngine
 
-/// Hosts by stages: one sign for each step, so that an operator sees at a glance who is touched when.
+/// A table of hosts and stages with one sign for each step, so that an operator sees which host changes when.
 struct PlanOverview {
     private let plan: Plan
     private let stages: [Int]
     private let hidden: Set<StepID>
 
-    /// `stages` are the numbers of those that are shown, with all steps but the hidden ones.
+    /// `stages` are the indices of the stages to show, with all their steps except the hidden ones.
     init(_ plan: Plan, stages: [Int], hiding hidden: Set<StepID>) {
         self.plan = plan
         self.hidden = hidden
         self.stages = stages
     }
 
-    /// Nothing for a plan that the stages themselves show at a glance.
+    /// The table; empty if the plan has only one host or one stage.
     var lines: [String] {
         let names = plan.cluster.hosts.map(\.name) + [.controller]
         let shown = Set(stages)
@@ -60,7 +60,7 @@ struct PlanOverview {
         }
     }
 
-    /// The number of a stage, with what it does where that is one thing.
+    /// The number of a stage, with its step kind if it has only one.
     private func title(of stage: Int, _ kinds: Set<String>) -> String {
         guard kinds.count == 1, let word = kinds.first?.split(separator: ".").last else { return String(stage + 1) }
         return "\(stage + 1) \(word)"

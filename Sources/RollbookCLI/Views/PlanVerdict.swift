@@ -47,7 +47,7 @@ struct PlanVerdict {
     }
 
     private var time: String {
-        earlier.map { "earlier runs of \(plan.runbook) took about \($0.brief) here" } ?? "no earlier run here to go by"
+        earlier.map { "earlier runs of \(plan.runbook) took about \($0.brief) here" } ?? "unknown: no earlier run here"
     }
 
     private func labelled(_ label: String, _ texts: [String]) -> [String] {

@@ -5,9 +5,9 @@ import RunEngine
 
 /// A plan as an operator reads it before a key is pressed: first the verdict, then the stages.
 ///
-/// What is in order is only counted. What keeps the plan from being executed is reported after it, with its remedy; here it has one line.
+/// Steps with nothing to do are only counted. An obstacle has one line here, and is reported with its remedy after the plan.
 struct PlanView {
-    /// How much it tells.
+    /// How much the view shows.
     enum Detail {
         /// As `usual`, without differences.
         case quiet
@@ -23,7 +23,7 @@ struct PlanView {
     private let id: String
     private let earlier: Duration?
     private let obstacles: Set<OperatorMessage>
-    /// Steps of which nothing more is known than that a host cannot be read.
+    /// Steps that are blocked only because a host cannot be read.
     private let cutOff: Set<StepID>
 
     init(plan: Plan, id: String, detail: Detail, earlier: Duration? = nil) {
@@ -54,7 +54,7 @@ struct PlanView {
         return lines
     }
 
-    /// A line for each host that could not be read, or one for all of which the very same is said, and one remedy for a cause.
+    /// A line for each host that could not be read, or one line if all have the same message, and one remedy for each cause.
     private var unreadableHosts: [String] {
         causes.groups(of: plan.hosts.compactMap(\.unreachable)).flatMap { group in
             let isTogether = Set(group.map(\.event)).count == 1 || (group.count > 20 && detail != .verbose)
@@ -69,7 +69,7 @@ struct PlanView {
         group.allSatisfy(obstacles.contains) ? nil : causes.merged(group)[0].next.map { "Next: \($0)" }
     }
 
-    /// Whether a gate that is asked at its turn has been asked for this plan too, in another stage.
+    /// Whether a gate that is checked at its turn was also checked during planning, in another stage.
     func hasVerdict(of gate: PlannedGate) -> Bool {
         plan.stages.flatMap(\.require).contains { other in
             other.kind == gate.kind && other.parameters == gate.parameters
@@ -86,7 +86,7 @@ struct PlanView {
         return views.flatMap { [""] + $0.lines } + (overview.isEmpty ? [] : [""] + overview)
     }
 
-    /// Stages in a row of an included runbook that have nothing to decide on, as those of a backup, get one entry.
+    /// Folds consecutive routine stages of an included runbook, such as those of a backup, into one entry.
     private static func folded(_ views: [StageView]) -> [String] {
         var lines: [String] = []
         var rest = views[...]
@@ -103,10 +103,10 @@ struct PlanView {
         return lines
     }
 
-    /// Whether a stage has something to tell besides that all is in order.
+    /// Whether a stage has more to show than that nothing needs to be done.
     private func isShown(_ stage: PlannedStage, _ steps: [PlannedStep]) -> Bool {
         let hasGates = !(stage.require + stage.gates).isEmpty
-        // Of what was left out by name nothing has to be said again.
+        // The head of the plan already lists the skipped kinds.
         if steps.isEmpty {
             return detail == .verbose ? hasGates || plan.skipped == nil : hasGates && !stage.batches.isEmpty
         }

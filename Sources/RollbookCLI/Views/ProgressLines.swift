@@ -2,20 +2,20 @@ import ClusterModel
 import Journal
 import RunEngine
 
-/// What a run says of its events in text: what is done and what goes wrong.
+/// A run's events as lines of text: what is done and what goes wrong.
 ///
-/// A stage is named once there is something to say of it, steps that have nothing to do are left out, and what stops all steps of a host
-/// is reported once. The journal has all of it.
+/// A stage is named before its first line, steps with nothing to do are left out, and a failure that stops all steps of a host is reported
+/// once. The journal has every event.
 struct ProgressLines {
     struct Line: Equatable {
         let text: String
-        /// Whether an operator should still find it on the terminal when the board has gone on.
+        /// Whether the line stays on the terminal above the live board.
         var isLasting = false
     }
 
-    /// Also tells what is left out else.
+    /// Whether to print the events that are normally left out.
     let isVerbose: Bool
-    /// Steps of which the plan said already why they cannot be done.
+    /// Steps that the plan already showed as blocked.
     var foretold: Set<StepID> = []
     private var heading: Line?
     private var failures: Set<[String]> = []
@@ -44,7 +44,7 @@ struct ProgressLines {
             let why = message.map { ": \($0)" } ?? ""
             return headed([Line(text: "  \(host) \(kind) \(result.rawValue)\(time)\(why)", isLasting: isFailure)])
         case .recovered(let step, let detail):
-            return headed([Line(text: "  \(step.text) looked at again: \(detail)", isLasting: true)])
+            return headed([Line(text: "  \(step.text) checked again: \(detail)", isLasting: true)])
         case .stopping(let signal):
             return [Line(text: "stopping after SIG\(signal.rawValue): no new step begins", isLasting: true)]
         }
@@ -58,7 +58,7 @@ struct ProgressLines {
         }
     }
 
-    /// The lines, after the name of their stage when nothing was said of it yet.
+    /// The lines, after their stage's heading if that was not printed yet.
     private mutating func headed(_ lines: [Line]) -> [Line] {
         defer { heading = nil }
         return (heading.map { [$0] } ?? []) + lines

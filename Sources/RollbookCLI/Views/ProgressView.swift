@@ -3,13 +3,13 @@ import Journal
 import RunEngine
 import Synchronization
 
-/// What a run says while it goes: plain, timed lines on standard error, or one JSON event a line on standard output.
+/// A run's progress: plain, timed lines on standard error, or one JSON event a line on standard output.
 final class ProgressView: Sendable {
     private let format: OutputFormat
     private let isQuiet: Bool
     private let time: any TimeSource
     private let count = Mutex(0)
-    /// Somebody read what was shown, as far as is known.
+    /// Whether the output still has a reader, as far as is known.
     private let isRead = Mutex(true)
     private let screen = Mutex<LiveScreen?>(nil)
     private let lines: Mutex<ProgressLines>
@@ -21,7 +21,7 @@ final class ProgressView: Sendable {
         lines = Mutex(ProgressLines(isVerbose: isVerbose))
     }
 
-    /// The plan was shown: what it said of steps that are blocked is not said again while the run goes.
+    /// Remembers the blocked steps of the plan that was shown, so that their reasons are not repeated during the run.
     func follow(_ plan: Plan) {
         let blocked = plan.steps.filter { if case .blocked = $0.decision { true } else { false } }
         lines.withLock { $0.foretold = Set(blocked.map(\.id)) }
@@ -35,17 +35,17 @@ final class ProgressView: Sendable {
         view.begin()
     }
 
-    /// Takes the board away, whatever came of the run; without one it does nothing.
+    /// Removes the board, if there is one, however the run ended.
     func endLive() {
         guard let view = screen.withLock({ $0.take() }) else { return }
         Terminal.lend(to: nil)
         view.end()
     }
 
-    /// Shows on the board, if there is one, that a signal came: until the steps that run have ended.
+    /// Shows a signal on the board, if there is one, until the running steps have ended.
     func stop(_ signal: RunInterrupted.Signal) { screen.withLock { $0 }?.stop(signal) }
 
-    /// Shows an event; true when it turns out that nobody reads any more, once.
+    /// Shows an event; returns true once, when the output turns out to have no reader any more.
     func show(_ event: RunEvent) -> Bool {
         guard isRead.withLock({ $0 }), !write(event) else { return false }
         return isRead.withLock { isRead in

@@ -87,7 +87,7 @@ struct RunDetails {
         }
     }
 
-    /// The same words for the page of the run.
+    /// The same details, for the run's HTML page.
     func reported(beside earlier: [EarlierRun]) -> ReportedRun {
         ReportedRun(
             run: recorded.folder.run,
@@ -110,7 +110,7 @@ struct RunDetails {
 
     private var status: String {
         guard let end = state.end else {
-            return state.status == .open ? "open: its process works on it, or died" : state.status.rawValue
+            return state.status == .open ? "open: its process is still running, or died" : state.status.rawValue
         }
         return "\(state.status.rawValue), exit code \(end.exitCode.rawValue)"
     }
@@ -119,7 +119,7 @@ struct RunDetails {
         (try? state.end?.summary["problems"]?.decode([OperatorMessage].self)) ?? []
     }
 
-    /// A step that a probe could not tell about, and that only an operator can.
+    /// A step whose outcome a probe could not determine, so an operator must resolve it.
     private var unresolved: StepID? {
         state.steps.filter { $0.value.needsProbe && $0.value.probe?.finding == .cannotTell }.keys.min()
     }
@@ -138,7 +138,7 @@ struct RunDetails {
         switch state.status {
         case .open, .held:
             unresolved.map {
-                "rollbook resume \(recorded.folder.run), or when it cannot tell: rollbook resolve \(recorded.folder.run) "
+                "rollbook resume \(recorded.folder.run), or if it stays unknown: rollbook resolve \(recorded.folder.run) "
                     + "\($0) --as done|not-done --why TEXT"
             } ?? failed.map {
                 "after fixing the cause: rollbook resume \(recorded.folder.run) --retry \($0), "

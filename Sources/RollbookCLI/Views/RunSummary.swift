@@ -27,14 +27,14 @@ enum RunSummary {
         }
         if !defragmented.isEmpty {
             let won = defragmented.reduce(0) { $0 + Int64(clamping: $1.bytesBefore) - Int64(clamping: $1.bytesAfter) }
-            facts.append("\(defragmented.count) etcd members defragmented, \(byteCount(max(0, won))) won")
+            facts.append("\(defragmented.count) etcd members defragmented, \(byteCount(max(0, won))) freed")
         }
         let renewed = plan.steps.filter { $0.kind == RenewCertificates.kind }.compactMap { step in
             (try? state[step.id]?.output?.decode(RenewCertificates.Output.self)).map { (step.host, $0) }
         }
         if let end = renewed.compactMap(\.1.firstEnd).min() {
             let count = "\(renewed.count) master\(renewed.count == 1 ? "" : "s")"
-            facts.append("certificates of \(count) renewed, the first ends on \(end.description.prefix(10))")
+            facts.append("certificates of \(count) renewed, the first expires on \(end.description.prefix(10))")
         }
         let copies = renewed.flatMap { host, output in output.copies.map { "\($0) on \(host)" } }
         if !copies.isEmpty { facts.append("old copies of admin.conf: \(copies.joined(separator: ", "))") }

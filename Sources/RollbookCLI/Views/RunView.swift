@@ -52,7 +52,7 @@ struct RunView: Sendable {
 
     /// The end of a run: each cause of a problem on standard error, one summary line on standard output.
     func show(_ ending: Executor.Ending, of plan: Plan, run: RunID, facts: [String], _ time: RunTime) throws {
-        // Nobody should go on before a doubtful host key or machine is explained.
+        // An operator must not resume before an unexpected host key or machine is explained.
         let mayResume = ending.result == .held && ending.exitCode != .security
         let next = mayResume ? "rollbook resume \(run)" : "rollbook show \(run)"
         for problem in SharedCauses(plan.cluster).merged(ending.problems) {
@@ -90,9 +90,9 @@ struct RunTime {
 }
 
 extension Executor.Ending {
-    /// The word for it; a signal stops a run, all else that leaves something to do holds it.
+    /// The result as printed: `stopped` after a signal, `held` for any other run that has steps left.
     var spokenResult: String { result == .held && exitCode.rawValue > 128 ? "stopped" : result.rawValue }
 
-    /// Resuming cannot mend a wrong input or a stale plan; the refusal itself says what can.
+    /// Resuming cannot fix a wrong input or a stale plan; the refusal itself says what to do.
     var mayNeedNewRun: Bool { isUntouched && (exitCode == .refused || exitCode == .stale) }
 }

@@ -6,26 +6,26 @@ import RemoteShell
 struct ScheduledUnits {
     enum Rhythm {
         case daily(hour: String, minute: String)
-        /// For `health`, whose verdicts are no failure of the job. The number divides 60.
+        /// For `health`, whose verdicts are not failures of the job; the number must divide 60.
         case everyMinutes(Int)
     }
 
     /// Without suffix: `rollbook-NAME`, or `rollbook@` for templates.
     let name: String
-    /// As it stands in descriptions; `%i` is the instance of a template.
+    /// The name in the units' descriptions; `%i` is the instance of a template.
     let runbook: String
     let command: [String]
     let rhythm: Rhythm
-    /// Whoever has tried the command by hand has the keys and the backups.
+    /// The user who tried the command by hand, and so has the keys and the backups.
     var user = "root"
     /// A disk or share that the job needs.
     var mount: String?
-    /// A file of variables that need not be there.
+    /// An optional file of environment variables.
     var environmentFile: String?
-    /// Whether `%i` in the command is systemd's to replace.
+    /// Whether systemd must replace `%i` in the command.
     private(set) var isTemplate = false
 
-    /// For `systemctl enable --now rollbook@RUNBOOK.timer`; the inventory is the one that the program finds.
+    /// For `systemctl enable --now rollbook@RUNBOOK.timer`; the job uses the inventory that Rollbook finds by default.
     static let template = ScheduledUnits(
         name: "rollbook@",
         runbook: "%i",
@@ -38,7 +38,7 @@ struct ScheduledUnits {
     /// Whether a word means nothing to a shell, to cron and to systemd.
     private static func isPlain(_ word: String) -> Bool { word.wholeMatch(of: #/[A-Za-z0-9_/.,:=+@-]+/#) != nil }
 
-    /// systemd.service(5), "Command lines": it replaces `%` and `$` even inside quotes, but no `$` in the program's path.
+    /// systemd.service(5), "Command lines": systemd replaces `%` and `$` even inside quotes, but no `$` in the binary's path.
     private var execStart: String {
         command.enumerated().map { index, word in
             guard !isTemplate, !Self.isPlain(word) else { return word }
@@ -49,7 +49,7 @@ struct ScheduledUnits {
         }.joined(separator: " ")
     }
 
-    /// A service with a `/tmp` of its own does not see what lies in the machine's.
+    /// A service with a private `/tmp` does not see the files in the machine's `/tmp`.
     private var needsSharedTmp: Bool { command.contains { $0.contains(#/(^|=)(/var)?/tmp(/|$)/#) } }
 
     /// The same job as a file of `/etc/cron.d`.
@@ -80,7 +80,7 @@ struct ScheduledUnits {
             """
     }
 
-    /// The service is a oneshot: a timer that fires while it still runs starts nothing, and the lock says so besides.
+    /// The service is a oneshot: a timer that fires while it still runs starts nothing, and the lock prevents a second run too.
     var service: String {
         """
         [Unit]
@@ -142,7 +142,7 @@ struct ScheduledUnits {
             """
     }
 
-    /// Both, with the file that each goes to and how to begin.
+    /// Both units, each with its file name, and the command that enables the timer.
     var printed: String {
         """
         # /etc/systemd/system/\(name).service

@@ -1,8 +1,8 @@
 import ClusterModel
 
-/// Messages as people read them: one cause is reported once, with every place it was met at.
+/// Merges messages, so that each cause is reported once, with every place where it occurred.
 ///
-/// Hosts that are down or refuse a key say the same but for their own name and address; those do not make another cause.
+/// The messages of hosts that are down or refuse a key differ only in name and address, and count as one cause.
 struct SharedCauses {
     private let hosts: [String: Host]
 
@@ -10,7 +10,7 @@ struct SharedCauses {
         hosts = Dictionary(cluster.hosts.map { ($0.name.text, $0) }) { first, _ in first }
     }
 
-    /// The messages in their order, those with one cause as one.
+    /// The messages in their order, merged where they have the same cause.
     func merged(_ messages: [OperatorMessage]) -> [OperatorMessage] {
         groups(of: messages).map(merge)
     }
@@ -28,7 +28,7 @@ struct SharedCauses {
         }
     }
 
-    /// The messages by their cause, in the order of their first ones.
+    /// The messages grouped by cause, in the order of each group's first message.
     func groups(of messages: [OperatorMessage]) -> [[OperatorMessage]] {
         var order: [OperatorMessage] = []
         var members: [OperatorMessage: [OperatorMessage]] = [:]
@@ -51,12 +51,12 @@ struct SharedCauses {
         }
         let cause = cause(of: group[0])
         let unnamed = group.map { withoutNames($0) }
-        /// Of several hosts only what is true of each of them.
+        /// The part of the message that is true for every host of the group.
         func common<Text: Hashable>(_ part: KeyPath<OperatorMessage, Text>) -> Text {
             let alike = [group, unnamed].first { Set($0.map { $0[keyPath: part] }).count == 1 }
             return (alike?[0] ?? cause)[keyPath: part]
         }
-        // The mark is for comparing. Where it would be seen, the first host stands as the example.
+        // The HOST mark is only for comparing. If it would be printed, use the first host as an example.
         func isGeneral(_ text: String) -> Bool { text.contains("HOST") && !group[0].description.contains("HOST") }
         let event = common(\.event).replacing(#/ \(HOST(:\d+)?\)/#, with: "")
         return OperatorMessage(
@@ -68,7 +68,7 @@ struct SharedCauses {
         )
     }
 
-    /// One remedy that can be typed as it is: for all the hosts where it takes a selector, else that of the first as the example.
+    /// One remedy that can be typed as it is: for all hosts if the command takes a selector, else for the first host as an example.
     private func remedy(_ general: String, for names: [String], as first: String) -> String {
         guard let example = names.first else { return general }
         let selector = names.count == hosts.count ? "all" : names.joined(separator: ":")
@@ -99,7 +99,7 @@ struct SharedCauses {
 }
 
 extension Host {
-    /// What only this host is called by, the longest first.
+    /// The names and addresses of this host, the longest first.
     fileprivate var ownNames: [String] {
         [name.text, ssh.address, clusterAddress].uniqued.filter { !$0.isEmpty }.sorted {
             ($0.count, $0) > ($1.count, $1)
@@ -115,7 +115,7 @@ extension OperatorMessage {
 }
 
 extension String {
-    /// The text with a mark wherever the word stands for itself.
+    /// The text with a mark in place of each whole-word match.
     fileprivate func replacingWord(_ word: String, with mark: String) -> String {
         func isBound(_ character: Character?) -> Bool {
             character.map { !$0.isLetter && !$0.isNumber && $0 != "-" && $0 != "_" } ?? true

@@ -5,13 +5,13 @@ import RunEngine
 
 /// One stage of a plan, with the hosts that do the same in one entry.
 struct StageView {
-    /// Up to so many hosts, everything that differs between them is told.
+    /// Up to this many hosts, every difference between them is shown.
     private static let fewHosts = 8
-    /// Of more hosts, so many ways to do a step are told.
+    /// With more hosts, at most this many variants of a step are shown.
     private static let mostVariants = 3
 
     let index: Int
-    /// Those that are shown.
+    /// The steps that are shown.
     let steps: [PlannedStep]
     private let view: PlanView
     private let stage: PlannedStage
@@ -38,7 +38,7 @@ struct StageView {
         stage.require.allSatisfy { $0.closed == nil && $0.remarks.isEmpty }
             && steps.allSatisfy { step in
                 let changesNoHost = view.outlines[step.id]?.changesHost == false
-                // Nothing more could be said of it, and the verdict names what cannot be undone.
+                // The plan has no details for this step, and the verdict names what cannot be undone.
                 if case .unknown = step.decision { return changesNoHost || step.host == .controller }
                 guard case .change(let changes) = step.decision, changesNoHost else { return false }
                 if case .irreversible = step.reversal { return false }
@@ -52,7 +52,7 @@ struct StageView {
             if let closed = gate.closed {
                 lines.append("   gate      \(gate.kind) is CLOSED: \(closed.event)")
             } else if gate.detail != nil || isVerbose || !view.hasVerdict(of: gate) {
-                lines.append("   gate      \(gate.kind): \(gate.detail ?? "asked when its turn comes")")
+                lines.append("   gate      \(gate.kind): \(gate.detail ?? "checked when its turn comes")")
             }
             lines += gate.remarks.map { "             note: \($0)" }
         }
@@ -88,16 +88,16 @@ struct StageView {
         }
         if let order = stage.order { words.append(order) }
         if stage.onFailure == .continue { words.append("continues after failures") }
-        if let budget = stage.maxFailures { words.append("\(budget) may fail") }
+        if let limit = stage.maxFailures { words.append("\(limit) may fail") }
         return words.isEmpty ? "" : "  (\(words.joined(separator: "; ")))"
     }
 
-    /// Steps of one kind that are told together.
+    /// Steps of one kind that are shown together.
     private struct Entry {
         var steps: [PlannedStep]
         /// The kind, and which of a host's steps of that kind it is.
         let slot: [String]
-        /// Whether the routine is told in the line of the way out or back, and only the rest here.
+        /// Whether the step's routine change is in the "out of service" or "back in service" line, and only its other changes are here.
         let isRemark: Bool
     }
 
@@ -137,7 +137,7 @@ struct StageView {
         if let wayOut { lines.append(wayOut.line) }
         for kind in untold.map(\.kind).uniqued {
             lines.append(
-                "   \(kind) is different again on \(Set(untold.filter { $0.kind == kind }.map(\.host)).count) more hosts; -v lists them"
+                "   \(kind) has other changes on \(Set(untold.filter { $0.kind == kind }.map(\.host)).count) more hosts; -v lists them"
             )
         }
         return lines
@@ -168,7 +168,7 @@ struct StageView {
         return entries.indices.sorted { (ranks[$0], $0) < (ranks[$1], $1) }.map { entries[$0] }
     }
 
-    /// What steps have in common that are told together.
+    /// What steps must have in common to be shown together.
     private func likeness(of entry: Entry) -> [String] {
         let step = entry.steps[0]
         var nothingTold: [String] = []
@@ -178,7 +178,7 @@ struct StageView {
         case .change, .unknown:
             let rows = rows(of: entry, told: &nothingTold)
             guard isVerbose else {
-                // Differences must be the very same: they are what is written.
+                // The diffs must be identical, because they show exactly what is written.
                 let summaries = changes(of: entry).map { view.causes.withoutNames(of: step.host, in: $0.summary) }
                 return summaries.isEmpty ? rows : summaries + changes(of: entry).flatMap { differences(of: $0, step) }
             }
@@ -202,7 +202,7 @@ struct StageView {
         return change.diff.filter { !$0.hasPrefix(" ") }
     }
 
-    /// `told` has the differences of the entry before it of the same kind; the same are not repeated.
+    /// `told` has the diff of the previous entry of the same kind; an identical diff is not repeated.
     private func rows(of entry: Entry, told: inout [String]) -> [String] {
         let step = entry.steps[0]
         switch step.decision {

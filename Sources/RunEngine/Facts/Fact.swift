@@ -12,8 +12,9 @@ package protocol Fact: Sendable, Hashable {
     var command: RemoteCommand { get }
     /// Pure; tested on recorded outputs. Errors are for people: say what was expected.
     func parse(_ answer: ProbeBatch.Answer) throws -> Value
-    /// The part of the value that a plan relies on, read again just before the step; nil when nothing of it may be relied
-    /// on. What changes from second to second (revisions, sizes) does not belong here.
+    /// The part of the value that a plan relies on, read again just before the step; nil if the plan relies on none of it.
+    ///
+    /// Values that change from second to second (revisions, sizes) do not belong here.
     func bound(_ value: Value) throws -> JSONValue?
 }
 
@@ -54,7 +55,7 @@ package struct FactFailure: Error, Sendable, Hashable, CustomStringConvertible {
 /// It has no way to change a host.
 package protocol FactReader: Sendable {
     var cluster: Cluster { get }
-    /// Read-only views of the controller (free space, the catalogue of backups) that the composition root provides.
+    /// Read-only views of the admin machine (free space, the catalogue of backups) that the composition root provides.
     func view<View>(_ type: View.Type) throws -> View
     func read<F: Fact>(_ fact: F, on host: HostName) async throws(FactFailure) -> F.Value
 }

@@ -2,19 +2,19 @@ package import ClusterModel
 import RemoteShell
 import Synchronization
 
-/// Reads facts, each once: all that is wanted of a host travels in one round trip.
+/// Reads each fact once, and all facts of a host in one round trip.
 package actor FactCache {
     private let cluster: Cluster
     private let connections: any HostConnections
     private let parallel: Int
     private let time: (any TimeSource)?
     private var answers: [FactRequest: Result<ProbeBatch.Answer, FactFailure>] = [:]
-    /// What answers were read as, and by which fact: checks that compare hosts read the same answer once for every host.
+    /// Parsed answers, each with its fact: checks that compare hosts read the same answer once for every host.
     private var values: [FactRequest: (fact: any Fact, value: any Sendable)] = [:]
 
     /// Begins without any answer; `parallel` is how many hosts are read at the same time.
     ///
-    /// With `time`, answers carry when they were asked for and when they came: only so can hosts' clocks be compared.
+    /// With `time`, each answer records when it was requested and when it arrived, which is needed to compare hosts' clocks.
     package init(
         cluster: Cluster,
         connections: any HostConnections,
@@ -71,7 +71,7 @@ package actor FactCache {
         return try answer.get()
     }
 
-    /// The value of one fact on one host, made of its answer once.
+    /// The value of one fact on one host, parsed only once.
     func value<F: Fact>(of fact: F, on host: HostName) async throws -> F.Value {
         let request = FactRequest(fact, on: host)
         if let known = values[request], known.fact as? F == fact, let value = known.value as? F.Value { return value }
@@ -80,7 +80,7 @@ package actor FactCache {
         return value
     }
 
-    /// The value of a fact that was read before; nil when nobody asked for it, or it could not be had.
+    /// The value of a fact that was read before; nil if it was never requested, or could not be read.
     package func known<F: Fact>(_ fact: F, on host: HostName) async -> F.Value? {
         guard answers[FactRequest(fact, on: host)] != nil else { return nil }
         return try? await value(of: fact, on: host)
@@ -113,10 +113,10 @@ package actor FactCache {
         }
     }
 
-    /// 20,000 pods are some 6 MiB; this is only to notice a host that never stops.
+    /// The limit only catches a host that never stops sending: 20,000 pods are about 6 MiB.
     private static let longestAnswer = 256 << 20
-    /// What is much takes long, and is told bit by bit.
-    private static let patience = CommandLimits(deadline: .seconds(900), idle: .seconds(60))
+    /// A large answer takes long but keeps arriving, so the deadline is long and the idle timeout is short.
+    private static let timeouts = CommandLimits(deadline: .seconds(900), idle: .seconds(60))
 
     private static func ask(
         _ requests: [FactRequest],
@@ -127,9 +127,9 @@ package actor FactCache {
         let batch = ProbeBatch(requests.map(\.command))
         let connection = try await connections.connection(to: host)
         let output = CollectingSink(limit: longestAnswer, time: time)
-        // Not before the connection is there: logging in may take seconds.
+        // Take the time after connecting, because logging in may take seconds.
         let asked = time?.uptime
-        let result = try await connection.download(batch.command, to: output, limits: patience)
+        let result = try await connection.download(batch.command, to: output, limits: timeouts)
         return batch.answers(output: output.bytes, errorOutput: result.errorOutput.bytes) { end in
             guard let asked, let come = output.arrival(of: end), asked <= come else { return nil }
             return asked...come
@@ -150,7 +150,7 @@ package actor FactCache {
 }
 
 extension TransportError {
-    /// The same error of a command that only read: whether it ran or not, nothing was changed.
+    /// This error for a read-only command: whether the command ran or not, nothing was changed.
     var ofReading: TransportError {
         TransportError(kind, host: host, event, next: next, commandMayHaveStarted: false)
     }

@@ -9,7 +9,7 @@ package protocol HostConnections: Sendable {
     /// Forgets a connection whose link was lost: the next one is recreated.
     func drop(_ host: HostName) async
 
-    /// Where tasks run best that only pass bytes between many hosts and memory; nil for anywhere.
+    /// The best executor for tasks that only pass bytes between many hosts and memory; nil for any.
     var executor: (any TaskExecutor)? { get }
 }
 

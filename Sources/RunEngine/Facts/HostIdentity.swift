@@ -32,6 +32,6 @@ package struct HostIdentity: Fact {
         return Value(machineID: lines[0], bootID: lines[1], hostname: lines[2])
     }
 
-    /// A reboot between plan and run is no reason to plan again; another machine is.
+    /// Only the machine id: a reboot between plan and run needs no new plan, but another machine does.
     package func bound(_ value: Value) throws -> JSONValue? { .string(value.machineID) }
 }

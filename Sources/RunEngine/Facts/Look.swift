@@ -1,14 +1,14 @@
 package import ClusterModel
 
-/// What came of looking at a fact, seen or not.
+/// The result of reading a fact: its value, or why it could not be read.
 ///
-/// That Rollbook could not look says nothing about the thing itself: it is not down, absent or empty. So a fact's value has only
-/// what was seen, its parser throws for the rest, and no caller turns that into nil with `try?`.
+/// A failure to read says nothing about the thing itself: it does not mean down, absent or empty. So a fact's value has only what was seen,
+/// its parser throws for the rest, and no caller turns that error into nil with `try?`.
 package enum Look<Value: Sendable>: Sendable {
     case seen(Value)
     case couldNotLook(OperatorMessage)
 
-    /// For a caller that cannot go on without it.
+    /// The value, for a caller that cannot continue without it.
     package func get() throws(OperatorMessage) -> Value {
         switch self {
         case .seen(let value): return value

@@ -47,7 +47,7 @@ final class RecordingFactReader: FactReader {
             throw FactFailure(
                 host: host,
                 fact: F.name,
-                message: OperatorMessage(.refused, at: host.text, "cannot make out \(F.name): \(error)")
+                message: OperatorMessage(.refused, at: host.text, "cannot parse \(F.name): \(error)")
             )
         }
     }

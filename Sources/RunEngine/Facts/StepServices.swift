@@ -2,14 +2,14 @@ import ClusterModel
 import Journal
 import RemoteShell
 
-/// A mistake in the program or in how a step is used; ends with exit code 1.
+/// A bug in Rollbook or in how a step is used; ends with exit code 1.
 package struct StepFault: Error, Sendable, Hashable, CustomStringConvertible {
     package let description: String
 
     package init(_ description: String) { self.description = description }
 }
 
-/// Things of the controller that steps need (a backup store, say), handed in by the composition root.
+/// Services of the admin machine that steps need, such as a backup store, provided by the composition root.
 package struct StepServices: Sendable {
     private var entries: [ObjectIdentifier: any Sendable] = [:]
 

@@ -4,7 +4,7 @@ package import ClusterModel
 struct InputValues: Sendable {
     /// Given and default values by name.
     private(set) var values: [String: String] = [:]
-    /// The same under the names that were given, so that a script finds in the plan what it has set.
+    /// The values under the names that were given, so that a script finds in the plan what it has set.
     private(set) var asGiven: [String: String] = [:]
     /// The hosts that inputs leave out, each with the input that says so.
     private(set) var leftOut: [(host: String, input: String)] = []
@@ -72,17 +72,17 @@ struct InputValues: Sendable {
         _ cluster: Cluster,
         _ files: (any InputFiles)?
     ) throws(OperatorMessage) {
-        // As `seen(by:)` has it, the former name wins.
+        // The former name wins, as in `seen(by:)`.
         let name = input.formerName.flatMap { asGiven[$0] == nil ? nil : $0 } ?? input.name
         guard let form = input.form, let value = asGiven[name], !input.isNotGiven(value) else { return }
-        // A file that the runbook itself names lies beside it, where its step looks.
+        // A default file is beside the runbook, and its step checks it there.
         let files = given[name] == nil ? nil : files
         guard let problem = form.flaw(of: value) ?? form.absence(of: value, in: cluster, files) else { return }
         let place = given[name] == nil ? "the runbook's default of \(name)" : place(of: name)
         throw OperatorMessage(.usage, at: place, problem, state: "Nothing was contacted")
     }
 
-    /// Puts an id in the place of a word such as `latest`, so that a backup taken later cannot change what a plan does.
+    /// Replaces an alias such as `latest` with an id, so that a backup taken later cannot change what a plan does.
     mutating func pinBackups(of runbook: WholeRunbook, to find: (BackupAlias) async throws -> String?) async throws {
         var pinned: [BackupAlias: String] = [:]
         for input in runbook.inputs + runbook.includedInputs where input.form == .backupId {
@@ -93,7 +93,7 @@ struct InputValues: Sendable {
                     throw OperatorMessage(
                         .refused,
                         at: "\(name)=\(alias.rawValue)",
-                        "this controller has no backup of the cluster that is complete and verified",
+                        "this machine has no backup of the cluster that is complete and verified",
                         state: "Nothing was contacted",
                         next: "rollbook backups list, and name one by its id; or get a copy with rollbook backups fetch"
                     )
@@ -115,7 +115,7 @@ struct InputValues: Sendable {
                 throw OperatorMessage(
                     .usage,
                     at: place(of: later),
-                    "'\(text)' is not a version of a later minor than \(named[named.count - 1])",
+                    "'\(text)' is not a later minor version than \(named[named.count - 1])",
                     state: "Nothing was contacted"
                 )
             }
@@ -124,7 +124,7 @@ struct InputValues: Sendable {
         return named
     }
 
-    /// Makes these the values of one plan for the first hop.
+    /// Sets the input to the first minor version, and its `laterHops` to the remaining ones.
     mutating func pin(_ hops: [KubernetesVersion], to input: RunbookInput) {
         guard let later = input.laterHops, let first = hops.first else { return }
         let rest = hops.dropFirst().map(\.description).joined(separator: ",")

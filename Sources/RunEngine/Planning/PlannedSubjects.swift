@@ -1,13 +1,13 @@
 import ClusterModel
 import Journal
 
-/// What the steps planned so far are going to change, host by host: a step about the same is decided when its turn comes.
+/// What the steps planned so far will change on each host: a later step with the same subject is decided at its turn.
 struct PlannedSubjects {
     private var changing: [HostName: [(subject: StepSubject, kind: String, isPreparation: Bool)]] = [:]
-    /// The kinds of the steps that have something to do for sure, on any host.
+    /// The kinds of the steps that certainly have something to do, on any host.
     private(set) var kinds: Set<String> = []
 
-    /// The step as it stands in the plan.
+    /// The step as it appears in the plan.
     mutating func judge(_ planned: PlannedStep, _ step: some Step) -> PlannedStep {
         var planned = planned
         if let earlier = decider(of: planned, step.subjects) {
@@ -25,20 +25,20 @@ struct PlannedSubjects {
         return planned
     }
 
-    /// The last earlier kind after which alone it can be decided.
+    /// The kind of the last earlier step that must run before this step can be decided.
     private func decider(of planned: PlannedStep, _ subjects: [StepSubject]) -> String? {
         let earlier = changing[planned.host] ?? []
         let known = earlier.last { $0.subject != .anything && subjects.contains($0.subject) }?.kind
         switch planned.decision {
-        // What only reads will read what is there at its turn.
+        // A step that only reads needs no new decision: it reads the current state at its turn.
         case .change where planned.stepClass == .read: return nil
-        // It has named itself what it waits for.
+        // The step has already named what it waits for.
         case .unknown: return nil
         case .change, .warning: return known
         case .blocked(let message) where message.code != .refused: return nil
         case .noop, .blocked:
             guard !subjects.isEmpty else { return nil }
-            // What is done only for this step's sake gives it nothing to do, or each would be the reason for the other.
+            // A preparation for this step must not give the step something to do, or each would be the reason for the other.
             let causes = earlier.filter { !($0.isPreparation && planned.decision.isNothingToDo) }
             return known ?? causes.last { $0.subject == .anything || subjects.contains(.anything) }?.kind
         }

@@ -10,15 +10,15 @@ extension Planner {
         package let bindings: PlanBindings
         package let program: String
         package let moment: UTCMoment
-        /// Only these of the hosts that the stages pick; steps on the controller stay.
+        /// Limits the hosts that the stages select; steps on the admin machine are kept.
         package let limit: HostSelector?
-        /// Hosts left out of every stage: away, and not to be waited for.
+        /// Hosts that are excluded from every stage, and that no gate waits for.
         package let without: [HostName]
         /// Kinds whose steps are left out.
         package let skipped: Set<String>
         /// Where the files are that inputs name; nil leaves them to the steps that read them.
         package let files: (any InputFiles)?
-        /// Finds the id of the backup that a word stands for, without asking the hosts that are left out; nil if there is none.
+        /// Finds the id of the backup that an alias stands for, without asking the excluded hosts; nil if there is none.
         package let findBackup: @Sendable (BackupAlias, _ without: [HostName]) async throws -> String?
 
         package init(

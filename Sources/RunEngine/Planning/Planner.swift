@@ -3,7 +3,7 @@ import Journal
 
 /// Makes plans out of a runbook, a cluster and facts.
 ///
-/// It can only read.
+/// The planner only reads, and cannot change a host.
 package struct Planner: Sendable {
     private let cluster: Cluster
     private let registry: StepRegistry
@@ -11,7 +11,7 @@ package struct Planner: Sendable {
     private let views: StepServices
     private let includes: @Sendable (String) throws -> Runbook
 
-    /// `views` are read-only views of the controller for `decide`; `includes` finds a runbook that another one includes.
+    /// `views` are read-only views of the admin machine for `decide`; `includes` finds a runbook that another one includes.
     package init(
         cluster: Cluster,
         registry: StepRegistry,
@@ -105,7 +105,7 @@ package struct Planner: Sendable {
         )
     }
 
-    /// A plan is for one hop: what a later one will find cannot be known before the first has run.
+    /// A plan covers one minor version: the state for a later upgrade is not known until the first has run.
     private func findHops(of input: RunbookInput, in inputs: inout InputValues, without: [HostName]) async throws {
         let named = try inputs.namedHops(of: input)
         guard !named.isEmpty, let routes = registry.routes else { return }
@@ -113,7 +113,7 @@ package struct Planner: Sendable {
         inputs.pin(try await routes.hops(through: named, without: without, facts.reader(of: cluster)), to: input)
     }
 
-    /// What the stages will ask for, each once, beginning with who each host is.
+    /// The facts that the stages need, each once, starting with each host's identity.
     private func wantedFacts(of drafts: [StageDraft]) -> [FactRequest] {
         var wanted: [FactRequest] = []
         var seen: Set<FactRequest> = []
@@ -153,7 +153,7 @@ package struct Planner: Sendable {
         return planned
     }
 
-    /// A step as facts read now decide it; `fixed` are the kinds of which the plan has a step with something to do already.
+    /// Decides a step from the current facts; `fixed` are the kinds for which the plan already has a step with something to do.
     private func decide(_ draft: StepDraft, after fixed: Set<String>, isDeferred: Bool) async throws -> PlannedStep {
         let reader = RecordingFactReader(cluster: cluster, cache: facts, views: views)
         let decision: Decision

@@ -1,7 +1,7 @@
 import ClusterModel
 import Journal
 
-/// A stage bound to its hosts, with its steps and gates made; what the planner then decides on.
+/// A stage bound to its hosts, with its steps and gates created, for the planner to decide.
 struct StageDraft {
     let source: RunbookStage
     let hosts: [Host]
@@ -89,13 +89,13 @@ struct StageDraft {
         requireFacts = require.flatMap { $0.gate.facts(in: cluster) }.filter { !without.contains($0.host) }
     }
 
-    /// Steps that are only there for the sake of others, such as a drain, do not count.
+    /// Whether the parameters leave the stage nothing to do; steps that only support other steps, such as a drain, do not count.
     var asksForNothing: Bool {
         let own = steps.map(\.step).filter { $0.traits.purpose == nil }
         return !own.isEmpty && own.allSatisfy(\.asksForNothing)
     }
 
-    /// Has hosts that a step wants to be last take their turn after the others, where they take turns.
+    /// In a serial stage, moves the hosts that a step wants to be last to the end.
     mutating func putLast(_ facts: any FactReader) async {
         guard case .serial = source.pace, batches.count > 1 else { return }
         var reasons: [HostName: String] = [:]
@@ -122,7 +122,7 @@ struct StageDraft {
             let selector = try HostSelector(try inputs.substitute(stage.selector))
             return (try selector.hosts(in: cluster), selector.picksController)
         } catch {
-            // What an operator gave as an input is theirs to fix, not the runbook's author's.
+            // If the selector comes from an input, the operator must fix it, not the runbook's author.
             let isGiven = stage.selector.contains("${inputs.")
             throw OperatorMessage(isGiven ? .usage : .invalidInput, at: "stage '\(stage.name)'", "\(error)")
         }

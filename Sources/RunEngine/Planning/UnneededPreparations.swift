@@ -1,9 +1,9 @@
-// What is planned only for the sake of other steps has nothing to do where those have nothing to do.
+// A preparation has nothing to do if the steps that it prepares for have nothing to do.
 
 extension Planner {
-    /// The steps of a stage; where a host needs none of those that it would be prepared for there, it has nothing to do at all.
+    /// The steps of a stage, with a host's preparations skipped if its other steps in the stage have nothing to do.
     ///
-    /// A stage that only prepares does so for others, or for people.
+    /// A stage that has only preparations is kept: it prepares for other stages, or for manual work.
     static func pruningUnneededPreparations(
         _ steps: [PlannedStep],
         _ purposes: [StepPurpose?]
@@ -18,7 +18,7 @@ extension Planner {
         }
     }
 
-    /// The steps of a plan; where the stages that others are prepared for have nothing to do, those that prepare have nothing either.
+    /// The steps of a plan, with the preparation stages skipped if all other stages have nothing to do.
     static func withoutVainStages(_ steps: [PlannedStep], _ arePreparations: [Bool]) -> [PlannedStep] {
         let served = steps.filter { !arePreparations[$0.stage] }
         guard !served.isEmpty, served.allSatisfy(\.decision.isNothingToDo) else { return steps }

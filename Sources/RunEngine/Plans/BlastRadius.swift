@@ -2,14 +2,14 @@ package import ClusterModel
 
 /// How much of the cluster a plan takes out of service at the same time: arithmetic on the plan alone.
 ///
-/// Counted are steps that say so of themselves (`takesHostAway`). Hosts that were left out, or that did not answer when the
-/// plan was made, count as away already, and cannot be lost again.
+/// Only steps marked `takesHostAway` count. Hosts that were left out, or that did not answer when the plan was made, count as away already,
+/// and cannot be lost again.
 package struct BlastRadius: Sendable, Hashable {
-    /// The most hosts that are away at once by the plan's doing, by what they are above all; roles without any are absent.
+    /// The most hosts that the plan takes out at once, by their main role; roles without any are absent.
     package let atOnce: [Role: Int]
-    /// The plan stops the whole cluster, and that is what it is for.
+    /// Whether the plan stops the whole cluster on purpose.
     package let isOutage: Bool
-    /// Why the plan must not be executed; nil when quorum and every pair of load balancers outlast it.
+    /// Why the plan must not be executed; nil if it keeps quorum and at least one load balancer.
     package let risk: OperatorMessage?
 
     package init(of plan: Plan) {
@@ -55,7 +55,7 @@ package struct BlastRadius: Sendable, Hashable {
             let away = all.filter { gone.contains($0.name) }.map(\.name.text)
             let isVoter = role == .etcd || role == .master
             let left = all.count - away.count - together
-            // A cluster of one master, or one load balancer, cannot be changed without an interruption; that is no news.
+            // A cluster with one master, or one load balancer, cannot be changed without an interruption, so that is allowed.
             guard all.count > 1, isVoter ? !Quorum.holds(healthy: left, of: all.count) : left < 1 else { continue }
             let what =
                 isVoter

@@ -1,13 +1,13 @@
 import ClusterModel
 
-/// What is left to do when a plan was for one hop of several.
+/// What is left to do after one plan of an upgrade across several minor versions.
 package struct NextHop: Sendable, Hashable {
     /// The versions that are still to come.
     package let versions: [String]
-    /// For the next plan: those of this one that are not defaults, moved on by one hop.
+    /// The inputs of the next plan: this plan's non-default inputs, advanced by one minor version.
     package let inputs: [String: String]
 
-    /// Nil if the plan is for the last hop, or its runbook only ever does the first.
+    /// Nil if the plan is for the last minor version, or if its runbook only ever does the first.
     package init?(after plan: Plan, of runbook: Runbook) {
         guard runbook.hops == .all, let input = runbook.inputs.first(where: { $0.laterHops != nil }),
             let later = input.laterHops

@@ -6,7 +6,7 @@ import Journal
 ///
 /// Formats are permanent: Format.md of this module says what every field means.
 package struct Plan: Sendable, Hashable, Codable {
-    /// Version of the plan format this program writes and executes.
+    /// Version of the plan format that this build writes and executes.
     package static let formatVersion = 1
 
     package let v: Int
@@ -70,8 +70,8 @@ package struct Plan: Sendable, Hashable, Codable {
             throw OperatorMessage(
                 .stale,
                 at: place,
-                "the plan has format \(head.v), this program writes and executes \(formatVersion)",
-                next: "make it again with rollbook plan, or use the program that made it"
+                "the plan has format \(head.v), this build of Rollbook writes and executes \(formatVersion)",
+                next: "make it again with rollbook plan, or use the Rollbook binary that made it"
             )
         }
         do { return try JSONDecoder().decode(Plan.self, from: Data(bytes)) } catch {
@@ -81,9 +81,9 @@ package struct Plan: Sendable, Hashable, Codable {
 
     package func steps(ofStage index: Int) -> [PlannedStep] { steps.filter { $0.stage == index } }
 
-    /// Reasons why this plan must not be executed: closed gates and blocked steps where a failure holds the run.
+    /// Reasons why this plan must not be executed: closed gates, and blocked steps in stages where a failure stops the run.
     ///
-    /// A host whose identity is in doubt stops everything, whatever could be done on the others; so does it when no host can be read.
+    /// The whole plan is refused if any host's identity is in doubt, or if no host can be read.
     package var obstacles: [OperatorMessage] {
         let unreadable = hosts.compactMap(\.unreachable)
         let alarms = unreadable.filter { $0.code == .security }
@@ -115,7 +115,7 @@ package struct Plan: Sendable, Hashable, Codable {
         )
     }
 
-    /// What the dry run ends with; `isCheck` makes changes that wait a result of their own.
+    /// The exit code of the dry run; with `isCheck`, pending changes have a code of their own.
     package func exitCode(isCheck: Bool) -> ExitCode {
         guard obstacles.isEmpty else { return .mostSevere(obstacles.map(\.code)) }
         if steps.contains(where: \.isBlocked) { return .partial }
@@ -123,7 +123,7 @@ package struct Plan: Sendable, Hashable, Codable {
     }
 }
 
-/// What the plan was computed from; a saved plan is refused when one of them is another now.
+/// What the plan was computed from; a saved plan is refused if any of it has changed.
 package struct PlanBindings: Sendable, Hashable, Codable {
     package let inventory: String
     package let runbook: String
@@ -147,7 +147,7 @@ package struct PlanBindings: Sendable, Hashable, Codable {
         self.includes = includes
     }
 
-    /// The same with the runbooks that turned out to be included.
+    /// A copy with the digests of the included runbooks.
     func adding(_ included: [String: String]) -> PlanBindings {
         PlanBindings(
             inventory: inventory,
@@ -167,7 +167,7 @@ package struct PlannedHost: Sendable, Hashable, Codable {
     package let unreachable: OperatorMessage?
 }
 
-/// Hosts that could not be read, by name, to tell the messages about their steps that say no more than that.
+/// Hosts that could not be read, by name, for recognising step messages that only repeat that failure.
 private struct UnreadableHosts {
     private let messages: [String: OperatorMessage]
 
@@ -175,7 +175,7 @@ private struct UnreadableHosts {
         messages = hosts.reduce(into: [:]) { $0[$1.name.text] = $1.unreachable }
     }
 
-    /// What is said of the host, when a message about it or about a step on it has that cause.
+    /// The host's own failure, if that is the cause of a message about the host or about a step on it.
     func cause(of message: OperatorMessage) -> OperatorMessage? {
         guard let host = message.place?.split(separator: "/").first, let known = messages[String(host)],
             known.code == message.code, known.event == message.event
@@ -192,7 +192,7 @@ package struct PlannedStage: Sendable, Hashable, Codable {
     package let batches: [[HostName]]
     /// Why they are not in the inventory's order; nil when they are.
     package let order: String?
-    /// Hosts at the same time within a batch; 0 is the program's limit.
+    /// Hosts at the same time within a batch; 0 means the limit of `--parallel`.
     package let parallel: Int
     /// Hosts that may fail before nothing new begins; nil for what `onFailure` says.
     package let maxFailures: Int?
@@ -200,14 +200,14 @@ package struct PlannedStage: Sendable, Hashable, Codable {
     package let gates: [PlannedGate]
 }
 
-/// A gate, and how it stood when the plan was made.
+/// A gate, and its state when the plan was made.
 package struct PlannedGate: Sendable, Hashable, Codable {
     package let kind: String
     package let parameters: [String: JSONValue]
     package let detail: String?
     package let remarks: [String]
     package let closed: OperatorMessage?
-    /// Whether no waiting opens it; nil for no.
+    /// Whether waiting cannot open the gate; nil for no.
     package let isFinal: Bool?
 }
 
@@ -215,13 +215,13 @@ package struct PlannedGate: Sendable, Hashable, Codable {
 package struct PlannedStep: Sendable, Hashable, Codable {
     package enum Outlook: Sendable, Hashable {
         case noop(reason: String)
-        /// Nothing is done about what the reason says, and an operator should know.
+        /// The step changes nothing, but the operator should know the reason.
         case warning(reason: String, next: String? = nil)
         case change([PlannedChange])
         case unknown(until: String)
         case blocked(OperatorMessage)
 
-        /// Facts read now decide nothing then.
+        /// Whether the step is decided at its turn, so that facts read during planning do not bind it.
         var isDecidedLater: Bool { if case .unknown = self { true } else { false } }
 
         var isNothingToDo: Bool {
@@ -239,9 +239,9 @@ package struct PlannedStep: Sendable, Hashable, Codable {
     package let parameters: [String: JSONValue]
     package let stepClass: StepClass
     package let reversal: Reversal
-    /// Its host serves less while it runs; nil for no.
+    /// Whether the host's service is reduced while the step runs; nil for no.
     package let takesHostAway: Bool?
-    /// Stopping the whole cluster is what the runbook is for; nil for no.
+    /// Whether the step is part of stopping the whole cluster on purpose; nil for no.
     package let outage: Bool?
     package internal(set) var decision: Outlook
     package internal(set) var preconditions: [Precondition]

@@ -1,6 +1,6 @@
 import ClusterModel
 
-// How a plan writes what is one of several: an object whose `kind` says which. The forms are permanent (Format.md).
+// How a plan encodes an enum: as an object whose `kind` names the case. The forms are permanent (Format.md).
 
 extension PlannedStep.Outlook: Codable {
     private enum Field: String, CodingKey { case kind, reason, warning, next, changes, until, message }

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// What can be rolled back of a step.
+/// Whether a step can be rolled back.
 package enum Reversal: Sendable, Hashable {
     case undoable
     case nothingToUndo

@@ -137,7 +137,7 @@ package struct HostSelector: Sendable, Hashable {
         }
         let base = String(body[..<open])
         guard base != "controller" else {
-            throw Problem(description: "selector '\(text)': the controller is one place and takes no index")
+            throw Problem(description: "selector '\(text)': 'controller' is one machine and takes no index")
         }
         switch bounds.count {
         case 1:

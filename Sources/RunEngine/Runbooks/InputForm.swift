@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// The controller's files, as far as inputs name them; a relative path begins in the current folder.
+/// The admin machine's files that inputs name; a relative path starts in the current folder.
 package protocol InputFiles: Sendable {
     /// Nil where there is nothing at that path.
     func isFolder(_ path: String) -> Bool?
@@ -16,7 +16,7 @@ package enum BackupAlias: String, Sendable, Hashable {
 
 /// What the value of an input must be, beyond the type that steps get it as.
 ///
-/// All of it is known without asking a host, so a typo is never hidden behind a host that does not answer.
+/// Every form is checked without asking a host, so a host that does not answer never hides a typo.
 package enum InputForm: Sendable, Hashable {
     /// One host's name; with `mayBeGone` also a name that the inventory no longer has.
     case host(among: HostSelector?, mayBeGone: Bool)
@@ -68,7 +68,7 @@ package enum InputForm: Sendable, Hashable {
         }
     }
 
-    /// What a text is not, as far as its look tells; nil when it looks right.
+    /// Why a text does not have this form, by its syntax alone; nil if the syntax is valid.
     package func flaw(of text: String) -> String? {
         func unless(_ isRight: Bool, _ expectation: String) -> String? {
             isRight ? nil : "'\(text)' is not \(expectation)"
@@ -88,7 +88,7 @@ package enum InputForm: Sendable, Hashable {
                 text.wholeMatch(of: /([A-Za-z0-9][A-Za-z0-9.-]*|\[[0-9A-Fa-f:]+\])(:[0-9]+)?(\/[a-z0-9._-]+)*/) != nil
             return unless(isRegistry, "a valid registry, such as registry.example:5000/kubernetes")
         case .imageTag:
-            return unless(text.wholeMatch(of: /[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}/) != nil, "a valid tag of an image")
+            return unless(text.wholeMatch(of: /[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}/) != nil, "a valid image tag")
         case .percentage: return unless(Int(text).map((0...100).contains) == true, "a percentage from 0 to 100")
         case .atLeast(let least): return unless(Int(text).map { $0 >= least } == true, "\(least) or more")
         case .items(let words):
@@ -97,7 +97,7 @@ package enum InputForm: Sendable, Hashable {
         }
     }
 
-    /// Why a text names nothing that is there; nil when it does.
+    /// Why the host or file that a text names does not exist or is not allowed; nil if it is fine.
     func absence(of text: String, in cluster: Cluster, _ files: (any InputFiles)?) -> String? {
         switch self {
         case .host(let among, let mayBeGone):
@@ -125,7 +125,7 @@ package enum InputForm: Sendable, Hashable {
             return stranger(in: [host], to: among, cluster)
         }
         if HostSelector.groups.contains(name) { return "'\(name)' is a group; name one host" }
-        if mayBeGone { return isSafeName(name.lowercased()) ? nil : "'\(name)' is not a valid name of a host" }
+        if mayBeGone { return isSafeName(name.lowercased()) ? nil : "'\(name)' is not a valid host name" }
         let hint = nearest(to: name, among: cluster.hosts.map(\.name.text)).map { "; did you mean '\($0)'?" } ?? ""
         return "the inventory has no host \(name)\(hint)"
     }

@@ -10,7 +10,7 @@ package enum ParameterType: Sendable, Hashable {
     case kubernetesVersion
     case choice([String])
     case strings
-    /// A shell script: its `${…}` are the shell's, and nothing is put into it.
+    /// A shell script: its `${…}` belong to the shell, and Rollbook substitutes nothing.
     case script
 
     /// The word used in runbooks and messages.
@@ -27,7 +27,7 @@ package enum ParameterType: Sendable, Hashable {
         }
     }
 
-    /// What a message says of a value that is none: `'soon' is not a valid duration, such as 90s, 10m or 2h`.
+    /// What an error message says was expected: `'soon' is not a valid duration, such as 90s, 10m or 2h`.
     var expectation: String {
         switch self {
         case .string, .strings, .script: "a valid \(word)"
@@ -80,7 +80,7 @@ package protocol KindCatalogue: Sendable {
     var gateSignatures: [String: KindSignature] { get }
     /// The step kinds that `checks: all` stands for, in order, each with the name of its stage.
     var checks: [(kind: String, stage: String)] { get }
-    /// What `takeOut` stands for; nil where the kinds have no way out of service.
+    /// What `takeOut` stands for; nil if the catalogue cannot take hosts out of service.
     var takeOut: TakeOutRules? { get }
 }
 

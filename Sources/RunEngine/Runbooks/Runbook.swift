@@ -14,7 +14,7 @@ package struct Runbook: Sendable, Hashable {
     package var hops = Hops.all
     package var help = RunbookHelp()
 
-    /// Which hops are run, if an input has `laterHops`.
+    /// Whether all minor versions are run or only the first, if an input has `laterHops`.
     package enum Hops: String, Sendable, Hashable, CaseIterable { case all, first }
 
     /// What its runs count as for the inventory's `backup.ping`, and for the metrics of backup runs.
@@ -46,7 +46,7 @@ package struct RunbookInput: Sendable, Hashable {
     package var formerName: String?
     /// The input that names hosts to leave out, as `--without` does, once this one is true or not empty; it may be this one.
     package var leavesOut: String?
-    /// Of a version that may be several minors away: the input that gets the hops after the first.
+    /// For a version that may be several minor versions ahead: the input that gets the versions after the first.
     package var laterHops: String?
     /// What a value must be beyond its type.
     package var form: InputForm?
@@ -91,12 +91,12 @@ package struct RunbookStage: Sendable, Hashable {
     package enum Pace: Sendable, Hashable {
         /// Batches of these sizes, the last one repeated; each is a count or a percentage of the stage's hosts.
         case serial([HostShare])
-        /// All hosts, at most this many at once (nil: the program's limit).
+        /// All hosts, at most this many at once (nil: the limit of `--parallel`).
         case parallel(cap: Int?)
     }
 
     package enum FailurePolicy: String, Sendable, Hashable, Codable, CaseIterable {
-        /// Stop scheduling; the rest of the run is held.
+        /// Start nothing new; the run ends with the status `held`.
         case hold
         /// Other hosts and later stages go on; the run ends as partial.
         case `continue`
@@ -113,11 +113,11 @@ package struct RunbookStage: Sendable, Hashable {
     /// Conditions waited for after each batch.
     package let gates: [StepCall]
     package let steps: [StepCall]
-    /// Another runbook whose stages stand here instead of steps.
+    /// Another runbook whose stages replace this stage.
     package let include: String?
-    /// Whether it is there for the sake of the other stages alone: where none of them has anything to do, neither has it.
+    /// Whether the stage only prepares for the other stages, and is skipped if none of them has anything to do.
     package private(set) var isPreparation: Bool
-    /// Whether it is about something that earlier stages create, so that nothing of it is decided before its turn.
+    /// Whether the stage works on something that earlier stages create, so that its steps are only decided at their turn.
     package var isDeferred = false
     /// Names of inputs; the stage is left out of a plan in which one of them is empty or false.
     package var conditions: [String] = []
@@ -125,7 +125,7 @@ package struct RunbookStage: Sendable, Hashable {
     package var groupLabel: String?
     /// In a stage of an included runbook: the former names of that runbook's inputs, by their present names.
     var formerNames: [String: String] = [:]
-    /// Likewise the defaults of its inputs: a runbook that includes it keeps working when it gets a new one.
+    /// The defaults of that runbook's inputs, so that a runbook that includes it keeps working when it gets a new input.
     var inputDefaults: [String: String] = [:]
     package let location: SourceLocation
 
@@ -157,14 +157,13 @@ package struct RunbookStage: Sendable, Hashable {
 }
 
 extension RunbookStage {
-    /// The stage as it stands in the place of one that includes its runbook: told apart by that one's name, as much needed, and as
-    /// patient.
+    /// The stage as part of the including stage `outer`, whose name, conditions and tolerance of failures it inherits.
     func standing(for outer: RunbookStage, from runbook: Runbook) -> RunbookStage {
         var stage = self
         for input in runbook.inputs where stage.formerNames[input.name] == nil {
             stage.formerNames[input.name] = input.formerName
         }
-        // A backup is never chosen unasked: no plan would pin it.
+        // A backup input never gets its default here, because no plan would pin it to an id.
         for input in runbook.inputs where input.form != .backupId {
             guard let value = input.defaultValue else { continue }
             stage.inputDefaults[input.name] = input.type.canonical(value)

@@ -4,9 +4,9 @@ package import ClusterModel
 ///
 /// The loader expands it to ordinary steps, gates and stages, so plans and journals know nothing of it.
 package struct TakeOutRules: Sendable {
-    /// In the order in which a host gives them up; it takes them on again in the reverse order.
+    /// The duties in the order in which a host stops them; it resumes them in the reverse order.
     package let duties: [Duty]
-    /// Starts to measure what clients notice, before a host gives up anything.
+    /// Starts to measure what clients notice, before a host stops any duty.
     package let measure: Duty.Call
     /// Ends the measuring, after the runbook's last stage.
     package let report: Duty.OwnStage
@@ -49,7 +49,7 @@ package struct Duty: Sendable {
     package let summary: String
     /// A selector of the hosts that have this duty; the other hosts of a stage get none of its steps.
     package let hosts: String
-    /// Steps that only look, before the host gives up any duty.
+    /// Read-only steps that run before the host stops any duty.
     package let checks: [Call]
     package let leave: [Call]
     package let comeBack: [Call]

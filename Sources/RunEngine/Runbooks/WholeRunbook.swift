@@ -8,7 +8,7 @@ package struct WholeRunbook: Sendable {
 
     /// The inputs of the runbook itself: only those can be set.
     package let inputs: [RunbookInput]
-    /// Those of the runbooks it includes, which get the values of the same names.
+    /// The inputs of the included runbooks, which get the values of the inputs with the same names.
     private(set) var includedInputs: [RunbookInput] = []
 
     /// Finds the runbooks that are included with `find`.
@@ -28,7 +28,7 @@ package struct WholeRunbook: Sendable {
         _ find: (String) throws -> Runbook
     ) throws -> [RunbookStage] {
         guard !outer.contains(runbook.name) else {
-            throw OperatorMessage(.invalidInput, at: runbook.name, "runbooks include each other in a circle")
+            throw OperatorMessage(.invalidInput, at: runbook.name, "runbooks include each other in a cycle")
         }
         return try runbook.stages.flatMap { stage in
             guard let name = stage.include else { return [stage] }

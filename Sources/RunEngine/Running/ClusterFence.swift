@@ -3,9 +3,9 @@ import Journal
 package import RemoteShell
 import Synchronization
 
-/// Ownership of a plan's hosts, so that two controllers never change one cluster at a time (RemoteShell's Format.md, section 4).
+/// Ownership of a plan's hosts, so that two admin machines never change one cluster at a time (RemoteShell's Format.md, section 4).
 ///
-/// The lock file keeps runs of one controller apart; this keeps controllers apart. `survey` only reads, and comes before the
+/// The lock file keeps the runs of one admin machine apart; the fence keeps admin machines apart. `survey` only reads, and comes before the
 /// journal; `claim` comes after the epoch is in the journal, and before anything else is sent to a host.
 package struct ClusterFence: Sendable {
     private let run: RunID
@@ -41,7 +41,7 @@ package struct ClusterFence: Sendable {
 
     /// The epoch a new session has to use: one more than any reachable host, or the run itself, knows.
     ///
-    /// - Throws: `OperatorMessage` with code `locked` when another controller owns one of the hosts.
+    /// - Throws: `OperatorMessage` with code `locked` when another admin machine owns one of the hosts.
     package func survey(after own: Int?) async throws -> Int {
         var highest = own ?? 0
         let found = try await onAll(hosts) { host, connection in
@@ -58,13 +58,13 @@ package struct ClusterFence: Sendable {
 
     /// Claims every host that answers; those that do not are claimed when their first step comes.
     ///
-    /// The first that answers is claimed before the others, so that of two controllers at the same moment one gets them all.
+    /// The first host that answers is claimed before the others, so that if two admin machines start together, one gets all hosts.
     ///
     /// - Throws: `OperatorMessage` with code `locked` when one of them cannot be owned.
     func claimAll(epoch: Int) async throws {
         let away = Set(plan.hosts.filter { $0.unreachable != nil }.map(\.name))
         var rest = (hosts.filter { !away.contains($0.name) } + hosts.filter { away.contains($0.name) })[...]
-        // One after another only a few times: hosts that are all away must not each cost a connect limit.
+        // Try only a few hosts one by one: if all are down, each would cost a connection timeout.
         for _ in 0..<3 {
             guard let host = rest.popFirst() else { return }
             let isClaimed: [Void] = try await onAll([host]) { try await claim($0, epoch: epoch, over: $1) }
@@ -83,19 +83,19 @@ package struct ClusterFence: Sendable {
         switch HostFence.claim(from: answer.output.text) {
         case .owns: return
         case .fenced(let other):
-            throw locked(host, "a newer run owned it since (epoch \(other), this run has \(epoch))", "rollbook runs")
+            throw locked(host, "a newer run has taken it over (epoch \(other), this run has \(epoch))", "rollbook runs")
         case .owned(let owner): throw owned(host, by: owner)
         case .busy(let operation):
             throw locked(
                 host,
-                "operation \(operation) of another run still works on it",
-                "wait for its end, then try again"
+                "operation \(operation) of another run is still running on the host",
+                "wait until it ends, then try again"
             )
         case nil: throw unreadable(answer, host)
         }
     }
 
-    /// Gives the hosts back; what cannot be reached keeps the note until the next run of this controller.
+    /// Releases the hosts; an unreachable host keeps its owner until the next run of this admin machine.
     func release() async {
         let fence = HostFence(epoch: 0, run: run.text, controller: controller)
         _ = try? await onAll(hosts, isPatient: true) { _, connection in
@@ -103,14 +103,15 @@ package struct ClusterFence: Sendable {
         }
     }
 
-    /// Asks all hosts, some at a time, passing over those that cannot be reached; a lost link is tried once more, and with
-    /// `isPatient` every other one, too.
+    /// Asks all hosts, some at a time, and skips those that cannot be reached.
+    ///
+    /// A lost connection is retried once; with `isPatient`, so is every other connection error.
     private func onAll<Answer: Sendable>(
         _ hosts: some Sequence<Host>,
         isPatient: Bool = false,
         _ ask: @escaping @Sendable (Host, any HostConnection) async throws -> Answer
     ) async throws -> [Answer] {
-        // Each time again: a link that served at the beginning of a run may be gone at its end.
+        // Verify the connections each time: one that worked at the start of a run may be gone at its end.
         let link = VerifiedConnections(connections, plan: plan)
         return try await withThrowingTaskGroup(of: Answer?.self) { group in
             var waiting = hosts.makeIterator()
@@ -143,8 +144,8 @@ package struct ClusterFence: Sendable {
     private func owned(_ host: Host, by owner: HostFence.Owner) -> OperatorMessage {
         locked(
             host,
-            "it is owned by run \(owner.run) of controller \(owner.controller.name) (epoch \(owner.epoch))",
-            "finish or abandon that run there; if that controller is lost for good, add --take-over"
+            "it is owned by run \(owner.run) of admin machine \(owner.controller.name) (epoch \(owner.epoch))",
+            "finish or abandon that run there; if that machine is permanently gone, add --take-over"
         )
     }
 
@@ -153,11 +154,11 @@ package struct ClusterFence: Sendable {
     }
 
     private func unreadable(_ answer: CommandResult, _ host: Host) -> OperatorMessage {
-        let said = answer.errorOutput.text.split(separator: "\n").last.map(String.init) ?? "no answer"
+        let reason = answer.errorOutput.text.split(separator: "\n").last.map(String.init) ?? "no answer"
         return OperatorMessage(
             .storage,
             at: host.name.text,
-            "cannot keep its owner: \(said)",
+            "cannot record the host's owner: \(reason)",
             state: "Nothing was sent"
         )
     }

@@ -2,21 +2,22 @@ import ClusterModel
 import Journal
 
 extension Executor {
-    /// Gives the run up: takes back what it set and can take back, newest first, and begins nothing else.
+    /// Abandons the run: rolls back what can be rolled back, newest first, and starts nothing else.
     ///
-    /// First finds out what came of steps without an outcome; while one of them stays unknown nothing is rolled back. On each
-    /// host undoing stops at a step that cannot be undone: what was set before it may be needed for what it did. Only what changed
-    /// nothing of the host, and what made room for the time being, is never needed. When that step ends an outage of the whole
-    /// cluster, what it did needs all hosts: then only steps of the outage are rolled back, so that what was stopped runs again.
-    /// Recorded like any step, so it may be interrupted and called again; an undo that fails holds the run. One that ends `partial`
-    /// left something on purpose: that is told, and the rest is rolled back.
+    /// First finds the outcome of every step that has none; while an outcome stays unknown, nothing is rolled back. On each host, the
+    /// rollback stops at a step that cannot be undone, because that step may need the earlier changes. Only preparations and steps that did
+    /// not change the host are still undone. If the step that cannot be undone is part of an outage of the whole cluster, its result needs
+    /// all hosts: then only the steps of the outage are rolled back, so that what was stopped runs again.
+    ///
+    /// Each undo is recorded like any step, so the rollback may be interrupted and started again. An undo that fails stops the run. An undo
+    /// that ends `partial` left something on purpose: that is reported, and the rollback continues.
     package func abandon() async throws -> Ending {
         var executor = self
         executor.isAbandoning = true
-        return try await executor.session { try await executor.takeBack() }
+        return try await executor.session { try await executor.rollBack() }
     }
 
-    private func takeBack() async throws -> Ending {
+    private func rollBack() async throws -> Ending {
         let unknown = try await findOutcomes()
         guard unknown.isEmpty else { return try await end(unknown, isHeld: true) }
         var stopped: [HostName: OperatorMessage] = [:]
@@ -37,8 +38,8 @@ extension Executor {
                     at: "\(step.host)/\(step.kind)",
                     "it cannot be undone: \(reason)",
                     state: step.outage == true
-                        ? "What the run set on any host before it stays; what it stopped is started"
-                        : "What the run set on \(step.host) before it stays"
+                        ? "The run's earlier changes stay on all hosts; what it stopped is started again"
+                        : "The run's earlier changes on \(step.host) stay"
                 )
                 if step.outage == true { outageHasEnded = true }
             case .undoable:
@@ -53,13 +54,13 @@ extension Executor {
         return try await finish(.abandoned, ExitCode.mostSevere(left.map(\.code)), left)
     }
 
-    /// Whether what later steps did on the host may stand on this one.
+    /// Whether later steps on the host may depend on this step.
     private func isGround(_ step: PlannedStep) throws -> Bool {
         let traits = try registry.step(step.kind, step.parameters).traits
         return traits.changesHost && traits.purpose != .preparation
     }
 
-    /// Asks hosts and steps what came of everything that was started; what stays unknown is returned.
+    /// Asks hosts and steps for the outcome of every started step, and returns the outcomes that stay unknown.
     private func findOutcomes() async throws -> [OperatorMessage] {
         var problems: [OperatorMessage] = []
         for step in plan.steps {
@@ -98,7 +99,7 @@ extension Executor {
             .outcomeUnknown,
             at: "\(step.host)/\(step.kind)",
             "it could not be undone: \(failure.event)",
-            state: "Undoing stopped here; what was set before is as the run left it",
+            state: "The rollback stopped here; the run's earlier changes are still in place",
             next: "fix the cause, then rollbook abandon \(run)"
         )
     }

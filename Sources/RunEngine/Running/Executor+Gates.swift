@@ -2,16 +2,16 @@ import ClusterModel
 import Journal
 
 extension Executor {
-    /// Reads of an open gate in a row that a decision needs.
+    /// How many times in a row the gates must be open.
     private static let goodReads = 3
-    /// Short, for it is paid twice after every batch.
+    /// Kept short, because every batch waits for it twice.
     ///
-    /// How long something has to have been well is for the gates to ask, which know since when it is: time that has passed by then is not
-    /// waited for again.
+    /// A gate that needs something to be healthy for a while checks that itself. It knows since when that is so, and does not wait again
+    /// for time that has already passed.
     private static let timeBetweenReads = Duration.seconds(2)
     private static let gateDeadline = Duration.seconds(600)
 
-    /// The first closed condition of a stage that is about to begin, or nil when all are open; what may pass is looked at again.
+    /// The first closed condition of a stage that is about to start, or nil if all are open; temporary failures are checked again.
     func closedRequirement(of stage: PlannedStage) async throws -> OperatorMessage? {
         var again = SecondLook(time: time)
         while true {
@@ -19,7 +19,7 @@ extension Executor {
             var closed: OperatorMessage?
             for gate in stage.require where closed == nil {
                 let look = try await look(at: gate, of: stage, facts)
-                tell(look, of: stage)
+                report(look, of: stage)
                 closed = look.closed
                 if look.isFinal { return closed }
             }
@@ -30,8 +30,8 @@ extension Executor {
 
     /// Waits for the gates after a batch; nil when all of them were open three times in a row.
     ///
-    /// The gates of one look see the same facts. A gate that is closed after ten minutes, or when the run is asked to stop, is returned
-    /// as its message; one that no waiting opens at once.
+    /// The gates of one check see the same facts. Returns the message of a gate that is still closed after ten minutes, or when the run is
+    /// asked to stop. A gate that waiting cannot open is returned at once.
     func closedGate(after batch: [HostName], of stage: PlannedStage) async throws -> OperatorMessage? {
         guard !stage.gates.isEmpty else { return nil }
         let deadline = time.uptime + Self.gateDeadline
@@ -43,7 +43,7 @@ extension Executor {
             var closed: OperatorMessage?
             for gate in stage.gates where closed == nil {
                 let look = try await look(at: gate, of: stage, after: batch, facts)
-                if told.updateValue(look, forKey: gate.kind)?.text != look.text { tell(look, of: stage) }
+                if told.updateValue(look, forKey: gate.kind)?.text != look.text { report(look, of: stage) }
                 closed = look.closed
                 if look.isFinal { return closed }
             }
@@ -74,13 +74,13 @@ extension Executor {
         let detail: String
         /// Why it is closed; nil when it is open.
         let closed: OperatorMessage?
-        /// No waiting opens it.
+        /// Whether waiting cannot open the gate.
         var isFinal = false
 
         var text: String { (closed == nil ? "open " : "closed ") + detail }
     }
 
-    /// Facts of one look at gates, read from the machines of the plan: all that they will ask for of a host in one round trip.
+    /// Fresh facts for one check of the gates, read from the plan's machines in one round trip for each host.
     private func freshFacts(for gates: [PlannedGate]) async -> FactCache {
         let verified = VerifiedConnections(connections, plan: plan)
         let facts = FactCache(cluster: plan.cluster, connections: verified, parallel: parallel, time: time)
@@ -91,7 +91,7 @@ extension Executor {
         return facts
     }
 
-    private func tell(_ look: GateLook, of stage: PlannedStage) {
+    private func report(_ look: GateLook, of stage: PlannedStage) {
         events(.gate(stage: stage.name, kind: look.kind, passed: look.closed == nil, detail: look.detail))
     }
 

@@ -21,13 +21,13 @@ package struct Executor: Sendable {
     /// Hosts at the same time where the plan sets no lower limit; at least 1.
     let parallel: Int
     let events: @Sendable (RunEvent) -> Void
-    /// Ownership of the hosts; without one the run is not kept apart from those of other controllers.
+    /// Ownership of the hosts; without a fence, the run is not kept apart from the runs of other admin machines.
     package var fence: ClusterFence?
-    /// Steps that failed and that an operator wants tried again, although they are not repeated by themselves.
+    /// Failed steps that an operator wants to retry, although they are not retried automatically.
     package var retry: Set<StepID> = []
     /// Another build made the plan: its steps may have read other facts, and sent other scripts, than they do now.
     package var isPlanOfAnotherBuild = false
-    /// Nothing is begun any more, only what was done is rolled back.
+    /// Whether the session only rolls back, and starts no new step.
     var isAbandoning = false
     /// The steps of each stage by host, in plan order.
     private let lanes: [[HostName: [PlannedStep]]]
@@ -71,7 +71,7 @@ package struct Executor: Sendable {
         package let exitCode: ExitCode
         /// What went wrong, in inventory order within each stage.
         package let problems: [OperatorMessage]
-        /// No step that changes a host has begun, so a new run can take the place of this one.
+        /// No step that changes a host has started, so a new run can replace this one.
         package let isUntouched: Bool
     }
 
@@ -80,7 +80,7 @@ package struct Executor: Sendable {
     /// - Throws: when the journal cannot be written, and `Detached` when cancelled; then nothing more was sent.
     package func execute() async throws -> Ending { try await session { try await continueRun() } }
 
-    /// Owns the hosts for the time of `work`, and lets go of everything at once when cancelled.
+    /// Owns the hosts while `work` runs, and detaches at once when cancelled.
     func session(_ work: () async throws -> Ending) async throws -> Ending {
         do {
             if let fence, !fence.hosts.isEmpty {
@@ -139,7 +139,7 @@ package struct Executor: Sendable {
 
     /// Whether something of a stage is left to do.
     ///
-    /// A stage without steps is there for its gates: they are asked before anything that comes after it begins.
+    /// A stage without steps exists for its gates, which are checked before any later stage starts.
     private func hasWork(stage index: Int) -> Bool {
         let state = journal.state
         guard lanes[index].isEmpty else {
@@ -155,7 +155,7 @@ package struct Executor: Sendable {
         if let closed = try await closedRequirement(of: stage) { return ([closed], true) }
         var problems: [OperatorMessage] = []
         let budget = FailureBudget(budget: stage.maxFailures)
-        /// Hosts of batches in which nothing had to be done, or nothing more: one look at the gates is for all of them.
+        /// Hosts of batches that had nothing left to do: one check of the gates covers all of them.
         var unproven: [HostName] = []
         for batch in stage.batches {
             if stop.requested != nil { return (problems, true) }
@@ -221,7 +221,7 @@ package struct Executor: Sendable {
         stage.onFailure == .hold || leastHold(after: failure) > .nothing
     }
 
-    /// What is held after this failure, whatever policy and budget say.
+    /// What must stop after this failure, whatever `onFailure` and `maxFailures` say.
     private func leastHold(after failure: OperatorMessage) -> FailureBudget.Hold {
         switch failure.code {
         case .security, .locked: .everything
@@ -230,7 +230,7 @@ package struct Executor: Sendable {
         }
     }
 
-    /// In a stage that continues after failures, plain failures count as "partial"; what an operator must see stays itself.
+    /// In a stage that continues after failures, ordinary failures count as "partial"; those that need an operator keep their code.
     private func tolerated(_ message: OperatorMessage, _ stage: PlannedStage) -> OperatorMessage {
         guard stage.onFailure == .continue || stage.maxFailures != nil else { return message }
         switch message.code {
@@ -246,7 +246,7 @@ package struct Executor: Sendable {
         }
     }
 
-    /// Records how the session ends: done only when every step is, held while an outcome is not known.
+    /// Records how the session ends: `done` only if every step is done, `held` while an outcome is not known.
     func end(_ problems: [OperatorMessage], isHeld: Bool) async throws -> Ending {
         let state = journal.state
         let isUndecided = plan.steps.contains { state[$0.id]?.needsProbe ?? false }
@@ -272,8 +272,9 @@ package struct Executor: Sendable {
         return try await finish(result, code, problems)
     }
 
-    /// Gives the hosts back, then records the end: a process that dies in between leaves a run to be resumed, never hosts that
-    /// belong to a run that is over.
+    /// Releases the hosts, then records the end.
+    ///
+    /// In this order, a process that dies in between leaves a run that can be resumed, never hosts owned by a run that is over.
     func finish(_ result: RunEnd.Result, _ code: ExitCode, _ problems: [OperatorMessage]) async throws -> Ending {
         if let fence, result != .held || !holdsHosts { await fence.release() }
         let summary = try JSONValue(encoding: problems)
@@ -285,7 +286,7 @@ package struct Executor: Sendable {
 }
 
 extension RunInterrupted.Signal {
-    /// What a process ends with that was stopped by it.
+    /// The exit code of a process that this signal stopped.
     package var exitCode: ExitCode {
         switch self {
         case .hangUp: .hungUp

@@ -1,11 +1,11 @@
 import Synchronization
 
-/// Keeps the lanes of a stage from going on, once more hosts failed than may.
+/// Stops the lanes of a stage once more hosts have failed than are allowed to.
 final class FailureBudget: Sendable {
-    /// What may still be done.
+    /// What must not continue.
     enum Hold: Int, Comparable, Sendable {
         case nothing
-        /// No host begins; one that was started is brought to its end.
+        /// No new host starts; a host that has started finishes its steps.
         case newHosts
         case everything
 
@@ -22,7 +22,7 @@ final class FailureBudget: Sendable {
     /// `budget` is how many hosts may fail while the others go on.
     init(budget: Int?) { state = Mutex(Core(left: budget ?? 0)) }
 
-    /// Counts a host that failed; `least` is held from now on, whatever the budget is.
+    /// Counts a failed host; at least `least` is stopped from now on, however many failures are allowed.
     func countFailure(_ least: Hold) {
         state.withLock { core in
             core.left -= 1

@@ -20,10 +20,10 @@ package enum RunEvent: Sendable {
     case stopping(signal: RunInterrupted.Signal)
 }
 
-/// The run was let go at once: what runs on the hosts goes on there, and `resume` takes it up again.
+/// The process detached from the run: commands continue on the hosts, and `resume` attaches to them again.
 package struct Detached: Error, Sendable {
     package let signal: RunInterrupted.Signal
-    /// Steps that were begun and have no outcome yet, in plan order.
+    /// Steps that were started and have no outcome yet, in plan order.
     package let running: [PlannedStep]
 }
 

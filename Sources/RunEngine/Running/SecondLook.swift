@@ -1,12 +1,12 @@
 package import ClusterModel
 
-/// What stands in the way of a beginning is looked at again, before anything is refused for it.
+/// Checks an obstacle to a start again, before the run is refused because of it.
 ///
-/// An election, a restart and a time-out pass by themselves, and a night's backup that is refused for one of them is lost. What is still
-/// the same after half a minute, or not over after a minute, does not pass.
+/// An election, a restart and a timeout pass without help, and a nightly backup that is refused for one of them is lost. An obstacle counts
+/// as permanent if it is unchanged after half a minute, or not gone after a minute.
 struct SecondLook: Sendable {
     private static let pause = Duration.seconds(5)
-    private static let patience = Duration.seconds(60)
+    private static let timeout = Duration.seconds(60)
     private static let equalLooks = 7
 
     private let time: any TimeSource
@@ -16,10 +16,10 @@ struct SecondLook: Sendable {
 
     init(time: any TimeSource) {
         self.time = time
-        end = time.uptime + Self.patience
+        end = time.uptime + Self.timeout
     }
 
-    /// Waits until it is time for another look; false when these obstacles are to be believed, or there are none.
+    /// Waits until the next check is due; false if these obstacles count as permanent, or there are none.
     mutating func isWorthwhile(after obstacles: [OperatorMessage]) async throws -> Bool {
         looks = obstacles == seen ? looks + 1 : 1
         seen = obstacles
@@ -31,14 +31,14 @@ struct SecondLook: Sendable {
 }
 
 extension ExitCode {
-    /// Whether time alone may end it; a wrong input and a doubtful machine stay what they are.
+    /// Whether waiting may end this kind of failure; it does not fix a wrong input or an unexpected machine.
     fileprivate var mayPass: Bool { [.refused, .unreachable, .deadline, .stepFailed].contains(self) }
 }
 
 extension Planner {
-    /// Plans again while a gate is closed that must be open now: for runs that nobody is there to begin again.
+    /// Plans again while a required gate is closed, for unattended runs that no operator would start again.
     ///
-    /// `make` must read all facts again; `tell` hears of each gate that is looked at again.
+    /// `make` must read all facts again; `tell` is called for each closed gate.
     package static func patiently(
         time: any TimeSource,
         tell: (PlannedStage, PlannedGate) -> Void = { _, _ in },

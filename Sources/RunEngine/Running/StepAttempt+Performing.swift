@@ -32,7 +32,7 @@ extension StepAttempt {
             let output = try await effect(attempt: attempt, operations)
             return try await settle(.success(output), attempt: attempt, operations, since: began)
         } catch let error as StepFailure {
-            // Let go of at once: what came of it is for `resume` to find out.
+            // If the process is detaching, `resume` finds the outcome later.
             try Task.checkCancellation()
             return try await settle(.failure(error), attempt: attempt, operations, since: began)
         }
@@ -56,7 +56,7 @@ extension StepAttempt {
         let stored: [OutputRecord]
     }
 
-    /// Does the step's work; whatever is thrown on the way becomes a `StepFailure`, but for `OperationNotBegun`.
+    /// Does the step's work; every error except `OperationNotBegun` becomes a `StepFailure`.
     func effect(attempt: Int, _ operations: OperationLedger) async throws -> Effect {
         let output: JSONValue
         do {
@@ -124,8 +124,8 @@ extension StepAttempt {
 
     /// What is known after a failure.
     ///
-    /// When only the way to the host failed, a guarded step of which no operation was started was refused, and may begin again;
-    /// one whose operations ended is to be looked at again, for what it still wanted to see is not a failure of what it did.
+    /// If only the connection failed, a guarded step that started no operation counts as refused, and may start again. If its operations
+    /// ended, the outcome is unknown and is checked again: failing to read afterwards does not mean that the change failed.
     private func outcome(of failure: StepFailure, _ operations: OperationLedger) -> StepOutcome.Result {
         if failure.message.code == .locked { return .refused }
         if failure.outcomeIsUnknown { return mayRepeat ? .failed : .unknown }
@@ -133,12 +133,12 @@ extension StepAttempt {
         return operations.settled.isEmpty ? .refused : .unknown
     }
 
-    /// What an operator says who wants a failed step tried again, which the program does not do by itself.
+    /// The command that retries a failed step, which Rollbook does not do automatically.
     var retryCommand: String {
         "after fixing the cause: rollbook resume \(executor.run) --retry \(planned.id.text)"
     }
 
-    /// What to do after a failure: the step's own advice, and how to go on after it where it does not say so.
+    /// What to do after a failure: the step's own advice, followed by the retry command unless the advice has a command.
     private func nextOfFailure(_ message: OperatorMessage) -> String {
         guard let own = message.next else { return retryCommand }
         return own.contains("rollbook ") ? own : "\(own); \(retryCommand)"
@@ -176,7 +176,7 @@ extension StepAttempt {
         }
     }
 
-    /// The outcome is durable, so nobody will ask the host for it; what cannot be removed now goes when the run gives the host back.
+    /// Removes the host's records once the outcome is durable; any that remain are removed when the run releases the host.
     func removeRecords() async {
         guard planned.stepClass == .guarded, let host = target.host,
             let connection = try? await link.connection(to: host)

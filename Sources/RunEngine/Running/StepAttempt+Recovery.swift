@@ -9,7 +9,7 @@ extension StepAttempt {
         case again
     }
 
-    /// Finds out what came of an attempt that has no outcome, by what its class allows.
+    /// Finds the outcome of an attempt that has none, in the way that the step's class allows.
     func recover(attempt: Int) async throws -> Recovery {
         switch planned.stepClass {
         case .read:
@@ -20,10 +20,10 @@ extension StepAttempt {
         }
     }
 
-    /// Takes up a guarded attempt: its operation records on the host know what came of it.
+    /// Reattaches to a guarded attempt, whose outcome is in its operation records on the host.
     ///
-    /// Where the host has no record the same operation is sent again under the same id, so that even a first sending still on
-    /// its way cannot make two of it.
+    /// If the host has no record, the same operation is sent again under the same id, so that it runs only once even if the first request
+    /// is still on its way.
     private func attach(attempt: Int) async throws -> Recovery {
         let began = executor.time.uptime
         let operations = OperationLedger(attaches: true, acceptsOtherScripts: executor.isPlanOfAnotherBuild)
@@ -69,7 +69,7 @@ extension StepAttempt {
             try Task.checkCancellation()
             let message = StepFailure(error, place: place).message
             if mayRepeat, !executor.isAbandoning {
-                try record(.notDone, "repeated whatever came of it; asking failed: \(message.event)", attempt: attempt)
+                try record(.notDone, "repeated anyway; checking its outcome failed: \(message.event)", attempt: attempt)
                 return .again
             }
             try record(.cannotTell, message.event, attempt: attempt)
@@ -95,7 +95,7 @@ extension StepAttempt {
             await removeRecords()
             return .settled(nil)
         case .notDone(let detail) where planned.stepClass == .manual:
-            // Never repeated by the program, however sure the probe is: an operator says so.
+            // Rollbook never repeats a manual step, however sure the probe is: an operator must decide.
             try record(.cannotTell, detail, attempt: attempt)
             return .settled(asking("it seems not done (\(detail)), and is never repeated automatically"))
         case .notDone(let detail):
@@ -123,13 +123,13 @@ extension StepAttempt {
         )
     }
 
-    /// Still not known: what keeps it from being known, as something that stops the run.
+    /// The reason why the outcome is still unknown, as a message that stops the run.
     private func undecided(_ message: OperatorMessage) -> OperatorMessage {
         guard message.code != .security else { return message }
         return OperatorMessage(
             .outcomeUnknown,
             at: message.place ?? place,
-            "what came of it is still not known: \(message.event)",
+            "its outcome is still not known: \(message.event)",
             state: "It may have been done",
             next: message.next ?? "rollbook resume \(executor.run)"
         )

@@ -5,7 +5,7 @@ extension StepAttempt {
     struct Stale {
         let message: OperatorMessage
         let decision: Decision
-        /// Nothing is known to have changed, and this build finds nothing to do where the one that made the plan did.
+        /// No fact is known to have changed, but this build finds nothing to do where the build that made the plan found a change.
         var isDoneAlready = false
     }
 

@@ -5,9 +5,9 @@ import RemoteShell
 /// Whatever a step threw, as what is recorded and shown.
 struct StepFailure: Error {
     let message: OperatorMessage
-    /// Nobody knows whether the change was made.
+    /// Whether it is unknown if the change was made.
     let outcomeIsUnknown: Bool
-    /// The way to the host failed, not what was asked of it.
+    /// Whether the connection to the host failed, rather than the command.
     var isOfLink = false
 
     init(_ message: OperatorMessage, outcomeIsUnknown: Bool) {

@@ -4,23 +4,23 @@ import RemoteShell
 
 /// The steps of one stage on one host, one after another.
 ///
-/// No host is left half done for what happened elsewhere. A lane counts as begun from its first step that prepared the host (out of
-/// the load balancers, cordoned, drained) until the last that gives it back.
+/// A failure on another host never leaves this host half done. A lane counts as started from its first step that prepared the host (out of
+/// the load balancers, cordoned, drained) until the last step that returns the host to service.
 ///
-/// | what happened | a lane that is not begun | a begun lane |
+/// | what happened | a lane that has not started | a started lane |
 /// |---|---|---|
-/// | another host failed, or what came of a step there is not known | stops | goes on to its end |
-/// | the run is asked to stop | stops after the present step | gives the host back if that is all that is left, else stops |
-/// | a host's identity is in doubt, or another controller took over | stops | stops |
+/// | another host failed, or the outcome of a step there is not known | stops | continues to its end |
+/// | the run is asked to stop | stops after the present step | returns the host to service if only that is left, else stops |
+/// | a host's identity is in doubt, or another admin machine took over | stops | stops |
 ///
-/// What stops while it is begun, the host that failed among them, stays prepared for `resume`, and `abandon` takes it back.
+/// If a started lane stops, as that of a failed host does, the host stays prepared for `resume`; `abandon` rolls that back.
 struct StepLane {
     let executor: Executor
     let host: HostName
     let stage: Int
     let budget: FailureBudget
 
-    /// Returns why the lane stopped, or nil when all its steps are satisfied or were not to begin any more.
+    /// Returns why the lane failed, or nil if all its steps are satisfied or were not allowed to start.
     ///
     /// - Throws: only when the journal cannot be written.
     func run() async throws -> OperatorMessage? {
@@ -123,7 +123,7 @@ struct StepAttempt {
                 try record(.refused, stale.message.event, attempt: attempt)
                 return stale.message
             }
-            // An earlier attempt of this very step may be what changed it: what there is to do now decides.
+            // An earlier attempt of this step may have changed the fact, so the current decision counts.
             switch stale.decision {
             case .noop(let reason), .warning(let reason, _):
                 try record(.skipped, reason, attempt: attempt)

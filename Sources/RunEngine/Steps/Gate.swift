@@ -4,10 +4,9 @@ package import ClusterModel
 package protocol Gate: RunbookKind {
     func facts(in cluster: Cluster) -> [FactRequest]
     func evaluate(_ facts: any FactReader) async throws -> GateVerdict
-    /// The verdict where it matters what the plan is about and what the run did: a condition on the hosts just changed (a node is Ready
-    /// at its new version), say.
+    /// The verdict of a gate that depends on the plan or on what the run did, such as that the changed nodes are Ready.
     ///
-    /// By default the same as anywhere else.
+    /// By default the same as `evaluate(_:)`.
     func evaluate(_ facts: any FactReader, on occasion: GateOccasion) async throws -> GateVerdict
 }
 
@@ -48,11 +47,11 @@ package struct GateOccasion: Sendable {
 }
 
 package enum GateVerdict: Sendable, Hashable {
-    /// The condition holds; remarks are what an operator should know all the same.
+    /// The condition holds; `remarks` are warnings that the operator should still see.
     case open(detail: String, remarks: [String])
     /// It does not hold; the message names what it waits for.
     case closed(OperatorMessage)
-    /// It does not hold, and no waiting changes that: a wrong version, a missing file.
+    /// The condition does not hold, and waiting cannot change that: a wrong version, a missing file.
     case refused(OperatorMessage)
     /// It does not hold for at least one reason, and a plan lists each with its own next step.
     case findings([OperatorMessage], isFinal: Bool, remarks: [String])
@@ -74,14 +73,14 @@ package enum GateVerdict: Sendable, Hashable {
         }
     }
 
-    /// Closed, or refused where somebody has to do something first.
+    /// Closed, or refused if an operator has to act first.
     package static func closed(_ message: OperatorMessage, isFinal: Bool) -> GateVerdict {
         isFinal ? .refused(message) : .closed(message)
     }
 }
 
 extension OperatorMessage {
-    /// More next steps than these are not read; the others show once the first are out of the way.
+    /// Operators read no more next steps than this; the others appear once the first are done.
     private static let mostNextSteps = 3
 
     /// One message for several reasons.

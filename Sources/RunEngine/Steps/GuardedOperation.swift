@@ -16,12 +16,12 @@ package struct OperationOutcome: Sendable, Hashable {
     /// Why it failed: its last line on standard error, except the one that `crictl exec` adds.
     package var reason: String {
         let line = errorText.split(separator: "\n").last { !$0.contains("command terminated with exit code") }
-        return line.map(String.init) ?? "the script ended with \(exitCode)"
+        return line.map(String.init) ?? "the script exited with code \(exitCode)"
     }
 }
 
 extension StepContext {
-    /// Seconds between two answers of a host about what it runs.
+    /// Seconds between two status answers of a host about a running operation.
     private static var look: Int64 { 10 }
 
     /// Runs `command` at most once on the step's host, like `guardedOutcome`, and expects it to succeed.
@@ -50,7 +50,7 @@ extension StepContext {
     ///   - command: what runs on the host, detached from the link.
     ///   - part: tells several operations of one step apart.
     ///   - deadline: how long to wait for the end; the command is not killed when it passes.
-    ///   - telling: what an operator is told while it runs, made of the last line that it wrote; nil for nothing.
+    ///   - telling: makes a progress text from the command's last line of output; nil for no text.
     /// - Returns: its exit code and what it printed.
     /// - Throws: `OperatorMessage` with code `outcomeUnknown` when the host was restarted, the process vanished, or it
     ///   still runs at the deadline. `TransportError` with `commandMayHaveStarted` when the link stays lost.
@@ -73,11 +73,11 @@ extension StepContext {
         var told: String?
         var onlyLooks = operations.onlyLooks
         while true {
-            let patience = Int(max(1, min(Self.look, (end - time.uptime).components.seconds)))
+            let timeout = Int(max(1, min(Self.look, (end - time.uptime).components.seconds)))
             let answer: CommandResult
             do {
-                let sent = onlyLooks ? record.look(patience: patience) : record.start(patience: patience)
-                answer = try await connection.run(sent, limits: CommandLimits(deadline: .seconds(patience + 30)))
+                let sent = onlyLooks ? record.look(patience: timeout) : record.start(patience: timeout)
+                answer = try await connection.run(sent, limits: CommandLimits(deadline: .seconds(timeout + 30)))
                 link.isBack()
             } catch let error as TransportError {
                 let pause = try link.pause(after: error, isLate: time.uptime >= end)
@@ -91,7 +91,7 @@ extension StepContext {
                 onlyLooks = true
                 continue
             }
-            if case .running(let said) = state, let text = telling(said), text != told {
+            if case .running(let line) = state, let text = telling(line), text != told {
                 progress(text)
                 told = text
             }
@@ -137,17 +137,17 @@ extension StepContext {
                 at: place,
                 "the host is owned by a newer run (epoch \(other), this run has \(epoch ?? 0))",
                 state: "Nothing was sent",
-                next: "find out who: rollbook runs, here and on the other controller"
+                next: "to find that run, use rollbook runs here and on the other admin machine"
             )
         case .conflict:
             throw OperatorMessage(
                 .integrity,
                 at: place,
-                "the host's record of operation \(record.id) is of another command"
+                "the host's record of operation \(record.id) belongs to another command"
             )
         case .absent, nil:
-            let said = answer.errorOutput.text.split(separator: "\n").last.map(String.init) ?? "no answer"
-            throw OperatorMessage(.storage, at: place, "cannot keep an operation record: \(said)")
+            let reason = answer.errorOutput.text.split(separator: "\n").last.map(String.init) ?? "no answer"
+            throw OperatorMessage(.storage, at: place, "cannot keep an operation record: \(reason)")
         }
     }
 
@@ -163,7 +163,7 @@ extension StepContext {
     }
 }
 
-/// How often a lost link is taken up again, and what is known when it is not.
+/// Counts the retries after a lost connection, and remembers whether the operation may have been sent.
 private struct LostLink {
     private static let tolerated = 5
     /// The operation may have reached the host.

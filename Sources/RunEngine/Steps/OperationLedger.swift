@@ -9,7 +9,7 @@ final class OperationLedger: Sendable {
         var wasRestarted = false
     }
 
-    /// The attempt was sent by an earlier session, or may have been: nothing is begun before one of its records was seen.
+    /// An earlier session may have sent the attempt, so nothing is started before one of its records was seen.
     let attaches: Bool
     /// That session may have been another build's, whose scripts differ from this one's under the same operation ids.
     let acceptsOtherScripts: Bool

@@ -11,7 +11,7 @@ package protocol OutputStore: Sendable {
 }
 
 extension OutputStore {
-    /// Longest output that stands in the record itself; a record may have 32 KiB, and messages need room as well.
+    /// The longest output that is kept in the record itself; a record may have 32 KiB, and messages need room as well.
     private var longestInline: Int { 12 * 1024 }
 
     /// The output as an outcome records it: itself, or `{"stored": "out/…"}` with its file among the outputs.

@@ -1,10 +1,10 @@
 package import ClusterModel
 
-/// Finds the hops from the versions that a cluster has to a wanted one, for an input with `laterHops`.
+/// Finds the minor versions between a cluster's current version and a wanted one, for an input with `laterHops`.
 package protocol RouteFinder: Sendable {
     func facts(in cluster: Cluster) -> [FactRequest]
 
-    /// At least one hop; the last of `named` is the destination, and the others are on the way.
+    /// At least one version; the last of `named` is the destination, and the others come before it.
     ///
     /// - Throws: `OperatorMessage` where a version cannot be chosen.
     func hops(

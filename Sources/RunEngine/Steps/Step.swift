@@ -11,16 +11,16 @@ package protocol Step: RunbookKind {
     static var reversal: Reversal { get }
     /// What the engine has to know of this step; by default what its kind says.
     var traits: StepTraits { get }
-    /// What of its host the step is about, such as `file /etc/hosts`; by default nothing that other steps change.
+    /// The parts of its host that the step works on, such as `file /etc/hosts`; by default nothing that other steps change.
     var subjects: [StepSubject] { get }
     /// Whether its parameters alone leave it nothing to do, as with a file that has no section for it.
     ///
     /// A stage of only such steps is left out of the plan with its gates, so its hosts need not even be up.
     var asksForNothing: Bool { get }
 
-    /// The parameters with what is taken from the controller once, when the plan is made; `location` is the step's in its runbook.
+    /// The parameters, completed once during planning with data from the admin machine; `location` is the step's place in its runbook.
     ///
-    /// Also the place to refuse values that no host could make right.
+    /// This is also the place to refuse values that are invalid for every host.
     static func completed(
         _ parameters: [String: JSONValue],
         at location: SourceLocation,
@@ -29,13 +29,13 @@ package protocol Step: RunbookKind {
 
     /// The facts `decide` will ask for; read ahead, all of a host in one round trip.
     func facts(on target: StepTarget) -> [FactRequest]
-    /// More of them that are the same for every host's step: listed by each, they would grow with the square of the hosts.
+    /// Facts that are the same for every host's step: if each step listed them, the list would grow with the square of the hosts.
     func sharedFacts(in cluster: Cluster) -> [FactRequest]
     /// Why its host should come last where hosts take turns; nil when the order does not matter to it, as for nearly every step.
     func reasonToBeLast(_ facts: any FactReader, on target: StepTarget) async -> String?
     /// Why the plan leaves its work to another step; nil for nearly every step.
     ///
-    /// Unlike `decide`, it is never asked again, so that a run's own changes cannot take the work from both.
+    /// Unlike `decide`, this is never asked again, so that a run's own changes cannot make both steps skip the work.
     func reasonToLeaveToAnother(_ facts: any FactReader, on target: StepTarget) async -> String?
     /// Why the inventory alone leaves it nothing to do; unlike `decide`, it is also asked for a deferred stage.
     func reasonToSkip(in cluster: Cluster) -> String?
@@ -65,23 +65,22 @@ extension Step {
     package func undo(_ output: Output, _ context: StepContext) async throws {}
 }
 
-/// What a step is for, when it is only there for the sake of other steps of its stage on its host.
+/// The role of a step that only supports other steps of its stage on its host.
 package enum StepPurpose: Sendable, Hashable {
-    /// Makes room for them, as a drain does: where there are some and they have nothing to do, neither has it.
+    /// Prepares the host for the other steps, as a drain does; skipped if there are such steps and they have nothing to do.
     case preparation
-    /// Takes a preparation back, as an uncordon does: where nothing was prepared, only what already exists is fixed.
+    /// Reverses a preparation, as an uncordon does; if nothing was prepared, it only fixes what was left from before.
     case restoration
 }
 
-/// Something of a host that several steps of a plan may be about.
+/// A part of a host that several steps of a plan may work on.
 ///
-/// What an earlier step of the plan is going to change cannot be decided on beforehand: the later step is then planned as known only
-/// after the earlier one, and decided at its turn. After a step that may change anything that is so where a later one has nothing to
-/// do, or is refused.
+/// If an earlier step of the plan changes the same subject, the later step is planned as "known only after" the earlier one, and decided at
+/// its turn. After a step that may change anything, this applies to a later step that has nothing to do, or is refused.
 package enum StepSubject: Sendable, Hashable {
     /// One thing by its name.
     case thing(String)
-    /// It may change anything, and whatever others change may be what it is about.
+    /// The step may change anything, and may depend on anything that other steps change.
     case anything
 }
 
@@ -91,11 +90,11 @@ package struct StepTraits: Sendable, Hashable {
     package var reversal: Reversal
     /// Whether it changes what runs on its host, or what will: then the run must own the host (the fence).
     package var changesHost: Bool
-    /// Whether its host serves less while it runs: then quorum and the load balancer pair are minded.
+    /// Whether the host's service is reduced while the step runs; the plan must then keep quorum and one load balancer.
     package var isDisruptive: Bool
     /// Whether it is part of stopping the whole cluster on purpose: then all may be away, and the plan says so.
     package var isOutage: Bool
-    /// Nil for a step that is done for its own sake.
+    /// Nil for a step that does not just support other steps.
     package var purpose: StepPurpose?
 
     package init(
@@ -115,11 +114,11 @@ package struct StepTraits: Sendable, Hashable {
     }
 }
 
-/// Where a step acts: a host of the inventory, or the controller when `host` is nil.
+/// Where a step acts: a host of the inventory, or the admin machine when `host` is nil.
 package struct StepTarget: Sendable {
     package let host: Host?
     package let cluster: Cluster
-    /// Hosts that an operator left out of the plan (`--without`): a step that minds hosts besides its own does without them.
+    /// Hosts that an operator left out of the plan (`--without`): a step that also uses other hosts must ignore these.
     package let without: [HostName]
     /// Whether no other host of the stage is before it; for what a plan says of steps that do more on the first.
     package internal(set) var isFirst: Bool
@@ -133,7 +132,7 @@ package struct StepTarget: Sendable {
 
     package var name: HostName { host?.name ?? .controller }
 
-    /// Those of `hosts` that nobody left out.
+    /// The `hosts` that were not left out.
     package func present(_ hosts: [Host]) -> [Host] { hosts.filter { !without.contains($0.name) } }
 }
 
@@ -147,7 +146,7 @@ package enum Decision: Sendable, Hashable {
     /// It cannot be known before the named step ran.
     case unknown(until: String)
     case blocked(OperatorMessage)
-    /// It is refused as things are; a step of `kind` that the plan has before it, on whatever host, is there to fix that.
+    /// The step is refused now, but an earlier step of `kind` in the plan, on any host, would fix the cause.
     case blockedUntil(kind: String, OperatorMessage)
 
     /// Changes and messages mask the logins of URLs themselves.

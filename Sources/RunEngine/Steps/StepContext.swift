@@ -23,7 +23,7 @@ package struct StepContext: Sendable {
     /// The connection to the step's host; the same for all steps of a run.
     package var connection: any HostConnection {
         get async throws {
-            guard let host = target.host else { throw StepFault("a step on the controller has no connection") }
+            guard let host = target.host else { throw StepFault("a step on the admin machine has no connection") }
             return try await connections.connection(to: host)
         }
     }
@@ -72,7 +72,7 @@ package struct StepContext: Sendable {
     /// Forgets the connection to the step's host after its link was lost; the next one is recreated, and checked again.
     package func reconnect() async { await connections.drop(target.name) }
 
-    /// The step is only run to learn what came of an earlier session's operation; if there is none, it is performed again.
+    /// Whether the step only runs to get the outcome of an earlier session's operation; if there is none, it is performed again.
     package var isAttaching: Bool { operations.onlyLooks }
 
     /// An operation of this attempt began, and its host was restarted since: the boot ids differ.

@@ -27,7 +27,7 @@ package struct StepRegistry: KindCatalogue {
 
     package func stepType(_ kind: String) throws -> any Step.Type {
         guard let type = steps[kind] else {
-            throw OperatorMessage(.stale, at: kind, "this program has no step of that kind")
+            throw OperatorMessage(.stale, at: kind, "this build of Rollbook has no step of that kind")
         }
         return type
     }
@@ -39,7 +39,7 @@ package struct StepRegistry: KindCatalogue {
 
     package func gate(_ kind: String, _ parameters: [String: JSONValue]) throws -> any Gate {
         guard let type = gates[kind] else {
-            throw OperatorMessage(.stale, at: kind, "this program has no gate of that kind")
+            throw OperatorMessage(.stale, at: kind, "this build of Rollbook has no gate of that kind")
         }
         return try type.init(parameters: parameters, signature: gateSignatures[kind] ?? type.signature)
     }

@@ -3,19 +3,19 @@ package import ClusterModel
 import Glibc
 import SystemPackage
 
-/// Encryption of stored files to age recipients with the `age` program; the private key is never needed here.
+/// Encrypts stored files to age recipients with the `age` binary, which needs no private key for this.
 ///
-/// Guarantee: a file counts as encrypted only when age ended with 0, the ciphertext read back from the file has exactly
-/// the length that age's format gives this plain text, and the plain text was still the verified one.
+/// Guarantee: a file counts as encrypted only if age exited with 0, the ciphertext read back from the file has exactly the length
+/// that age's format gives this plain text, and the plain text has not changed since it was verified.
 package struct AgeEncryption: Sendable {
     package let recipients: [String]
     private let program: String
     private let deadline: Duration
 
-    /// Decides from the policy before anything is started: encryption to use, or nil when none is asked for.
+    /// Returns the encryption that the policy asks for, or nil for none, before any work starts.
     ///
-    /// Recipients with `optional` mean that encryption is wanted: what cannot be done is refused (exit 4), and there is no
-    /// falling back to plain files. Errors: `encryptionRefused`.
+    /// A policy of `optional` with recipients asks for encryption. If encryption is not possible, Rollbook refuses (exit 4) and
+    /// does not fall back to plain files. Errors: `encryptionRefused`.
     package static func required(
         by policy: BackupPolicy,
         tools: ToolPath,
@@ -37,7 +37,7 @@ package struct AgeEncryption: Sendable {
             }
         }
         guard let program = tools.find("age") else {
-            throw .encryptionRefused(why: "the program age is not installed", next: "apt-get install age")
+            throw .encryptionRefused(why: "the binary age is not installed", next: "apt-get install age")
         }
         let encryption = AgeEncryption(recipients: policy.recipients, program: program, deadline: deadline)
         let trial = try await ChildProcess(
@@ -45,7 +45,7 @@ package struct AgeEncryption: Sendable {
             arguments: ["--armor"] + encryption.recipientArguments
         ).run(time: time)
         guard trial.exitCode == 0 else {
-            throw .encryptionRefused(why: "age does not take the recipients: \(trial.complaint)", next: fix)
+            throw .encryptionRefused(why: "age rejects the recipients: \(trial.complaint)", next: fix)
         }
         return encryption
     }
@@ -77,7 +77,7 @@ package struct AgeEncryption: Sendable {
         return stored
     }
 
-    /// Encrypts the file `leaf` of a folder into another one there, durably.
+    /// Encrypts the file `leaf` into a second file in the same folder, and syncs that file.
     func encrypt(
         _ leaf: String,
         to temporary: String,
@@ -121,7 +121,7 @@ package struct AgeEncryption: Sendable {
         guard let expected = AgeFormat.length(head: head, plainBytes: plain.bytes), expected == stored.bytes else {
             throw .encryptionFailed(
                 folder.path(of: leaf),
-                why: "age wrote \(stored.bytes) bytes that are not a whole file"
+                why: "age wrote \(stored.bytes) bytes that are not a complete file"
             )
         }
     }

@@ -1,4 +1,4 @@
-/// The layout of an age v1 file, as far as its length goes.
+/// Computes the length of an age v1 file from its layout.
 ///
 /// Source: C2SP age.md: a textual header that ends with the line `--- <MAC>`, a nonce of 16 bytes, then chunks of 64 KiB
 /// with a tag of 16 bytes each; an empty plain text has one empty chunk.
@@ -21,11 +21,11 @@ enum AgeFormat {
     }
 }
 
-/// Which texts may be age recipients.
+/// Checks whether a text is a valid age recipient.
 enum AgeRecipient {
     /// What is wrong with `text`, or nil.
     ///
-    /// The text itself is never repeated: it might be a private key.
+    /// The result never quotes the text, which might be a private key.
     static func problem(of text: String) -> String? {
         if text.uppercased().hasPrefix("AGE-SECRET-KEY-") {
             return "is a private key; private keys do not belong on this machine"

@@ -1,9 +1,9 @@
 package import ClusterModel
 
-/// One thing that a verification found wrong, at the level that found it.
+/// One problem that a verification found, with the level of the check that found it.
 package struct Finding: Sendable, Hashable, Codable {
     package let level: Int
-    /// Path within the set, or empty for the set itself.
+    /// Path within the backup, or empty for the backup itself.
     package let path: String
     package let what: String
 
@@ -14,41 +14,41 @@ package struct Finding: Sendable, Hashable, Codable {
     }
 }
 
-/// Everything that goes wrong with backup sets, with its exit code and its words for the operator.
+/// The errors of the backup store, each with an exit code and a message for the operator.
 package enum BackupError: Error, Sendable, Hashable {
-    /// A symbolic link, an owner, a mode or a second hard link where none may be.
+    /// The path is a symbolic link, or has an unsafe owner, an unsafe mode or a second hard link.
     case unsafePath(String, why: String)
     /// A system call on `path` failed; `errno` says how.
     case storage(path: String, doing: String, errno: Int32)
     case noSpace(path: String, needed: Int64, free: Int64)
     case alreadyExists(String)
-    /// Another process is making or has reserved this set.
+    /// Another process is making or has reserved this backup.
     case busy(String)
     case notFound(String)
     case invalidName(String, expected: String)
     case integrity(String, [Finding])
-    /// The manifest is of a later format than this program knows.
+    /// The manifest has a newer format than this release of Rollbook can read.
     case newerFormat(String, format: Int)
     case wrongCluster(backup: String, of: String, target: String, why: String)
-    /// The set has no snapshot, or none of the host asked for; `hosts` are those it has.
+    /// The backup has no snapshot, or none from the requested host; `hosts` lists the hosts whose snapshots it has.
     case noSuchSnapshot(String, of: String?, hosts: String)
-    /// The set is encrypted and no key was given.
+    /// The backup is encrypted and no key was given.
     case identityNeeded(String)
     /// The key file that was named does not exist.
     case noIdentity(String)
-    /// Encryption is asked for and cannot be done; nothing was started.
+    /// The policy asks for encryption, but encryption is not possible; nothing was started.
     case encryptionRefused(why: String, next: String)
     case encryptionFailed(String, why: String)
-    /// A program is missing; `next` is the command that installs it.
+    /// A binary is missing; `next` is the command that installs it.
     case toolMissing(String, next: String)
     case toolFailed(String, why: String)
     case deadline(String, limit: Duration)
     case retentionPolicy(String)
     case retentionRefused(String, next: String?)
-    /// A set that must not be published as it is; a fault in whoever composed it.
+    /// The backup must not be published as it is, because the code that composed it has a bug.
     case unpublishable(String, why: String)
     case cancelled(String)
-    /// What a caller's work in a workroom has thrown.
+    /// An error that the caller's own code threw inside a workroom.
     case told(OperatorMessage)
     /// A checkpoint hook stopped the work there.
     case stopped(Checkpoint)
@@ -70,7 +70,7 @@ package enum BackupError: Error, Sendable, Hashable {
         }
     }
 
-    /// The error in the operator's words; callers complete it with the place and the command they know.
+    /// The message for the operator, to which callers add the location and the command.
     package var message: OperatorMessage {
         switch self {
         case .unsafePath(let path, let why):
@@ -96,7 +96,7 @@ package enum BackupError: Error, Sendable, Hashable {
             OperatorMessage(
                 code,
                 at: name,
-                "another process is working on this backup set",
+                "another process is working on this backup",
                 state: "Nothing was changed"
             )
         case .notFound(let name):
@@ -104,12 +104,12 @@ package enum BackupError: Error, Sendable, Hashable {
         case .invalidName(let text, let expected):
             OperatorMessage(code, "'\(text)' is not a valid \(expected)", next: "rollbook backups list")
         case .integrity(let name, let findings):
-            OperatorMessage(code, at: name, findings.summary, state: "It is not to be restored from")
+            OperatorMessage(code, at: name, findings.summary, state: "Do not restore from it")
         case .newerFormat(let name, let format):
             OperatorMessage(
                 code,
                 at: name,
-                "its manifest has format \(format), this program knows 1",
+                "its manifest has format \(format), but this release reads only format 1",
                 state: "It was not touched",
                 next: "use the Rollbook release that wrote it, or a later one"
             )
@@ -138,9 +138,9 @@ package enum BackupError: Error, Sendable, Hashable {
                 next: "add --identity KEYFILE, the age key of one of its recipients"
             )
         case .encryptionRefused(let why, let next):
-            OperatorMessage(code, "encryption is asked for and \(why)", state: "No snapshot was taken", next: next)
+            OperatorMessage(code, "encryption is configured, but \(why)", state: "No snapshot was taken", next: next)
         case .encryptionFailed(let name, let why):
-            OperatorMessage(code, at: name, "encryption failed: \(why)", state: "This set was not published")
+            OperatorMessage(code, at: name, "encryption failed: \(why)", state: "This backup was not published")
         case .toolMissing(let what, let next):
             OperatorMessage(code, what, state: "Nothing was started", next: next)
         case .toolFailed(let tool, let why):
@@ -152,7 +152,7 @@ package enum BackupError: Error, Sendable, Hashable {
         case .retentionRefused(let why, let next):
             OperatorMessage(code, why, state: "Nothing was deleted", next: next)
         case .unpublishable(let name, let why):
-            OperatorMessage(code, at: name, why, state: "This set was not published")
+            OperatorMessage(code, at: name, why, state: "This backup was not published")
         case .cancelled(let what):
             OperatorMessage(code, "\(what) was stopped")
         case .told(let message): message

@@ -1,8 +1,8 @@
 package import ClusterModel
 
-/// The path of one stored thing inside a set, before encryption: `etcd/master1.db`, `hosts/lb1.tar`.
+/// The path of one file inside a backup, before encryption: `etcd/master1.db`, `hosts/lb1.tar`.
 ///
-/// No other path exists as a value, so that no name from a manifest or an inventory can leave the set (Format.md §1).
+/// The type cannot hold any other path, so no name from a manifest or an inventory can point outside the backup (Format.md §1).
 package struct BackupFileName: Sendable, Hashable, Comparable, CustomStringConvertible {
     package enum Folder: String, Sendable, Hashable, CaseIterable { case etcd, hosts, cluster }
 
@@ -18,7 +18,7 @@ package struct BackupFileName: Sendable, Hashable, Comparable, CustomStringConve
     /// The snapshot taken on `host`.
     package static func snapshot(of host: HostName) -> BackupFileName { BackupFileName(.etcd, host.text + ".db") }
 
-    /// The archive of files of `host`; that of what it does besides, such as `load-balancer` on a master, is one of its own.
+    /// The archive of the files of `host`; a second role, such as `load-balancer` on a master, gets a separate archive.
     package static func archive(of host: HostName, besides part: String? = nil) -> BackupFileName {
         BackupFileName(.hosts, host.text + (part.map { "." + $0 } ?? "") + ".tar")
     }
@@ -28,7 +28,7 @@ package struct BackupFileName: Sendable, Hashable, Comparable, CustomStringConve
         BackupFileName(.cluster, name.text + ".tar")
     }
 
-    /// Reads a plain path (without what compression and encryption add) strictly; nil for anything that the three makers above would not make.
+    /// Parses a path without compression or encryption suffixes; nil unless one of the three functions above could return it.
     package init?(_ path: String) {
         let parts = path.split(separator: "/", omittingEmptySubsequences: false)
         guard parts.count == 2, let folder = Folder(rawValue: String(parts[0])) else { return nil }
@@ -40,7 +40,7 @@ package struct BackupFileName: Sendable, Hashable, Comparable, CustomStringConve
 
     package var description: String { "\(folder.rawValue)/\(leaf)" }
 
-    /// The leaf as it lies on disk.
+    /// The file's name on disk.
     package func storedLeaf(_ compression: FileCompression?, _ encryption: FileEncryption) -> String {
         leaf + (compression?.suffix ?? "") + encryption.suffix
     }

@@ -1,10 +1,10 @@
 package import ClusterModel
 
-/// A backup set's identity and folder name: UTC start and 32 random bits, such as `20261120T221302Z-9f3a12c4`.
+/// A backup's identity and folder name: UTC start and 32 random bits, such as `20261120T221302Z-9f3a12c4`.
 ///
-/// Sorts by time; the random half keeps two sets of one second apart.
+/// Ids sort by time. The random part distinguishes two backups that start in the same second.
 package struct BackupID: Sendable, Hashable, Codable, Comparable, CustomStringConvertible {
-    /// The start of the backup, in whole seconds; retention counts with it.
+    /// The start of the backup, in whole seconds, from which retention computes its age.
     package let moment: UTCMoment
     private let random: UInt32
 
@@ -14,7 +14,7 @@ package struct BackupID: Sendable, Hashable, Codable, Comparable, CustomStringCo
         self.random = random
     }
 
-    /// Reads the text form; nil for anything else, calendar nonsense such as a 31st of February included.
+    /// Parses the text form; nil for any other text, including impossible dates such as 31 February.
     package init?(_ text: String) {
         guard isTimestampedID(text) else { return nil }
         let digits = Array(text.utf8)
@@ -27,13 +27,13 @@ package struct BackupID: Sendable, Hashable, Codable, Comparable, CustomStringCo
         self.init(moment: moment, random: random)
     }
 
-    /// The set of a run, so that the two are found from one another.
+    /// The id of a run's backup, which equals the run's id so that each can be found from the other.
     package init(_ run: RunID) throws(BackupError) {
         guard let id = BackupID(run.text) else { throw .invalidName(run.text, expected: "backup id") }
         self = id
     }
 
-    /// The id of a later set of the same run: it has the same last part, and sorts after this one.
+    /// The id of a later backup of the same run: it has the same last part, and sorts after this one.
     package func successor(at now: UTCMoment) -> BackupID {
         BackupID(moment: max(now, UTCMoment(seconds: moment.seconds + 1)), random: random)
     }

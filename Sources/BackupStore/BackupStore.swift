@@ -1,12 +1,12 @@
 package import ClusterModel
 
-/// The backup sets of one cluster on disk (Format.md).
+/// The backups of one cluster on disk (Format.md).
 ///
-/// Guarantee: everything is reached without following a symbolic link, is private to this user, and a published set is
-/// never changed but by `delete`, `markBad`, `pin` and the note of a later verification.
+/// Guarantee: no path follows a symbolic link, all files are private to this user, and only `delete`, `markBad`, `pin` and the
+/// note of a later verification change a published backup.
 package struct BackupStore: Sendable {
     package let cluster: ClusterID
-    /// `<root>/<cluster-id>`, open.
+    /// The open folder `<root>/<cluster-id>`.
     let folder: Directory
     let hook: CheckpointHook
 
@@ -30,7 +30,7 @@ package struct BackupStore: Sendable {
     /// `<root>/<cluster-id>`, for messages and child processes.
     package var path: String { folder.path }
 
-    /// The folders of sets that are not published backups.
+    /// The folders for backups that are not published.
     enum Side: String, CaseIterable {
         case staging = ".staging"
         case trash = ".trash"
@@ -44,12 +44,12 @@ package struct BackupStore: Sendable {
 
     /// Refuses before anything is started when the snapshots would not fit: 2.2 × the database for one, plus 64 MiB.
     ///
-    /// The plain and the encrypted copy of one snapshot exist at the same time, the others only once.
+    /// The plain and the encrypted copy exist at the same time for only one snapshot; the other snapshots exist once.
     package func requireSpace(databaseBytes: [Int64]) throws(BackupError) {
         try Self.requireSpace(databaseBytes: databaseBytes, in: folder)
     }
 
-    /// The same before there is a store: `path` is an existing folder of ours that will hold it.
+    /// Checks the space before the store exists; `path` is an existing private folder that will hold the store.
     package static func requireSpace(databaseBytes: [Int64], under path: String) throws(BackupError) {
         try requireSpace(databaseBytes: databaseBytes, in: try Directory.root(at: path, create: false))
     }
@@ -61,7 +61,7 @@ package struct BackupStore: Sendable {
         guard free >= needed else { throw .noSpace(path: folder.path, needed: needed, free: free) }
     }
 
-    /// Begins a set that nobody sees until it is published; the id must be new.
+    /// Starts a backup that is invisible until it is published; the id must be new.
     package func beginStaging(_ id: BackupID) throws(BackupError) -> StagedBackup {
         guard try folder.attributes(of: id.text) == nil else { throw .alreadyExists(folder.path(of: id.text)) }
         let staging = try side(.staging)
@@ -71,7 +71,7 @@ package struct BackupStore: Sendable {
         return StagedBackup(id, store: self, staging: staging, directory: directory)
     }
 
-    /// Removes what interrupted backups left: older than 24 hours by its name, ours, and held by no process.
+    /// Removes the staging folders of interrupted backups, if they are ours, unlocked, and older than 24 hours by their id.
     package func cleanStaging(now: UTCMoment) throws(BackupError) -> [BackupID] {
         let staging = try side(.staging)
         var removed: [BackupID] = []
@@ -82,7 +82,7 @@ package struct BackupStore: Sendable {
                 guard try directory.lock() else { continue }
                 try staging.removeTree(name)
             } catch .unsafePath {
-                continue  // not ours: somebody put it there, and somebody has to look
+                continue  // Rollbook did not create this folder, so leave it for the operator
             }
             removed.append(id)
         }

@@ -1,31 +1,31 @@
 package import ClusterModel
 
-/// One published set as lists, retention and monitoring see it.
+/// One published backup as lists, retention and monitoring see it.
 package struct BackupSummary: Sendable, Hashable {
     package let id: BackupID
     package let result: BackupResult.Kind
-    /// The highest level that was proved: before publication or since.
+    /// The highest verification level that the backup has passed, before or after publication.
     package let level: Int
     package let pinned: Bool
     package let encrypted: Bool
     /// Bytes of all stored files.
     package let bytes: Int64
-    /// Of the snapshot a restore would choose; nil when the set has none.
+    /// The revision of the snapshot that a restore would choose; nil if the backup has no snapshot.
     package let revision: Int64?
     package let liveKeys: Int64?
     package let snapshotBytes: Int64?
     package let etcdVersion: String
     package let manifestSHA256: String
     package let files: Int
-    /// etcd's id of its cluster, hexadecimal; another one after a restore.
+    /// The etcd cluster id, in hexadecimal; a restore changes it.
     package let etcdCluster: String
-    /// Of each member whose snapshot the set has.
+    /// The database size of each member whose snapshot is in the backup.
     package let databases: [DatabaseSize]
-    /// Why Kubernetes could not read it at level 4; nil unless that was tried and failed.
+    /// Why Kubernetes could not read the backup at level 4; nil unless that check ran and failed.
     package var unreadable: String?
-    /// Why this controller could not restore it when it was made; nil if it could.
+    /// Why the admin machine could not have restored the backup when it was taken; nil if it could.
     package var cannotRestore: RestoreObstacle?
-    /// The set that its run made first, as before an upgrade; nil if it is that set itself.
+    /// The first backup of the same run, such as the one before an upgrade; nil if this backup is the first.
     package var firstOfRun: BackupID?
 
     package init(
@@ -81,9 +81,9 @@ package struct BackupSummary: Sendable, Hashable {
         if manifest.run.text != manifest.id.text { firstOfRun = BackupID(manifest.run.text) }
     }
 
-    /// Verified to level 2 or more, complete, and not known to be unreadable: what counts for retention and `backups status`.
+    /// Whether retention and `backups status` count the backup: complete, verified to level 2 or higher, not known to be unreadable.
     package var isGood: Bool { level >= 2 && result == .complete && unreadable == nil }
 
-    /// Time since the backup began; negative when the clock went back.
+    /// The time since the backup started; negative if the clock was set back.
     package func age(at now: UTCMoment) -> Duration { .milliseconds(now.milliseconds - id.moment.milliseconds) }
 }

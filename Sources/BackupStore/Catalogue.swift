@@ -2,15 +2,15 @@ package import ClusterModel
 
 /// Everything in one cluster's folder.
 package struct Catalogue: Sendable, Hashable {
-    /// Something in the folder that is not a set one can rely on; it was not touched.
+    /// An entry in the folder that is not a usable backup; Rollbook leaves it untouched.
     package struct Problem: Sendable, Hashable {
         package let name: String
         package let what: String
-        /// It has the name of a set: retention refuses while it is there.
+        /// Whether the entry is named like a backup; retention refuses to run while such an entry exists.
         package let isSet: Bool
     }
 
-    /// Published sets with a readable manifest, newest first.
+    /// Published backups with a readable manifest, newest first.
     package var sets: [BackupSummary]
     package var problems: [Problem]
     package var bad: [BackupID]
@@ -22,9 +22,9 @@ package struct Catalogue: Sendable, Hashable {
 }
 
 extension BackupStore {
-    /// Reads the folder: manifests are parsed, files are not looked at.
+    /// Lists the folder and parses the manifests, without checking the other files.
     ///
-    /// Unsafe modes or owners of a set become problems of it; those of the store itself are thrown.
+    /// An unsafe mode or owner of a backup is listed as a problem. An unsafe mode or owner of the store itself throws.
     package func catalogue() throws(BackupError) -> Catalogue {
         var catalogue = Catalogue(sets: [], problems: [], bad: [], quarantined: [], staging: [], trash: [])
         let sides = Set(Side.allCases.map(\.rawValue) + [CopyNote.folder, ProgramShelf.folder])
@@ -51,7 +51,7 @@ extension BackupStore {
         return catalogue
     }
 
-    /// One published set; throws `notFound`, or `integrity` when its manifest cannot be relied on.
+    /// One published backup; throws `notFound`, or `integrity` when its manifest cannot be relied on.
     package func summary(of id: BackupID) throws(BackupError) -> BackupSummary {
         let directory = try published(id)
         let (manifest, digest) = try SetReader(directory, id: id, cluster: cluster).manifest()
@@ -64,7 +64,7 @@ extension BackupStore {
         return summary
     }
 
-    /// The manifest of one published set and the SHA-256 of its bytes.
+    /// The manifest of one published backup and the SHA-256 of its bytes.
     package func manifest(of id: BackupID) throws(BackupError) -> (manifest: Manifest, sha256: String) {
         let (manifest, digest) = try SetReader(try published(id), id: id, cluster: cluster).manifest()
         return (manifest, digest.sha256)
@@ -76,7 +76,7 @@ extension BackupStore {
     }
 }
 
-/// The answer of `backups status`, which is whether there is a good backup that is young enough.
+/// The result of `backups status`: whether a good backup exists that is recent enough.
 package struct BackupStatus: Sendable, Hashable {
     package enum Verdict: String, Sendable, Hashable { case fresh, stale, none, clockInDoubt }
 
@@ -84,7 +84,7 @@ package struct BackupStatus: Sendable, Hashable {
     package let newestGood: BackupSummary?
     package let age: Duration?
 
-    /// Judges by the newest good set; one from more than five minutes in the future means that the clock is wrong.
+    /// Checks the newest good backup; if it is more than five minutes in the future, the clock is wrong.
     package init(_ catalogue: Catalogue, maxAge: Duration, now: UTCMoment) {
         newestGood = catalogue.newestGood
         age = newestGood?.age(at: now)
@@ -95,6 +95,6 @@ package struct BackupStatus: Sendable, Hashable {
         verdict = age < .seconds(-300) ? .clockInDoubt : age > maxAge ? .stale : .fresh
     }
 
-    /// 0 when fresh, 4 otherwise: monitoring must alarm, and nothing was changed.
+    /// 0 if the backup is fresh, otherwise 4: monitoring must alert, and nothing was changed.
     package var exitCode: ExitCode { verdict == .fresh ? .done : .refused }
 }

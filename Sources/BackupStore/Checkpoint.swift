@@ -1,4 +1,4 @@
-/// The boundaries between which a crash must do no harm, in the order a backup passes them.
+/// The points at which a crash must do no harm, in the order in which a backup passes them.
 package enum Checkpoint: String, Sendable, Hashable, CaseIterable {
     case stagingCreated, fileCreated, fileWritten, fileSynced, fileNamed
     case sealStarted, sealWritten, sealNamed, plainRemoved
@@ -7,5 +7,5 @@ package enum Checkpoint: String, Sendable, Hashable, CaseIterable {
     case movedToBad, badReasonWritten
 }
 
-/// Called at every boundary; what it throws stops the work there, as a crash would: nothing is cleaned up.
+/// Called at every checkpoint; if the hook throws, the work stops there without cleanup, as in a crash.
 package typealias CheckpointHook = @Sendable (Checkpoint) throws(BackupError) -> Void

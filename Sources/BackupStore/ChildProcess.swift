@@ -2,15 +2,15 @@ import ClusterModel
 import Subprocess
 import SystemPackage
 
-/// A local program run to its end: fixed arguments, a small environment, a deadline, bounded output.
+/// Runs a local binary to completion, with fixed arguments, a small environment, a timeout and limited output.
 struct ChildProcess: Sendable {
     let program: String
     let arguments: [String]
     var directory: String?
     var deadline: Duration = .seconds(60)
-    /// More than this on one of the streams is a failure.
+    /// The command fails if it writes more bytes than this to either stream.
     var outputLimit = 1 << 20
-    /// Added to its environment.
+    /// Additional environment variables.
     var variables: [String: String] = [:]
 
     struct Result: Sendable {
@@ -18,7 +18,7 @@ struct ChildProcess: Sendable {
         let output: String
         let errors: String
 
-        /// Why the program failed, in its words: the line that says so, or else its last one.
+        /// Why the command failed: its first error line, or else its last line on standard error.
         var complaint: String {
             let lines = errors.split(whereSeparator: \.isNewline)
             let marks = ["panic: ", "Error: ", "age: error: "]
@@ -56,7 +56,7 @@ struct ChildProcess: Sendable {
         }
     }
 
-    /// Runs from one file into another.
+    /// Runs with one file as standard input and another as standard output.
     func run(
         from input: FileDescriptor,
         to output: FileDescriptor,
@@ -80,14 +80,14 @@ struct ChildProcess: Sendable {
 }
 
 extension TerminationStatus {
-    /// The exit code, or nil when a signal ended the program.
+    /// The exit code, or nil if a signal killed the process.
     var code: Int32? {
         guard case .exited(let code) = self else { return nil }
         return code
     }
 }
 
-/// Runs `work` for at most `limit`; afterwards it is cancelled, awaited, and `deadline` is thrown.
+/// Runs `work` for at most `limit`, then cancels it, waits for it to stop, and throws `deadline`.
 func withDeadline<Value: Sendable>(
     _ limit: Duration,
     of what: String,

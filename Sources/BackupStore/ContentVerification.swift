@@ -1,7 +1,7 @@
 import ClusterModel
 import SystemPackage
 
-/// Level 2: what the files hold, decrypted and decompressed into a scratch folder where they are not plain.
+/// Level 2: checks the contents of the files, after decrypting and decompressing them into a scratch folder if needed.
 struct ContentVerification {
     let set: Directory
     let scratch: Directory
@@ -15,7 +15,7 @@ struct ContentVerification {
                 do throws(SnapshotFault) {
                     let facts = try request.checker.check(path: path)
                     return facts.agree(with: snapshot.facts)
-                        ? nil : "its revision, keys or hash are not those of the manifest"
+                        ? nil : "its revision, keys or hash do not match the manifest"
                 } catch {
                     return error.description
                 }
@@ -26,7 +26,7 @@ struct ContentVerification {
                 guard let place = try location(of: archive.file) else { return "has no valid name" }
                 do throws(BackupError) {
                     let entries = try TarListing.entries(of: place.leaf, in: place.folder)
-                    return entries == archive.entries ? nil : "its entries are not those of the manifest"
+                    return entries == archive.entries ? nil : "its entries do not match the manifest"
                 } catch .integrity(_, let inner) {
                     return inner.map(\.what).joined(separator: "; ")
                 }
@@ -74,14 +74,14 @@ struct ContentVerification {
         if !file.isPlainText, let name = file.name { try scratch.removeTree(name.folder.rawValue) }
     }
 
-    /// Where the plain text lies (now, or after `unpack`).
+    /// The location of a file's plain text, now or after `unpack`.
     private func location(of file: StoredFile) throws(BackupError) -> (folder: Directory, leaf: String)? {
         guard let name = file.name else { return nil }
         let base = file.isPlainText ? set : scratch
         return (try base.subdirectory(name.folder.rawValue), name.leaf)
     }
 
-    /// Makes the plain text of a file in the scratch folder, where it is compressed or encrypted; returns what is wrong with it, or nil.
+    /// Decrypts and decompresses a file into the scratch folder if needed; returns what is wrong with the file, or nil.
     private func unpack(_ file: StoredFile) async throws(BackupError) -> String? {
         guard !file.isPlainText, let name = file.name else { return nil }
         let folder = try scratch.makeSubdirectory(name.folder.rawValue, exclusive: false)

@@ -3,9 +3,9 @@ package import ClusterModel
 /// How large one member's database was in one backup.
 package struct DatabaseSize: Sendable, Hashable {
     package let host: HostName
-    /// Of the database without the trailer that its snapshot has.
+    /// The size of the database, without the snapshot's trailer.
     package let bytes: Int64
-    /// Without free pages; nil in backups of earlier releases.
+    /// The size without free pages; nil in backups from earlier releases.
     package let inUse: Int64?
     package let revision: Int64
 
@@ -27,33 +27,34 @@ package struct DatabaseSize: Sendable, Hashable {
 
 /// How a member's database grew over the kept backups: pure arithmetic.
 ///
-/// What is in use is what counts, as free pages are filled before the file grows. Backups that do not know it are judged by
-/// the file, from its last shrinking (a defragmentation) on. The rate is the median of the rates between any two backups
-/// (Theil-Sen), so that one night out of the ordinary, or many backups of one day, do not make it.
+/// The trend uses the bytes in use, because etcd fills free pages before it grows the file. For backups without that figure, the
+/// trend uses the file size since the file last shrank (a defragmentation). The rate is the median of the rates between all pairs
+/// of backups (Theil-Sen), so that one unusual night, or many backups on one day, cannot distort it.
 package struct DatabaseTrend: Sendable, Hashable {
     package enum Measure: String, Sendable, Hashable, Codable { case inUse, file }
 
-    /// Older backups say little of what is written today.
+    /// Older backups say little about today's growth.
     package static let window = Duration.seconds(30 * 86_400)
     package static let leastBackups = 3
     package static let leastSpan = Duration.seconds(2 * 86_400)
     private static let clockTolerance: Int64 = 300_000
 
-    /// From how many backups, and the time from the first to the last of them.
+    /// The number of backups used, and the time from the first to the last of them.
     package let backups: Int
     package let span: Duration
     package let measure: Measure
-    /// Negative when it shrinks; nil when the backups are too few, or too close together, to say.
+    /// Negative if the database shrinks; nil if the backups are too few or too close together.
     package let bytesPerDay: Int64?
 
     package init(backups: Int, span: Duration, measure: Measure, bytesPerDay: Int64?) {
         (self.backups, self.span, self.measure, self.bytesPerDay) = (backups, span, measure, bytesPerDay)
     }
 
-    /// Judges what the backups in `sets` hold of the member on `host`.
+    /// Computes the trend of the member on `host` from the backups in `sets`.
     ///
-    /// Only backups of the etcd cluster that the newest one is of: a restore begins a new one. Revisions only grow, so a backup
-    /// whose time contradicts its revision was taken while the clock was wrong, and is left out, as are those of the future.
+    /// Only backups with the etcd cluster id of the newest backup count, because a restore starts a new etcd cluster. Revisions
+    /// only grow, so a backup whose time contradicts its revision was taken with a wrong clock. Such backups, and backups dated in
+    /// the future, are left out.
     package init(of host: HostName, in sets: [BackupSummary], now: UTCMoment) {
         let latest = now.milliseconds + Self.clockTolerance
         let known = sets.filter { $0.id.moment.milliseconds <= latest && $0.database(of: host) != nil }
@@ -73,9 +74,9 @@ package struct DatabaseTrend: Sendable, Hashable {
         self = byFile.bytesPerDay == nil && byUse.backups >= byFile.backups ? byUse : byFile
     }
 
-    /// How long until a database of `bytes` now has `quota`; nil when it does not grow, or it is not known.
+    /// The time until a database that now has `bytes` reaches `quota`; nil if it does not grow or the rate is unknown.
     ///
-    /// Zero when it has that by now; never more than a thousand years.
+    /// The result is zero if the database has already reached the quota, and never more than a thousand years.
     package func time(from bytes: Int64, to quota: Int64) -> Duration? {
         guard let bytesPerDay, quota > 0 else { return nil }
         if bytes >= quota { return .zero }
@@ -95,10 +96,10 @@ package struct DatabaseTrend: Sendable, Hashable {
         }
     }
 
-    /// By revision, the most of them whose times agree with that order; then cut to the window.
+    /// Sorts the points by revision, keeps the longest sequence whose times also increase, and cuts it to the window.
     private static func inOrder(_ points: [Point]) -> [Point] {
         let sorted = points.sorted { ($0.revision, $0.at) < ($1.revision, $1.at) }
-        // For each the length of the longest row that ends with it, and the one before it in that row.
+        // For each point: the length of the longest sequence that ends with it, and the previous point in that sequence.
         var rows: [(length: Int, before: Int?)] = []
         for point in sorted {
             let before = rows.indices.filter { sorted[$0].at < point.at }.max { rows[$0].length < rows[$1].length }

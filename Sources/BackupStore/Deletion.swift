@@ -1,6 +1,6 @@
 package import ClusterModel
 
-/// A set that was removed, for the journal.
+/// A backup that was removed, for the journal.
 package struct DeletedBackup: Sendable, Hashable {
     package let id: BackupID
     package let manifestSHA256: String
@@ -8,7 +8,7 @@ package struct DeletedBackup: Sendable, Hashable {
 }
 
 extension BackupStore {
-    /// Gathers what the folder knows, and decides; nothing is deleted.
+    /// Reads the catalogue and decides what to keep, without deleting anything.
     package func planRetention(
         policy: RetentionPolicy,
         interval: Duration,
@@ -25,9 +25,9 @@ extension BackupStore {
         return plan.decide(catalogue.sets)
     }
 
-    /// Carries out a decision, oldest set first; `record` runs after each set left the catalogue, before its files go.
+    /// Deletes the chosen backups, oldest first; `record` runs after a backup leaves the catalogue and before its files are removed.
     ///
-    /// Throws the decision's refusal. An interruption leaves some sets whole and some in `.trash`, none half listed.
+    /// Throws the decision's refusal, if any. After an interruption, each backup is either intact or in `.trash`.
     package func apply(
         _ decision: RetentionDecision,
         record: (DeletedBackup) throws(BackupError) -> Void = { _ in }
@@ -49,7 +49,7 @@ extension BackupStore {
         return deleted
     }
 
-    /// Removes what an interrupted deletion left; every run begins with it (fault B10).
+    /// Removes the leftovers of an interrupted deletion; every run calls this first (fault B10).
     package func emptyTrash() throws(BackupError) -> [BackupID] {
         let trash = try side(.trash)
         let ids = try ids(in: .trash)
@@ -57,7 +57,7 @@ extension BackupStore {
         return ids
     }
 
-    /// Removes sets under `bad` and `quarantine` 30 days after their time, once a newer good one exists.
+    /// Removes backups under `bad` and `quarantine` that are older than 30 days, once a newer good backup exists.
     package func cleanSetAside(now: UTCMoment) throws(BackupError) -> [BackupID] {
         guard let newest = try catalogue().newestGood else { return [] }
         var removed: [BackupID] = []

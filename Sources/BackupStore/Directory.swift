@@ -1,13 +1,13 @@
 import Glibc
 import SystemPackage
 
-/// An open directory of ours: every path below it is reached one component at a time and never through a link.
+/// An open private directory, below which every path is opened one component at a time and never through a link.
 ///
 /// Guarantee: every directory and file opened here belongs to this user, grants nothing to others and is no symbolic
 /// link; otherwise `BackupError.unsafePath`. Names come from validated ids only. The module's unsafe code is
 /// here, in FileBytes and SharedPaths only.
 package final class Directory: Sendable {
-    /// For messages and for child processes; the descriptor is what counts.
+    /// The path is only for messages and child processes; all file access uses the descriptor.
     let path: String
     let descriptor: FileDescriptor
 
@@ -30,7 +30,7 @@ package final class Directory: Sendable {
         return opened
     }
 
-    /// Like `subdirectory`, with nil for one that is not there.
+    /// Like `subdirectory`, but returns nil if the subdirectory does not exist.
     func subdirectoryIfPresent(_ name: String) throws(BackupError) -> Directory? {
         do throws(BackupError) {
             return try subdirectory(name)
@@ -39,7 +39,7 @@ package final class Directory: Sendable {
         }
     }
 
-    /// Makes a subdirectory with mode 0700; with `exclusive` it must not have been there.
+    /// Creates a subdirectory with mode 0700; with `exclusive`, it must not exist yet.
     func makeSubdirectory(_ name: String, exclusive: Bool) throws(BackupError) -> Directory {
         if unsafe mkdirat(descriptor.rawValue, name, 0o700) != 0 {
             let number = errno
@@ -48,7 +48,7 @@ package final class Directory: Sendable {
         return try subdirectory(name)
     }
 
-    /// Creates a file that was not there, mode 0600 whatever the umask.
+    /// Creates a new file with mode 0600, whatever the umask is.
     func createFile(_ name: String) throws(BackupError) -> FileDescriptor {
         let flags = O_RDWR | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC
         let number = unsafe openat(descriptor.rawValue, name, flags, 0o600)
@@ -71,7 +71,7 @@ package final class Directory: Sendable {
         return file
     }
 
-    /// What `name` is, without following it; nil when it is not there.
+    /// The attributes of `name`, without following a link; nil if it does not exist.
     func attributes(of name: String) throws(BackupError) -> FileAttributes? {
         var status = stat()
         guard unsafe fstatat(descriptor.rawValue, name, &status, AT_SYMLINK_NOFOLLOW) == 0 else {
@@ -110,10 +110,10 @@ package final class Directory: Sendable {
         return names.sorted()
     }
 
-    /// Renames `name` into `target`; throws `alreadyExists` rather than replace a file or a set.
+    /// Renames `name` into `target`; throws `alreadyExists` rather than replace a file or a backup.
     ///
-    /// `rename(2)` of a directory replaces only an empty directory, and a set is never empty: two sets of one name cannot
-    /// overwrite each other, without `RENAME_NOREPLACE`, which not every file system knows.
+    /// `rename(2)` of a directory replaces only an empty directory, and a backup is never empty. So two backups with one name
+    /// cannot overwrite each other, even without `RENAME_NOREPLACE`, which not every file system supports.
     func moveDirectory(_ name: String, to target: Directory) throws(BackupError) {
         guard unsafe renameat(descriptor.rawValue, name, target.descriptor.rawValue, name) == 0 else {
             let number = errno
@@ -152,7 +152,7 @@ package final class Directory: Sendable {
 
     /// Takes the exclusive lock of this directory; false when another process (or handle) has it.
     ///
-    /// The lock ends with the last copy of the descriptor, so a killed process leaves none behind.
+    /// The kernel releases the lock when the last copy of the descriptor closes, so a killed process leaves no stale lock.
     func lock() throws(BackupError) -> Bool {
         if flock(descriptor.rawValue, LOCK_EX | LOCK_NB) == 0 { return true }
         guard errno == EWOULDBLOCK else { throw failure(errno, "lock", nil) }

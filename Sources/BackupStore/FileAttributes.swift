@@ -1,7 +1,7 @@
 import LocalFiles
 import Glibc
 
-/// What `stat` says of a name, as far as safety needs it.
+/// The fields of `stat` that the safety checks need.
 struct FileAttributes: Sendable, Hashable {
     enum Kind: Sendable, Hashable { case file, directory, symbolicLink, other }
 
@@ -47,7 +47,7 @@ extension Directory {
         return current
     }
 
-    /// Refuses a directory that is not ours alone.
+    /// Refuses a directory that belongs to another user or is open to others.
     func requirePrivate() throws(BackupError) {
         let found = try attributes(of: descriptor, ".")
         guard AccessRule.own.allows(owner: found.owner) else {
@@ -58,7 +58,7 @@ extension Directory {
         }
     }
 
-    /// Refuses a file that is not regular, not ours, open to others, or has a second name.
+    /// Refuses a file that is not regular, belongs to another user, is open to others, or has a second hard link.
     func requirePrivate(file found: FileAttributes, _ name: String) throws(BackupError) {
         let place = path(of: name)
         guard found.kind == .file else { throw .unsafePath(place, why: "is not a regular file") }

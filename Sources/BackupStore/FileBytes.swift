@@ -96,7 +96,7 @@ extension Directory {
         return bytes
     }
 
-    /// The first bytes of a file, which tell what it is.
+    /// The first bytes of a file, which identify its format.
     func beginning(of name: String) throws(BackupError) -> [UInt8] {
         let file = try openFile(name)
         defer { try? file.close() }

@@ -1,14 +1,14 @@
 import ClusterModel
 import SystemPackage
 
-/// How a stored file is compressed; each is the name of the program that does and undoes it.
+/// How a stored file is compressed; each case is the name of the binary that compresses and decompresses it.
 package enum FileCompression: String, Sendable, Hashable, Codable, CaseIterable {
     case zstd, gzip
 
-    /// What the name of such a file ends with.
+    /// The suffix of a compressed file's name.
     var suffix: String { self == .zstd ? ".zst" : ".gz" }
 
-    /// Tells it by the first bytes of a file; nil for one that is not compressed.
+    /// Detects the compression from the first bytes of a file; nil if the file is not compressed.
     init?(beginning: [UInt8]) {
         if beginning.starts(with: [0x28, 0xB5, 0x2F, 0xFD]) {
             self = .zstd
@@ -21,7 +21,7 @@ package enum FileCompression: String, Sendable, Hashable, Codable, CaseIterable 
 }
 
 extension ToolPath {
-    /// The compressions that can be undone on this machine, the best first.
+    /// The formats that this machine can decompress, best first.
     package var compressions: [FileCompression] { FileCompression.allCases.filter { find($0.rawValue) != nil } }
 }
 
@@ -30,13 +30,13 @@ struct PlainText {
     let tools: ToolPath
     /// Path of an age identity (private key) file, for encrypted files.
     let identity: String?
-    /// Limit for each program.
+    /// The timeout for each command.
     let deadline: Duration
     let time: any TimeSource
 
-    /// Writes the plain text of `file`, which lies in `source`, to `target`; returns what is wrong with the file, or nil.
+    /// Reads `file` from `source` and writes its plain text to `target`; returns what is wrong with the file, or nil.
     ///
-    /// What lies between decryption and decompression goes to a file in `scratch` that has no name.
+    /// Data that is decrypted but still compressed is written to an unlinked file in `scratch`.
     func write(
         _ file: StoredFile,
         from source: FileDescriptor,
@@ -64,19 +64,19 @@ struct PlainText {
     ) async throws(BackupError) -> String? {
         guard let identity else { return "cannot be decrypted without a key" }
         guard let age = tools.find("age") else {
-            throw .toolMissing("the program age is not installed", next: "apt-get install age")
+            throw .toolMissing("the binary age is not installed", next: "apt-get install age")
         }
         try Directory.requirePrivateKey(at: identity)
         let child = ChildProcess(program: age, arguments: ["-d", "-i", identity], deadline: deadline)
         let result = try await child.run(from: source, to: target, time: time)
         if result.exitCode == 0 { return nil }
         if result.errors.contains("no identity matched") {
-            throw .toolFailed("age", why: "the key \(identity) opens none of the recipients of \(file.path)")
+            throw .toolFailed("age", why: "the key \(identity) matches none of the recipients of \(file.path)")
         }
         return "does not decrypt: \(result.complaint)"
     }
 
-    /// Undoes a compression.
+    /// Decompresses `source` into `target`.
     func decompress(
         _ compression: FileCompression?,
         from source: FileDescriptor,
@@ -95,14 +95,14 @@ struct PlainText {
     func program(undoing compression: FileCompression) throws(BackupError) -> String {
         let name = compression.rawValue
         guard let program = tools.find(name) else {
-            throw .toolMissing("the program \(name) is not installed", next: "apt-get install \(name)")
+            throw .toolMissing("the binary \(name) is not installed", next: "apt-get install \(name)")
         }
         return program
     }
 }
 
 extension Directory {
-    /// A new file whose name is already gone: no crash and no signal leaves anything of it behind.
+    /// Creates a file and unlinks it at once, so that a crash or a signal leaves nothing behind.
     func namelessFile() throws(BackupError) -> FileDescriptor {
         let name = "\(UInt64.random(in: .min ... .max)).part"
         let file = try createFile(name)

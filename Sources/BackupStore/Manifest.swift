@@ -1,6 +1,6 @@
 package import ClusterModel
 
-/// What a backup set is: everything that hangs on it hangs on these bytes (Format.md §2).
+/// Describes one backup, and is the reference for every check of its files (Format.md §2).
 package struct Manifest: Sendable, Hashable, Codable {
     package static let currentFormat = 1
     package static let fileName = "manifest.json"
@@ -25,7 +25,7 @@ package struct Manifest: Sendable, Hashable, Codable {
     package var recipients: [String]
     package var verification: VerificationMark
     package var identity: ClusterIdentity
-    /// The names of the cluster's own programs that were kept for it; nil for none.
+    /// The names of the archives of the cluster's own binaries that were kept for this backup; nil for none.
     package var programs: [String]?
 
     package init(
@@ -66,10 +66,10 @@ package struct Manifest: Sendable, Hashable, Codable {
         self.identity = identity
     }
 
-    /// Every file of the set, sorted by its stored path.
+    /// Every file of the backup, sorted by its stored path.
     package var files: [StoredFile] { (snapshots.map(\.file) + archives.map(\.file)).sorted { $0.path < $1.path } }
 
-    /// The snapshot a restore would choose: the highest revision, the first of several.
+    /// The snapshot that a restore would choose: the first one with the highest revision.
     package var bestSnapshot: StoredSnapshot? {
         snapshots.reduce(nil) { best, next in
             guard let best else { return next }
@@ -77,17 +77,17 @@ package struct Manifest: Sendable, Hashable, Codable {
         }
     }
 
-    /// The API server that the masters ran, if it was kept; of several, the newest.
+    /// The API server binary that the masters ran, if it was kept; the newest if there are several.
     package var apiServer: KeptPrograms? {
         (programs ?? []).compactMap(KeptPrograms.init(name:)).filter { $0.kit == .apiServer }
             .max { $0.version < $1.version }
     }
 
-    /// Verified well enough, and whole: what retention and `backups status` count.
+    /// Whether the backup is complete and verified to level 2 or higher, so that retention and `backups status` count it.
     package func isGood(level: Int) -> Bool { level >= 2 && result.kind == .complete }
 }
 
-/// The parts of the policy that decided what this set holds.
+/// The parts of the policy that decided what this backup holds.
 package struct TakenPolicy: Sendable, Hashable, Codable {
     package var snapshotFrom: BackupPolicy.SnapshotSource
     package var encryption: BackupPolicy.Encryption
@@ -100,7 +100,7 @@ package struct TakenPolicy: Sendable, Hashable, Codable {
     }
 }
 
-/// Whether everything asked for is in the set, of a cluster that was whole.
+/// Whether the backup has everything that was requested, and whether the cluster was healthy.
 package struct BackupResult: Sendable, Hashable, Codable {
     package enum Kind: String, Sendable, Hashable, Codable, CaseIterable { case complete, partial, degraded }
 
@@ -115,7 +115,7 @@ package struct BackupResult: Sendable, Hashable, Codable {
     package static let complete = BackupResult(.complete, reasons: [])
 }
 
-/// Something asked for that is not in the set.
+/// A requested item that is missing from the backup.
 package struct MissingItem: Sendable, Hashable, Codable {
     package var host: HostName
     package var what: String
@@ -139,7 +139,7 @@ package struct VerificationMark: Sendable, Hashable, Codable {
     }
 }
 
-/// What tells one cluster from another even after etcd got new ids.
+/// What identifies a cluster even after etcd gets new ids.
 package struct ClusterIdentity: Sendable, Hashable, Codable {
     /// SHA-256 of the cluster CA's SubjectPublicKeyInfo, lower-case hexadecimal.
     package var caFingerprint: String?

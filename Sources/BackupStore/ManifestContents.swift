@@ -1,8 +1,8 @@
 package import ClusterModel
 
-/// What the gate saw of etcd before the first snapshot.
+/// The state of etcd that the gate read before the first snapshot.
 package struct EtcdState: Sendable, Hashable, Codable {
-    /// Hexadecimal, as `etcdctl member list` prints ids; they exceed what JSON numbers carry exactly.
+    /// Hexadecimal, as `etcdctl member list` prints ids, because they are too large for exact JSON numbers.
     package var clusterID: String
     package var version: String
     package var leader: String
@@ -28,7 +28,7 @@ package struct EtcdState: Sendable, Hashable, Codable {
     }
 }
 
-/// One member of etcd as it listed itself.
+/// One member from etcd's member list.
 package struct EtcdMember: Sendable, Hashable, Codable {
     package var id: String
     package var name: String
@@ -45,12 +45,12 @@ package struct EtcdMember: Sendable, Hashable, Codable {
     }
 }
 
-/// A hash of the keys at one revision, comparable between members that compacted alike.
+/// A hash of the keys at one revision, comparable between members with the same compaction revision.
 package struct KeyspaceHash: Sendable, Hashable, Codable {
     package var revision: Int64
     package var hash: UInt32
     package var compactRevision: Int64
-    /// Ids of the members on which it was equal.
+    /// The ids of the members that had this hash.
     package var members: [String]
 
     package init(revision: Int64, hash: UInt32, compactRevision: Int64, members: [String]) {
@@ -61,11 +61,11 @@ package struct KeyspaceHash: Sendable, Hashable, Codable {
     }
 }
 
-/// A file of the set: what it is, and what lies on disk.
+/// A file of the backup, with the digests of its plain and its stored bytes.
 package struct StoredFile: Sendable, Hashable, Codable {
-    /// Path within the set, with `.zst` or `.gz` when compressed, and `.age` when encrypted.
+    /// Path within the backup, with `.zst` or `.gz` when compressed, and `.age` when encrypted.
     package let path: String
-    /// Nil for none, as in every set of earlier programs.
+    /// Nil for an uncompressed file, as in every backup from earlier releases.
     package let compression: FileCompression?
     package let encryption: FileEncryption
     package let plain: FileDigest
@@ -85,7 +85,7 @@ package struct StoredFile: Sendable, Hashable, Codable {
         self.stored = stored
     }
 
-    /// The checked name, or nil when the path is none that this module would have written.
+    /// The validated name, or nil if this module would never write that path.
     package var name: BackupFileName? {
         let suffix = (compression?.suffix ?? "") + encryption.suffix
         return path.hasSuffix(suffix) ? BackupFileName(String(path.dropLast(suffix.count))) : nil
@@ -95,7 +95,7 @@ package struct StoredFile: Sendable, Hashable, Codable {
     var isPlainText: Bool { compression == nil && encryption == .none }
 }
 
-/// One etcd snapshot of the set.
+/// One etcd snapshot of the backup.
 package struct StoredSnapshot: Sendable, Hashable, Codable {
     package var host: HostName
     /// etcd's id of the member, hexadecimal.
@@ -142,7 +142,7 @@ package struct ArchiveEntry: Sendable, Hashable, Codable {
     package var uid: UInt64
     package var gid: UInt64
     package var bytes: Int64
-    /// Of the content of a file.
+    /// The SHA-256 of a regular file's content.
     package var sha256: String?
     /// Where a link leads.
     package var target: String?
@@ -168,7 +168,7 @@ package struct ArchiveEntry: Sendable, Hashable, Codable {
     }
 }
 
-/// What the host's own checker (`haproxy -c`, `keepalived -t`, `nginx -t`) said of the archived files.
+/// The result of checking the archived files on the host (`haproxy -c`, `keepalived -t`, `nginx -t`).
 package struct SourceCheck: Sendable, Hashable, Codable {
     package enum Verdict: String, Sendable, Hashable, Codable { case ok, failed, notRun }
 

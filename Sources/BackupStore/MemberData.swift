@@ -2,17 +2,18 @@ import ClusterModel
 import Synchronization
 import SystemPackage
 
-/// What one member of a restored cluster is to be.
+/// The settings of one member of a restored cluster.
 package struct RestoredMember: Sendable, Hashable {
     package let name: String
     package let peerURL: String
-    /// All members as `--initial-cluster` wants them; the same for each.
+    /// All members in the format of `--initial-cluster`; the same for each member.
     package let initialCluster: String
-    /// New for every restore, so that no member of before can join.
+    /// New for every restore, so that no member of the old cluster can join.
     package let token: String
     /// The revision at which the restored etcd starts; the same for each member.
     ///
-    /// Nil in a run that an earlier release started: its other members may have their data already, a billion above the snapshot.
+    /// Nil in a run that an earlier release started. Other members of that run may already have their data, at a revision one
+    /// billion above the snapshot's.
     package let firstRevision: Int64?
 
     package init(name: String, peerURL: String, initialCluster: String, token: String, firstRevision: Int64? = nil) {
@@ -29,11 +30,11 @@ package struct PackedMember: Sendable {
     /// A gzip-compressed tar with the folder `member`.
     package let archive: String
     package let packed: FileDigest
-    /// Of `member/snap/db` in it.
+    /// The digest of `member/snap/db` in the archive.
     package let database: FileDigest
     private let removal: @Sendable () throws(BackupError) -> Void
 
-    /// `removal` takes the scratch folder away.
+    /// `removal` deletes the scratch folder.
     package init(
         archive: String,
         packed: FileDigest,
@@ -76,10 +77,10 @@ package struct PackedMember: Sendable {
 }
 
 extension BackupStore {
-    /// Makes a member's data directory from the newest snapshot of a published set, with etcd's own tool on this machine.
+    /// Makes a member's data directory from the newest snapshot of a published backup, with etcd's own tool on this machine.
     ///
-    /// Here and not on the host: there is then one tool, of the server's minor version and proved on this very snapshot by
-    /// the restore test, and no host needs any (a kubeadm host often has none).
+    /// The restore runs here and not on the host, so that no host needs the tool (a kubeadm host often has none). All members then
+    /// use one binary, which has the server's minor version and passed the restore test with this snapshot.
     package func restoredData(
         of id: BackupID,
         as member: RestoredMember,
@@ -142,7 +143,7 @@ extension ScratchEtcd {
         let words = measured.split(whereSeparator: \.isWhitespace)
         guard words.count > 1, let bytes = Int64(words[0]),
             let digest = FileDigest(bytes: bytes, sha256: String(words[1]))
-        else { throw BackupError.toolFailed("sha256sum", why: "its answer is not understood") }
+        else { throw BackupError.toolFailed("sha256sum", why: "its output cannot be parsed") }
 
         let packing =
             "tar --create --use-compress-program='gzip -1' --sparse --owner=0 --group=0 --directory=data member && rm -r data"

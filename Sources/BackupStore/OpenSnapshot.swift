@@ -2,22 +2,22 @@ package import ClusterModel
 package import EtcdSnapshot
 import SystemPackage
 
-/// A snapshot of a published set, open as plain text for reading.
+/// A snapshot of a published backup, open as plain text for reading.
 package struct OpenSnapshot: Sendable {
     package let manifest: Manifest
     package let snapshot: StoredSnapshot
-    /// Of a compressed or encrypted file a plain copy without a name: it ends with the process, whatever ends that.
+    /// For a compressed or encrypted snapshot, an unlinked plain copy that disappears however the process ends.
     package let file: SnapshotFile
 }
 
-/// How the files of a set are to be opened.
+/// How the files of a backup are to be opened.
 package struct SnapshotAccess: Sendable {
     /// The host whose snapshot is wanted; nil for the one that a restore would choose.
     package var host: HostName?
-    /// Path of an age identity (private key) file, for encrypted sets.
+    /// Path of an age identity (private key) file, for encrypted backups.
     package var identity: String?
     package var tools: ToolPath
-    /// Limit for decryption and decompression, each.
+    /// The timeout for decryption, and again for decompression.
     package var deadline: Duration
     package var time: any TimeSource
 
@@ -37,10 +37,9 @@ package struct SnapshotAccess: Sendable {
 }
 
 extension BackupStore {
-    /// Opens one snapshot of a published set and changes nothing in the set; its content is not yet verified.
+    /// Opens one snapshot of a published backup and changes nothing in the backup; its content is not yet verified.
     ///
-    /// Errors: `notFound`, `integrity` when the manifest cannot be relied on, `noSuchSnapshot`, `identityNeeded`, and what goes
-    /// wrong with decryption.
+    /// Errors: `notFound`, `integrity` if the manifest is unusable, `noSuchSnapshot`, `identityNeeded`, and decryption errors.
     package func openSnapshot(of id: BackupID, _ access: SnapshotAccess) async throws(BackupError) -> OpenSnapshot {
         let directory = try published(id)
         let (manifest, _) = try SetReader(directory, id: id, cluster: cluster).manifest()
@@ -58,9 +57,9 @@ extension BackupStore {
         }
     }
 
-    /// A file of a set, open for reading.
+    /// A file of a backup, open for reading.
     ///
-    /// If it is compressed or encrypted, that is a plain copy without a name.
+    /// For a compressed or encrypted file, the result is an unlinked plain copy.
     func plainText(
         of file: StoredFile,
         in id: BackupID,
@@ -91,7 +90,7 @@ extension BackupStore {
         return plain
     }
 
-    /// The small files of one of a set's archives whose paths are wanted; none if the set has no such archive.
+    /// The small files of one of a backup's archives whose paths are wanted; none if the backup has no such archive.
     package func files(
         in name: BackupFileName?,
         of id: BackupID,

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// A set that is on stable storage under its final name.
+/// A backup that is on stable storage under its final name.
 package struct PublishedBackup: Sendable, Hashable {
     package let id: BackupID
     package let path: String
@@ -12,7 +12,7 @@ package struct PublishedBackup: Sendable, Hashable {
 }
 
 extension StagedBackup {
-    /// Publishes the set: when this returns, set and name are on stable storage; when it throws, nobody sees the set.
+    /// Publishes the backup: on return, its files and name are on stable storage; after an error, the backup is not visible.
     ///
     /// The manifest must name exactly the files that were sealed. Errors: `unpublishable` when it does not or when the
     /// policy requires encryption and a file is plain; `alreadyExists`; `storage`.
@@ -38,7 +38,7 @@ extension StagedBackup {
         return try finishPublication(manifest, digest)
     }
 
-    /// The last steps, from complete and written files to a durable name; also what recovery repeats.
+    /// Moves the complete backup to its final name and syncs it; recovery repeats these steps.
     func finishPublication(_ manifest: Manifest, _ digest: FileDigest) throws(BackupError) -> PublishedBackup {
         try directory.sync()
         try store.hook(.stagingSynced)
@@ -53,7 +53,7 @@ extension StagedBackup {
     private func requirePublishable(_ manifest: Manifest) throws(BackupError) {
         func refuse(_ why: String) -> BackupError { .unpublishable(id.text, why: why) }
         guard manifest.id == id, manifest.cluster == store.cluster, manifest.format == Manifest.currentFormat else {
-            throw refuse("its manifest is of another set, cluster or format")
+            throw refuse("its manifest is for another backup, cluster or format")
         }
         guard let sealed = sealedFiles, !sealed.isEmpty else { throw refuse("a file is not sealed, or there is none") }
         guard sealed == manifest.files else { throw refuse("its manifest does not name exactly the sealed files") }
@@ -82,22 +82,22 @@ extension PublishedBackup {
     }
 }
 
-/// What became of a backup whose run ended before it could say so.
+/// The state of a backup whose run stopped before it recorded the result.
 package enum Recovery: Sendable, Hashable {
-    /// It had been published; only the record is missing.
+    /// The backup was already published, and only the journal record is missing.
     case adopted(PublishedBackup)
-    /// It was complete in staging and is published now.
+    /// The backup was complete in staging, and is now published.
     case finished(PublishedBackup)
-    /// It was not complete; its staging stays for `cleanStaging`.
+    /// The backup was incomplete, and its staging folder stays for `cleanStaging`.
     case incomplete
     case absent
 }
 
 extension BackupStore {
-    /// Finishes what a crash between the last file and the journal record left (fault B09).
+    /// Finishes a backup that crashed between its last file and the journal record (fault B09).
     ///
-    /// Every file is verified (level 1) before a set is adopted. Errors: `busy` when a live process still holds it,
-    /// `integrity` when a published set does not verify.
+    /// Every file is verified (level 1) before a backup is adopted. Errors: `busy` when a live process still holds it,
+    /// `integrity` when a published backup does not verify.
     package func recover(_ id: BackupID) throws(BackupError) -> Recovery {
         if let published = try folder.subdirectoryIfPresent(id.text) {
             let reader = SetReader(published, id: id, cluster: cluster)

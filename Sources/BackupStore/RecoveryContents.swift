@@ -1,19 +1,19 @@
-/// A thing without which a control plane cannot be made again as it was, and whether a set has it.
+/// An item that is needed to rebuild a control plane as it was, and whether a backup has it.
 package struct RecoveryPart: Sendable, Hashable {
     package enum State: String, Sendable, Hashable { case present, missing, notUsed }
 
-    /// As answers for machines name it: `clusterCAKey`.
+    /// The name in JSON output, such as `clusterCAKey`.
     package let key: String
     package let name: String
     package let state: State
 }
 
-/// Says of a verified set what it could give back besides etcd's data.
+/// Reports what a verified backup can restore besides etcd's data.
 ///
-/// Something that is missing is no fault of the set: with an external CA there is no key on any host. It has to be known
-/// before the night when it is needed.
+/// A missing item does not make the backup bad: with an external CA, no host has the key. But the operator must know about it
+/// before a recovery is needed.
 enum RecoveryContents {
-    /// Of the files of kubeadm's layout, those that cannot be recreated without changing the cluster's identity.
+    /// The files of kubeadm's layout that cannot be recreated without changing the cluster's identity.
     private static let keys = [
         ("clusterCAKey", "cluster CA key", "/ca.key"),
         ("frontProxyCAKey", "front proxy CA key", "/front-proxy-ca.key"),
@@ -24,7 +24,7 @@ enum RecoveryContents {
     static let configurationKey = "/registry/configmaps/kube-system/kubeadm-config"
     static let apiServer = "/manifests/kube-apiserver.yaml"
 
-    /// Judges by the paths of the archived files, the API server's manifest, and whether etcd has kubeadm's configuration.
+    /// Checks the paths of the archived files, the API server's manifest, and whether etcd has kubeadm's configuration.
     static func parts(files: [String], apiServer: String, hasConfiguration: Bool) -> [RecoveryPart] {
         let found = keys.map { key, name, suffix in
             let isThere = files.contains { path in
@@ -44,7 +44,7 @@ enum RecoveryContents {
         ]
     }
 
-    /// The name of the file, since its folder is the container's.
+    /// Returns only the name of the encryption configuration file, because its folder is a path inside the container.
     private static func encryption(_ manifest: String) -> String? {
         let flag = "--encryption-provider-config="
         for line in manifest.split(separator: "\n") {
@@ -56,7 +56,7 @@ enum RecoveryContents {
 }
 
 extension ContentVerification {
-    /// What the set holds besides etcd's data; `hasConfiguration` is what the restored etcd said.
+    /// What the backup holds besides etcd's data; `hasConfiguration` comes from the restored etcd.
     func recovery(_ manifest: Manifest, hasConfiguration: Bool) async throws(BackupError) -> [RecoveryPart] {
         let archives = manifest.archives.filter { $0.kind == .master || $0.kind == .etcd }
         var apiServer = ""

@@ -1,9 +1,9 @@
 package import ClusterModel
 import SystemPackage
 
-/// What a restore needs of the controller, as far as it can be known without writing anything.
+/// Checks what a restore needs on the admin machine, as far as that is possible without writing anything.
 extension BackupStore {
-    /// Refuses a set whose files are damaged, that the key does not open, or for which space is missing.
+    /// Refuses if the backup's files are damaged, the key does not decrypt them, or there is not enough space.
     package func requireRestorable(
         _ id: BackupID,
         members: Int,
@@ -22,13 +22,13 @@ extension BackupStore {
         try requireSpace(toRestore: id, members: members)
     }
 
-    /// Refuses unless an etcd that can make the members' data of this set runs here.
+    /// Refuses unless an etcd that can make the members' data of this backup runs here.
     package func requireEtcd(for manifest: Manifest, tools: ToolPath, time: any TimeSource) async throws(BackupError) {
         try await EtcdChoice(shelf: programs, manifest: manifest, purpose: .makingData, tools: tools, time: time)
             .requireOne()
     }
 
-    /// The version of the etcd that would make the members' data of this set.
+    /// The version of the etcd that would make the members' data of this backup.
     package func etcdVersion(
         for manifest: Manifest,
         tools: ToolPath,
@@ -38,9 +38,9 @@ extension BackupStore {
             .best().version
     }
 
-    /// Why this machine could not restore a set; nil if it could.
+    /// Why this machine could not restore a backup; nil if it could.
     ///
-    /// It is cheap enough for every backup: it opens an empty sandbox, and reads no file of the set.
+    /// The check is cheap enough to run for every backup: it opens an empty sandbox, and reads no file of the backup.
     package func obstacle(
         toRestoring manifest: Manifest,
         members: Int,
@@ -60,14 +60,15 @@ extension BackupStore {
         } catch {
             let problem = error.message
             let why = [problem.place, problem.event].compactMap(\.self).joined(separator: ": ")
-            return RestoreObstacle(why: "\(runbook) would fail on this controller: \(why)", next: problem.next)
+            return RestoreObstacle(why: "\(runbook) would fail on this machine: \(why)", next: problem.next)
         }
     }
 
     /// Refuses, before anything is done, when the data of so many members would not fit here at the same time.
     ///
-    /// For each there is the snapshot itself where the set has it in another form, and two of: its copy in the workroom, a database
-    /// with its log (64 MiB), and both packed.
+    /// Each member needs space for the plain snapshot, if the backup has it compressed or encrypted. Each also needs space for two
+    /// of these three: the snapshot's copy in the workroom, the database with its log (64 MiB), and the archive of database and
+    /// log.
     func requireSpace(toRestore id: BackupID, members: Int) throws(BackupError) {
         let manifest = try SetReader(try published(id), id: id, cluster: cluster).manifest().0
         guard let file = manifest.bestSnapshot?.file else { throw .notFound("a snapshot in \(id)") }
@@ -77,7 +78,7 @@ extension BackupStore {
         guard free >= needed else { throw .noSpace(path: folder.path, needed: needed, free: free) }
     }
 
-    /// All files of a set have the same recipients, so the smallest one speaks for them.
+    /// All files of a backup have the same recipients, so testing the key on the smallest file is enough.
     private func requireKey(for manifest: Manifest, in set: Directory, _ text: PlainText) async throws(BackupError) {
         let encrypted = manifest.files.filter { $0.encryption == .age }
         guard let file = encrypted.min(by: { $0.stored.bytes < $1.stored.bytes }), let name = file.name else { return }
@@ -90,7 +91,7 @@ extension BackupStore {
         }
         defer { try? nowhere.close() }
         if let problem = try await text.decrypt(file, from: source, to: nowhere) {
-            // The stored bytes have just been compared, so the key is at fault, and the set must not be called damaged.
+            // The stored bytes have just been verified, so the key is at fault. Do not report the backup as damaged.
             throw .toolFailed("age", why: "with this key, \(file.path) \(problem)")
         }
     }

@@ -1,7 +1,7 @@
 import ClusterModel
 import SystemPackage
 
-/// What a really started etcd said of a restored snapshot.
+/// What a running etcd reported about a restored snapshot.
 package struct RestoreFacts: Sendable, Hashable {
     package let etcdVersion: String
     package let revision: Int64
@@ -9,24 +9,24 @@ package struct RestoreFacts: Sendable, Hashable {
     /// A key that was read together with its value; nil when there are no keys.
     package let sampleKey: String?
     package let took: Duration
-    /// What the snapshot holds; keys with a lease are counted also where the manifest does not say how many there are.
+    /// The snapshot's facts, including the number of leased keys even if the manifest lacks it.
     package let snapshot: SnapshotFacts
-    /// Whether it has what `kubeadm join` and `upgrade` read.
+    /// Whether the snapshot has the configuration that `kubeadm join` and `upgrade` read.
     package let hasKubeadmConfig: Bool
 }
 
-/// Level 3: restores a snapshot into a scratch folder, starts etcd on it, asks it, and stops it.
+/// Level 3: restores a snapshot into a scratch folder, starts etcd on it, queries etcd, and stops it.
 struct RestoreTest {
     let etcd: EtcdChoice
     let deadline: Duration
 
-    /// Returns what etcd said and in what it differs from the manifest.
+    /// Returns what etcd reported, and how that differs from the manifest.
     func run(
         snapshot: FileDescriptor,
         expecting facts: SnapshotFacts,
         in scratch: Directory
     ) async throws(BackupError) -> (facts: RestoreFacts?, findings: [String]) {
-        let begun = etcd.time.uptime
+        let started = etcd.time.uptime
         return try await etcd.inRoom(under: scratch, deadline: deadline) { etcd in
             if let complaint = try await etcd.restore(snapshot) {
                 return (nil, ["does not restore with \(etcd.restorerName): \(complaint)"])
@@ -39,7 +39,7 @@ struct RestoreTest {
                 revision: revision,
                 keys: all.count,
                 sampleKey: all.keys.first?.name,
-                took: etcd.room.time.uptime - begun,
+                took: etcd.room.time.uptime - started,
                 snapshot: facts,
                 hasKubeadmConfig: configuration.count == 1
             )

@@ -1,6 +1,6 @@
 package import ClusterModel
 
-/// Which sets go and which stay, and why; the result of a pure function of what is there, the policy and the time.
+/// Which backups to delete and which to keep, and why, as a pure function of the backups, the policy and the time.
 package struct RetentionDecision: Sendable, Hashable {
     package struct Victim: Sendable, Hashable {
         package let id: BackupID
@@ -16,25 +16,25 @@ package struct RetentionDecision: Sendable, Hashable {
     package var delete: [Victim]
     /// Newest first.
     package var keep: [Kept]
-    /// Why nothing is deleted although something might be; `delete` is then empty.
+    /// Why retention refuses to delete anything; `delete` is then empty.
     package var refusal: BackupError?
 
-    /// What is decided where no backup was ever made.
+    /// The decision for a cluster that has no backups yet.
     package static let nothing = RetentionDecision(delete: [], keep: [], refusal: nil)
 }
 
 /// Decides retention by the rules of Format.md §6.
 ///
-/// It cannot delete anything itself.
+/// The plan deletes nothing itself.
 package struct RetentionPlan: Sendable {
-    /// What retention was asked by.
+    /// What triggered retention.
     package enum Occasion: Sendable, Hashable {
-        /// A backup run, with the set it published, or nil when it published none.
+        /// A backup run, with the backup it published, or nil when it published none.
         case afterBackup(BackupID?)
         /// `backups prune`.
         case asked
 
-        /// Whether good sets may go: only for a new good one.
+        /// Whether good backups may be deleted; after a backup run, only if the run made a new good backup.
         fileprivate func makesRoom(_ good: [BackupSummary]) -> Bool {
             guard case .afterBackup(let id) = self else { return true }
             return good.contains { $0.id == id }
@@ -48,9 +48,9 @@ package struct RetentionPlan: Sendable {
     package var occasion: Occasion
     /// Names in the folder that have no readable manifest.
     package var unreadable: [String] = []
-    /// Sets that an unfinished run refers to.
+    /// Backups that an unfinished run refers to.
     package var inUse: Set<BackupID> = []
-    /// The number of deletions an operator agreed to, for more than half of the good sets at once.
+    /// The number of deletions an operator agreed to, for more than half of the good backups at once.
     package var confirmedCount: Int?
 
     package init(policy: RetentionPolicy, interval: Duration, now: UTCMoment, occasion: Occasion) {
@@ -60,7 +60,7 @@ package struct RetentionPlan: Sendable {
         self.occasion = occasion
     }
 
-    /// Decides over the published sets of one cluster.
+    /// Decides over the published backups of one cluster.
     package func decide(_ backups: [BackupSummary]) -> RetentionDecision {
         let sorted = backups.sorted { $0.id > $1.id }
         let good = sorted.filter(\.isGood)
@@ -115,7 +115,7 @@ package struct RetentionPlan: Sendable {
         if counts.allSatisfy({ $0 == 0 }) { return .retentionPolicy("a policy that keeps nothing is refused") }
         if let first = unreadable.first {
             return .retentionRefused(
-                "\(unreadable.count) of the sets in the folder cannot be read, the first is \(first)",
+                "\(unreadable.count) of the backups in the folder cannot be read, the first is \(first)",
                 next: "rollbook backups verify, then move away what is not a backup"
             )
         }
@@ -126,13 +126,13 @@ package struct RetentionPlan: Sendable {
         let age = newest.age(at: now)
         if age < .seconds(-300) {
             return .retentionRefused(
-                "the clock is in doubt: it is \(now) and the newest backup is \(newest.id)",
+                "the clock may be wrong: it is \(now) and the newest backup is \(newest.id)",
                 next: "set the clock"
             )
         }
         if age > interval * 2 + .seconds(7 * 86400) {
             return .retentionRefused(
-                "the clock is in doubt, or backups have stopped: it is \(now) and the newest backup is \(newest.id)",
+                "the clock may be wrong, or backups have stopped: it is \(now) and the newest backup is \(newest.id)",
                 next: "set the clock, or make a new backup"
             )
         }
@@ -140,7 +140,7 @@ package struct RetentionPlan: Sendable {
     }
 }
 
-/// Which rules keep which good sets.
+/// Which rules keep which good backups.
 private struct RetentionRules {
     private var kept: [BackupID: [String]] = [:]
 
@@ -153,7 +153,7 @@ private struct RetentionRules {
         add("daily", policy.daily, good) { $0.id.moment.day }
         add("weekly", policy.weekly, good) { $0.id.moment.week }
         add("monthly", policy.monthly, good) { $0.id.moment.month }
-        // A rollback needs the first set of an upgrade, whose place as that day's newest the second one takes.
+        // A rollback needs the backup from before the upgrade. The daily rule would keep only the later backup of that day.
         for second in good where second.age(at: now) < .seconds(86400) * policy.daily {
             guard let first = second.firstOfRun, good.contains(where: { $0.id == first }) else { continue }
             kept[first, default: []].append("before an upgrade")
@@ -163,7 +163,7 @@ private struct RetentionRules {
 
     func names(of id: BackupID) -> [String] { kept[id] ?? [] }
 
-    /// Keeps the newest set of each of the newest `count` buckets that have one; `good` is newest first.
+    /// Keeps the newest backup of each of the newest `count` buckets that have one; `good` is newest first.
     private mutating func add(
         _ name: String,
         _ count: Int,

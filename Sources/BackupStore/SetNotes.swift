@@ -1,6 +1,6 @@
 package import ClusterModel
 
-/// Why a runbook could not use a set that is whole.
+/// Why a runbook could not use an intact backup.
 package struct RestoreObstacle: Sendable, Hashable, Codable {
     package let why: String
     package let next: String?
@@ -32,10 +32,10 @@ struct VerificationLog: Sendable, Hashable, Codable {
     var checks: [Check] = []
     /// The latest verification at level 4, if it failed.
     var unreadable: Failure?
-    /// What this controller lacked to restore the set, on the night when it was made.
+    /// What the admin machine lacked to restore the backup at the time it was taken.
     var cannotRestore: RestoreObstacle?
 
-    /// The log of a set; an absent, damaged or later one counts as empty.
+    /// Reads a backup's log; a log that is missing, damaged or in a newer format counts as empty.
     static func read(_ directory: Directory) throws(BackupError) -> VerificationLog {
         do throws(BackupError) {
             let bytes = try directory.contents(of: fileName, limit: 1 << 16)
@@ -56,10 +56,10 @@ struct VerificationLog: Sendable, Hashable, Codable {
     }
 }
 
-/// The file that keeps a set from retention.
+/// The file that protects a backup from deletion by retention.
 enum Pin { static let fileName = ".keep" }
 
-/// Why a set was set aside (Format.md §4).
+/// Why a backup was moved to `bad` or `quarantine` (Format.md §4).
 struct Reason: Sendable, Hashable, Codable {
     static let fileName = "reason.json"
 
@@ -84,7 +84,7 @@ extension Directory {
 }
 
 extension BackupStore {
-    /// Notes that a published set passed a verification of `level`.
+    /// Notes that a published backup passed a verification of `level`.
     package func noteVerified(_ id: BackupID, level: Int, at: UTCMoment, run: RunID? = nil) throws(BackupError) {
         let directory = try published(id)
         var log = try VerificationLog.read(directory)
@@ -92,7 +92,7 @@ extension BackupStore {
         try directory.writeNote(VerificationLog.fileName, log)
     }
 
-    /// Notes that a published set failed level 4.
+    /// Notes that a published backup failed level 4.
     package func noteUnreadable(_ id: BackupID, why: String, at: UTCMoment) throws(BackupError) {
         let directory = try published(id)
         var log = try VerificationLog.read(directory)
@@ -101,7 +101,7 @@ extension BackupStore {
         try directory.writeNote(VerificationLog.fileName, log)
     }
 
-    /// Notes that this controller could not restore a published set.
+    /// Notes that this admin machine could not restore a published backup.
     package func note(_ obstacle: RestoreObstacle, toRestoring id: BackupID) throws(BackupError) {
         let directory = try published(id)
         var log = try VerificationLog.read(directory)
@@ -109,14 +109,14 @@ extension BackupStore {
         try directory.writeNote(VerificationLog.fileName, log)
     }
 
-    /// Keeps a set from retention; `reason` is for people.
+    /// Protects a backup from deletion by retention; `reason` is a note for operators.
     package func pin(_ id: BackupID, reason: String) throws(BackupError) {
         let directory = try published(id)
         try directory.writeFile(Pin.fileName, Array((reason + "\n").utf8))
         try directory.sync()
     }
 
-    /// Moves a published set that no longer verifies out of the catalogue, to `bad/` (fault B12).
+    /// Moves a published backup that no longer verifies out of the catalogue, to `bad/` (fault B12).
     package func markBad(_ id: BackupID, reason: String, findings: [Finding], at: UTCMoment) throws(BackupError) {
         let bad = try side(.bad)
         try folder.moveDirectory(id.text, to: bad)
@@ -128,7 +128,7 @@ extension BackupStore {
         try hook(.badReasonWritten)
     }
 
-    /// The directory of a published set; throws `notFound`.
+    /// The directory of a published backup; throws `notFound`.
     func published(_ id: BackupID) throws(BackupError) -> Directory {
         do throws(BackupError) {
             return try folder.subdirectory(id.text)
@@ -139,10 +139,9 @@ extension BackupStore {
 }
 
 extension StagedBackup {
-    /// Keeps what failed verification for an operator to look at, outside of everything that counts (fault K03).
+    /// Moves a backup that failed verification to `quarantine`, where it does not count and an operator can inspect it (fault K03).
     ///
-    /// With `encryption`, plain files are encrypted first, and removed where that fails: what must not lie here as plain
-    /// text does not lie in quarantine either.
+    /// With `encryption`, plain files are encrypted first, or removed if that fails, so that quarantine holds no plain text either.
     package func quarantine(
         reason: String,
         findings: [Finding],

@@ -1,9 +1,9 @@
 import ClusterModel
 import SystemPackage
 
-/// Reads one set's directory, whichever folder it lies in, and verifies levels 0 and 1.
+/// Reads one backup's directory, in any folder of the store, and verifies levels 0 and 1.
 struct SetReader {
-    /// What may lie beside the files the manifest names (Format.md §1 and §4).
+    /// The files that a backup may have besides those in the manifest (Format.md §1 and §4).
     static let companions: Set<String> = [
         Manifest.fileName, Checksums.fileName, VerificationLog.fileName, Pin.fileName, "manifest.json.sig",
         VerificationLog.fileName + ".part", Pin.fileName + ".part",
@@ -40,7 +40,7 @@ struct SetReader {
         }
     }
 
-    /// The manifest of a set without findings up to `level` (0 or 1); throws `integrity` with the findings otherwise.
+    /// The manifest of a backup without findings up to `level` (0 or 1); throws `integrity` with the findings otherwise.
     func requireIntact(level: Int) throws(BackupError) -> (Manifest, FileDigest) {
         let (manifest, digest) = try manifest()
         let findings = try findings(manifest, digest, level: level)
@@ -48,7 +48,7 @@ struct SetReader {
         return (manifest, digest)
     }
 
-    /// What is wrong at level 0, and at level 1 when asked; unsafe owners and modes are thrown, not found.
+    /// Returns the findings of level 0, and of level 1 if requested; an unsafe owner or mode throws instead.
     func findings(_ manifest: Manifest, _ digest: FileDigest, level: Int) throws(BackupError) -> [Finding] {
         var findings: [Finding] = []
         func found(_ level: Int, _ path: String, _ what: String) {
@@ -61,7 +61,7 @@ struct SetReader {
         } catch .notFound {
             found(0, Checksums.fileName, "is missing")
         }
-        for path in try unexpectedPaths(manifest) { found(0, path, "is not part of this set") }
+        for path in try unexpectedPaths(manifest) { found(0, path, "is not part of this backup") }
         for file in manifest.files {
             guard let name = file.name else { continue }
             guard let (actual, sha256) = try measure(file, name, hashing: level >= 1) else {
@@ -115,11 +115,11 @@ struct SetReader {
     }
 
     private func problem(of manifest: Manifest) -> String? {
-        if manifest.id != id { return "is of set \(manifest.id)" }
-        if manifest.cluster != cluster { return "is of cluster \(manifest.cluster)" }
+        if manifest.id != id { return "is for backup \(manifest.id)" }
+        if manifest.cluster != cluster { return "is for cluster \(manifest.cluster)" }
         let paths = manifest.files.map(\.path)
         if Set(paths).count != paths.count { return "names a file twice" }
-        for file in manifest.files where file.name == nil { return "names a file that no set has: \(file.path)" }
+        for file in manifest.files where file.name == nil { return "names a file that no backup has: \(file.path)" }
         if !(0...3).contains(manifest.verification.level) { return "has a verification level that does not exist" }
         return nil
     }

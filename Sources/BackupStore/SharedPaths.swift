@@ -2,10 +2,10 @@ import LocalFiles
 import Glibc
 import SystemPackage
 
-/// Paths outside the store, which other users may own or read: programs and keys.
+/// Paths outside the store, which other users may own or read: binaries and keys.
 extension Directory {
 
-    /// Refuses a private key file that others can read, in ssh's words (fault I12).
+    /// Refuses a private key file that others can read, as ssh does (fault I12).
     static func requirePrivateKey(at path: String) throws(BackupError) {
         var status = stat()
         guard unsafe stat(path, &status) == 0 else {
@@ -13,14 +13,14 @@ extension Directory {
         }
         let found = FileAttributes(status)
         guard found.kind == .file, AccessRule.secret.allows(owner: found.owner) else {
-            throw .unsafePath(path, why: "is not a file of this user")
+            throw .unsafePath(path, why: "is not a file that this user owns")
         }
         guard AccessRule.secret.allows(mode: found.permissions) else {
             throw .unsafePath(path, why: "has mode \(found.octalMode), want 0600")
         }
     }
 
-    /// Whether `path` is a program that this user may run.
+    /// Whether `path` is a binary that this user may run.
     static func isExecutableFile(_ path: String) -> Bool {
         var status = stat()
         guard unsafe stat(path, &status) == 0, FileAttributes(status).kind == .file else { return false }

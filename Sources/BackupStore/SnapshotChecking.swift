@@ -1,22 +1,22 @@
-/// What a sound snapshot file says of itself.
+/// The facts read from a valid snapshot file.
 package struct SnapshotFacts: Sendable, Hashable, Codable {
     package var revision: Int64
     /// Entries over all buckets, as etcdctl up to 3.5 counts.
     package var totalKeys: Int64
     /// Keys a reader of etcd sees.
     package var liveKeys: Int64
-    /// Those of them with a lease, which go when nobody renews it; nil in manifests of earlier releases.
+    /// The live keys with a lease, which expire unless a client renews it; nil in manifests of earlier releases.
     package var leasedKeys: Int64?
     /// CRC-32C as `etcdctl snapshot status` computes it.
     package var hash: UInt32
     package var pageSize: Int64
-    /// Only when the file names one, which etcd 3.6 and later do.
+    /// Nil unless the file has a storage version, as in etcd 3.6 and later.
     package var storageVersion: String?
-    /// UID of the namespace `kube-system`: which Kubernetes cluster this is; nil where it is absent or encrypted at rest.
+    /// The UID of the namespace `kube-system`, which identifies the cluster; nil if it is absent or encrypted at rest.
     package var kubeSystemUID: String?
-    /// Of the database without its free pages; nil in manifests of earlier releases.
+    /// The size of the database without its free pages; nil in manifests of earlier releases.
     package var inUseBytes: Int64?
-    /// As the database has them, which etcd 3.6 believes and 3.5 does not; nil in manifests of earlier releases.
+    /// The members stored in the database, which etcd 3.6 uses and 3.5 ignores; nil in manifests of earlier releases.
     package var members: [StoredMember]?
 
     package init(
@@ -55,7 +55,7 @@ package struct SnapshotFacts: Sendable, Hashable, Codable {
         return comparable == stored
     }
 
-    /// How many keys an etcd may have that was restored from it: any lease may have run out since.
+    /// How many keys an etcd restored from this snapshot may have, given that any lease may have expired.
     package var restoredKeys: ClosedRange<Int64> { liveKeys - min(liveKeys, max(0, leasedKeys ?? 0))...liveKeys }
 }
 
@@ -73,11 +73,11 @@ package struct StoredMember: Sendable, Hashable, Codable {
 
 /// Reads and verifies a plain snapshot file: SHA-256 trailer, database pages, content.
 package protocol SnapshotChecking: Sendable {
-    /// Returns the facts of a sound snapshot at `path`; throws `SnapshotFault` for any other file.
+    /// Returns the facts of a valid snapshot at `path`; throws `SnapshotFault` for any other file.
     func check(path: String) throws(SnapshotFault) -> SnapshotFacts
 }
 
-/// Why a file is not a sound snapshot, as one sentence without its full stop.
+/// Why a file is not a valid snapshot, as one sentence without its full stop.
 package struct SnapshotFault: Error, Sendable, Hashable, CustomStringConvertible {
     package let description: String
 

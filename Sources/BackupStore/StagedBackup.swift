@@ -2,10 +2,10 @@ package import ClusterModel
 import Synchronization
 import SystemPackage
 
-/// A backup set in the making: its files are written, checked, sealed, and then published all at once or never.
+/// A backup in progress, whose files are written, checked, sealed, and then published atomically.
 ///
-/// Holds the lock of its directory while it lives. Nothing is removed by itself: `discard` after an error, or
-/// `BackupStore.cleanStaging` a day later.
+/// The object holds the lock of its directory while it lives. It removes nothing automatically: call `discard` after an error, or
+/// `BackupStore.cleanStaging` removes the directory a day later.
 package final class StagedBackup: Sendable {
     package let id: BackupID
     let store: BackupStore
@@ -14,12 +14,12 @@ package final class StagedBackup: Sendable {
     private let files = Mutex<[BackupFileName: State]>([:])
 
     enum State: Sendable {
-        /// The plain file is there; where it came compressed, so is that.
+        /// The plain file exists; if the file arrived compressed, the compressed file exists too.
         case plain(FileDigest, packed: Packed? = nil)
         case sealed(StoredFile)
     }
 
-    /// A file as it came: compressed, beside its plain text.
+    /// A compressed file as it arrived, stored beside its plain text.
     struct Packed: Sendable {
         let compression: FileCompression
         let digest: FileDigest
@@ -32,7 +32,7 @@ package final class StagedBackup: Sendable {
         self.directory = directory
     }
 
-    /// Opens a new file of the set for writing.
+    /// Opens a new file of the backup for writing.
     package func create(_ name: BackupFileName) throws(BackupError) -> StagedFile {
         let folder = try directory.makeSubdirectory(name.folder.rawValue, exclusive: false)
         return try StagedFile(name, in: folder, hook: store.hook) { [weak self] digest in
@@ -40,7 +40,7 @@ package final class StagedBackup: Sendable {
         }
     }
 
-    /// Where a finished, not yet encrypted file lies; for checks that need a path.
+    /// The path of a finished file that is not yet encrypted, for checks that need a path.
     package func path(of name: BackupFileName) -> String { "\(directory.path)/\(name)" }
 
     /// Verifies a finished snapshot (level 2) before it is encrypted; the file must be at or after `minimumRevision`.
@@ -60,7 +60,7 @@ package final class StagedBackup: Sendable {
             throw fault(error.description)
         }
         guard facts.revision >= minimumRevision else {
-            throw fault("is of revision \(facts.revision), the cluster was at \(minimumRevision) before the snapshot")
+            throw fault("has revision \(facts.revision), the cluster was at \(minimumRevision) before the snapshot")
         }
         guard facts.totalKeys > 0 else { throw fault("has no keys") }
         return facts
@@ -73,9 +73,9 @@ package final class StagedBackup: Sendable {
         return try TarListing.entries(of: name.leaf, in: folder)
     }
 
-    /// Makes the plain text of a finished file that came compressed, for the checks; returns its digest.
+    /// Decompresses a finished file for the checks, and returns the digest of its plain text.
     ///
-    /// Nothing happens to one that came as it is. Errors: `integrity` when it does not decompress.
+    /// A file that arrived uncompressed is left as it is. Errors: `integrity` if the file does not decompress.
     package func unpack(
         _ name: BackupFileName,
         with tools: ToolPath,
@@ -99,7 +99,7 @@ package final class StagedBackup: Sendable {
         return digest
     }
 
-    /// Ends the work on a file: what is stored is the file as it came, encrypted when asked for; its plain text goes.
+    /// Stores a file as it arrived, encrypted if requested, and removes the temporary plain text.
     package func seal(
         _ name: BackupFileName,
         with encryption: AgeEncryption?,
@@ -137,10 +137,10 @@ package final class StagedBackup: Sendable {
         }
     }
 
-    /// Removes everything of this set; published sets are untouched.
+    /// Removes everything of this backup; published backups are untouched.
     package func discard() throws(BackupError) { try staging.removeTree(id.text) }
 
-    /// Every file that was started is sealed; nil when one is not.
+    /// All files, if every file that was started is sealed; otherwise nil.
     var sealedFiles: [StoredFile]? {
         let all = files.withLock { Array($0.values) }
         var sealed: [StoredFile] = []

@@ -3,9 +3,9 @@ import Cryptography
 import Synchronization
 import SystemPackage
 
-/// A file that is being written into a staged backup: hashed and counted on the way, durable before it has its name.
+/// A file that is being written into a staged backup; it is hashed while it is written, and synced before it gets its name.
 ///
-/// Calls never overlap, but may come from different threads. Until `finish` the bytes lie in a `.part` file.
+/// Calls never overlap, but may come from different threads. Until `finish`, the bytes are in a `.part` file.
 package final class StagedFile: Sendable {
     package let name: BackupFileName
     private let folder: Directory
@@ -38,7 +38,7 @@ package final class StagedFile: Sendable {
 
     deinit { state.withLock { try? $0.descriptor?.close() } }
 
-    /// Bytes taken so far.
+    /// The number of bytes written so far.
     package var bytes: Int64 { state.withLock { $0.bytes } }
 
     /// Appends bytes; after one failure every later call fails with the same error.
@@ -65,7 +65,7 @@ package final class StagedFile: Sendable {
 
     /// Makes the file durable, gives it its name and returns length and SHA-256 of what was written.
     ///
-    /// With `expecting`, the digest the source host reported must be equal; otherwise nothing gets the name.
+    /// If `expecting` is given, the file gets its name only if it matches that digest, which the source host reported.
     package func finish(expecting expected: FileDigest? = nil) throws(BackupError) -> FileDigest {
         let (descriptor, digest, failure) = state.withLock { state in
             let result = (
@@ -94,7 +94,7 @@ package final class StagedFile: Sendable {
         return digest
     }
 
-    /// Gives up: the partial file is removed.
+    /// Closes and removes the partial file.
     package func discard() throws(BackupError) {
         state.withLock { state in
             try? state.descriptor?.close()

@@ -1,9 +1,9 @@
 extension BackupStore {
     /// Opens a staging folder that an interrupted run left, keeping exactly the files that the run recorded as sealed.
     ///
-    /// Everything else in it (parts, plain files that were never sealed) is removed, and every kept file is read again:
-    /// one that is missing or has other bytes than recorded is an `integrity` error. A folder that is gone begins again
-    /// when nothing was sealed. Errors: `busy` when another process works on it.
+    /// All other files (parts, and plain files that were never sealed) are removed. Every kept file is read again, and a missing
+    /// or changed file is an `integrity` error. If the folder is gone and nothing was sealed, staging starts again. Errors: `busy`
+    /// if another process is working on the folder.
     package func resumeStaging(_ id: BackupID, sealed: [StoredFile]) throws(BackupError) -> StagedBackup {
         let staging = try side(.staging)
         guard try staging.attributes(of: id.text) != nil else {

@@ -5,7 +5,7 @@ package import SystemPackage
 /// Lists a tar archive from its bytes: POSIX ustar, pax and GNU long names, as GNU tar writes them.
 ///
 /// Source: POSIX.1-2017 `pax` (ustar and extended headers) and the GNU tar manual, "Basic Tar Format". An archive without
-/// its two closing zero blocks is cut off.
+/// its two closing zero blocks is truncated.
 enum TarListing {
     /// The entries in archive order; throws `integrity` for anything that is not a whole tar archive.
     static func entries(of leaf: String, in folder: Directory) throws(BackupError) -> [ArchiveEntry] {
@@ -132,7 +132,7 @@ package struct TarReader {
 
     private mutating func block() throws -> [UInt8] {
         let bytes = try file.readBytes(at: offset, upTo: 512)
-        guard bytes.count == 512 else { throw Fault(description: "is cut off") }
+        guard bytes.count == 512 else { throw Fault(description: "is truncated") }
         offset += 512
         return bytes
     }
@@ -140,7 +140,7 @@ package struct TarReader {
     private mutating func content(_ size: Int64) throws -> [UInt8] {
         guard (0...Self.extensionLimit).contains(size) else { throw Fault(description: "has an oversized header") }
         let bytes = try file.readBytes(at: offset, upTo: Int(size))
-        guard bytes.count == Int(size) else { throw Fault(description: "is cut off") }
+        guard bytes.count == Int(size) else { throw Fault(description: "is truncated") }
         offset += padded(size)
         return bytes
     }
@@ -151,7 +151,7 @@ package struct TarReader {
         var rest = size
         while rest > 0 {
             let chunk = try file.readBytes(at: offset + size - rest, upTo: Int(min(rest, 1 << 20)))
-            guard !chunk.isEmpty else { throw Fault(description: "is cut off") }
+            guard !chunk.isEmpty else { throw Fault(description: "is truncated") }
             hash.update(data: chunk)
             rest -= Int64(chunk.count)
         }

@@ -1,10 +1,10 @@
-/// The folders in which programs are looked for; given by the caller, never taken from the environment.
+/// The folders in which binaries are looked for; given by the caller, never taken from the environment.
 package struct ToolPath: Sendable, Hashable {
     package let directories: [String]
 
     package init(_ directories: [String]) { self.directories = directories }
 
-    /// Where Debian and the usual tarball installations put programs.
+    /// Where Debian and the usual tarball installations put binaries.
     package static let standard = ToolPath([
         "/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin",
     ])
@@ -14,10 +14,10 @@ package struct ToolPath: Sendable, Hashable {
         directories.lazy.compactMap { Self.executable(name, in: $0) }.first
     }
 
-    /// Refuses unless a program is installed whose Debian package has its name.
+    /// Refuses unless the binary is installed; its Debian package must have the same name.
     package func require(_ name: String) throws(BackupError) {
         if find(name) == nil {
-            throw .toolMissing("the program \(name) is not installed", next: "apt-get install \(name)")
+            throw .toolMissing("the binary \(name) is not installed", next: "apt-get install \(name)")
         }
     }
 

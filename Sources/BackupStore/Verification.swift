@@ -1,18 +1,18 @@
 package import ClusterModel
 
-/// How a set is to be verified.
+/// How a backup is to be verified.
 package struct VerificationRequest: Sendable {
     /// 0 to 3 (Format.md §5).
     package var level: Int
-    /// Path of an age identity (private key) file, for levels 2 and 3 of encrypted sets.
+    /// Path of an age identity (private key) file, for levels 2 and 3 of encrypted backups.
     package var identity: String?
     package var checker: any SnapshotChecking
     package var tools: ToolPath
-    /// An etcd of `tools` comes before the cluster's own.
+    /// Whether to prefer an etcd from `tools` to the cluster's own.
     package var prefersInstalledEtcd = false
     /// A new id: names the scratch folder under `.staging`, which is removed afterwards.
     package var scratch: BackupID
-    /// Limit for each program that is run, and for the start of etcd.
+    /// The timeout for each command, and for the start of etcd.
     package var deadline: Duration
     package var time: any TimeSource
 
@@ -38,13 +38,13 @@ package struct VerificationRequest: Sendable {
 /// What a verification found.
 package struct VerificationReport: Sendable, Hashable {
     package let id: BackupID
-    /// The level that was proved; nil when not even level 0 holds.
+    /// The highest level that the backup passed; nil if it failed level 0.
     package let reached: Int?
     package let findings: [Finding]
     /// Why a level was not tried, or what was done beyond it.
     package let notes: [String]
     package let restore: RestoreFacts?
-    /// What the set holds besides etcd's data; empty below level 3.
+    /// What the backup holds besides etcd's data; empty below level 3.
     package var recovery: [RecoveryPart] = []
 
     /// The error for exit code 9, or nil when there are no findings.
@@ -52,9 +52,9 @@ package struct VerificationReport: Sendable, Hashable {
 }
 
 extension BackupStore {
-    /// Verifies a published set and changes nothing in it; findings are returned, the caller decides on `markBad`.
+    /// Verifies a published backup and changes nothing in it; findings are returned, the caller decides on `markBad`.
     ///
-    /// Errors are what is not the set's fault: `storage`, `unsafePath`, `toolMissing`, `deadline`, `notFound`.
+    /// Problems that are not the backup's fault throw: `storage`, `unsafePath`, `toolMissing`, `deadline`, `notFound`.
     package func verify(_ id: BackupID, _ request: VerificationRequest) async throws(BackupError) -> VerificationReport
     {
         let directory = try published(id)
@@ -86,7 +86,7 @@ extension BackupStore {
         guard low.isEmpty else { return report(low.contains { $0.level == 0 } ? nil : 0, low) }
         guard request.level >= 2 else { return report(request.level) }
         if request.identity == nil, manifest.files.contains(where: { $0.encryption == .age }) {
-            return report(1, [], ["the set is encrypted and no key was given: levels 2 and 3 were not tried"])
+            return report(1, [], ["the backup is encrypted and no key was given: levels 2 and 3 were not tried"])
         }
         let scratch = try beginStaging(request.scratch)
         do throws(BackupError) {
@@ -98,7 +98,7 @@ extension BackupStore {
             }
             guard request.level >= 3, let best = manifest.bestSnapshot else {
                 try scratch.discard()
-                return report(2, [], request.level >= 3 ? ["the set has no snapshot: there is nothing to restore"] : [])
+                return report(2, [], request.level >= 3 ? ["the backup has no snapshot to restore"] : [])
             }
             var facts = best.facts
             if facts.leasedKeys == nil {
@@ -135,7 +135,7 @@ extension BackupStore {
         )
     }
 
-    /// etcd reports a full disk like a snapshot that it cannot restore, which would set a good backup aside.
+    /// Checks the space first, because etcd reports a full disk like a bad snapshot, and a good backup would be marked as bad.
     private func requireSpace(toTest snapshot: StoredFile) throws(BackupError) {
         let needed = (snapshot.isPlainText ? 2 : 3) * snapshot.plain.bytes + 192 << 20
         let free = try folder.freeBytes()
@@ -144,7 +144,7 @@ extension BackupStore {
 }
 
 extension Manifest {
-    /// Refuses a set of another cluster than the one it is to be used for (fault K06).
+    /// Refuses a backup that belongs to a different cluster than the target (fault K06).
     ///
     /// Cluster id, CA fingerprint and the UID of `kube-system` are compared as far as both sides know them.
     package func requireIdentity(of target: ClusterID, _ wanted: ClusterIdentity) throws(BackupError) {

@@ -1,12 +1,12 @@
 package import ClusterModel
 
-/// What a bare controller needs besides a backup, as an archive of the set: `cluster/controller.tar`.
+/// The archive `cluster/controller.tar` in a backup, with the files that a new admin machine needs.
 package enum ControllerFiles {
     package static let name = BackupFileName("cluster/controller.tar")
 
     /// A POSIX ustar archive of small files that only their owner may read.
     ///
-    /// Names are at most 100 bytes, since they are ours.
+    /// Rollbook chooses the names, so they are at most 100 bytes long.
     package static func archive(_ files: [(name: String, content: [UInt8])], at moment: UTCMoment) -> [UInt8] {
         var archive: [UInt8] = []
         for file in files {

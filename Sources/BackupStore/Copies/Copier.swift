@@ -3,23 +3,23 @@ package import ClusterModel
 /// Keeps one place up to date with the store.
 package struct Copier: Sendable {
     package struct Outcome: Sendable, Hashable {
-        /// A set's folder at the place, and why something was not done to it.
+        /// A backup's folder at the place, and why Rollbook did not send or remove it.
         package struct Remark: Sendable, Hashable, Codable {
             package let id: BackupID
             package let why: String
         }
 
         package var sent: [BackupID] = []
-        /// Copies that the policy no longer keeps, and what interruptions left.
+        /// Copies that the policy no longer keeps, and leftovers of interrupted transfers.
         package var removed: [BackupID] = []
         package var kept = 0
-        /// Why nothing was removed although something might have been.
+        /// Why Rollbook skipped all removals.
         package var withheld: String?
-        /// Folders that are not Rollbook's to remove.
+        /// Folders that Rollbook must not remove.
         package var leftAlone: [Remark] = []
-        /// Sets that the place should have, but whose folder holds something else.
+        /// Backups that the place should have, but whose folder holds something else.
         package var notSent: [Remark] = []
-        /// The removal that failed; no further one was tried.
+        /// The removal that failed, after which Rollbook tried no further removals.
         package var notRemoved: Remark?
     }
 
@@ -45,11 +45,10 @@ package struct Copier: Sendable {
         transfer = CopyTransfer(store: store, place: place, name: name, tools: tools, time: time, newID: newID)
     }
 
-    /// Sends what the place's policy wants and it does not have, each set verified there, then removes what it need not keep.
+    /// Sends and verifies the backups that the place's policy keeps and the place lacks, then removes the copies it no longer needs.
     ///
-    /// What an earlier failure kept from being sent is sent now. Nothing is removed before everything is sent, so nothing was
-    /// removed when this throws for another reason than being cancelled. Without a policy nothing is ever removed,
-    /// nor this time if the caller gives a `reason`.
+    /// Backups that failed to send earlier are sent now. Removal starts only after everything is sent, so any error other than
+    /// cancellation means that nothing was removed. Nothing is removed if there is no policy, or if the caller gives a `reason`.
     package func update(
         policy: RetentionPolicy?,
         interval: Duration,
@@ -84,14 +83,14 @@ package struct Copier: Sendable {
             let victims = others.filter { plan.remove.contains($0.id) || isStaleRemains($0) }
             try await remove(victims.reversed(), &outcome, progress)
             copies.subtract(outcome.removed)
-            // The note only serves lists, and the next run writes it again; the removals must reach the journal.
+            // Ignore a failure, so that the removals still reach the journal. Only lists use the note, and the next run rewrites it.
             try? note(copies)
         }
         outcome.kept = copies.count
         return outcome
     }
 
-    /// What an interruption left is stale once it is a day old by its name: before, another controller may be sending it.
+    /// An unfinished copy is stale once its id is a day old; until then, another admin machine may still be sending it.
     private func isStaleRemains(_ folder: CopyFolder) -> Bool {
         guard case .unfinished = folder.kind else { return false }
         return time.now.seconds - folder.id.moment.seconds > 86400

@@ -1,23 +1,23 @@
 import ClusterModel
 
-/// A folder at a place that is named like a set, and what its files prove about who made it (Format.md §7).
+/// A folder at a place that is named like a backup, and what its files show about who created it (Format.md §7).
 ///
-/// Its name proves nothing: operators mirror the store with rsync, and later versions write records of their own.
+/// The name alone proves nothing: operators mirror the store with rsync, and later releases write their own records.
 struct CopyFolder: Sendable {
     enum Kind: Sendable, Hashable {
-        /// A whole copy, and nothing else.
+        /// A complete copy, with no other files.
         case copy(CopyRecord)
-        /// A whole copy with a file beside it that Rollbook did not put there: it counts, and is never removed.
+        /// A complete copy with a file that Rollbook did not put there; it counts as a copy, and is never removed.
         case shared(CopyRecord, stranger: String)
-        /// What Rollbook left when it was interrupted while it sent or removed a copy.
+        /// The leftovers of an interrupted transfer or removal of a copy.
         case unfinished(CopyRecord)
-        /// Anything else; it is no copy, and is never removed.
+        /// Any other folder, which does not count as a copy and is never removed.
         case unknown(why: String)
     }
 
     let id: BackupID
     let files: Set<String>
-    /// Its `copy.json` and `unfinished.json`, where they are understood.
+    /// The folder's `copy.json` and `unfinished.json`, if this release can read them.
     let record: CopyRecord?
     let marker: CopyRecord?
 
@@ -40,9 +40,9 @@ struct CopyFolder: Sendable {
         return .copy(record)
     }
 
-    /// What retention sees of it; nil unless it is a whole copy.
+    /// The summary that retention uses; nil unless the folder is a complete copy.
     ///
-    /// `isPinned` tells whether its set is, on the controller.
+    /// `isPinned` says whether the backup is pinned on the admin machine.
     func summary(isPinned: Bool) -> BackupSummary? {
         switch kind {
         case .copy(let record): record.summary(isPinned: isPinned)
@@ -51,7 +51,7 @@ struct CopyFolder: Sendable {
         }
     }
 
-    /// Why Rollbook will never remove it; nil where it may.
+    /// Why Rollbook will never remove the folder; nil if it may.
     var reasonToLeaveAlone: String? {
         switch kind {
         case .copy, .unfinished: nil
@@ -60,7 +60,7 @@ struct CopyFolder: Sendable {
         }
     }
 
-    /// Why this copy must not be sent here: the folder would become Rollbook's, with all that is in it.
+    /// Why a copy must not be sent to this folder: Rollbook would then treat everything in the folder as its own.
     func obstacle(toSending copy: CopyRecord) -> String? {
         if files.contains(CopyRecord.fileName), record == nil { return Self.unreadableRecord }
         return stranger(to: copy).map(Self.isStranger)

@@ -1,6 +1,6 @@
 package import ClusterModel
 
-/// What a place had when it was last looked at: lists of backups tell it without asking the place.
+/// The backups that a place had at the last check, so that listing backups need not contact the place.
 package struct CopyNote: Sendable, Hashable, Codable {
     static let folder = ".copies"
 

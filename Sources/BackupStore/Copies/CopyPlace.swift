@@ -1,9 +1,9 @@
 import Synchronization
 import SystemPackage
 
-/// Somewhere that keeps copies of sets, by paths like those below the store's root (Format.md §7).
+/// A destination for copies of backups, with the same paths as below the store's root (Format.md §7).
 ///
-/// An answer is whole or an error. Only a folder that does not exist is answered with nothing.
+/// Each call returns a complete result or throws. Only a folder that does not exist gives an empty result.
 package protocol CopyPlace: Sendable {
     /// The names of the folders in `folder`.
     func folders(in folder: String) async throws(BackupError) -> [String]
@@ -11,12 +11,12 @@ package protocol CopyPlace: Sendable {
     func files(in folder: String) async throws(BackupError) -> [String]
     /// The contents of every `folder/*/name`, one after another.
     func contents(of name: String, in folder: String) async throws(BackupError) -> [UInt8]
-    /// SHA-256 of every file below `folder` by its path there: as the place tells it, or of the bytes read back.
+    /// The SHA-256 of every file below `folder`, by relative path, as the place reports it or computed from a download.
     func digests(in folder: String) async throws(BackupError) -> [String: String]
-    /// Stores `file` under `path`, whole or not at all, in place of what is there.
+    /// Stores `file` under `path` atomically, replacing any file that is there.
     func send(_ file: CopiedFile, to path: String) async throws(BackupError)
     func receive(_ path: String, into file: CopiedFile) async throws(BackupError)
-    /// Removes these files of `folder` in this order, and stops at the first that stays; then the folders left empty.
+    /// Removes these files of `folder` in order, stopping at the first failure, and then removes empty folders.
     func remove(_ paths: [String], in folder: String) async throws(BackupError)
 }
 
@@ -32,12 +32,12 @@ package func digestsByPath(_ text: String) -> [String: String] {
 
 /// A file of the store that is sent or received; calls do not overlap.
 package final class CopiedFile: Sendable {
-    /// For programs that open it themselves.
+    /// The path, for binaries that open the file themselves.
     package let path: String
     let descriptor: FileDescriptor
     private let offset = Mutex<Int64>(0)
 
-    /// Takes the descriptor over.
+    /// Takes ownership of the descriptor.
     init(_ descriptor: FileDescriptor, path: String) {
         self.descriptor = descriptor
         self.path = path

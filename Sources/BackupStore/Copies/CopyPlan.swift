@@ -1,16 +1,16 @@
 package import ClusterModel
 
-/// What a place lacks and what it need not keep: a pure function of what is here, what is there, and its policy.
+/// Which backups to send to a place and which copies to remove, as a pure function of both lists and the policy.
 package struct CopyPlan: Sendable, Hashable {
-    /// Newest first: what matters most is safe soonest.
+    /// Newest first, so that the most valuable backup is safe soonest.
     package let send: [BackupID]
     package let remove: [BackupID]
-    /// Why nothing is removed although something might be.
+    /// Why the plan skips all removals.
     package let withheld: String?
 
-    /// The place keeps what its policy keeps of all sets that exist here or there; only encrypted ones go there.
+    /// Applies the place's policy to all backups that exist locally or at the place; only encrypted backups are sent.
     ///
-    /// Without a policy it gets all of them, and loses none.
+    /// Without a policy, the place gets every encrypted backup and no copy is removed.
     package init(
         here: [BackupSummary],
         there: [BackupSummary],

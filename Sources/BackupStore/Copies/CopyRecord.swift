@@ -2,11 +2,11 @@ package import ClusterModel
 
 /// What a copy consists of, and the only proof that Rollbook made it.
 ///
-/// It is written twice: first as the marker, and last under its own name. A folder without the second is no copy, however
-/// many files it has.
+/// Rollbook writes the record twice: first as the marker, and last under its final name. A folder without the final record does
+/// not count as a copy, however many files it has.
 package struct CopyRecord: Sendable, Hashable, Codable {
     package static let fileName = "copy.json"
-    /// Its name while the copy is being sent or removed.
+    /// The record's name while the copy is being sent or removed.
     package static let markerName = "unfinished.json"
 
     package struct File: Sendable, Hashable, Codable {
@@ -18,13 +18,13 @@ package struct CopyRecord: Sendable, Hashable, Codable {
     package var id: BackupID
     package var cluster: ClusterID
     package var result: BackupResult.Kind
-    /// The level at which the set was verified when it was copied.
+    /// The level at which the backup was verified when it was copied.
     package var level: Int
-    /// All files but this one, as they lie in the copy.
+    /// All files of the copy except this record, as they are stored there.
     package var files: [File]
-    /// True if the set had failed level 4 by then, else nil.
+    /// True if the backup had failed level 4 when it was copied, otherwise nil.
     ///
-    /// The reason stays on the controller: it names objects.
+    /// The reason stays on the admin machine, because it names objects.
     var unreadable: Bool?
 
     package var summary: BackupSummary { summary(isPinned: false) }
@@ -43,7 +43,7 @@ package struct CopyRecord: Sendable, Hashable, Codable {
         return summary
     }
 
-    /// Whether sending this copy makes a file of that path, for good or while it is under way.
+    /// Whether sending this copy creates a file with that path, permanently or temporarily.
     func accounts(for path: String) -> Bool {
         let ownPaths = files.map(\.path) + [Self.fileName, Self.markerName]
         return ownPaths.contains { own in
@@ -53,7 +53,7 @@ package struct CopyRecord: Sendable, Hashable, Codable {
         }
     }
 
-    /// The records of a cluster at a place, newest first; what this version does not understand is not among them.
+    /// The records of a cluster at a place, newest first, without the records that this release cannot read.
     package static func all(
         of cluster: ClusterID,
         at place: any CopyPlace,

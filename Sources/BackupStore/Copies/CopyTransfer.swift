@@ -1,10 +1,10 @@
 import ClusterModel
 
-/// Sends one copy to a place, or removes one, in an order that leaves proof of whose it is wherever it is interrupted.
+/// Sends or removes one copy, in an order that leaves a record of Rollbook's ownership after any interruption.
 struct CopyTransfer: Sendable {
     enum Sending {
         case sent
-        /// Nothing was written: the set's folder there holds something else.
+        /// Nothing was written: the backup's folder there holds something else.
         case occupied(why: String)
     }
 
@@ -15,10 +15,10 @@ struct CopyTransfer: Sendable {
     let time: any TimeSource
     let newID: @Sendable () -> BackupID
 
-    /// The manifest goes encrypted as well: it has hashes of small secret files, and what checkers said of configurations.
+    /// The manifest is encrypted too, because it has hashes of small secret files and the output of configuration checks.
     private static let sealedManifest = Manifest.fileName + ".age"
 
-    /// `seen` is the set's folder at the place, if the place listed one.
+    /// `seen` is the backup's folder at the place, if the place listed one.
     func send(_ id: BackupID, over seen: CopyFolder?, mayRemove: Bool) async throws(BackupError) -> Sending {
         let set = try store.published(id)
         let scratch = try store.beginStaging(newID())
@@ -37,12 +37,12 @@ struct CopyTransfer: Sendable {
         }
         try await verify(record)
         try await write(record, as: CopyRecord.fileName, through: scratch.directory)
-        // Beside the record the marker means nothing, so a place that forbids deleting has a good copy all the same.
+        // Once the record exists, the marker is ignored. So the copy is good even at a place that forbids deletion.
         if mayRemove { try? await place.remove([CopyRecord.markerName], in: folder) }
         return .sent
     }
 
-    /// Removes a copy, or what an interruption left of one: only the files that its record names, one by one.
+    /// Removes a complete or unfinished copy, file by file, and only the files that its record names.
     func remove(_ folder: CopyFolder) async throws(BackupError) {
         let path = path(of: folder.id)
         guard Set(try await place.files(in: path)) == folder.files else {
@@ -54,12 +54,12 @@ struct CopyTransfer: Sendable {
             let scratch = try store.beginStaging(newID())
             defer { try? scratch.discard() }
             try await write(record, as: CopyRecord.markerName, through: scratch.directory)
-            // The record goes first, so that no half copy looks whole; the marker last, so that the next run can finish.
+            // Remove the record first, so that a partial copy never looks complete, and the marker last, so that the next run can finish.
             try await place.remove([CopyRecord.fileName] + data + [CopyRecord.markerName], in: path)
         case .unfinished:
             try await place.remove(data + [CopyRecord.markerName], in: path)
         case .shared, .unknown:
-            throw .retentionRefused("it is not Rollbook's to remove", next: nil)
+            throw .retentionRefused("Rollbook did not create all of its files", next: nil)
         }
     }
 
@@ -73,7 +73,7 @@ struct CopyTransfer: Sendable {
     ) async throws(BackupError) -> CopyRecord {
         let (manifest, _) = try SetReader(set, id: id, cluster: store.cluster).manifest()
         guard manifest.files.allSatisfy({ $0.encryption == .age }) else {
-            throw .unpublishable(id.text, why: "a file of it is not encrypted, and it stays on this machine")
+            throw .unpublishable(id.text, why: "it has an unencrypted file, so it stays on this machine")
         }
         try scratch.writeFile(Manifest.fileName, try set.contents(of: Manifest.fileName, limit: Manifest.sizeLimit))
         var policy = BackupPolicy()

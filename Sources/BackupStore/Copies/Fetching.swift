@@ -3,9 +3,10 @@ package import ClusterModel
 import SystemPackage
 
 extension BackupStore {
-    /// Brings a copy back as a published set, every file of it verified on the way; the set must not be here.
+    /// Fetches a copy, verifies every file, and publishes it as a backup; the backup must not exist locally.
     ///
-    /// `identity` opens its manifest, whose SHA-256 must be the given one, if there is one. Errors: `alreadyExists`, `noSpace`, `integrity`, and those of the place and of age.
+    /// `identity` decrypts the manifest, which must match `manifestSHA256` if that is given. Errors: `alreadyExists`, `noSpace`,
+    /// `integrity`, and errors from the place or from age.
     package func fetch(
         _ record: CopyRecord,
         from place: any CopyPlace,
@@ -17,12 +18,12 @@ extension BackupStore {
     ) async throws(BackupError) -> PublishedBackup {
         try Directory.requirePrivateKey(at: identity)
         guard let age = tools.find("age") else {
-            throw .toolMissing("the program age is not installed", next: "apt-get install age")
+            throw .toolMissing("the binary age is not installed", next: "apt-get install age")
         }
         let needed = record.files.reduce(64 << 20) { $0 + $1.stored.bytes }
         let free = try folder.freeBytes()
         guard free >= needed else { throw .noSpace(path: folder.path, needed: needed, free: free) }
-        // What an interrupted fetch left: nothing else makes a set of this name here.
+        // Remove the leftovers of an interrupted fetch. Nothing else creates a staging folder with this name.
         try side(.staging).removeTree(record.id.text)
         let staged = try beginStaging(record.id)
         do throws(BackupError) {
@@ -38,7 +39,7 @@ extension BackupStore {
             guard digest.sha256 == manifestSHA256 ?? digest.sha256 else {
                 throw .integrity(
                     record.id.text,
-                    [Finding(level: 1, path: Manifest.fileName, what: "has another SHA-256: \(digest.sha256)")]
+                    [Finding(level: 1, path: Manifest.fileName, what: "has a different SHA-256: \(digest.sha256)")]
                 )
             }
             return try staged.finishPublication(manifest, digest)
@@ -54,7 +55,7 @@ extension BackupStore {
         from place: any CopyPlace,
         into directory: Directory
     ) async throws(BackupError) {
-        // The record is not to be trusted with paths.
+        // Do not trust the paths in the record.
         let parts = file.path.split(separator: "/").map(String.init)
         let isBeside = [Checksums.fileName, Manifest.fileName + ".age"].contains(file.path)
         guard isBeside || isEncryptedFile(file.path), let leaf = parts.last else {
@@ -94,7 +95,7 @@ extension BackupStore {
         guard result.exitCode == 0 else { throw .toolFailed("age", why: "\(sealed): \(result.complaint)") }
     }
 
-    /// The controller's own files that a set holds, by their names: its inventory, host keys and login keys.
+    /// The admin machine's files in a backup, by name: the inventory, the host keys and the login keys.
     package func controllerFiles(
         of id: BackupID,
         _ access: SnapshotAccess

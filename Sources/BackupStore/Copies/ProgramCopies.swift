@@ -1,8 +1,8 @@
 import ClusterModel
 
-/// The cluster's own programs at a place, so that a controller that has nothing else can use a copy (Format.md §8).
+/// Copies of the cluster's own binaries at a place, so that a new admin machine can use a copied backup (Format.md §8).
 ///
-/// They are public software, so they go unencrypted. The encrypted manifest has their SHA-256.
+/// The binaries are public software, so they are sent unencrypted. The encrypted manifest has their SHA-256.
 struct ProgramCopies: Sendable {
     let store: BackupStore
     let place: any CopyPlace
@@ -11,7 +11,7 @@ struct ProgramCopies: Sendable {
 
     private var root: String { "\(store.cluster)/programs" }
 
-    /// Sends those that are kept here and are not whole there.
+    /// Sends the archives that are kept locally and are missing or incomplete at the place.
     func send(scratch: () -> BackupID, progress: (String) -> Void) async throws(BackupError) {
         let kept = try store.programs.all()
         guard !kept.isEmpty else { return }
@@ -24,7 +24,7 @@ struct ProgramCopies: Sendable {
         }
     }
 
-    /// The checksum goes last: it says that the archive has arrived whole.
+    /// Sends the checksum last, because it marks the archive as complete.
     private func send(_ programs: KeptPrograms, scratch id: BackupID) async throws(BackupError) {
         let folder = "\(root)/\(programs.name)"
         try await place.send(try store.programs.open(programs), to: "\(folder)/\(Self.archive)")
@@ -56,9 +56,9 @@ struct ProgramCopies: Sendable {
 }
 
 extension BackupStore {
-    /// Brings back the programs that a set names.
+    /// Fetches the binaries that a backup's manifest names.
     ///
-    /// Returns why some are missing: the set is of use without them.
+    /// Returns the reasons for missing binaries instead of throwing, because the backup is useful without them.
     package func fetchPrograms(
         of manifest: Manifest,
         from place: any CopyPlace,

@@ -1,7 +1,7 @@
 package import ClusterModel
 import SystemPackage
 
-/// Anything that rclone can reach: S3 and its kin, WebDAV, SFTP, another disk.
+/// Any storage that rclone can reach, such as S3 and compatible services, WebDAV, SFTP or another disk.
 ///
 /// Credentials are in rclone's own configuration file or in the environment; its arguments name only the remote and paths.
 package struct RclonePlace: CopyPlace {
@@ -11,7 +11,7 @@ package struct RclonePlace: CopyPlace {
     private let variables: [String: String]
     private let time: any TimeSource
 
-    /// `remote` as rclone has it, `offsite:bucket/folder`; the file must be for this user's eyes only.
+    /// Takes `remote` in rclone's form, `offsite:bucket/folder`; the configuration file must be private to this user.
     package init(
         remote: String,
         configuration: String,
@@ -20,7 +20,7 @@ package struct RclonePlace: CopyPlace {
         time: any TimeSource
     ) throws(BackupError) {
         guard let program = tools.find("rclone") else {
-            throw .toolMissing("the program rclone is not installed", next: "apt-get install rclone")
+            throw .toolMissing("the binary rclone is not installed", next: "apt-get install rclone")
         }
         do throws(BackupError) { try Directory.requirePrivateKey(at: configuration) } catch .noIdentity {
             throw .toolMissing(
@@ -35,9 +35,9 @@ package struct RclonePlace: CopyPlace {
         self.time = time
     }
 
-    /// Whether a variable says how a place is reached and who logs in there.
+    /// Whether an environment variable configures the connection or the login.
     ///
-    /// Every flag of rclone is a variable, too. One like `RCLONE_EXCLUDE` or `RCLONE_DRY_RUN` would falsify listings and transfers.
+    /// Every rclone flag is also a variable. A variable such as `RCLONE_EXCLUDE` or `RCLONE_DRY_RUN` would falsify listings and transfers.
     package static func isPassedOn(_ name: String) -> Bool {
         let names: Set = [
             "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY", "ALL_PROXY", "http_proxy", "https_proxy", "no_proxy", "all_proxy",
@@ -62,7 +62,7 @@ package struct RclonePlace: CopyPlace {
         Array(try await list(["cat", "--include", "/*/\(name)", remote + folder]).utf8)
     }
 
-    /// Few places know SHA-256; from the others everything is read back.
+    /// Few storage services report SHA-256, so rclone downloads the files from the others to hash them.
     package func digests(in folder: String) async throws(BackupError) -> [String: String] {
         let question = ["hashsum", "sha256", remote + folder]
         var answer = try await run(question)
@@ -71,7 +71,7 @@ package struct RclonePlace: CopyPlace {
     }
 
     package func send(_ file: CopiedFile, to path: String) async throws(BackupError) {
-        // By size and time alone, a file that arrived damaged would count as sent.
+        // If rclone compared only size and time, it would skip a file that arrived damaged.
         _ = try succeed(try await run(["copyto", "--ignore-times", file.path, remote + path]))
     }
 
@@ -84,7 +84,7 @@ package struct RclonePlace: CopyPlace {
         _ = try succeed(try await child(["cat", remote + path]).run(from: nothing, to: file.descriptor, time: time))
     }
 
-    /// Never `purge`: in a bucket with versions it destroys all of them, while `deletefile` leaves a way back.
+    /// Uses `deletefile` and never `purge`, which destroys all versions in a versioned bucket.
     package func remove(_ paths: [String], in folder: String) async throws(BackupError) {
         for path in paths {
             _ = try succeed(try await run(["deletefile", "\(remote)\(folder)/\(path)"]))
@@ -110,9 +110,9 @@ package struct RclonePlace: CopyPlace {
         try await child(arguments).run(time: time)
     }
 
-    /// The answer about a folder, empty where it is not there: rclone's exit code 3.
+    /// Returns rclone's output for a folder, or an empty text if the folder does not exist (exit code 3).
     ///
-    /// rclone ends with the same code when it misses one folder below, after it has printed the others.
+    /// rclone also exits with 3 if one subfolder is missing, after it has printed the others.
     private func list(_ arguments: [String]) async throws(BackupError) -> String {
         let result = try await run(arguments)
         if result.exitCode == 3, result.output.isEmpty { return "" }
@@ -120,7 +120,7 @@ package struct RclonePlace: CopyPlace {
     }
 
     private func succeed(_ result: ChildProcess.Result) throws(BackupError) -> String {
-        // An error of S3 goes on over indented lines, the last of which has only request ids.
+        // An S3 error continues over indented lines, and the last line has only request ids.
         let reason = result.errors.split(separator: "\n").last { $0.first?.isWhitespace == false }
         guard result.exitCode == 0 else {
             throw .toolFailed("rclone", why: reason.map(String.init) ?? result.complaint)

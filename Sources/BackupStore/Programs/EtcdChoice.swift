@@ -1,7 +1,7 @@
 import ClusterModel
 import Synchronization
 
-/// Chooses the etcd that works on a set: the cluster's own, kept beside the backups, or else one that the operator installed.
+/// Chooses the etcd that works on a backup: the cluster's own, kept beside the backups, or else one that the operator installed.
 struct EtcdChoice: Sendable {
     enum Purpose: Sendable {
         /// A later minor version can read a snapshot.
@@ -26,13 +26,13 @@ struct EtcdChoice: Sendable {
     let manifest: Manifest
     let purpose: Purpose
     let tools: ToolPath
-    /// The operator has named a folder of programs.
+    /// Whether the operator has named a folder of binaries.
     var prefersInstalled = false
     let time: any TimeSource
 
-    /// Does `work` with the first candidate that runs here, in a new folder of `scratch`; without one, the programs are only tried.
+    /// Runs `work` with the first candidate that starts here, in a new folder of `scratch`; a nil `scratch` only tests the binaries.
     ///
-    /// Errors: `toolMissing` when no candidate runs, with the reason of the best one.
+    /// Errors: `toolMissing` if no candidate runs, with the reason why the best candidate failed.
     func inRoom<Value: Sendable>(
         under scratch: Directory?,
         deadline: Duration,
@@ -51,18 +51,18 @@ struct EtcdChoice: Sendable {
                     time: time
                 ) {
                     let found = try await ready(candidate, in: $0)
-                    progress.hasBegun.withLock { $0 = true }
+                    progress.hasStarted.withLock { $0 = true }
                     return try await work(ScratchEtcd(room: $0, tools: found))
                 }
             } catch {
-                guard !progress.hasBegun.withLock({ $0 }), error.code != .terminated else { throw error }
+                guard !progress.hasStarted.withLock({ $0 }), error.code != .terminated else { throw error }
                 firstProblem = firstProblem ?? error
             }
         }
         throw firstProblem ?? nothingFits(installed)
     }
 
-    /// The first candidate that runs in an isolated room which is open already.
+    /// The first candidate that runs in an isolated workroom that is already open.
     func ready(in room: Workroom) async throws -> ScratchEtcd {
         let installed = try await EtcdTools.installed(in: tools, time: time)
         var firstProblem: BackupError?
@@ -92,7 +92,7 @@ struct EtcdChoice: Sendable {
         return best
     }
 
-    /// Throws unless some candidate could be started here; unlike `requireOne`, it unpacks no program.
+    /// Throws unless some candidate could be started here; unlike `requireOne`, it unpacks no binary.
     func requireStartable() async throws(BackupError) {
         let installed = try await EtcdTools.installed(in: tools, time: time)
         guard candidates(kept: [], installed: installed).isEmpty, case .kept(let kept) = try await best() else {
@@ -101,7 +101,7 @@ struct EtcdChoice: Sendable {
         try await UnpackedPrograms.requireRunnable(architecture: kept.architecture, tools: tools, time: time)
     }
 
-    /// The best first.
+    /// The candidates, best first.
     func candidates(kept: [KeptPrograms], installed: [EtcdTools]) -> [Candidate] {
         let fitting = installed.filter { fits($0.version) }.sorted { $0.version < $1.version }.map(Candidate.installed)
         let native = kept.filter(\.isNative).map(Candidate.kept)
@@ -111,9 +111,9 @@ struct EtcdChoice: Sendable {
         return all.filter(\.version.bumpsRevisions) + all.filter { !$0.version.bumpsRevisions }
     }
 
-    private final class Progress: Sendable { let hasBegun = Mutex(false) }
+    private final class Progress: Sendable { let hasStarted = Mutex(false) }
 
-    /// The version of the server, unless the file is of a later one.
+    /// The server's version, or the snapshot's storage version if that is newer.
     private var needed: ProgramVersion? {
         [manifest.etcd.version, manifest.bestSnapshot?.facts.storageVersion ?? ""].compactMap { ProgramVersion($0) }
             .max()
@@ -150,7 +150,7 @@ struct EtcdChoice: Sendable {
             "the cluster's own etcd is not kept beside the backups, and this machine has no etcd, etcdctl and etcdutl of version "
                 + "\(wanted)\(purpose == .reading ? " or later" : "") in one folder; found: \(present.isEmpty ? "none" : present)",
             next:
-                "rollbook run nightly-backup keeps the programs that the cluster has now; or put etcd \(wanted) into PATH"
+                "rollbook run nightly-backup keeps the binaries that the cluster has now; or put etcd \(wanted) into PATH"
         )
     }
 }

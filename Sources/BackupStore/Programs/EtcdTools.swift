@@ -1,17 +1,17 @@
 package import ClusterModel
 import SystemPackage
 
-/// An etcd with its tools, of one minor version: the commands that start them.
+/// The commands that start etcd and its tools, all of one minor version.
 struct EtcdTools: Sendable {
     let version: ProgramVersion
     let etcd: [String]
     let etcdctl: [String]
-    /// What restores: etcdutl since 3.5, etcdctl before.
+    /// The command that restores a snapshot: etcdutl since 3.5, etcdctl before.
     let restorer: [String]
 }
 
 extension EtcdTools {
-    /// Throws unless one of the programs can restore: a later failure is then about the snapshot, not about them.
+    /// Throws unless one of the binaries can restore, so that a later failure points to the snapshot and not to the binaries.
     init(_ programs: UnpackedPrograms, in room: Workroom) async throws {
         self.init(
             version: programs.kept.version,
@@ -21,11 +21,11 @@ extension EtcdTools {
         )
         let help = try await room.run(restorer + ["snapshot", "restore", "--help"])
         guard help.exitCode == 0, (help.text + help.errors).contains("--data-dir") else {
-            throw BackupError.toolFailed(programs.kept.description, why: "none of its programs can restore a snapshot")
+            throw BackupError.toolFailed(programs.kept.description, why: "none of its binaries can restore a snapshot")
         }
     }
 
-    /// Copies of installed programs in an isolated room, which does not see most of the folders that they may be in.
+    /// Copies installed binaries into an isolated workroom, which cannot see most of the folders that they may be in.
     func copied(into room: Workroom) async throws -> EtcdTools {
         func copy(_ command: [String]) async throws -> [String] {
             let source = FilePath(command[0])
@@ -46,7 +46,7 @@ extension EtcdTools {
         )
     }
 
-    /// Those that the operator installed, each set from one folder.
+    /// The etcd installations on this machine; the binaries of each come from a single folder.
     static func installed(in tools: ToolPath, time: any TimeSource) async throws(BackupError) -> [EtcdTools] {
         var found: [EtcdTools] = []
         for directory in tools.directories {
@@ -66,7 +66,7 @@ extension EtcdTools {
 }
 
 extension ProgramVersion {
-    /// Whether a restore with this etcd can begin at later revisions; since 3.4.27 and 3.5.10 (etcd 16028).
+    /// Whether this etcd can restore to a later revision, which 3.4.27 and 3.5.10 added (etcd 16028).
     package var bumpsRevisions: Bool {
         switch (major, minor) {
         case (3, 4): patch >= 27

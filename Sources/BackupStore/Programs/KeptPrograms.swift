@@ -6,18 +6,18 @@ extension ProgramVersion {
     func isAtLeastMinor(of other: Self) -> Bool { (major, minor) >= (other.major, other.minor) }
 }
 
-/// Programs of a cluster that are kept together, named after the main one.
+/// Binaries of a cluster that are kept together, named after the main one.
 package enum ProgramKit: String, Sendable, Hashable, Codable, CaseIterable {
-    /// With etcdctl, and etcdutl where the host has it.
+    /// Includes etcdctl, and etcdutl if the host has it.
     case etcd
     case apiServer = "kube-apiserver"
     case kubectl
 
-    /// The arguments with which the main program says its version.
+    /// The arguments that make the main binary print its version.
     var versionQuestion: [String] { self == .kubectl ? ["version", "--client"] : ["--version"] }
 }
 
-/// One archive of a cluster's own programs beside its backups; its name says all (Format.md §8).
+/// One archive of a cluster's own binaries beside its backups; the file name holds all its metadata (Format.md §8).
 package struct KeptPrograms: Sendable, Hashable, CustomStringConvertible {
     package let kit: ProgramKit
     package let version: ProgramVersion
@@ -27,7 +27,7 @@ package struct KeptPrograms: Sendable, Hashable, CustomStringConvertible {
 
     static let suffix = ".tar.gz"
 
-    /// Nil unless the parts make a name that can be read again.
+    /// Returns nil unless the parts form a name that can be parsed again.
     init?(_ kit: ProgramKit, _ version: ProgramVersion, architecture: String, sha256: String) {
         guard architecture.wholeMatch(of: /[a-z0-9_]{1,20}/) != nil, isHexDigest(sha256) else { return nil }
         self.kit = kit
@@ -59,12 +59,12 @@ extension ToolPath {
     package static let ownArchitecture = "unknown"
     #endif
 
-    /// What runs programs of that architecture on this machine: nothing, or QEMU.
+    /// The command prefix that runs binaries of that architecture on this machine: empty, or QEMU.
     func emulator(for architecture: String) throws(BackupError) -> [String] {
         if architecture == Self.ownArchitecture { return [] }
         if let qemu = find("qemu-\(architecture)") ?? find("qemu-\(architecture)-static") { return [qemu] }
         throw .toolMissing(
-            "the cluster's programs are for \(architecture), this machine is \(Self.ownArchitecture), and QEMU is not installed",
+            "the cluster's binaries are for \(architecture), this machine is \(Self.ownArchitecture), and QEMU is not installed",
             next: "apt-get install qemu-user"
         )
     }

@@ -2,7 +2,7 @@ package import ClusterModel
 import LocalFiles
 import SystemPackage
 
-/// The cluster's own programs beside its backups: once for each version, and never removed.
+/// The cluster's own binaries beside its backups, stored once for each version and never removed.
 package struct ProgramShelf: Sendable {
     static let folder = ".programs"
 
@@ -14,7 +14,7 @@ package struct ProgramShelf: Sendable {
             .compactMap { KeptPrograms(name: String($0.dropLast(KeptPrograms.suffix.count))) }
     }
 
-    /// Those of that minor version, the best first: what runs here without an emulator, then that very version, then the newest.
+    /// The archives of that minor version, best first: native before emulated, then the exact version, then the newest.
     package func matching(_ kit: ProgramKit, _ version: ProgramVersion) throws(BackupError) -> [KeptPrograms] {
         func rank(_ kept: KeptPrograms) -> (Int, Int, ProgramVersion) {
             (kept.isNative ? 1 : 0, kept.version == version ? 1 : 0, kept.version)
@@ -36,7 +36,7 @@ package struct ProgramShelf: Sendable {
             throw .toolMissing(
                 "\(folder.path(of: kept.fileName)) is damaged",
                 next:
-                    "rollbook run nightly-backup, which takes the programs again if the cluster still has this version"
+                    "rollbook run nightly-backup, which copies the binaries again if the cluster still has this version"
             )
         }
         return CopiedFile(try folder.openFile(kept.fileName), path: folder.path(of: kept.fileName))
@@ -52,7 +52,7 @@ package struct ProgramShelf: Sendable {
     ) async throws -> KeptPrograms {
         let shelf = try store.folder.makeSubdirectory(Self.folder, exclusive: false)
         guard try shelf.lock() else { throw BackupError.busy(shelf.path) }
-        // One name for all, so that the next attempt removes what a killed one left.
+        // Every attempt uses the same name, so that it removes the file that a killed attempt left.
         let leaf = "new.part"
         try shelf.removeFile(leaf)
         defer { try? shelf.removeFile(leaf) }
@@ -70,7 +70,7 @@ package struct ProgramShelf: Sendable {
         return kept
     }
 
-    /// Makes the best programs of that minor version ready in a room; kubectl may be of the one before or after.
+    /// Unpacks the best binaries of that minor version in a workroom; kubectl may be one minor version older or newer.
     package func install(
         _ kit: ProgramKit,
         _ version: ProgramVersion,
@@ -91,7 +91,7 @@ package struct ProgramShelf: Sendable {
         throw firstProblem
             ?? .toolMissing(
                 "\(kit.rawValue) \(version.major).\(version.minor) is not kept beside the backups",
-                next: "rollbook run nightly-backup, which keeps the programs that the cluster has now"
+                next: "rollbook run nightly-backup, which keeps the binaries that the cluster has now"
             )
     }
 }

@@ -1,6 +1,6 @@
 package import ClusterModel
 
-/// Kept programs in an isolated room, of which the main one has said its version there.
+/// Kept binaries, unpacked in an isolated workroom, where the main binary has reported its version.
 package struct UnpackedPrograms: Sendable {
     package let kept: KeptPrograms
     private let files: [String]
@@ -8,7 +8,7 @@ package struct UnpackedPrograms: Sendable {
     private let emulator: [String]
 
     init(_ kept: KeptPrograms, from archive: CopiedFile, in room: Workroom, tools: ToolPath) async throws {
-        precondition(room.isIsolated, "a program from a host runs in isolation only")
+        precondition(room.isIsolated, "a binary from a host runs in isolation only")
         self.kept = kept
         emulator = try tools.emulator(for: kept.architecture)
         folder = "\(WorkroomWalls.programs)/\(kept.name)"
@@ -20,24 +20,24 @@ package struct UnpackedPrograms: Sendable {
         guard answer.exitCode == 0 else {
             throw BackupError.toolFailed(kept.description, why: "it does not run here: \(answer.complaint)")
         }
-        let said = ProgramVersion(in: answer.text)
-        guard let said, said.hasMinor(of: kept.version) else {
+        let reported = ProgramVersion(in: answer.text)
+        guard let reported, reported.hasMinor(of: kept.version) else {
             throw BackupError.toolFailed(
                 kept.description,
-                why: "it says that it is \(said?.description ?? "of no version")"
+                why: "it reports its version as \(reported?.description ?? "unknown")"
             )
         }
     }
 
     func has(_ program: String) -> Bool { files.contains(program) }
 
-    /// A program that needs a C library comes with the host's own, and with its loader: this machine's may be too old.
+    /// A dynamically linked binary runs with the host's C library and loader, because this machine's may be too old.
     package func command(_ program: String) -> [String] {
         let loader = files.first { $0.hasPrefix("ld-") }.map { ["\(folder)/\($0)", "--library-path", folder] }
         return emulator + (loader ?? []) + ["\(folder)/\(program)"]
     }
 
-    /// Throws `toolMissing` unless this machine can run programs that come from a host of that architecture.
+    /// Throws `toolMissing` unless this machine can run binaries that come from a host of that architecture.
     package static func requireRunnable(
         architecture: String,
         tools: ToolPath,
@@ -47,7 +47,7 @@ package struct UnpackedPrograms: Sendable {
         try await Workroom.open(try .isolated(tools), for: "bwrap", deadline: .seconds(60), time: time) { _ in }
     }
 
-    /// Starts the main program of an archive once, to see that it runs and is of its version.
+    /// Starts the main binary of an archive once, to check that it runs and has the expected version.
     package static func prove(
         _ kept: KeptPrograms,
         from archive: CopiedFile,

@@ -1,9 +1,9 @@
 package import ClusterModel
 
-/// A backup in a running etcd, in an isolated room whose files are in memory only.
+/// A backup loaded into a running etcd, in an isolated workroom whose files are only in memory.
 package struct LiveBackup {
     package let etcd: ScratchEtcd
-    /// The revision of the snapshot: keys of a later one were written in the room.
+    /// The snapshot's revision; keys with a later revision were written in the workroom.
     package let revision: Int64
     private let shelf: ProgramShelf
     private let tools: ToolPath
@@ -14,7 +14,7 @@ package struct LiveBackup {
         try await shelf.install(kit, version, in: room, tools: tools)
     }
 
-    /// Starts etcd on the best snapshot of a set, for as long as `work` takes and `access.deadline` allows.
+    /// Starts etcd on the best snapshot of a backup, for as long as `work` takes and `access.deadline` allows.
     package static func open<Value: Sendable>(
         _ id: BackupID,
         in store: BackupStore,
@@ -54,15 +54,15 @@ package struct LiveBackup {
         }
     }
 
-    /// Snapshot and database are there at once, and the servers come on top; the kernel would end some process to make room.
+    /// Memory must hold the snapshot, the database and the servers at once, or the kernel would kill some process to free memory.
     private static func requireMemory(for snapshot: StoredFile, in room: Workroom) async throws {
         let needed = 2 * snapshot.plain.bytes + 768 << 20
-        let said = try await room.require("grep MemAvailable: /proc/meminfo")
-        guard let kibibytes = said.split(separator: " ").lazy.compactMap({ Int64($0) }).first, kibibytes << 10 < needed
+        let line = try await room.require("grep MemAvailable: /proc/meminfo")
+        guard let kibibytes = line.split(separator: " ").lazy.compactMap({ Int64($0) }).first, kibibytes << 10 < needed
         else { return }
         throw BackupError.toolMissing(
             "this backup needs \(needed >> 20) MiB of memory to be opened, and \(kibibytes >> 10) MiB are available",
-            next: "fetch it onto a machine with more: rollbook backups fetch --help"
+            next: "fetch the backup onto a machine with more memory: rollbook backups fetch --help"
         )
     }
 }

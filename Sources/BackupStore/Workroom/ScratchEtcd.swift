@@ -2,9 +2,9 @@ import ClusterModel
 import FoundationEssentials
 import SystemPackage
 
-/// An etcd of one member in a workroom.
+/// A single-member etcd in a workroom.
 ///
-/// It listens only on Unix sockets in the room's folder, so no other user reaches it.
+/// This etcd listens only on Unix sockets in the workroom's folder, so no other user can reach it.
 package struct ScratchEtcd {
     package let room: Workroom
     let tools: EtcdTools
@@ -17,9 +17,9 @@ package struct ScratchEtcd {
         token: "rollbook-restore-test"
     )
 
-    /// What Go, QEMU and the kernel say when this machine is at fault.
+    /// The errors that Go, QEMU and the kernel print when this machine is at fault.
     ///
-    /// etcd has one exit code for that and for a bad snapshot.
+    /// etcd uses the same exit code for these errors and for a bad snapshot.
     private static let troubles = [
         "fatal error: ", "runtime: ", "qemu", "no space left", "quota exceeded", "cannot allocate memory",
     ]
@@ -27,13 +27,13 @@ package struct ScratchEtcd {
     /// A key, with the first bytes of its value if that was asked for.
     package struct Key: Sendable, Hashable {
         package let name: String
-        /// When it was last written.
+        /// The revision of the key's last write.
         package let revision: Int64
         package let hasLease: Bool
         package var beginning = ""
     }
 
-    /// Makes the folder `data` from a snapshot; returns etcd's complaint about the snapshot, or nil.
+    /// Restores a snapshot into the folder `data`; returns etcd's error about the snapshot, or nil.
     func restore(
         _ snapshot: FileDescriptor,
         as member: RestoredMember = member,
@@ -64,23 +64,23 @@ package struct ScratchEtcd {
         // The cluster's own quota may be above the default.
         let storage = ["--data-dir=data", "--quota-backend-bytes=\(Int64(64) << 30)"]
         try await room.start("etcd", tools.etcd + storage + listening + Self.member.flags)
-        // A machine that is busy enough answers nobody within a second.
-        var patience = 1
+        // On a very busy machine, etcd may never answer within a second.
+        var timeout = 1
         while true {
-            let answer = try await etcdctl(["endpoint", "status"], seconds: patience)
+            let answer = try await etcdctl(["endpoint", "status"], seconds: timeout)
             let status = try? JSONFile.value([EndpointStatus].self, from: answer.output).first?.Status
             if let status, status.leader != nil { return status.header.revision }
             let log = try await room.log(of: "etcd")
             if log.hasEnded {
-                let last = log.lines.last ?? "without a word"
-                throw BackupError.toolFailed("etcd", why: "it ended on the restored data: \(last.prefix(400))")
+                let last = log.lines.last ?? "no output"
+                throw BackupError.toolFailed("etcd", why: "it exited on the restored data: \(last.prefix(400))")
             }
-            patience = min(2 * patience, 30)
+            timeout = min(2 * timeout, 30)
             try await room.time.sleep(for: .milliseconds(50))
         }
     }
 
-    /// A snapshot of a full database brings its alarm along, and an API server cannot start without writing.
+    /// Clears the alarm that a snapshot of a full database includes, because an API server cannot start without writing.
     func disarmAlarms() async throws { _ = try await etcdctl(["alarm", "disarm"]) }
 
     /// How many keys `etcdctl get` finds with these arguments, and those that it printed.
@@ -99,7 +99,7 @@ package struct ScratchEtcd {
         return (range.count ?? 0, keys)
     }
 
-    /// All keys in a folder, which ends with `/`; in pages, since etcd reads the values too.
+    /// All keys in a folder, whose name ends with `/`, read in pages because etcd loads the values too.
     package func keys(in folder: String, withValues: Bool = false) async throws -> [Key] {
         let end = folder.dropLast() + "0"
         let options = withValues ? ["--limit=200"] : ["--keys-only", "--limit=2000"]

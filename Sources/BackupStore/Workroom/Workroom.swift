@@ -4,10 +4,10 @@ import SystemPackage
 
 /// A shell on this machine that takes files and commands, one at a time.
 ///
-/// Guarantee: when Rollbook's end of the pipe closes, however Rollbook ends, all processes of the room end and its files go.
-/// Files go in and answers come out through that pipe only, so nothing that a program in the room wrote is opened by its path.
+/// Guarantee: when Rollbook's end of the pipe closes, for any reason, all processes in the workroom stop and its files are
+/// removed. Files and output pass only through that pipe, so Rollbook never opens a file from the workroom by its path.
 package final class Workroom {
-    /// What a command in the room said.
+    /// The exit code and output of a command in the workroom.
     package struct Answer: Sendable {
         package let exitCode: Int32
         package let output: [UInt8]
@@ -15,14 +15,14 @@ package final class Workroom {
 
         package var text: String { String(decoding: output, as: UTF8.self) }
         package var complaint: String { ChildProcess.Result(exitCode: exitCode, output: "", errors: errors).complaint }
-        /// The shell's codes for a program that could not be started, or that a signal ended.
+        /// Whether the exit code means that the shell could not start the command, or that a signal killed it.
         var wasCutOff: Bool { exitCode >= 126 }
     }
 
-    /// Requests are `put SIZE NAME` and `run SIZE`, each with so many bytes behind it.
+    /// Requests are `put SIZE NAME` and `run SIZE`, each followed by SIZE bytes.
     ///
-    /// An answer is `CODE SIZE SIZE`, and so many
-    /// bytes of standard error and standard output. Commands run in the background, so that the end of the input is seen at once.
+    /// An answer is `CODE SIZE SIZE`, followed by that many bytes of standard error and of standard output. Commands run in the
+    /// background, so that the shell notices the end of its input at once.
     private static let shell = #"""
         umask 077
         room=$1
@@ -53,7 +53,7 @@ package final class Workroom {
         """#
 
     package let time: any TimeSource
-    /// Whether programs that came from a host may run here.
+    /// Whether binaries that came from a host may run here.
     let isIsolated: Bool
     private let requests: StandardInputWriter
     private var answers: SubprocessOutputSequence.Iterator
@@ -81,16 +81,16 @@ package final class Workroom {
     ) async throws(BackupError) -> Value {
         try await withDeadline(deadline, of: purpose, time: time) {
             do { return try await enter(by: walls.entry, walls, time, work) } catch let first as NotOpened {
-                guard let fallback = walls.fallback else { throw walls.failure(first.said) }
+                guard let fallback = walls.fallback else { throw walls.failure(first.output) }
                 do { return try await enter(by: fallback, walls, time, work) } catch is NotOpened {
-                    throw walls.failure(first.said)
+                    throw walls.failure(first.output)
                 }
             }
         }
     }
 
     /// The room's shell did not start, so no work was done.
-    private struct NotOpened: Error { let said: String }
+    private struct NotOpened: Error { let output: String }
 
     private static func enter<Value: Sendable>(
         by entry: [String],
@@ -119,7 +119,7 @@ package final class Workroom {
             let outcome: Result<Value, any Error>
             do {
                 let greeting = try await room.line()
-                guard greeting == "ready" else { throw NotOpened(said: greeting) }
+                guard greeting == "ready" else { throw NotOpened(output: greeting) }
                 outcome = .success(try await work(room))
             } catch {
                 outcome = .failure(Task.isCancelled ? CancellationError() : error)
@@ -130,7 +130,7 @@ package final class Workroom {
         return try run.closureResult.get()
     }
 
-    /// Runs a program to its end.
+    /// Runs a command to completion.
     package func run(_ words: [String]) async throws -> Answer {
         var output: [UInt8] = []
         let answer = try await run(words) { piece in
@@ -142,7 +142,7 @@ package final class Workroom {
         return Answer(exitCode: answer.exitCode, output: output, errors: answer.errors)
     }
 
-    /// The same, with its output given to `sink` piece by piece.
+    /// Runs a command to completion, and passes its output to `sink` piece by piece.
     package func run(_ words: [String], into sink: (ArraySlice<UInt8>) throws -> Void) async throws -> Answer {
         let command = Array(words.map { "'" + $0.replacing("'", with: #"'\''"#) + "'" }.joined(separator: " ").utf8)
         _ = try await requests.write(Array("run \(command.count)\n".utf8) + command)
@@ -165,7 +165,7 @@ package final class Workroom {
         )
     }
 
-    /// The last lines of a server's log, and whether it has ended, by itself or by SIGKILL.
+    /// The last lines of a server's log, whether the server has exited, and whether SIGKILL stopped it.
     package func log(of name: String) async throws -> (lines: [String], hasEnded: Bool, wasKilled: Bool) {
         let script: StaticString = #"grep -s . "$1.ended" || echo runs; tail -n 400 "$1.log" || :"#
         let lines = try await require(script, [name]).split(separator: "\n").map(String.init)
@@ -199,7 +199,7 @@ package final class Workroom {
         let numbers = try await line().split(separator: " ").compactMap { Int($0) }
         guard numbers.count == 3, let code = Int32(exactly: numbers[0]) else { throw Self.broken }
         var errors: [UInt8] = []
-        // The end of a long complaint says most.
+        // The end of a long error output is the most useful part.
         try await read(numbers[1]) { errors = Array((errors + $0).suffix(1 << 20)) }
         try await read(numbers[2], into: sink)
         return Answer(exitCode: code, output: [], errors: String(decoding: errors, as: UTF8.self))
@@ -235,6 +235,6 @@ package final class Workroom {
 
     private static let broken = BackupError.toolFailed(
         "the temporary folder",
-        why: "its shell has ended; memory or space may have run out"
+        why: "its shell has exited; memory or space may have run out"
     )
 }

@@ -1,11 +1,12 @@
 import ClusterModel
 
-/// A way from this machine's loopback to one port in an isolated room, and none back.
+/// A one-way connection from this machine's loopback interface to one port in an isolated workroom.
 ///
-/// One socat in the room and one outside meet at a Unix socket. It is moved out of the room's reach before any program from a
-/// host runs there: that could otherwise put a link in its place, and have the outer socat connect to any socket of this machine.
+/// A socat inside the workroom and a socat outside share a Unix socket. Rollbook moves the socket out of the workroom's reach
+/// before any binary from a host runs there. Otherwise that binary could replace the socket with a link, and make the outer socat
+/// connect to any socket on this machine.
 package final class WorkroomDoor: Sendable {
-    /// A private folder that goes with the door, also when Rollbook is killed.
+    /// A private folder that is removed when the door closes, even if Rollbook is killed.
     private let folder: Directory
     let shared: Directory
     private let innerPort: Int
@@ -76,7 +77,7 @@ package final class WorkroomDoor: Sendable {
         guard !log.hasEnded else {
             throw BackupError.toolFailed(
                 "socat",
-                why: log.lines.first { $0.contains(" E ") } ?? "it ended without a word"
+                why: log.lines.first { $0.contains(" E ") } ?? "it exited without an error message"
             )
         }
         return log.lines

@@ -4,27 +4,27 @@ import SystemPackage
 
 /// What a workroom can reach.
 ///
-/// A program that came from a host runs only behind bubblewrap: without capabilities, without a network, never as root, and it
-/// sees nothing of this machine but the installed programs and libraries.
+/// A binary from a host runs only inside bubblewrap: without capabilities, without a network, and never as root. It sees nothing
+/// of this machine except the installed binaries and libraries.
 struct WorkroomWalls: Sendable {
-    /// The command that the room's shell is started by.
+    /// The command that starts the workroom's shell.
     let entry: [String]
-    /// The room's folder, as its programs see it.
+    /// The room's folder, as its binaries see it.
     let folder: String
-    /// Another command that builds the same walls, for a machine on which `entry` fails.
+    /// A second command that gives the same isolation, for a machine on which `entry` fails.
     var fallback: [String]?
     var isIsolated: Bool { !entry.isEmpty }
 
-    /// Where an isolated room has its programs: in memory, since a state directory may be mounted `noexec`.
+    /// Where an isolated room has its binaries: in memory, since a state directory may be mounted `noexec`.
     static let programs = "/programs"
     /// Where an isolated room sees the folder that it shares with the outside.
     static let door = "/door"
-    /// Whom root becomes in an isolated room.
+    /// The user id that root switches to in an isolated workroom.
     ///
-    /// Debian reserves this id, so it is no user's, unlike that of `nobody`.
+    /// Debian reserves this id, so no user has it, unlike the id of `nobody`.
     private static let stranger: UInt32 = 65533
 
-    /// No walls, for programs that the operator installed; the folder is removed with the room.
+    /// No isolation, for binaries that the operator installed; the folder is removed with the workroom.
     static func none(in folder: Directory) -> WorkroomWalls { WorkroomWalls(entry: [], folder: folder.path) }
 
     /// Without a folder on `disk`, the room's files are in memory only.
@@ -69,7 +69,8 @@ struct WorkroomWalls: Sendable {
 
     /// Mounts the folders $1 and $2 in a private `/run`, then starts the rest of its arguments.
     ///
-    /// The room's user cannot pass the private folders above them. They are opened first, since they may be in `/run` themselves.
+    /// The workroom's user cannot enter the private folders above $1 and $2. The script opens both first, since they may be in
+    /// `/run` themselves.
     private static let mountInRun = """
         [ -z "$1" ] || exec 8<"$1"
         [ -z "$2" ] || exec 9<"$2"
@@ -85,7 +86,7 @@ struct WorkroomWalls: Sendable {
     private static func requireBubblewrap(_ tools: ToolPath) throws(BackupError) -> String {
         if let program = tools.find("bwrap") { return program }
         throw .toolMissing(
-            "the cluster's own programs run here only in isolation, and bubblewrap is not installed",
+            "the cluster's own binaries run here only in isolation, and bubblewrap is not installed",
             next: "apt-get install bubblewrap"
         )
     }
@@ -98,13 +99,13 @@ struct WorkroomWalls: Sendable {
         return folder.path
     }
 
-    /// The error for a room that did not open, from what its command said instead.
-    func failure(_ said: String) -> BackupError {
-        guard isIsolated else { return .toolFailed("sh", why: said) }
+    /// The error for a workroom that did not open, built from the output of its command.
+    func failure(_ output: String) -> BackupError {
+        guard isIsolated else { return .toolFailed("sh", why: output) }
         return .toolMissing(
-            "the cluster's own programs run here only in isolation, and this machine does not allow it (\(said))",
+            "the cluster's own binaries run here only in isolation, and this machine does not allow it (\(output))",
             next:
-                "let this user make namespaces with bubblewrap 0.5 or later; on Ubuntu, load the AppArmor profile "
+                "let this user create namespaces with bubblewrap 0.5 or later; on Ubuntu, load the AppArmor profile "
                 + "bwrap-userns-restrict (Docs/Backups.md, \"The cluster's own programs\")"
         )
     }

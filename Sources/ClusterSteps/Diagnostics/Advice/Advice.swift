@@ -1,16 +1,16 @@
 package import ClusterModel
 package import RunEngine
 
-/// A cluster's design and security, judged rule by rule from what was read.
+/// The results of checking a cluster's design and security, rule by rule.
 package struct Advice: Sendable {
     package enum Outcome: Sendable, Hashable {
         case met(read: String)
         case remark(read: String, next: String)
-        /// What the rule needs could not be looked at.
+        /// The facts that the rule needs could not be read.
         case unknown(why: String)
     }
 
-    /// In the order of the rules.
+    /// The outcomes, in the order of the rules.
     package let outcomes: [(rule: AdviceRule, outcome: Outcome)]
 
     package static func read(_ named: Cluster, _ cache: FactCache, now: UTCMoment) async -> Advice {
@@ -50,7 +50,7 @@ package struct Advice: Sendable {
 }
 
 extension AdviceRule {
-    /// What the rule asks for, and who says so.
+    /// What the rule requires, and the source of the rule.
     package var statement: (text: String, source: String) {
         let own = "Rollbook's rule of thumb"
         let availability = "kubernetes.io, Creating Highly Available Clusters with kubeadm"

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// All that `advise` reads; each part is a value, or why it could not be looked at.
+/// Everything that `advise` reads; each part is a value, or the reason why it could not be read.
 struct AdviceFacts: Sendable {
     typealias Seen<Value> = Result<Value, OperatorMessage>
     typealias OfHosts<Value> = [(host: Host, value: Seen<Value>)]
@@ -13,7 +13,7 @@ struct AdviceFacts: Sendable {
     var members: OfHosts<EtcdStatus.Value> = []
     var activity: OfHosts<EtcdActivity.Value> = []
     var hardware: OfHosts<HardwareSize.Value> = []
-    /// Of the masters.
+    /// The settings of the masters.
     var settings: OfHosts<NodeSettings.Value> = []
     /// The types of the authorizers in the file of `--authorization-config`, for masters that have one.
     var authorizers: [HostName: Seen<[String]>] = [:]
@@ -79,11 +79,11 @@ extension AdviceFacts {
             + cluster.nodes.map { FactRequest(NodeExposure(of: $0), on: $0.name) }
     }
 
-    /// The first group that covers Secrets counts, and of it the first provider.
+    /// Returns the first provider of the first group that covers Secrets, because the API server writes with that provider.
     static func secretProvider(in files: [String: String], on host: Host) -> Seen<String> {
         guard let (path, text) = files.first else { return .success("identity") }
         guard let groups = (try? JSONValue(yaml: text))?["resources"]?.arrayValue else {
-            return .failure(.refusal("\(host.name): \(path) is not understood"))
+            return .failure(.refusal("\(host.name): \(path) cannot be parsed"))
         }
         let covering = groups.first { group in
             (group["resources"]?.arrayValue ?? []).contains { ["secrets", "*.", "*.*"].contains($0.stringValue) }
@@ -98,12 +98,12 @@ extension AdviceFacts {
         return .success(all.compactMap { $0["type"]?.stringValue })
     }
 
-    /// A rule is met only if every host was seen to meet it.
+    /// Throws unless every host could be read, because a rule is met only if every host is known to meet it.
     static func requireAll<Value>(_ hosts: OfHosts<Value>) throws(OperatorMessage) {
         for (_, value) in hosts { _ = try value.get() }
     }
 
-    /// What is wrong on those hosts that were seen; if nothing is, all of them must have been seen.
+    /// Returns the faults on the hosts that could be read; if there are none, throws unless every host could be read.
     static func faults<Value>(
         on hosts: OfHosts<Value>,
         _ fault: (Host, Value) throws(OperatorMessage) -> String?

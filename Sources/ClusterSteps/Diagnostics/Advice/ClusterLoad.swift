@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// What a cluster carries: its pods and what they request, Services, NetworkPolicies, and the rights of anonymous clients.
+/// A cluster's load: its pods and their requests, Services, NetworkPolicies, and the permissions of anonymous clients.
 struct ClusterLoad: ChangingFact {
     static let name = "kubernetes.load"
 
@@ -9,7 +9,7 @@ struct ClusterLoad: ChangingFact {
 
     init(_ api: KubernetesAPI) { command = api.command(Script.clusterLoad, limit: .seconds(120)) }
 
-    /// Of what the scheduler counts.
+    /// An amount of the resources that the scheduler counts.
     struct Amount: Codable, Sendable, Hashable {
         var millicores: Int64 = 0
         var bytes: Int64 = 0
@@ -27,9 +27,9 @@ struct ClusterLoad: ChangingFact {
     struct Node: Codable, Sendable, Hashable {
         var allocatable = Amount()
         var requested = Amount()
-        /// By the pods that a drain evicts: all but static ones and those of DaemonSets.
+        /// The requests of the pods that a drain evicts, which are all except static pods and DaemonSet pods.
         var movable = Amount()
-        /// Those of them that are not in kube-system.
+        /// The number of those pods outside kube-system.
         var applications = 0
     }
 
@@ -47,7 +47,7 @@ struct ClusterLoad: ChangingFact {
         var servicesByNamespace: [String: Int] = [:]
         var networkPolicies = 0
         var daemonImages: [String] = []
-        /// Those that name system:anonymous or system:unauthenticated.
+        /// The bindings that name system:anonymous or system:unauthenticated.
         var openBindings: [Binding] = []
     }
 

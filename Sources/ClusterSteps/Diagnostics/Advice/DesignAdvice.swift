@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// The rules on a cluster's shape and size; `AdviceRule.statement` has each in words.
+/// The rules on a cluster's layout and size; `AdviceRule.statement` has the text of each rule.
 struct DesignAdvice {
     let facts: AdviceFacts
 
@@ -15,7 +15,7 @@ struct DesignAdvice {
 
     func masters() throws(OperatorMessage) -> Advice.Outcome {
         let named = cluster.hosts(in: .master)
-        // Too few are too few, whether they have joined or not.
+        // If the inventory has fewer than three masters, it does not matter whether they have joined.
         let count = named.count < 3 ? named.count : try named.compactMap(facts.nodes.get().node).count
         return Self.outcome(Self.count(count, "master"), isMet: count >= 3, next: Self.addHosts)
     }
@@ -37,7 +37,7 @@ struct DesignAdvice {
     func balancers() -> Advice.Outcome {
         let count = cluster.hosts(in: .loadBalancer).count
         let read = "\(Self.count(count, "load balancer")) and \(cluster.vip == nil ? "no" : "a") VIP in the inventory"
-        // A VIP without load balancers is kube-vip's, or a device's.
+        // A VIP without load balancers belongs to kube-vip or to an external device.
         let isMet = cluster.hosts(in: .master).count == 1 || cluster.vip != nil && count != 1
         return Self.outcome(
             read,
@@ -55,7 +55,7 @@ struct DesignAdvice {
         let nodes = try facts.nodes.get().nodes.count
         let (cores, gigabytes) = nodes <= 5 ? (2, 4) : nodes <= 100 ? (4, 16) : nodes <= 500 ? (8, 32) : (16, 64)
         let small = try AdviceFacts.faults(on: facts.hardware) { _, size in
-            // The kernel keeps some of a machine's memory from being counted.
+            // The kernel reports less memory than the machine has.
             size.processors < cores || size.memory < gigabytes * 900
                 ? "\(Self.count(size.processors, "core")), \(size.memory) MiB" : nil
         }
@@ -75,7 +75,7 @@ struct DesignAdvice {
         return Self.outcome(
             read,
             isMet: cluster.topology == .external || nodes <= 500,
-            next: "give etcd hosts, or at least disks, of its own"
+            next: "give etcd its own hosts, or at least its own disks"
         )
     }
 
@@ -132,13 +132,13 @@ struct DesignAdvice {
         return Self.outcome(read, isMet: pods == 0 && open.isEmpty, next: next)
     }
 
-    /// By sums of requests, for the fullest batch: affinities and the size of single pods may leave less room.
+    /// Compares sums of requests for the fullest batch; affinities and large pods may leave less room than that.
     func upgradeRoom() throws(OperatorMessage) -> Advice.Outcome {
         let (nodes, load) = (try facts.nodes.get(), try facts.load.get())
         let usable = nodes.nodes.filter { node in
             node.isReady && !node.isCordoned && !node.taints.contains { !$0.hasSuffix(":PreferNoSchedule") }
         }.compactMap { load.nodes[$0.name] }
-        guard !usable.isEmpty else { throw .refusal("no node takes new pods without a toleration now") }
+        guard !usable.isEmpty else { throw .refusal("no node accepts new pods without a toleration now") }
         let batch = max(1, nodes.nodes.count { !$0.isKeptForControlPlane } / 5)
         let resources: [(KeyPath<ClusterLoad.Amount, Int64>, (Int64) -> String)] = [
             (\.millicores, { "\($0)m CPU" }), (\.bytes, byteCount), (\.pods, { "\($0) pods" }),
@@ -147,7 +147,7 @@ struct DesignAdvice {
             func free(_ node: ClusterLoad.Node) -> Int64 {
                 max(0, node.allocatable[keyPath: resource] - node.requested[keyPath: resource])
             }
-            // A drained node takes its free room with it.
+            // The free capacity of a drained node is unavailable too.
             let sorted = usable.sorted {
                 $0.movable[keyPath: resource] + free($0) > $1.movable[keyPath: resource] + free($1)
             }
@@ -163,12 +163,12 @@ struct DesignAdvice {
     func support() throws(OperatorMessage) -> Advice.Outcome {
         let tags = facts.settings.compactMap { (try? $0.value.get())?[.apiServer]?.imageTag }
         guard let oldest = tags.compactMap({ KubernetesVersion($0) }).min() else {
-            throw .refusal("no master shows its version")
+            throw .refusal("no master reports its version")
         }
         let upgrade = "rollbook plan rolling-upgrade --version 1.\(oldest.minor + 1).PATCH"
         guard let support = KubernetesSupport(of: oldest) else {
             return Self.outcome(
-                "\(oldest), whose dates this build does not know",
+                "\(oldest), whose support dates this build does not know",
                 isMet: oldest.minor > 30,
                 next: upgrade
             )

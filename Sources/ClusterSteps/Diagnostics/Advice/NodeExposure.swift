@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// What a node's kubelet tells a client without credentials, and which CNI plugins the node has.
+/// How a node's kubelet answers a client without credentials, and which CNI plugins the node has.
 struct NodeExposure: ChangingFact {
     static let name = "node.exposure"
 
@@ -13,7 +13,7 @@ struct NodeExposure: ChangingFact {
     }
 
     struct Value: Codable, Sendable, Hashable {
-        /// The HTTP status of its API; nil where it did not answer, or there is no curl.
+        /// The HTTP status of the kubelet's API; nil if it did not answer, or if curl is not installed.
         let anonymousStatus: Int?
         /// The port that answers without TLS; nil for none.
         let readOnlyPort: Int?

@@ -1,10 +1,10 @@
 import ClusterModel
 
-/// The rules on who may do and see what; `AdviceRule.statement` has each in words.
+/// The rules on access control; `AdviceRule.statement` has the text of each rule.
 struct SecurityAdvice {
     let facts: AdviceFacts
 
-    /// What Kubernetes and kubeadm give to everybody: health, version, and the cluster-info that joining nodes read.
+    /// The roles that Kubernetes and kubeadm give to every client, for health, version, and the cluster-info that joining nodes read.
     private static let publicRoles = ["system:public-info-viewer", "kubeadm:bootstrap-signer-clusterinfo"]
     /// CNI plugins that only connect pods.
     private static let plainPlugins: Set = [
@@ -12,7 +12,7 @@ struct SecurityAdvice {
         "ptp",
         "static", "tuning",
     ]
-    /// Parts of the names of images that enforce policies beside such plugins.
+    /// Parts of the names of images that enforce NetworkPolicies alongside such plugins.
     private static let enforcers = [
         "calico", "cilium", "kindnet", "kube-network-policies", "kube-router", "kube-ovn", "ovn-kube", "antrea",
         "weave-npc",
@@ -70,7 +70,7 @@ struct SecurityAdvice {
             )
         }
         _ = try facts.load.get()
-        return .met(read: "no binding beyond the usual; \(facts.exposure.count) kubelets refuse")
+        return .met(read: "only the default bindings; \(facts.exposure.count) kubelets deny access")
     }
 
     func readOnlyPort() throws(OperatorMessage) -> Advice.Outcome {
@@ -111,11 +111,11 @@ struct SecurityAdvice {
             }
         }
         let next =
-            "take the audit lines of the example in Docs/Settings.md, then: rollbook plan control-plane-settings --settings FILE"
+            "copy the audit lines of the example in Docs/Settings.md, then: rollbook plan control-plane-settings --settings FILE"
         return silent.map { .remark(read: $0, next: next) } ?? .met(read: "a policy and a log on every master")
     }
 
-    /// Plugins that are known neither to enforce nor not to leave the rule open.
+    /// If Rollbook does not know whether a plugin enforces policies, the outcome is unknown.
     func networkPolicies() throws(OperatorMessage) -> Advice.Outcome {
         let load = try facts.load.get()
         guard load.networkPolicies > 0 else { return .met(read: "there are none") }
@@ -126,7 +126,7 @@ struct SecurityAdvice {
         let plugins = facts.exposure.flatMap { (try? $0.value.get())?.plugins ?? [] }.uniqued
         guard !plugins.isEmpty else { throw .refusal("no node shows its CNI plugins") }
         guard Self.plainPlugins.isSuperset(of: plugins) else {
-            throw .refusal("whether one of the plugins \(plugins.listed) enforces the \(policies) is not known")
+            throw .refusal("it is unknown whether one of the plugins \(plugins.listed) enforces the \(policies)")
         }
         return .remark(
             read: "\(policies), and only the plugins \(plugins.listed)",

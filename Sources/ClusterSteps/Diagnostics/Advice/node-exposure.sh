@@ -1,6 +1,6 @@
 # Read-only: the fact `node.exposure`, parsed by NodeExposure. $1 the node's address, as in a URL.
 #
-# The kubelet is asked as a stranger would ask it, so flags, drop-ins and defaults all count. Only the status of its answer is kept.
+# Query the kubelet anonymously, so that flags, drop-ins and defaults all count. Keep only the HTTP status.
 status() { curl -q -gsk --noproxy '*' -m 3 -o /dev/null -w '%{http_code}\n' "$1" 2>/dev/null; }
 # FLAG KEY: the kubelet's flag, else that key of its configuration.
 setting() {

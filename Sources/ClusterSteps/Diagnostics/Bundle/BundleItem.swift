@@ -3,7 +3,7 @@ import ClusterModel
 /// One file of a bundle, as `bundle-items.sh` sent it.
 struct BundleItem: Sendable {
     enum Kind: String, Sendable {
-        /// What commands print of a host.
+        /// The output of commands that show a host's state.
         case state
         /// A manifest, or the kubelet's configuration.
         case document
@@ -15,21 +15,21 @@ struct BundleItem: Sendable {
     }
 
     let kind: Kind
-    /// Below its host's folder; it has only safe parts, whatever the host sent.
+    /// The path below the host's folder, which contains only safe characters, whatever the host sent.
     var name: String
     var lines: [[UInt8]]
-    /// Whether older lines are missing that were asked for.
+    /// Whether some of the requested older lines are missing.
     var isCut: Bool
 
-    /// So many lines of a container stay however old they are.
-    private static let lastWords = 20
+    /// The number of a container's last lines that are kept, however old they are.
+    private static let minimumLines = 20
 
-    /// The items that arrived whole, and whether those were all.
+    /// Returns the items that arrived complete, and whether all items arrived.
     static func all(in output: [UInt8]) -> (items: [BundleItem], isComplete: Bool) {
         var items: [BundleItem] = []
         var names: Set<String> = []
         let parts = output.pieces(separator: 0o36).dropFirst()
-        // The last one is the end's mark, or else may stop in the middle of a secret.
+        // Drop the last part: it is either the end marker, or it may stop in the middle of a secret.
         for part in parts.dropLast() {
             guard var item = BundleItem(part.pieces(separator: 0x0A)) else { continue }
             while !names.insert(item.name).inserted { item.name += "+" }
@@ -49,7 +49,7 @@ struct BundleItem: Sendable {
             }
             return (part.first == "." ? "_" : "") + String(safe)
         }.joined(separator: "/")
-        // A line that lost its beginning may be a secret without its name.
+        // A truncated first line may contain a secret without the name that identifies it.
         lines = all.dropFirst(isCut ? 2 : 1).filter { !$0.isEmpty || !kind.isLog }
         if name.isEmpty { return nil }
     }
@@ -64,7 +64,7 @@ struct BundleItem: Sendable {
         return UTCMoment(rfc3339: String(decoding: line.prefix(40).prefix { $0 != 0x20 }, as: UTF8.self))
     }
 
-    /// Drops the lines before a moment; if there are any, nothing that was asked for is missing.
+    /// Drops the lines before `start`; if such lines exist, none of the requested lines is missing.
     mutating func dropLines(before start: UTCMoment) {
         func isOlder(_ index: Int) -> Bool {
             lines[index...].lazy.prefix(50).compactMap(Self.moment).first.map { $0 < start } ?? false
@@ -76,6 +76,6 @@ struct BundleItem: Sendable {
             let middle = (old + new) / 2
             if isOlder(middle) { old = middle } else { new = middle }
         }
-        lines.removeFirst(kind == .container ? max(0, min(new, lines.count - Self.lastWords)) : new)
+        lines.removeFirst(kind == .container ? max(0, min(new, lines.count - Self.minimumLines)) : new)
     }
 }

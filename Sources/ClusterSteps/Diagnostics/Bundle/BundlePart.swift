@@ -2,20 +2,20 @@ package import ClusterModel
 import RemoteShell
 package import RunEngine
 
-/// What one host, or the API, gave for a bundle; its secrets are still in it, so it never leaves memory.
+/// What one host or the API returned for a bundle; it still contains secrets, so it never leaves memory.
 package struct BundlePart: Sendable {
     /// A host's name, or `_api`, which no host can have.
     package let place: String
-    /// Why it is missing, or not whole; nil when it is.
+    /// Why the part is missing or incomplete; nil if it is complete.
     package private(set) var failure: OperatorMessage?
-    /// How far its clock is ahead of the controller's, in milliseconds; 0 where no difference could be measured.
+    /// How far the host's clock is ahead of the admin machine's, in milliseconds; 0 if no difference could be measured.
     package private(set) var ahead: Int64 = 0
     var items: [BundleItem] = []
 
     /// What to collect.
     package struct Extent: Sendable {
         package let since: Duration
-        /// For the logs of one host.
+        /// The size limit for the logs of one host.
         package let bytes: Int
 
         package init(since: Duration, bytes: Int) {
@@ -33,7 +33,7 @@ package struct BundlePart: Sendable {
         self.items = items
     }
 
-    /// Asks all hosts, `parallel` at a time.
+    /// Collects from all hosts, `parallel` at a time.
     package static func ofHosts(
         in cluster: Cluster,
         _ extent: Extent,
@@ -83,7 +83,7 @@ package struct BundlePart: Sendable {
         return part
     }
 
-    /// What has arrived before a failure stays.
+    /// Keeps the items that arrived before a failure.
     private mutating func collect(
         _ command: RemoteCommand,
         from host: Host,
@@ -103,11 +103,11 @@ package struct BundlePart: Sendable {
         let (items, isComplete) = BundleItem.all(in: output.bytes)
         self.items = items
         if failure == nil, !isComplete {
-            failure = OperatorMessage(.stepFailed, complaint.isEmpty ? "its answer ended early" : complaint)
+            failure = OperatorMessage(.stepFailed, complaint.isEmpty ? "its output is incomplete" : complaint)
         }
     }
 
-    /// The host looked at its clock between question and answer, so only what lies outside of that time is certain.
+    /// The host read its clock at some time between request and response, so only a reading outside that interval shows a difference.
     private static func clockDifference(
         over connection: any HostConnection,
         _ time: any TimeSource

@@ -6,18 +6,18 @@ package struct DiagnosticBundle {
         /// `HOST/…`.
         package let path: String
         package let bytes: [UInt8]
-        /// Nil unless older lines are missing; then what is said of that.
+        /// The note that says that older lines are missing; nil if none are.
         package let cut: String?
     }
 
     package private(set) var files: [File] = []
-    /// In the order of the controller's clock.
+    /// Sorted by the admin machine's clock.
     package private(set) var events: [LogEvent] = []
     private var redactor: Redactor
 
     package var redactions: Int { redactor.count }
 
-    /// `start` is the moment from which on logs were asked for.
+    /// `start` is the earliest time for which logs were requested.
     package init(_ collected: [BundlePart], of cluster: Cluster, since start: UTCMoment) {
         redactor = Redactor(harmless: cluster.hosts.flatMap { [$0.name.text, $0.clusterAddress] } + [cluster.id.text])
         var parts = collected
@@ -38,7 +38,7 @@ package struct DiagnosticBundle {
         events.sort { $0.moment < $1.moment }
     }
 
-    /// Any further text for the bundle, without secrets.
+    /// Removes the secrets from any other text for the bundle.
     package mutating func cleaned(_ text: String) -> String { redactor.cleaned(text) }
 
     private static func file(of item: BundleItem, in part: BundlePart) -> File {

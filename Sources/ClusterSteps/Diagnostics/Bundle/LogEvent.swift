@@ -1,23 +1,23 @@
 package import ClusterModel
 
-/// A line of a log that belongs on the timeline, with the later lines like it.
+/// A log line that belongs on the timeline, together with its later repetitions.
 package struct LogEvent: Sendable, Hashable {
     package enum Weight: Sendable, Hashable, Comparable {
         /// Something started, stopped or moved.
         case change
-        /// A program complains, and goes on.
+        /// A process logged an error and kept running.
         case error
-        /// A program has ended, or was killed.
+        /// A process exited or was killed.
         case failure
     }
 
-    /// By the controller's clock.
+    /// The time by the admin machine's clock.
     package let moment: UTCMoment
     package let place: String
     package let source: String
     package let weight: Weight
     package let text: String
-    /// Where all of it is in the bundle; empty for Rollbook's own runs.
+    /// The file in the bundle that has the full log; empty for Rollbook's own runs.
     package let file: String
     package var count = 1
     package var last: UTCMoment
@@ -40,11 +40,11 @@ package struct LogEvent: Sendable, Hashable {
     }
 }
 
-/// Picks the lines of one log that say that something broke or changed, by the marks that each program puts on them.
+/// Selects the lines of one log that report a failure or a change, by the markers that each component uses.
 struct LogReader {
     let item: BundleItem
     let place: String
-    /// How far the host's clock is ahead of the controller's, in milliseconds.
+    /// How far the host's clock is ahead of the admin machine's, in milliseconds.
     let ahead: Int64
 
     private typealias Marks = [(mark: [UInt8], weight: LogEvent.Weight)]
@@ -55,7 +55,7 @@ struct LogReader {
         }
     }
 
-    /// At the beginning of a message.
+    /// The markers at the start of a message.
     private static let openings = marks(
         failure: [
             "Error: ", "error: ", "panic: ", "fatal error: ", "flag provided but", "invalid value",
@@ -90,7 +90,7 @@ struct LogReader {
 
     private var source: String { String((item.name.split(separator: "/").last ?? "").prefix { $0 != "." }) }
 
-    /// Lines that differ in their numbers only are one event.
+    /// Lines that differ only in their numbers are one event.
     func events(since start: UTCMoment) -> [LogEvent] {
         var events: [LogEvent] = []
         var places: [[UInt8]: Int] = [:]
@@ -115,11 +115,11 @@ struct LogReader {
         return events
     }
 
-    /// The weight of a line, and where its message begins; nil for an ordinary one.
+    /// The weight of a line, and where its message starts; nil for an ordinary line.
     private func weigh(_ line: [UInt8], _ marks: Marks) -> (LogEvent.Weight, Int)? {
         guard let second = line.place(of: [0x20]).map({ $0 + 1 }) else { return nil }
         if item.kind == .events { return line.has(Array("Warning ".utf8), at: second) ? (.error, second + 8) : nil }
-        // A container's lines go on with `stderr F `, the journal's with `PROGRAM[PID]: `.
+        // After the time, a container's line has `stderr F `, and a journal line has `PROGRAM[PID]: `.
         let from = item.kind == .container ? second + 9 : (line.place(of: [0x3A, 0x20], from: second) ?? second) + 2
         guard from + 5 < line.count else { return nil }
         let isOfKlog = line[from + 1] <= 0x31 && line[from + 1] >= 0x30 && line[from + 5] == 0x20
@@ -134,7 +134,7 @@ struct LogReader {
         return own.first { line.place(of: $0.mark, from: from) != nil }.map { ($0.weight, from) }
     }
 
-    /// Of etcd's JSON, what comes from its message on.
+    /// Drops the part of etcd's JSON line that comes before the message.
     private static func shortened(_ text: String) -> String {
         guard text.hasPrefix("{"), let start = text.firstRange(of: #""msg":"#) else { return text }
         return String(text[start.upperBound...])

@@ -1,9 +1,9 @@
 import ClusterModel
 import FoundationEssentials
 
-/// Configuration files go into a bundle by lists of what is harmless: a secret there can have any name. Comments never do.
+/// Redacts configuration files with allowlists, because a secret in them can have any name; comments are always removed.
 extension Redactor {
-    /// HAProxy's keywords whose arguments stay.
+    /// The HAProxy keywords whose arguments are kept.
     private static let ofHAProxy: Set<String> = HAProxyBackends.sectionKinds.union([
         "balance", "bind", "ca-base", "chroot", "crt-base", "errorfile", "monitor-uri", "ssl-default-bind-ciphers",
         "ssl-default-bind-ciphersuites", "ssl-default-bind-options", "daemon", "default-server", "default_backend",
@@ -11,7 +11,7 @@ extension Redactor {
         "nbthread",
         "no", "retries", "server", "server-template", "timeout",
     ])
-    /// Those where the first arguments stay, by their number.
+    /// The keywords whose first arguments are kept, with the number of those arguments.
     private static let ofHAProxyInPart = [
         "option": 3, "use_backend": 1, "stats": 1, "http-check": 1, "tcp-check": 1, "user": 1,
     ]
@@ -23,7 +23,7 @@ extension Redactor {
         "vrrp_script", "vrrp_sync_group", "weight",
     ]
 
-    /// Of programs whose flags are known: any other may take a password under any name.
+    /// The files of components whose flags are known; any other binary may take a password under any name.
     private static let knownFiles = Set(
         ControlPlaneSettings.Component.allCases.map { "manifests/\($0.program).yaml" } + ["kubelet/kubeadm-flags.env"]
     )
@@ -51,7 +51,7 @@ extension Redactor {
         return texts.map { Array($0.utf8) }
     }
 
-    /// The words of each line that has any; a comment begins with a word.
+    /// The words of each non-empty line, without comments, which start only at the beginning of a word.
     private static func code(_ lines: [[UInt8]], comments: String) -> [[String]] {
         lines.map { Array($0.text.words.prefix { !comments.contains($0.first ?? " ") }) }.filter { !$0.isEmpty }
     }
@@ -84,13 +84,13 @@ extension Redactor {
                 )
         }
         if isAddress || isStructure || Self.ofKeepalived.contains(words[0]) { return keeping(words.count, of: words) }
-        // Of a script, its program.
+        // For a script, keep only the name of the executable.
         return keeping(words[0] == "script" || words[0].hasPrefix("notify") ? 2 : 1, of: words)
     }
 
-    /// As JSON.
+    /// Redacts a YAML file and returns it as JSON.
     ///
-    /// Of a file that is no YAML, only where it breaks: nothing in it can be told apart.
+    /// If the file is not valid YAML, the result has only the parse error, because secrets in the file cannot be identified.
     private mutating func document(_ text: String) -> [String] {
         do {
             let encoder = JSONEncoder()
@@ -113,7 +113,7 @@ extension Redactor {
         case .object(let fields):
             var result: [String: JSONValue] = [:]
             for (key, inner) in fields {
-                // A variable's or a header's value goes by the name beside it.
+                // The name beside the value of a variable or header decides whether the value is secret.
                 let name = key == "value" ? [fields["name"]?.stringValue ?? ""] : []
                 result[key] = redacted(inner, at: path + [key] + name)
             }
@@ -158,7 +158,7 @@ extension Redactor {
         if SecretSigns.isSecretName(flag) { return withheld(text, isCertain: true) }
         let isPlain = text.wholeMatch(of: /\/[\w.\/-]*|[0-9]{1,5}[a-z]{0,2}/) != nil || IPAddress(text) != nil
         guard knowsFlags || isPlain else { return withheld(text) }
-        // Names of hosts and of ciphers mix letters and digits too, but in one case and with the digits at the end.
+        // Host and cipher names also mix letters and digits, but in a single case and with the digits at the end.
         let pieces = text.hasPrefix("/") ? [] : text.split { !$0.isLetter && !$0.isNumber }
         let looksRandom = pieces.contains { $0.count >= 8 && $0.drop(while: \.isLetter).contains(where: \.isLetter) }
         return looksRandom && !text.contains("://") ? withheld(text) : redacted(text)

@@ -1,8 +1,8 @@
-/// A container or a command that a program prints whole can go on for many lines: a script, or a variable with a file in it.
+/// Redacts logged dumps of a container or a command, which can span many lines if they contain a script or a file.
 extension Redactor {
     private static let mostLinesOfDump = 500
     private static let endOfContainer = Array(" start failed".utf8)
-    /// How the messages of containerd, CRI-O and programs that log JSON start.
+    /// How the messages of containerd, CRI-O and components that log JSON start.
     private static let openings = [#"time=""#, #"{"ts""#, #"{"level""#].map { Array($0.utf8) }
 
     /// A log after the first pass.
@@ -25,7 +25,7 @@ extension Redactor {
         return result
     }
 
-    /// After the time, a container's lines go on with `stderr F `, and the journal's with `PROGRAM[PID]: `.
+    /// After the time, a container's line has `stderr F `, and a journal line has `PROGRAM[PID]: `.
     private static func startOfMessage(in line: [UInt8], of kind: BundleItem.Kind) -> Int {
         guard BundleItem.hasMoment(line), let second = line.place(of: [0x20]).map({ $0 + 1 }) else { return 0 }
         switch kind {
@@ -35,7 +35,7 @@ extension Redactor {
         }
     }
 
-    /// Whether a line is a new message, and not the next line of the one before.
+    /// Whether a line starts a new message, instead of continuing the previous message.
     private static func startsEntry(_ line: [UInt8], at start: Int, of kind: BundleItem.Kind) -> Bool {
         guard kind != .events else { return start > 0 }
         let head = Array(line[start...].prefix(6))

@@ -1,6 +1,6 @@
-# Read-only: the API's part of a bundle; $1 is the bytes for each list.
+# Read-only: the API's part of a bundle; $1 is the size limit of each list, in bytes.
 #
-# The API server makes the tables, which have no pod's arguments or environment. Secrets and ConfigMaps are never asked for.
+# The API server renders the tables, which contain no pod arguments or environment. The script never requests Secrets or ConfigMaps.
 . Access/Kubernetes/kubernetes-list.sh
 . Diagnostics/Bundle/bundle-items.sh
 

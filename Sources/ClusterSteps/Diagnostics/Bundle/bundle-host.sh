@@ -1,4 +1,4 @@
-# Read-only: a host's part of a bundle. This list is all that is read: no key, no kubeconfig, and no process's arguments.
+# Read-only: a host's part of a bundle. The script reads only what is listed here: no keys, no kubeconfigs, and no process arguments.
 #
 # $1 kubeadm's folder; $2 how many seconds back; $3 the bytes for all logs; $4 to $6 the files of HAProxy, keepalived and nginx.
 # shellcheck disable=SC2086 # lists are split into words on purpose
@@ -13,7 +13,7 @@ known='keepalived nginx haproxy docker cri-docker crio containerd etcd kubelet'
 units=$(timeout 5 systemctl show -p Id,LoadState $known 2>/dev/null |
     awk -F = 'NF { is[$1] = $2 } ++seen % 3 == 2 && is["LoadState"] != "not-found" { sub(/[.]service$/, "", is["Id"]); print is["Id"] }')
 
-# COMMAND…: under a heading, and with a limit for mounts that hang.
+# COMMAND…: runs it under a heading, with a timeout in case a mount hangs.
 show() {
     printf '$ %s\n' "$*"
     timeout 5 "$@"
@@ -64,7 +64,7 @@ configuration haproxy cat "$4" "${4%/*}/conf.d"
 configuration keepalived cat "$5"
 configuration nginx nginx_routing "$6"
 
-# MATCH…: newest first until there is enough, so that a journal of any size costs the same.
+# MATCH…: reads the newest entries first and stops at the size limit, so that a journal of any size costs the same.
 journal() {
     asked=$(date +%s)
     { timeout 20 journalctl -q --no-pager --no-hostname -r -o short-iso-precise --since "@$since" "$@" 2>/dev/null |
@@ -72,7 +72,7 @@ journal() {
     [ $(($(date +%s) - asked)) -lt 20 ]
 }
 is_recent() { [ -n "$(find "$1" -mmin "-$minutes" 2>/dev/null)" ]; }
-# FILE: with its last rotation, and with the times of nginx and of an older syslog written as the journal does.
+# FILE: prints it with its last rotation, and converts the times of nginx and of older syslogs to the journal's format.
 log_file() {
     { ! is_recent "$1.1" || tail -c "$((share + 1))" "$1.1"; tail -c "$((share + 1))" "$1"; } |
         awk -v zone="$(date +%z)" -v year="$(date +%Y)" -v this="$(date +%m)" '
@@ -83,15 +83,15 @@ log_file() {
             }
             { print }'
 }
-# An API server may write its audit log here too, with the bodies of requests. `P` marks a line that goes on in the next.
+# An API server may write its audit log here too, with the bodies of requests. `P` marks a line that continues in the next.
 without_audit() { awk '/"apiVersion":"audit[.]k8s[.]io/ || is_open { is_open = $3 == "P"; next } { print }'; }
-# PROGRAM: all its containers, the oldest first. The newest one counts however old it is: it has the last words.
+# PROGRAM: the logs of all its containers, oldest first. The newest log is always included, because it has the last messages.
 container_logs() {
     # shellcheck disable=SC2012 # the kubelet's names are plain
     containers=$(ls -tr "/var/log/pods/kube-system_$1-"*/"$1"/*.log 2>/dev/null)
     newest=$(printf '%s\n' "$containers" | tail -n 1)
     for container in $containers; do
-        # Rotations have their time in their name.
+        # Rotated logs have their time in their name.
         for file in "$container".* "$container"; do
             [ "$file" = "$newest" ] || is_recent "$file" || continue
             case $file in *.gz) gzip -dc "$file" ;; *) cat "$file" ;; esac
@@ -109,7 +109,7 @@ for program in keepalived haproxy nginx nginx-proxy kube-vip kube-scheduler kube
 done
 for unit in $units; do sources="$sources unit:$unit"; done
 
-# Each log gets an equal share of what those before it have left.
+# Each log gets an equal share of the bytes that the earlier logs have left.
 set -- $sources
 while [ $# -gt 0 ]; do
     share=$((left / $#)) which=${1#*:}

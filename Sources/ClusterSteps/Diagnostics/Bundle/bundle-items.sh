@@ -1,13 +1,13 @@
 # Defines `item KIND NAME BYTES COMMAND…`, which prints the last BYTES of what a command prints, for `BundleItem` to read.
 #
-# An item begins with the byte 036 and the line `KIND whole|cut NAME`. `used` is its size afterwards. An empty one is left out.
+# An item starts with the byte 036 and the line `KIND whole|cut NAME`. `used` is set to its size. An empty item is left out.
 # `last_item` ends the output, and names the items whose command failed.
 export LC_ALL=C
 failed=
 item() {
     kind=$1 name=$2 most=$3
     shift 3
-    # The last letter says how the command ended. It also keeps the shell from dropping line ends, which count for the size.
+    # The last letter is the command's result. It also keeps the shell from dropping trailing newlines, which count for the size.
     text=$({ "$@" 2>&1 </dev/null && printf y || printf n; } | tr -d '\000\036' | tail -c "$((most + 2))")
     case $text in *n) failed="$failed $name" ;; esac
     text=${text%?}

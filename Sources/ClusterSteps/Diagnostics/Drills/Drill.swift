@@ -18,12 +18,12 @@ struct Drill {
         self.observer = observer
     }
 
-    /// No load balancer, if possible: one that takes the VIP over reaches it whatever the network does.
+    /// Prefers a master that is not a load balancer, because a host that takes over the VIP reaches it whatever the network does.
     static func observer(of target: StepTarget) -> Host? {
         target.otherMasters.first { !$0.has(.loadBalancer) } ?? target.otherMasters.first
     }
 
-    /// What the measurement cannot show; nil where it is as a real client's.
+    /// What the measurement cannot show; nil if it sees what a real client sees.
     static func blindSpot(of fault: Fault, on target: StepTarget) -> String? {
         guard fault.movesVIP(on: target.host), let observer = observer(of: target), observer.has(.loadBalancer) else {
             return nil
@@ -57,7 +57,7 @@ struct Drill {
         }
     }
 
-    /// Waits until the host has healed itself, and heals it sooner when new connections have had no answer for `limit` milliseconds.
+    /// Waits until the host has ended the fault, and ends it sooner if new connections get no answer for `limit` milliseconds.
     func watch(limit: Int64) async throws {
         var hasLooked = false
         try await context.wait(
@@ -80,10 +80,10 @@ struct Drill {
         }
     }
 
-    /// Who held what, and when all was well again.
+    /// Reports which hosts held the VIP and led etcd, and when the cluster was healthy again.
     func course() async throws -> String {
         let seconds = try await age()?.components.seconds ?? 0
-        // The VIP may move back, which clients notice too, and the next drill must find it where it stays.
+        // The VIP may move back, which clients also notice. The next drill must find the VIP on its final host.
         if context.target.host?.has(.loadBalancer) == true { try await context.time.sleep(for: .seconds(6)) }
         let notes = try await tellClients("note", ["whole again within \(seconds) s: \(await holders())"]).lines
         return (notes + [Self.blindSpot(of: fault, on: context.target)].compactMap(\.self)).joined(separator: "; ")
@@ -106,7 +106,7 @@ struct Drill {
         try await context.output(of: RemoteCommand(Script.drillFault, arguments))
     }
 
-    /// Whether the way back still waits for its time.
+    /// Whether the timer that ends the fault is still pending.
     private func isArmed() async throws -> Bool {
         try await context.output(of: RemoteCommand(Script.drillLook)).words == ["armed"]
     }

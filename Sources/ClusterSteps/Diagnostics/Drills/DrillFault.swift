@@ -1,19 +1,19 @@
 import ClusterModel
 import RunEngine
 
-/// `drill.fault`: takes one thing away for a while, and measures what clients notice.
+/// `drill.fault`: makes one component fail for a while, and measures what clients notice.
 ///
-/// The host arms its own way back before the fault, and another master does the measuring. So neither needs the controller, and a resumed
-/// step collects the result without causing the fault again.
+/// The host sets a timer that ends the fault before it starts the fault, and another master measures. So neither host needs the
+/// admin machine, and a resumed step collects the result without causing the fault again.
 struct DrillFault: ConsequentialStep {
     static let kind = "drill.fault"
-    static let summary = "Take one part of the cluster away for a while, and measure what clients notice"
+    static let summary = "Make one part of the cluster fail for a while, and measure what clients notice"
     static let stepClass = StepClass.idempotent
     var notice: String? { "requests fail for as long as the failover takes: the faults are real" }
     var traits: StepTraits { StepTraits(Self.stepClass, isDisruptive: true) }
 
-    @Parameter("what is taken away") var fault: Fault
-    @Parameter("the faults to drill; none for all") var only: [String] = []
+    @Parameter("the component that fails") var fault: Fault
+    @Parameter("the faults to drill; empty for all") var only: [String] = []
     @Parameter("the master or etcd host to drill (default: etcd's leader)") var host = ""
     @Parameter("how long the fault lasts, 5s to 10m") var duration = Duration.seconds(30)
 
@@ -39,9 +39,9 @@ struct DrillFault: ConsequentialStep {
     func facts(on target: StepTarget) -> [FactRequest] { HostObservation.facts(in: target.cluster) }
 
     func decide(_ reader: any FactReader, on target: StepTarget) async throws -> Decision {
-        // Earlier drills change who leads and who answers, so `perform` looks again instead.
+        // Earlier drills change the etcd leader and the VIP holder, so `perform` checks again instead.
         let facts = UnboundFacts(reader)
-        guard only.isEmpty || only.contains(fault.rawValue) else { return .noop("it was not asked for") }
+        guard only.isEmpty || only.contains(fault.rawValue) else { return .noop("this fault was not requested") }
         if !fault.isOfVIP, try await chosen(facts) != target.name { return .noop("another host is drilled") }
         if let obstacle = await obstacle(facts, target) {
             throw OperatorMessage.refusal(obstacle, next: "rollbook health")
@@ -61,24 +61,24 @@ struct DrillFault: ConsequentialStep {
         }
         let summary =
             "\(condition)\(fault.action); it heals itself after \(duration.brief). Clients notice: \(fault.effect)"
-        let remarks =
+        let warnings =
             try await bystanders(on: host, facts) + [Drill.blindSpot(of: fault, on: target)].compactMap(\.self)
-        return .change(([summary] + remarks).map { PlannedChange($0) })
+        return .change(([summary] + warnings).map { PlannedChange($0) })
     }
 
     private static let longestSilence = Duration.minutes(4)
 
-    /// What else the fault hits, and the drill's clients do not measure.
+    /// The other effects of the fault, which the drill's clients do not measure.
     private func bystanders(on host: Host, _ facts: any FactReader) async throws -> [String] {
         var found: [String] = []
         if fault.movesVIP(on: host), let route = try await facts.balancer(on: host.name).route(of: facts.cluster)?.route
         {
             let sections = route.sections
             let others = sections.indices.filter { !sections[$0].binds.isEmpty && !route.reached.contains($0) }
-            if !others.isEmpty { found.append("also hit, and not measured: \(route.names(others))") }
+            if !others.isEmpty { found.append("also affected, and not measured: \(route.names(others))") }
         }
         if fault.cutsOff, fault.silencesNode(host) {
-            found.append("its pods are not drained, and are cut off from their clients and network volumes")
+            found.append("its pods are not drained, and lose their connection to their clients and network volumes")
         }
         return found
     }
@@ -94,14 +94,14 @@ struct DrillFault: ConsequentialStep {
         return (candidates.first { $0.isCalled(name) } ?? candidates.first)?.name
     }
 
-    /// Why this host cannot be lost now; a failover that is expected to fail may still be drilled.
+    /// Why this host must not fail now; a failover that is expected to fail may still be drilled.
     private func obstacle(_ facts: any FactReader, _ target: StepTarget) async -> String? {
         guard facts.cluster.vip != nil, !target.otherMasters.isEmpty else {
             return "a drill needs a VIP, and another master to measure from"
         }
         let health = await ClusterHealth.read(facts)
         if let finding = (health.down + health.wrong).first(where: { $0.part != .failover }) {
-            return "the cluster is not whole: \(finding.host?.text ?? "cluster"): \(finding.what)"
+            return "the cluster is not healthy: \(finding.host?.text ?? "cluster"): \(finding.what)"
         }
         if fault.movesVIP(on: target.host), health.spareBalancers ?? 0 < 1 {
             return "the cluster cannot lose a load balancer"
@@ -123,11 +123,11 @@ struct DrillFault: ConsequentialStep {
                 return nil
             }
             if fault.isOfVIP, try await !context.facts.holdsVIP(context.target.name).get() { return nil }
-            try await waitUntilWhole(context)
+            try await waitUntilHealthy(context)
             try await drill.start()
         }
         try await drill.watch(limit: policy.limit)
-        try await waitUntilWhole(context)
+        try await waitUntilHealthy(context)
         let course = try await drill.course()
         let earlier = try context.service((any EarlierOutputs).self).outputs(
             of: context.plan.runbook,
@@ -146,7 +146,7 @@ struct DrillFault: ConsequentialStep {
         return result
     }
 
-    private func waitUntilWhole(_ context: StepContext) async throws {
+    private func waitUntilHealthy(_ context: StepContext) async throws {
         try await context.wait(within: .minutes(5), failure: "the cluster has not recovered", next: "rollbook health") {
             let facts = await context.freshFacts(
                 readingAhead: HostObservation.facts(in: context.cluster) + Balancers.facts(on: context.target)

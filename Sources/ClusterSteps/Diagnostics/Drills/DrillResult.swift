@@ -32,7 +32,7 @@ struct DrillResult: Codable, Sendable {
     let note: String
     let details: [String]
 
-    /// `course` says who held what; `earlier` are the results of earlier runs, the newest first.
+    /// `course` says which hosts held the VIP and led etcd; `earlier` has the results of earlier runs, newest first.
     init(_ fault: Fault, on host: HostName, _ clients: [Client], _ policy: DrillPolicy, course: String, earlier: [Self])
     {
         self.fault = fault
@@ -63,7 +63,7 @@ extension [DrillResult.Client] {
     func gap(_ connection: String) -> Int64 { filter { $0.connection == connection }.map(\.gap).max() ?? 0 }
 }
 
-/// The recorded runs on the controller; the composition root provides it.
+/// The runs recorded on the admin machine, which the composition root provides.
 package protocol EarlierOutputs: Sendable {
     /// The outputs of all steps in the last runs of a runbook before `run`, the newest run first.
     func outputs(of runbook: String, on cluster: ClusterID, before run: RunID) -> [JSONValue]

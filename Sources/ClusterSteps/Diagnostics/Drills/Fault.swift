@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// What a drill takes away.
+/// The component that fails in a drill.
 enum Fault: String, ParameterValue, CaseIterable {
     case proxy, keepalived, holder, apiserver, etcd, kubelet, master
 
@@ -20,14 +20,14 @@ enum Fault: String, ParameterValue, CaseIterable {
         switch self {
         case .proxy: "stop HAProxy or nginx"
         case .keepalived: "stop keepalived"
-        case .holder, .master: "cut the host off by firewall rules, except for SSH"
+        case .holder, .master: "isolate the host with firewall rules, except for SSH"
         case .apiserver: "kill the API server"
         case .etcd: "kill the etcd member"
         case .kubelet: "stop the kubelet"
         }
     }
 
-    /// What clients notice where all is well.
+    /// What clients notice if failover works as it should.
     var effect: String {
         switch self {
         case .proxy: "connections are reset, and refused for about 3 s"
@@ -35,7 +35,7 @@ enum Fault: String, ParameterValue, CaseIterable {
         case .holder: "connections are reset, and new ones wait about 4 s"
         case .apiserver: "its connections are reset"
         case .etcd, .master: "its clients hang until the load balancers notice; writes wait about 2 s if it leads etcd"
-        case .kubelet: "nothing, for its pods keep running"
+        case .kubelet: "nothing, because its pods keep running"
         }
     }
 }

@@ -1,10 +1,10 @@
 import ClusterModel
 import RunEngine
 
-/// `drill.judge`: fails if a drill of this run did, so that the exit code and notifications say so.
+/// `drill.judge`: fails if a drill of this run failed, so that the exit code and notifications report it.
 struct JudgeDrills: RepeatableStep {
     static let kind = "drill.judge"
-    static let summary = "Fail if a drill of this run was over its budget"
+    static let summary = "Fail if a drill of this run had a gap that was too long"
     static let stepClass = StepClass.read
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
@@ -26,7 +26,7 @@ struct JudgeDrills: RepeatableStep {
             throw OperatorMessage(
                 .stepFailed,
                 "FAIL: \(failed.listed)",
-                state: "The cluster is whole again",
+                state: "The cluster is healthy again",
                 next: FailoverReview.remedy
             )
         }

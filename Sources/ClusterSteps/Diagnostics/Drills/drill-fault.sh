@@ -1,4 +1,4 @@
-# Starts a drill's fault, once, and only when the way back is armed.
+# Starts a drill's fault once, and only after the timer that ends it is set.
 #
 # $1 the drill, $2 the folder of kubernetes, $3 the fault, $4 its seconds, $5 the ports of SSH.
 . Diagnostics/Drills/drill-way-back.sh
@@ -6,7 +6,7 @@
 kubernetes=$2
 ssh_ports=$5
 [ "$drill" != "$1" ] || exit 0
-# The fault may take the connection with it.
+# The fault may break the SSH connection.
 trap '' HUP PIPE TERM
 
 service=
@@ -19,7 +19,7 @@ apiserver) pod=kube-apiserver ;;
 etcd) if [ -f "$kubernetes/manifests/etcd.yaml" ]; then pod=etcd; else service=etcd; fi ;;
 holder | master)
     is_cut_off=yes
-    # A dead host does not answer ARP for the VIP. Behind the rules, keepalived's farewell is not heard.
+    # A dead host does not answer ARP for the VIP. The firewall rules drop the last advertisement of the stopping keepalived.
     if systemctl is-active -q keepalived; then service=keepalived; fi
     ;;
 esac
@@ -46,7 +46,7 @@ crash_pod() {
     running=$(processes "$pod")
     mv -T "$manifest" "$aside" || exit 1
     for process in $running; do kill -KILL "$process"; done
-    # As another pod, it is not held back for having crashed.
+    # With a new label it is a different pod, so the kubelet applies no crash back-off.
     relabel "$aside"
 }
 

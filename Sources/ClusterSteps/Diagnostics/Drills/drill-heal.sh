@@ -1,3 +1,3 @@
-# Heals the fault before its time. The unit is gone if the fault has healed meanwhile.
+# Ends the fault early. If the fault has already ended, the unit no longer exists.
 . Diagnostics/Drills/drill-state.sh
 systemctl start rollbook-drill.service || :

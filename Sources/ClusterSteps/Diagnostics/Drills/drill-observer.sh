@@ -1,4 +1,4 @@
-# $1 action, $2 the drill, $3 the folder of kubernetes; for `start` then the VIP, its port, the longest time, and the program.
+# $1 action, $2 the drill, $3 the folder of kubernetes; for `start` then the VIP, its port, the timeout, and the Python script.
 . Basics/shell-basics.sh
 . Access/Kubernetes/api-endpoint.sh
 folder=/run/rollbook-drill/$2
@@ -10,7 +10,7 @@ start)
     umask 077
     rm -rf "${folder%/*}"
     mkdir -p "$folder" && printf %s "$7" >"$folder/clients.py" || exit 1
-    # With priority: on a busy master their own pauses would count as the cluster's.
+    # Raise the clients' priority: on a busy master, their own pauses would count as gaps of the cluster.
     systemd-run -q --collect --unit="$unit" -p Nice=-15 -p "RuntimeMaxSec=$6" -p "WorkingDirectory=$folder" \
         python3 clients.py "$3/admin.conf" "$4" "$5" "$(endpoint "$3/admin.conf" || echo "$4")" || exit 1
     within 40 test -s "$folder/counts" || {

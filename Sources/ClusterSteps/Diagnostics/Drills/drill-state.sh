@@ -1,4 +1,4 @@
-# What the scripts of a drill's fault share. It takes the lock that the healing unit takes too.
+# Shared by the scripts of a drill's fault. Takes the same lock as the unit that ends the fault.
 #
 # Sets `drill` and `since` to the last drill that started its fault on this host.
 # shellcheck disable=SC2034 # sets variables for the scripts that include it

@@ -1,6 +1,6 @@
-# Defines `arm_way_back SECONDS`, which has the commands on standard input heal the fault, without the controller.
+# Defines `arm_way_back SECONDS`, which schedules the commands on standard input to end the fault without the admin machine.
 #
-# They run in a unit that a timer starts, and that also runs at boot. It is tried until it works, and then removes itself.
+# The commands run in a unit that starts from a timer and at boot. The unit retries until it succeeds, and then removes itself.
 . Diagnostics/Drills/drill-state.sh
 . Basics/file-writing.sh
 write_way_back() {

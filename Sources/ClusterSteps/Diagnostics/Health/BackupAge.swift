@@ -1,20 +1,20 @@
 package import BackupStore
 package import ClusterModel
 
-/// How old the last proven backup on this controller is, and what it could not be used for.
+/// The age of the last verified backup on the admin machine, and what prevents its use.
 package struct BackupAge: Sendable, Hashable {
-    /// Nil where none is proven.
+    /// Nil if no backup is verified.
     package let taken: UTCMoment?
     package let age: Duration?
-    /// From this age on, one is missing.
+    /// The age at which a backup is overdue.
     package let limit: Duration
-    /// False on a controller that has no backup of the cluster at all.
+    /// False if the admin machine has no backup of the cluster at all.
     package var hasBackups = true
     package var cannotRestore: RestoreObstacle?
-    /// It comes of how the cluster is built, so the overview says it, and it is no finding.
+    /// This obstacle follows from the cluster's design, so the overview shows it, but not as a finding.
     package var cannotRebuild: RestoreObstacle?
 
-    /// A backup that is due may start late and take long: it gets a second interval for that, and two hours at most.
+    /// A backup may start late and take long, so it gets a grace period of one more interval, but at most two hours.
     package static func limit(for interval: Duration) -> Duration { interval + min(interval, .minutes(120)) }
 
     package init(taken: UTCMoment?, now: UTCMoment, interval: Duration) {
@@ -39,7 +39,7 @@ package struct BackupAge: Sendable, Hashable {
             return HealthFinding(
                 .wrong,
                 .backup,
-                "this controller has no backup of the cluster",
+                "this machine has no backup of the cluster",
                 next:
                     "rollbook run nightly-backup; if another machine makes them, write 'silence: { backup: REASON }' into the inventory"
             )
@@ -48,7 +48,7 @@ package struct BackupAge: Sendable, Hashable {
             return HealthFinding(
                 .wrong,
                 .backup,
-                "no backup on this controller is complete and proven",
+                "no backup on this machine is complete and verified",
                 next: "rollbook backups list"
             )
         }
@@ -56,7 +56,7 @@ package struct BackupAge: Sendable, Hashable {
         return HealthFinding(
             .wrong,
             .backup,
-            "the last proven backup is \(text) old",
+            "the last verified backup is \(text) old",
             next: "rollbook runs --runbook nightly-backup"
         )
     }

@@ -1,17 +1,17 @@
 package import ClusterModel
 package import RunEngine
 
-/// A verdict on what a cluster can lose now, from what its hosts showed: pure arithmetic.
+/// Which failures a cluster can survive now, computed only from the observations of its hosts.
 ///
-/// Only what was seen to work counts towards what can be lost, and only what was seen to fail, or is silent, towards an outage.
-/// Of masters that run etcd none can be lost unless etcd can lose a member, too.
+/// Only parts that were seen to work count as spare. Only parts that were seen to fail, or that do not answer, count towards an
+/// outage. If the masters run etcd, a master is spare only if an etcd member is spare too.
 package struct ClusterHealth: Sendable {
     package enum Verdict: String, Sendable, Codable, CaseIterable {
         /// Everything is up.
         case well
-        /// It works, with something down or wrong.
+        /// The cluster works, but something is down or wrong.
         case degraded
-        /// It does not serve: no quorum, no way to a ready API server, no scheduler or controller manager, no node for pods, or no DNS.
+        /// The cluster is down: no quorum, no reachable ready API server, no scheduler or controller manager, no node for pods, or no DNS.
         case down
         /// No host answered, so nothing is known.
         case unknown
@@ -22,26 +22,26 @@ package struct ClusterHealth: Sendable {
     package let etcd: EtcdHealth
     /// Why the cluster does not serve; empty unless the verdict is `down`.
     package let outages: [String]
-    /// All but those that the inventory has silenced.
+    /// All findings except those that the inventory silences.
     package let findings: [HealthFinding]
-    /// Those, with the operator's reason.
+    /// The silenced findings, with the operator's reason.
     package let silenced: [(finding: HealthFinding, reason: String)]
-    /// Nil where only hosts, etcd, API servers and load balancers were looked at.
+    /// Nil if only hosts, etcd, API servers and load balancers were checked.
     package let kubernetes: KubernetesHealth?
-    /// Nil where the backups on this controller cannot be read.
+    /// Nil if the backups on the admin machine cannot be read.
     package let backup: BackupAge?
     /// Masters with an API server that is ready.
     package let readyMasters: [HostName]
     /// Load balancers that forward, and would hold the VIP if they had to.
     package let servingBalancers: [HostName]
     package let vipHolders: [HostName]
-    /// False when a member, an API server or a load balancer could not be looked at: more may be up than is counted.
+    /// False if a member, an API server or a load balancer could not be checked, so that more may be up than is counted.
     package let isMarginKnown: Bool
-    /// Whether an API server was seen to serve: to have seen no outage is not enough.
+    /// Whether an API server was seen to serve, which is more than having seen no outage.
     package let isSeenToWork: Bool
     private let isServedFromAfar: Bool?
 
-    /// Looks at hosts, etcd, API servers and load balancers; `facts` were best read ahead.
+    /// Checks hosts, etcd, API servers and load balancers; callers should prefetch `facts`.
     static func read(_ facts: any FactReader) async -> ClusterHealth {
         var observations: [HostObservation] = []
         for host in facts.cluster.hosts { observations.append(await HostObservation(of: host, facts)) }
@@ -50,7 +50,7 @@ package struct ClusterHealth: Sendable {
         return ClusterHealth(facts.cluster, observations, isServedFromAfar: await VIPFromAfar.isServed(facts))
     }
 
-    /// Looks at all of the cluster.
+    /// Checks the whole cluster.
     package static func read(
         _ named: Cluster,
         _ cache: FactCache,
@@ -80,10 +80,10 @@ package struct ClusterHealth: Sendable {
         )
     }
 
-    /// Judges observations of all hosts of the cluster, in its order.
+    /// Evaluates the observations of all hosts of the cluster, given in the cluster's order.
     ///
-    /// `isServedFromAfar` is what another host gets through the VIP when no master can tell. If it is served, masters and members that
-    /// are silent are out of sight, not lost.
+    /// `isServedFromAfar` says whether another host reaches the API through the VIP, when no master can report that. If the host
+    /// does, masters and members that do not answer count as unreachable from here, not as lost.
     init(
         _ cluster: Cluster,
         _ observations: [HostObservation],
@@ -145,7 +145,7 @@ package struct ClusterHealth: Sendable {
         let isAnyAPIUnseen = observations.contains { $0.host.has(.master) && (isOutOfSight($0) || $0.isUnseen(.api)) }
         let isAnyBalancerUnseen = observations.contains { $0.host.has(.loadBalancer) && $0.isUnseen(.balancer) }
         isMarginKnown = inner.unasked.isEmpty && !isAnyAPIUnseen && !isAnyBalancerUnseen && kubernetes?.isWhole != false
-        // Where API servers cannot be looked at, what comes through the VIP speaks for them.
+        // If the API servers cannot be checked directly, the answer through the VIP counts for them.
         let isServedThroughVIP = observations.vipAnswers.map { $0.problem == nil } ?? isServedFromAfar
         isSeenToWork = !readyMasters.isEmpty || isServedThroughVIP == true
         outages =
@@ -164,7 +164,7 @@ package struct ClusterHealth: Sendable {
     package var slow: [HealthFinding] { findings.filter { $0.severity == .slow } }
     package var causes: [HealthCause] { HealthCause.all(of: findings) }
 
-    /// What rests on one host although the cluster has others.
+    /// The single points of failure: what depends on one host although the cluster has others.
     package var singlePoints: [Reliance] {
         guard outages.isEmpty, isMarginKnown else { return [] }
         return (kubernetes?.reliances ?? []).filter { reliance in
@@ -186,7 +186,7 @@ package struct ClusterHealth: Sendable {
         return down.isEmpty && wrong.isEmpty ? .well : .degraded
     }
 
-    /// How many more may be lost now, each on its own, before the cluster stops serving.
+    /// How many more members can fail now before the cluster stops serving, if nothing else fails.
     package var spareMembers: Int { outages.isEmpty && etcd.refusals.isEmpty ? max(0, etcd.spare) : 0 }
 
     package var spareMasters: Int {
@@ -196,21 +196,20 @@ package struct ClusterHealth: Sendable {
         return cluster.etcdHosts.contains { $0.has(.master) } ? min(others, spareMembers) : others
     }
 
-    /// Nil when the cluster has none of its own.
+    /// Nil if the inventory has no load balancers.
     package var spareBalancers: Int? {
         guard !cluster.hosts(in: .loadBalancer).isEmpty else { return nil }
         return outages.isEmpty ? max(0, servingBalancers.count - 1) : 0
     }
 
-    /// How the command that tells it ends: 0 well, 13 it works with something down or wrong, 4 it does not serve; what kept hosts
-    /// from being asked counts, as everywhere.
+    /// The exit code of `health`: 0 if healthy, 13 if degraded, 4 if down; errors in reaching hosts count too, as in every command.
     package var exitCode: ExitCode {
         let failures = observations.compactMap { $0.failure?.code }
         switch verdict {
         case .well: return .done
         case .unknown: return ExitCode.mostSevere(failures)
         case .down: return failures.contains(.security) ? .security : .refused
-        // A refusal by sudo has the code 4, which here would say that the cluster does not serve.
+        // A sudo refusal has exit code 4, which here would mean that the cluster is down.
         case .degraded: return ExitCode.mostSevere(failures.filter { $0 != .refused } + [.partial])
         }
     }
@@ -223,7 +222,7 @@ package struct ClusterHealth: Sendable {
         serving: [HostName],
         holders: [HostName]
     ) -> [String] {
-        // Of a cluster that nobody saw nothing is claimed.
+        // If no host answered, report no outage.
         guard observations.contains(where: { $0.failure == nil }) else { return [] }
         var found: [String] = []
         let away = observations.count { seen in
@@ -250,8 +249,10 @@ package struct ClusterHealth: Sendable {
 }
 
 extension EtcdHealth {
-    /// Whether etcd serves: by counting, or because a member answers what only quorum can (its list of members) and so many others
-    /// are just out of sight from here that they may make it up.
+    /// Whether etcd has quorum.
+    ///
+    /// Either enough members are healthy, or one member lists the members, which needs quorum, and enough other members are merely
+    /// unreachable from here to make up that quorum.
     func hasQuorum(outOfSight: Int) -> Bool {
         if Quorum.holds(healthy: healthyVoters, of: voters) { return true }
         return healthy.contains { !$0.status.members.isEmpty }

@@ -1,10 +1,10 @@
 import ClusterModel
 import RunEngine
 
-/// What an etcd member has been through lately, by its log and by two looks at its counters.
+/// An etcd member's recent activity, from its log and from two samples of its counters.
 struct EtcdActivity: ChangingFact {
     static let name = "etcd.activity"
-    /// How far back its log counts, in seconds.
+    /// How many seconds of the log count.
     static let window: Int64 = 15 * 60
 
     let command: RemoteCommand
@@ -12,18 +12,18 @@ struct EtcdActivity: ChangingFact {
     init(_ paths: ClusterPaths) { command = RemoteCommand(Script.etcdActivity, ["", paths.kubernetes]) }
 
     struct Value: Codable, Sendable, Hashable {
-        /// The terms in which it saw a leader elected.
+        /// The terms in which the member saw a leader elected.
         var terms: [UInt64] = []
-        /// Syncs of its log that took more than a second.
+        /// The number of WAL syncs that took more than a second.
         var stalls = 0
-        /// Since its start; nil where it serves no metrics over HTTP.
+        /// The count since the member started; nil if it serves no metrics over HTTP.
         var failedProposals: Int?
-        /// Between the two looks.
+        /// The count between the two samples.
         var failingProposals = 0
-        /// The mean of the syncs between the two looks; nil without any.
+        /// The mean duration of the syncs between the two samples; nil if there were none.
         var syncMicroseconds: Int?
         var electionMilliseconds = 1000
-        /// The mean since its start, by the peer's id.
+        /// The mean since the member started, by the peer's id.
         var roundTripMicroseconds: [String: Int] = [:]
     }
 

@@ -1,20 +1,20 @@
 import ClusterModel
 
-/// How etcd has fared lately, over all members that could be looked at.
+/// etcd's recent activity, over all members that could be checked.
 package struct EtcdWork: Sendable, Hashable {
-    /// A rolling restart of three members makes up to four terms.
+    /// A rolling restart of three members causes up to four elections.
     private static let tooManyElections = 5
     private static let tooManyStalls = 3
 
-    /// In the last 15 minutes.
+    /// The number of elections in the last 15 minutes.
     package let elections: Int
-    /// Since the members' starts; nil where none serves metrics.
+    /// The total since the members started; nil if none serves metrics.
     package let failedProposals: Int?
-    /// The mean of the slowest member while it was looked at; nil if none synced meanwhile.
+    /// The mean of the slowest member between the two samples; nil if no member synced in that time.
     package let syncMicroseconds: Int?
     let findings: [HealthFinding]
 
-    /// Nil where no member was looked at.
+    /// Returns nil if no member could be checked.
     init?(_ activity: [HostName: EtcdActivity.Value], in cluster: Cluster) {
         let members = cluster.etcdHosts.compactMap { host in activity[host.name].map { (host: host.name, value: $0) } }
         guard !members.isEmpty else { return nil }

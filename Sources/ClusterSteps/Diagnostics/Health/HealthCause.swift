@@ -2,7 +2,7 @@ package import ClusterModel
 
 /// One cause with all that follows from it; the same finding on several hosts is one cause.
 package struct HealthCause: Sendable {
-    /// Findings that differ in their host only.
+    /// Findings that differ only in their host.
     package struct Line: Sendable {
         package fileprivate(set) var findings: [HealthFinding]
 
@@ -18,13 +18,13 @@ package struct HealthCause: Sendable {
 
     package var findings: [HealthFinding] { cause.findings + effects.flatMap(\.findings) }
 
-    /// That of its worst finding.
+    /// The severity of the worst finding.
     package var severity: HealthFinding.Severity {
         let present = Set(findings.map(\.severity))
         return HealthFinding.Severity.allCases.first(where: present.contains) ?? .slow
     }
 
-    /// Groups findings by their first causes, in the order in which those were found.
+    /// Groups findings by their root causes, in the order in which the causes were found.
     static func all(of findings: [HealthFinding]) -> [HealthCause] {
         let roots = roots(of: findings)
         var causes: [HealthCause] = []
@@ -51,9 +51,9 @@ package struct HealthCause: Sendable {
         }
     }
 
-    /// For each finding, the place of the one at the end of its chain of suspects.
+    /// For each finding, the index of the finding at the end of its chain of suspects.
     private static func roots(of findings: [HealthFinding]) -> [Int] {
-        // By every suspect that it fits, the first finding.
+        // For each suspect, the index of the first finding that matches it.
         var fitting: [HealthFinding.Suspect: Int] = [:]
         for (index, finding) in findings.enumerated().reversed() {
             for host in [finding.host, nil] {

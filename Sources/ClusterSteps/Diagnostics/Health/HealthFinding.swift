@@ -3,22 +3,22 @@ package import ClusterModel
 /// Something that is down or wrong, and where to look for its cause.
 package struct HealthFinding: Sendable, Hashable {
     package enum Severity: String, Sendable, Hashable, CaseIterable {
-        /// It does not work.
+        /// The part does not work.
         case down
-        /// It works, but should not stay that way.
+        /// The part works, but should be fixed.
         case wrong
-        /// It does not change the verdict.
+        /// The part is slow, which does not change the verdict.
         case slow
     }
 
     /// A finding that would explain another.
     struct Suspect: Sendable, Hashable {
         let part: HealthPart
-        /// Nil for any.
+        /// Nil matches any host.
         var host: HostName?
         var subject: String?
 
-        /// With an alarm etcd refuses writes, so every lease runs out.
+        /// While an alarm is active, etcd refuses writes, so every lease expires.
         static let etcdAlarm = Suspect(.etcdMembers, subject: alarmSubject)
         static let alarmSubject = "alarm"
 
@@ -31,18 +31,18 @@ package struct HealthFinding: Sendable, Hashable {
 
     package let severity: Severity
     package let part: HealthPart
-    /// Nil when it is about no one host.
+    /// Nil if the finding is not about a single host.
     package let host: HostName?
     package let what: String
-    /// What to do; with a `command`, the sentence that leads to it.
+    /// What to do; if there is a `command`, the sentence that introduces it.
     package private(set) var advice: String
-    /// The whole command line that repairs it, if there is one.
+    /// The complete command line that repairs the problem, if there is one.
     package private(set) var command: String?
-    /// Which of several of its part, such as a workload's name.
+    /// Which instance of the part the finding is about, such as a workload's name.
     var subject: String?
-    /// The likeliest first.
+    /// The possible causes, most likely first.
     var suspects: [Suspect] = []
-    /// What the headline says where this keeps the cluster from working.
+    /// The text for the headline, if this finding keeps the cluster from working.
     var outage: String?
 
     init(_ severity: Severity, _ part: HealthPart, on host: HostName? = nil, _ what: String, next: String) {
@@ -67,7 +67,7 @@ package struct HealthFinding: Sendable, Hashable {
         return finding
     }
 
-    /// The same, as an effect of the first of these parts that has a finding on its own host.
+    /// Returns this finding as an effect of the first of these parts that has a finding on the same host.
     func explained(by parts: HealthPart...) -> Self {
         host == nil ? self : explained(by: parts.map { Suspect($0, on: host) })
     }

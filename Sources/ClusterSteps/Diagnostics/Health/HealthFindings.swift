@@ -1,17 +1,17 @@
 import ClusterModel
 
-/// Collects what is down and what is wrong, host by host; a host that does not answer is told once, not once for each of its parts.
+/// Collects what is down or wrong, host by host; a host that does not answer is reported once, not once for each of its parts.
 struct HealthFindings {
     private let cluster: Cluster
     private(set) var all: [HealthFinding] = []
-    /// In percent: a fuller database is a reason to look before etcd stops taking writes.
+    /// The percentage of the quota from which to warn, so that the operator can act before etcd refuses writes.
     private static let quotaWarning = 80
     private static let maintenance = "rollbook plan etcd-maintenance"
 
     init(_ cluster: Cluster, _ observations: [HostObservation], _ etcd: EtcdHealth) {
         self.cluster = cluster
         let served = ServedCluster(by: observations.compactMap(\.api))
-        // Without a quorum, the members that are gone explain all the rest.
+        // Without quorum, the lost members explain all other findings.
         let lost = Quorum.holds(healthy: etcd.healthyVoters, of: etcd.voters) ? [] : lostMembers
         for seen in observations {
             let host = seen.host.name
@@ -21,7 +21,7 @@ struct HealthFindings {
                 all.append(seen.isClosed ? .unseen(on: host, failure.event, next: failure.next) : silent)
                 continue
             }
-            if let status = seen.etcd { judge(status, on: host, lost: lost) }
+            if let status = seen.etcd { check(status, on: host, lost: lost) }
             if let api = seen.api, let problem = served.problem(of: api) {
                 let next = Diagnosis.log(of: "kube-apiserver", on: host)
                 let finding = HealthFinding(.down, .apiServer, on: host, "API server: \(problem)", next: next)
@@ -32,26 +32,26 @@ struct HealthFindings {
             {
                 all.append(HealthFinding(.wrong, .certificates, on: host, what, next: next))
             }
-            judgeBalancer(seen)
+            checkBalancer(seen)
             for part in HostObservation.Part.allCases {
                 if let why = seen.unseen[part] { all.append(.unseen(on: host, "\(part.rawValue): \(why)")) }
             }
         }
-        judgeMembers(etcd)
+        checkMembers(etcd)
     }
 
     private var lostMembers: [HealthFinding.Suspect] {
         cluster.etcdHosts.flatMap { [HealthFinding.Suspect(.host, on: $0.name), .init(.etcd, on: $0.name)] }
     }
 
-    private mutating func judge(_ status: EtcdStatus.Value, on host: HostName, lost: [HealthFinding.Suspect]) {
+    private mutating func check(_ status: EtcdStatus.Value, on host: HostName, lost: [HealthFinding.Suspect]) {
         let ofUnit = cluster.topology == .stacked ? "" : "; for a unit: journalctl -e -u etcd"
         let log = Diagnosis.log(of: "etcd", on: host) + ofUnit
         let problem = status.problem ?? status.errors.first
         if status.couldNotLook == true {
             all.append(.unseen(on: host, "etcd: \(status.problem ?? "no reason is known")"))
         } else if status.answers, status.leader == 0 {
-            let what = "etcd: \(problem ?? "it knows no leader")"
+            let what = "etcd: \(problem ?? "it has no leader")"
             all.append(
                 HealthFinding(.down, .etcdLeader, on: host, what, next: Diagnosis.etcdMembers).explained(by: lost)
             )
@@ -67,8 +67,8 @@ struct HealthFindings {
         }
     }
 
-    /// What members say of each other; what is of one host is told there.
-    private mutating func judgeMembers(_ etcd: EtcdHealth) {
+    /// Checks what the members report about each other; a problem of one host is reported with that host.
+    private mutating func checkMembers(_ etcd: EtcdHealth) {
         for problem in etcd.refusals + etcd.degradations where !problem.isOutage && problem.unhealthyHost == nil {
             switch problem {
             case .couldNotLook: continue
@@ -85,7 +85,7 @@ struct HealthFindings {
         }
     }
 
-    private mutating func judgeBalancer(_ seen: HostObservation) {
+    private mutating func checkBalancer(_ seen: HostObservation) {
         let host = seen.host.name
         let problems = seen.isUnseen(.balancer) ? [] : seen.servingProblems(in: cluster)
         all += problems.map { HealthFinding(.down, .balancer, on: host, $0, next: Diagnosis.loadBalancers) }
@@ -94,7 +94,7 @@ struct HealthFindings {
         }
     }
 
-    /// A VIP that answers needs no holder among the hosts: another device may have it, or all masters on their loopback (BGP).
+    /// A VIP that answers needs no holder among the hosts: another device may have it, or all masters may have it on loopback (BGP).
     mutating func judgeVIP(_ holders: [HostName], _ observations: [HostObservation]) {
         guard let vip = cluster.vip else { return }
         let balancers = cluster.hosts(in: .loadBalancer).map(\.name)
@@ -114,7 +114,7 @@ struct HealthFindings {
         }
     }
 
-    /// A VIP that would not move, and checks that would make a failover take long.
+    /// Reports a VIP that would not move, and health checks that would make a failover slow.
     mutating func judgeFailover(_ observations: [HostObservation]) {
         let instances = observations.compactMap { seen in
             seen.balancer?.vrrp.instance(of: cluster.vip ?? "").map { (seen.host, $0) }
@@ -136,7 +136,7 @@ struct HealthFindings {
 }
 
 extension HealthFinding {
-    /// What could not be looked at is not down.
+    /// A finding for a part that could not be checked, which does not count as down.
     static func unseen(on host: HostName, _ why: String, next: String? = nil) -> Self {
         let next = next ?? "rollbook plan preflight --on \(host)"
         return Self(.wrong, .unseen, on: host, "cannot be determined: \(why)", next: next)
@@ -144,7 +144,7 @@ extension HealthFinding {
 }
 
 extension [HostObservation] {
-    /// What masters get through the VIP: an answer where any gets one; nil when none could tell.
+    /// What the masters get through the VIP: a good answer if any master gets one; nil if no master could check.
     var vipAnswers: VIPReadiness.Value? {
         let told = compactMap(\.vip)
         return told.first { $0.problem == nil } ?? told.first
@@ -156,14 +156,14 @@ extension [HostObservation] {
 }
 
 extension HostObservation {
-    /// Why a load balancer does not serve now, or would not hold the VIP; empty when it does, and for other hosts.
+    /// Why a load balancer does not serve now, or would not hold the VIP; empty for a healthy load balancer and for other hosts.
     func servingProblems(in cluster: Cluster) -> [String] {
         guard host.has(.loadBalancer), failure == nil else { return failure.map { [$0.event] } ?? [] }
-        guard let balancer else { return ["its load balancer could not be looked at"] }
+        guard let balancer else { return ["its load balancer could not be checked"] }
         return balancer.servingProblems(on: host, in: cluster)
     }
 
-    /// Masters that a load balancer does not know, and what would keep it from coming up again.
+    /// Warns of masters that a load balancer omits, and of anything that would keep it from starting again.
     func balancerRemarks(in cluster: Cluster) -> [String] {
         guard let balancer else { return [] }
         var found: [String] = []

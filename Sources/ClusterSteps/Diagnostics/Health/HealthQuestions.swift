@@ -1,9 +1,9 @@
 import ClusterModel
 import RunEngine
 
-/// How the hosts are asked for all of health that needs no API.
+/// Prefetches all the facts for `health` that need no API.
 enum HealthQuestions {
-    /// etcd's activity mostly waits between two looks, so it is asked in a line of its own, beside all the rest.
+    /// Reads etcd's activity in parallel with the other facts, because that script mostly waits between two samples.
     static func readAhead(_ cluster: Cluster, _ cache: FactCache) async {
         let activity = cluster.etcdHosts.map { FactRequest(EtcdActivity(cluster.paths), on: $0.name) }
         let wanted = HostObservation.facts(in: cluster) + KubernetesObservation.facts(in: cluster) + activity
@@ -13,7 +13,7 @@ enum HealthQuestions {
         }
     }
 
-    /// A host whose sudo wants a password stays in one line: a wrong password, tried three times, can lock the account.
+    /// A host whose sudo needs a password gets a single batch, because a wrong password tried three times can lock the account.
     static func lines(of wanted: [FactRequest], in cluster: Cluster) -> [[FactRequest]] {
         var withPassword: Set<HostName> = []
         for host in cluster.hosts {

@@ -1,10 +1,10 @@
 package import ClusterModel
 package import RunEngine
 
-/// What one host showed when the cluster's health was looked at.
+/// The facts that a health check read from one host.
 package struct HostObservation: Sendable, Hashable {
     package let host: Host
-    /// Why the host could not be asked at all, or nil.
+    /// Why nothing could be read from the host, or nil.
     package var failure: OperatorMessage?
     package var etcd: EtcdStatus.Value?
     package var api: APIServerReadiness.Value?
@@ -13,7 +13,7 @@ package struct HostObservation: Sendable, Hashable {
     package var certificates: HostCertificates.Value?
     package var addresses: HostAddresses.Value?
     package var balancer: LoadBalancerState.Value?
-    /// Why parts of a host that answers could not be looked at; none of them is known to be down.
+    /// Why parts of a reachable host could not be checked; none of these parts is known to be down.
     package var unseen: [Part: String] = [:]
 
     package enum Part: String, Sendable, CaseIterable {
@@ -24,15 +24,15 @@ package struct HostObservation: Sendable, Hashable {
         case balancer = "load balancer"
     }
 
-    /// Whether the host is there, but Rollbook may not look at it: its key has changed, or sudo refuses.
+    /// Whether the host is reachable but Rollbook has no access: its host key has changed, or sudo refuses.
     package var isClosed: Bool { failure.map { $0.code == .security || $0.code == .refused } ?? false }
 
-    /// Whether nothing is known of this part, although the host is there.
+    /// Whether nothing is known about this part, although the host is reachable.
     func isUnseen(_ part: Part) -> Bool { isClosed || unseen[part] != nil }
 
     package init(host: Host) { self.host = host }
 
-    /// All that is looked at, for reading ahead.
+    /// All the facts that the check reads, for prefetching.
     static func facts(in cluster: Cluster) -> [FactRequest] {
         cluster.hosts.flatMap { host in
             var wanted = [FactRequest(HostIdentity(), on: host.name)]
@@ -62,9 +62,9 @@ package struct HostObservation: Sendable, Hashable {
         cluster.etcdHosts.contains { $0.name == host.name }
     }
 
-    /// Looks at a host.
+    /// Reads the facts of one host.
     ///
-    /// A fact that cannot be read never throws: it becomes part of what is observed.
+    /// A fact that cannot be read does not throw, but is recorded in the observation.
     package init(of host: Host, _ facts: any FactReader) async {
         self.init(host: host)
         let cluster = facts.cluster
@@ -81,7 +81,7 @@ package struct HostObservation: Sendable, Hashable {
         }
         if host.has(.master) {
             api = await read(APIServerReadiness(of: host, in: cluster), of: .api, facts)
-            // What keeps it from its own API server keeps it from the VIP, too.
+            // Whatever prevents the check of the master's own API server also prevents the check of the VIP.
             if cluster.vip != nil, api != nil {
                 vip = await read(VIPReadiness(from: host, in: cluster), of: .vip, facts)
             }

@@ -1,6 +1,6 @@
 package import ClusterModel
 
-/// The judgement of all that lies above the API servers and etcd.
+/// The health of everything above the API servers and etcd.
 package struct KubernetesHealth: Sendable {
     package struct Nodes: Sendable, Hashable {
         package let total: Int
@@ -9,16 +9,16 @@ package struct KubernetesHealth: Sendable {
     }
 
     package struct Pods: Sendable, Hashable {
-        /// Of kube-system, and of the network plugin.
+        /// The number of pods of kube-system and of the network plugin.
         package let system: Int
         package let unready: Int
-        /// Their containers that have ended within the last hour.
+        /// The number of their containers that exited within the last hour.
         package let restarted: Int
-        /// Without a node, in any namespace.
+        /// The number of pods without a node, in any namespace.
         package let pending: Int
     }
 
-    /// Of how many nodes that tried something it worked.
+    /// How many nodes ran a probe, and on how many it succeeded.
     package struct Tries: Sendable, Hashable {
         package let tried: Int
         package let worked: Int
@@ -26,19 +26,19 @@ package struct KubernetesHealth: Sendable {
         fileprivate init(_ results: [Bool]) { (tried, worked) = (results.count, results.count { $0 }) }
     }
 
-    /// Nil where the API could not be asked; so is `pods`.
+    /// Nil, like `pods`, if the API could not be queried.
     package let nodes: Nodes?
     package let pods: Pods?
     package let dns: Tries
     package let service: Tries
     package let leaderships: [Leadership]
     package let etcdWork: EtcdWork?
-    /// Of the API servers, the oldest first.
+    /// The versions of the API servers, oldest first.
     package let versions: [KubernetesVersion]
     package let kubeletVersions: [KubernetesVersion]
     let reliances: [Reliance]
     let findings: [HealthFinding]
-    /// Whether all that limits what can be lost was seen.
+    /// Whether everything that affects the number of spare hosts could be checked.
     let isWhole: Bool
 
     init(_ cluster: Cluster, _ observations: [HostObservation], _ seen: KubernetesObservation, readyMasters: [HostName])

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// What was seen of Kubernetes above its API servers and etcd; a part is nil where it could not be looked at.
+/// The facts about Kubernetes above its API servers and etcd; a part is nil if it could not be read.
 struct KubernetesObservation: Sendable {
     var hosts: [HostName: NodeHealth.Value] = [:]
     var activity: [HostName: EtcdActivity.Value] = [:]
@@ -9,25 +9,25 @@ struct KubernetesObservation: Sendable {
     var pods: TroubledPods.Value?
     var services: EssentialServices.Value?
     var probes: [HostName: ServiceProbe.Value] = [:]
-    /// The nodes whose clocks are far behind that of the master which was asked.
+    /// The nodes whose clocks are far behind the clock of the master that was queried.
     var behind: [String] = []
-    /// What could not be looked at although its host answers, and why.
+    /// What could not be read although its host answers, and why.
     var unseen: [(host: HostName, what: String)] = []
 
-    /// What needs no API, for reading ahead.
+    /// The facts that need no API, for prefetching.
     static func facts(in cluster: Cluster) -> [FactRequest] {
         cluster.nodes.map { FactRequest(NodeHealth(cluster.paths), on: $0.name) }
     }
 
     init() {}
 
-    /// Looks at the hosts that answer, and asks the API servers of `readyMasters`.
+    /// Reads from the hosts that answer, and queries the API servers of `readyMasters`.
     init(of answering: [Host], readyMasters: [Host], _ cache: FactCache, in cluster: Cluster) async {
         let facts = cache.reader(of: cluster)
         let nodeHosts = answering.filter(cluster.nodes.contains)
         let members = answering.filter(cluster.etcdHosts.contains)
         let activityRequests = members.map { FactRequest(EtcdActivity(cluster.paths), on: $0.name) }
-        // A host answers one question after another, so each list goes to a master of its own.
+        // A host runs its queries one after another, so each list goes to a different master.
         let apis =
             readyMasters.isEmpty
             ? [] : (0..<3).map { KubernetesAPI(on: readyMasters[$0 % readyMasters.count], in: cluster) }

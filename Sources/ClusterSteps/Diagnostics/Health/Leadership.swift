@@ -1,21 +1,21 @@
 package import ClusterModel
 
-/// Who does the work of the scheduler or the controller manager, and who could take it over.
+/// The leader of the scheduler or the controller manager, and the standbys that could take over.
 package struct Leadership: Sendable, Hashable {
-    /// A lease is good for 15 s, and a standby asks every 2: after this long, none is going to take it.
+    /// A lease lasts 15 s, and a standby checks it every 2 s; after this many seconds, no standby is going to take it.
     private static let longestChange: Int64 = 30
 
     package let program: String
     let part: HealthPart
-    /// Nil where none leads, or the lease could not be read.
+    /// Nil if there is no leader, or the lease could not be read.
     package let leader: String?
-    /// The masters where it runs beside a ready API server: kubeadm's talk to their own master's only.
+    /// The masters where the component runs beside a ready API server, since kubeadm connects it only to the local API server.
     package let able: [HostName]
     let findings: [HealthFinding]
 
     package var standbys: [HostName] { able.filter { $0.text != leader } }
 
-    /// Both programs.
+    /// The leadership of the scheduler and of the controller manager.
     static func all(in cluster: Cluster, _ seen: KubernetesObservation, readyMasters: [HostName]) -> [Leadership] {
         [("kube-scheduler", HealthPart.scheduler), ("kube-controller-manager", .controllerManager)].map {
             Leadership($0, $1, cluster, seen, readyMasters)
@@ -42,7 +42,7 @@ package struct Leadership: Sendable, Hashable {
         let isNowhere = running.isEmpty && states.count == masters.count
         let unelected = running.first { $0.state.elects[program] == false }?.master.text
         leader = isNowhere ? nil : Self.holder(of: program, seen.nodes, cluster) ?? unelected
-        // A lease that its holder has just given back is taken within seconds.
+        // A standby takes a lease within seconds after its holder has released it.
         let isChanging = !isNowhere && seen.nodes.map { Self.isFresh(program, $0) } == true
         if leader == nil, !isChanging, seen.nodes != nil {
             let next = Diagnosis.log(of: program, on: (running.first?.master ?? masters.first?.name) ?? .controller)

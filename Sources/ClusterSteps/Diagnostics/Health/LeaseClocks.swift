@@ -1,16 +1,16 @@
 import ClusterModel
 
-/// A lease has its holder's time in it, so one that looks old may only come from a clock that is behind.
+/// A lease contains its holder's time, so a lease can look old only because the holder's clock is behind.
 ///
-/// Kubernetes itself goes by whether the lease changes, and so does a second look.
+/// Kubernetes checks whether the lease changes. Rollbook does the same by reading the leases a second time.
 extension ClusterNodes.Value {
     private var staleNodes: [NodeEntry] { nodes.filter { $0.isReady && $0.silence(at: clock) != nil } }
     private var stalePrograms: [String] { leases.keys.filter { !Leadership.isFresh($0, self) }.sorted() }
 
-    /// The seconds within which the holders of all leases that look old would renew them; nil if none does.
+    /// The seconds within which the holders would renew all leases that look old; nil if no lease looks old.
     var secondsToRenew: Int? { !staleNodes.isEmpty ? 12 : stalePrograms.isEmpty ? nil : 4 }
 
-    /// Counts the leases as fresh that have changed since `earlier`, and returns the names of their holders' hosts.
+    /// Counts the leases that have changed since `earlier` as fresh, and returns the host names of their holders.
     mutating func creditRenewals(since earlier: Self) -> [String] {
         let before = Dictionary(earlier.nodes.map { ($0.name, $0.renewed) }) { first, _ in first }
         let behind = staleNodes.filter { before[$0.name] != $0.renewed }.map(\.name)

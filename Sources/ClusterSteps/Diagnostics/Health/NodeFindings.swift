@@ -5,7 +5,7 @@ struct NodeFindings {
     let cluster: Cluster
     let seen: KubernetesObservation
 
-    /// Conditions of Kubernetes and of its node-problem-detector that say that something is wrong when they hold.
+    /// The conditions of Kubernetes and node-problem-detector that indicate a problem when they are true.
     private static let troubles: Set = [
         "DiskPressure", "MemoryPressure", "PIDPressure", "NetworkUnavailable", "KernelDeadlock", "ReadonlyFilesystem",
     ]
@@ -63,7 +63,7 @@ struct NodeFindings {
         return found
     }
 
-    /// The one other master without which a node's kubelet has no API; nil if there is none, or no choice.
+    /// The single other master that a node's kubelet depends on; nil if there is none, or if the cluster has only one master.
     static func onlyMaster(of host: Host, _ state: NodeHealth.Value, in cluster: Cluster) -> Host? {
         let masters = cluster.hosts(in: .master)
         let addresses = state.resolved.isEmpty ? [state.server.hostOfURL] : state.resolved
@@ -104,7 +104,7 @@ struct NodeFindings {
         return "its kubelet \(own) is too old for the API server \(newest)"
     }
 
-    /// An outage where the cluster has nodes for applications, and none of them works.
+    /// Reports an outage if the cluster has nodes for applications and none of them works.
     private func noPlaceForPods(_ nodes: ClusterNodes.Value, _ names: NodeNames) -> HealthFinding? {
         let meant = nodes.nodes.filter { !$0.isKeptForControlPlane }
         guard !meant.isEmpty, meant.allSatisfy({ $0.silence(at: nodes.clock) != nil }) else { return nil }
@@ -114,7 +114,7 @@ struct NodeFindings {
     }
 }
 
-/// The names by which findings call nodes: the inventory's, where it has the host.
+/// The names that findings use for nodes: the name from the inventory, if the inventory has the host.
 struct NodeNames {
     private var known: [String: HostName] = [:]
 
@@ -128,16 +128,16 @@ struct NodeNames {
 }
 
 extension NodeEntry {
-    /// Why it does not work; nil when it does.
+    /// Why the node does not work; nil if it works.
     ///
-    /// Ready stays true for as long as no controller manager looks at its lease.
+    /// The Ready condition stays true while no controller manager checks the node's lease.
     func silence(at clock: UTCMoment) -> String? {
         guard isReady else { return "its Node is not Ready (\(reason))" }
         guard let renewed, clock.seconds - renewed.seconds > Self.leaseSeconds else { return nil }
         return "its kubelet has not renewed its lease for more than \(Self.leaseSeconds) s"
     }
 
-    /// Whether it has kubeadm's taint that keeps applications off masters.
+    /// Whether the node has kubeadm's taint that keeps applications off masters.
     var isKeptForControlPlane: Bool {
         taints.contains { $0.hasPrefix("node-role.kubernetes.io/") && $0.hasSuffix(":NoSchedule") }
     }

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// What runs on a node, as the host itself shows it: this needs no API.
+/// What runs on a node, read from the host itself without the API.
 struct NodeHealth: ChangingFact {
     static let name = "node.health"
 
@@ -10,17 +10,17 @@ struct NodeHealth: ChangingFact {
     init(_ paths: ClusterPaths) { command = RemoteCommand(Script.nodeHealth, [paths.kubernetes]) }
 
     struct Value: Codable, Sendable, Hashable {
-        /// Those of the kubelet and the container runtimes that exist, by name.
+        /// The existing units of the kubelet and the container runtimes, by name.
         var units: [String: UnitState] = [:]
-        /// The programs of the control plane that have a process.
+        /// The control plane components that have a running process.
         var running: [String] = []
-        /// Whether scheduler and controller manager elect a leader; one without a manifest is missing here.
+        /// Whether the scheduler and the controller manager use leader election; a component without a manifest has no entry.
         var elects: [String: Bool] = [:]
-        /// By the API server's manifest.
+        /// The version in the API server's manifest.
         var apiVersion: KubernetesVersion?
         /// `HOST:PORT` of the kubelet's kubeconfig; empty without one.
         var server = ""
-        /// What that host resolves to here, if it is a name.
+        /// The addresses that the server's name resolves to on this node; empty if the server is an address.
         var resolved: [String] = []
     }
 

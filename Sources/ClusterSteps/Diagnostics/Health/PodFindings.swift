@@ -6,8 +6,8 @@ struct PodFindings {
     let names: NodeNames
 
     /// A pod may take this long to start or to find a node, as in every rollout.
-    private static let patience: Int64 = 60
-    /// Why a container waits while all goes well.
+    private static let gracePeriod: Int64 = 60
+    /// The reasons for which a container waits during a normal start.
     private static let starting = ["", "ContainerCreating", "PodInitializing"]
     private static let staticPods: [String: HealthPart] = [
         "etcd": .etcd, "kube-apiserver": .apiServer, "kube-scheduler": .scheduler,
@@ -16,7 +16,7 @@ struct PodFindings {
 
     var all: [HealthFinding] { pods.endings.compactMap(finding) + pods.unready.compactMap(finding) + pending }
 
-    /// A single restart is no finding: runbooks restart components, and a leader ends when it loses its lease.
+    /// A single restart is not a finding: runbooks restart components, and a leader exits when it loses its lease.
     private func finding(_ ending: TroubledPods.Ending) -> HealthFinding? {
         let pod = ending.pod
         let host = names[pod.node]
@@ -24,7 +24,7 @@ struct PodFindings {
             let what = "\(pod.workload) was killed for lack of memory within the last hour"
             return HealthFinding(.wrong, .restarts, on: host, what, next: Self.describe(pod)).about(pod.workload)
         }
-        // The kubelet waits five minutes at most between two tries.
+        // The kubelet waits at most five minutes between two restarts.
         let isRecent = ending.secondsRun < 300 && ending.secondsAgo < 330
         let isInLoop = isRecent && ending.restarts >= (ending.exitCode == 0 ? 5 : 3)
         guard isInLoop else { return nil }
@@ -34,7 +34,7 @@ struct PodFindings {
     }
 
     private func finding(_ unready: TroubledPods.Unready) -> HealthFinding? {
-        guard unready.seconds >= Self.patience || !Self.starting.contains(unready.reason) else { return nil }
+        guard unready.seconds >= Self.gracePeriod || !Self.starting.contains(unready.reason) else { return nil }
         let pod = unready.pod
         let host = names[pod.node]
         let what = "pod \(pod.workload) is not ready" + (unready.reason.isEmpty ? "" : " (\(unready.reason))")
@@ -43,7 +43,7 @@ struct PodFindings {
             .explained(by: .host, .runtime, .kubelet, .node, .nodeCondition)
     }
 
-    /// What the host itself says of a static pod of the control plane.
+    /// The host's own finding about a static pod of the control plane, as a possible cause.
     private func own(_ pod: TroubledPods.Pod) -> [HealthFinding.Suspect] {
         Self.staticPods[pod.workload].map { [HealthFinding.Suspect($0, on: names[pod.node])] } ?? []
     }
@@ -52,9 +52,9 @@ struct PodFindings {
         "kubectl -n \(pod.namespace) describe pod \(pod.name)"
     }
 
-    /// One finding for those that no scheduler has looked at, and one for those that it cannot place.
+    /// One finding for the pods that no scheduler has processed, and one for the pods that the scheduler cannot place.
     private var pending: [HealthFinding] {
-        let waiting = pods.pending.filter { $0.seconds >= Self.patience }.sorted { $0.seconds > $1.seconds }
+        let waiting = pods.pending.filter { $0.seconds >= Self.gracePeriod }.sorted { $0.seconds > $1.seconds }
         return [waiting.filter(\.why.isEmpty), waiting.filter { !$0.why.isEmpty }].compactMap { group in
             guard let oldest = group.first else { return nil }
             let which =

@@ -1,13 +1,13 @@
 package import ClusterModel
 
-/// Something that the cluster needs, and the hosts of which at least one must stay for it.
+/// Something that the cluster needs, and the hosts of which at least one must stay up to provide it.
 package struct Reliance: Sendable, Hashable {
     package let hosts: [HostName]
-    /// What is so where there is only one.
+    /// The text to report if there is only one such host.
     package let what: String
     package let next: String
 
-    /// What needs masters besides etcd and the API servers; and cluster DNS, wherever it runs.
+    /// Everything that depends on masters besides etcd and the API servers, plus cluster DNS wherever it runs.
     static func all(
         in cluster: Cluster,
         _ observations: [HostObservation],
@@ -36,7 +36,7 @@ package struct Reliance: Sendable, Hashable {
             + ofServices(cluster, seen)
     }
 
-    /// Any load balancer may hold the VIP by then, so each one's list counts.
+    /// Any load balancer may hold the VIP when a master fails, so the server list of each one counts.
     private static func ofBalancers(
         _ cluster: Cluster,
         _ observations: [HostObservation],
@@ -67,7 +67,7 @@ package struct Reliance: Sendable, Hashable {
         }
         let others = (services.webhooks.map { ("webhook", $0) } + services.aggregated.map { ("aggregated API", $0) })
             .compactMap { reliance(on: $1, "\($0) \($1.user)", next: "kubectl -n \($1.namespace) get pods -o wide") }
-        // One replica on a worker is how most of them are installed, and it moves when the worker is drained.
+        // Most of these services have one replica on a worker, and that replica moves when the worker is drained.
         return [dns].compactMap(\.self) + others.filter { $0.needsMasters(of: cluster) }
     }
 

@@ -5,7 +5,7 @@ struct ServiceFindings {
     let cluster: Cluster
     let seen: KubernetesObservation
     let names: NodeNames
-    /// What the ready API servers say of the APIs behind them.
+    /// What the ready API servers report about the aggregated APIs.
     let servers: [APIServerReadiness.Value]
 
     private static let proxies = ["kube-proxy", "cilium", "kube-router"]
@@ -49,14 +49,14 @@ struct ServiceFindings {
 
     private var webhooks: [HealthFinding] {
         (seen.services?.webhooks ?? []).filter(\.ready.isEmpty).map { service in
-            let what = "webhook \(service.user) refuses all that it judges: \(Self.emptiness(of: service))"
+            let what = "webhook \(service.user) rejects every request it matches: \(Self.emptiness(of: service))"
             return HealthFinding(.down, .webhook, what, next: Self.pods(of: service)).explained(
                 by: suspects(of: service)
             )
         }
     }
 
-    /// One that answers through some API servers only is a finding of the others.
+    /// If an aggregated API answers through only some API servers, the finding belongs to the other API servers.
     private var aggregated: [HealthFinding] {
         (seen.services?.aggregated ?? []).compactMap { service in
             let reasons = servers.compactMap { $0.silent[service.user] }
@@ -68,7 +68,7 @@ struct ServiceFindings {
         }
     }
 
-    /// The nodes where its pods are, or else the lack of any place for them.
+    /// The possible causes: the nodes of the Service's pods, or the lack of any node for them.
     private func suspects(of service: EssentialServices.Service) -> [HealthFinding.Suspect] {
         service.unready.compactMap { names[$0] }.map { .init(.node, on: $0) } + [.init(.capacity)]
     }

@@ -3,8 +3,8 @@ import RunEngine
 
 /// The system's pods that are not ready or have restarted, and the pods of all namespaces that have no node.
 ///
-/// The system's are those of kube-system, and of the namespaces that flannel and Calico install themselves in.
-/// Pods of Jobs, and those that have ended or are being deleted, do not count. Times are seconds before the master's clock.
+/// System pods are those of kube-system, and of the namespaces of flannel and Calico. Pods of Jobs, and pods that have finished or
+/// are being deleted, do not count. Times are seconds before the master's clock.
 struct TroubledPods: ChangingFact {
     static let name = "kubernetes.troubled-pods"
 
@@ -16,7 +16,7 @@ struct TroubledPods: ChangingFact {
         let namespace: String
         let name: String
         let node: String
-        /// What it is an instance of, such as `coredns` or `kube-scheduler`.
+        /// The workload that the pod belongs to, such as `coredns` or `kube-scheduler`.
         let workload: String
 
         /// From the columns `NAMESPACE/NAME`, node and `KIND/NAME` of its owner.
@@ -37,11 +37,11 @@ struct TroubledPods: ChangingFact {
     struct Unready: Codable, Sendable, Hashable {
         let pod: Pod
         let seconds: Int64
-        /// Why a container waits, in Kubernetes' word; empty if none does.
+        /// The reason that Kubernetes gives for a waiting container; empty if no container waits.
         let reason: String
     }
 
-    /// How a container ended the last time.
+    /// A container's last exit.
     struct Ending: Codable, Sendable, Hashable {
         let pod: Pod
         let restarts: Int
@@ -55,7 +55,7 @@ struct TroubledPods: ChangingFact {
         let namespace: String
         let name: String
         let seconds: Int64
-        /// The scheduler's words; empty if none has looked at it.
+        /// The scheduler's message; empty if no scheduler has processed the pod.
         let why: String
     }
 

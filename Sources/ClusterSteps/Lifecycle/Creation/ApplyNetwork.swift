@@ -1,16 +1,16 @@
 import ClusterModel
 import RunEngine
 
-/// `network.apply`: applies the manifest of a CNI; flannel's gets the inventory's pod range.
+/// `network.apply`: applies the manifest of a CNI, and sets the inventory's pod range in flannel's manifest.
 struct ApplyNetwork: RepeatableStep {
     static let kind = "network.apply"
     static let summary = "Apply the rendered manifest of a CNI"
     static let stepClass = StepClass.idempotent
 
-    @Parameter("the file on the controller") var manifest: String
-    /// Filled in when the plan is made; the text is not, for a rendered chart may hold Secrets.
+    @Parameter("the file on the admin machine") var manifest: String
+    /// Filled in when the plan is made; the plan does not store the text, because a rendered chart may contain Secrets.
     var sha256: String?
-    /// True for flannel's manifest as it is released; else nil.
+    /// True for flannel's manifest as it is released, otherwise nil.
     var hasFlannelRange: Bool?
 
     private static func flannelSetting(_ range: String) -> String { #""Network": "\#(range)""# }
@@ -36,7 +36,7 @@ struct ApplyNetwork: RepeatableStep {
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         if hasFlannelRange == true, facts.cluster.podRange.contains(":") {
             throw OperatorMessage.refusal(
-                "\(manifest) sets flannel up for IPv4, and the pods are to have IPv6",
+                "\(manifest) sets flannel up for IPv4, but the pod range is IPv6",
                 next: "replace its Network with EnableIPv4: false, EnableIPv6: true and IPv6Network"
             )
         }
@@ -55,7 +55,7 @@ struct ApplyNetwork: RepeatableStep {
                 .stale,
                 at: manifest,
                 "changed since the plan was made",
-                next: "put it back, then rollbook resume \(context.run)"
+                next: "restore the file, then rollbook resume \(context.run)"
             )
         }
         let text = String(decoding: bytes, as: UTF8.self).replacing(
@@ -63,11 +63,11 @@ struct ApplyNetwork: RepeatableStep {
             with: Self.flannelSetting(context.cluster.podRange)
         )
         let api = KubernetesAPI(on: try context.target.requiredHost, in: context.cluster)
-        // Objects of a kind that the same file defines are accepted only at the second try.
+        // The API accepts objects of a kind that the same file defines only on the second try.
         try await context.wait(
             within: .seconds(20),
             failure: "the network's manifest is not applied",
-            next: "kubectl apply --server-side --dry-run=server -f with that file shows all complaints"
+            next: "kubectl apply --server-side --dry-run=server -f with that file shows all errors"
         ) {
             do { try await api.kubectl(["apply", "--server-side", "-f", "-"], input: text, in: context) } catch let
                 failure as OperatorMessage

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// What a new control plane starts with: Rollbook's audit log and encryption, and over them an operator's file of settings.
+/// The settings of a new control plane: Rollbook's audit log and encryption, overridden by the operator's settings file.
 struct FirstSettings {
     typealias Part = ControlPlaneSettings.Part
 
@@ -9,7 +9,7 @@ struct FirstSettings {
     private static let policyFile = "/etc/kubernetes/audit/rollbook-policy.yaml"
     private static let logFolder = "/var/log/kubernetes/audit"
 
-    /// Who did what to which object, without bodies, which may hold credentials; and without what only shows that something lives.
+    /// Logs who did what to which object, without bodies (they may contain credentials), health checks and lease renewals.
     private static let policy = """
         apiVersion: audit.k8s.io/v1
         kind: Policy
@@ -24,9 +24,9 @@ struct FirstSettings {
 
         """
 
-    /// Of the components that run on the masters.
+    /// The settings of the components that run on the masters.
     let parts: [Part]
-    /// Whether the cluster gets a key that Rollbook makes.
+    /// Whether Rollbook generates an encryption key for the cluster.
     let makesKey: Bool
     private let paths: ClusterPaths
 
@@ -43,7 +43,7 @@ struct FirstSettings {
         paths = cluster.paths
     }
 
-    /// An audit log needs both a policy and a place; whichever the operator has not given is added.
+    /// An audit log needs both a policy and a destination, so this adds whichever the operator has not given.
     private static func completeAudit(of server: inout Part) {
         if !server.mentions("audit-policy-file") {
             server.flags["audit-policy-file"] = policyFile
@@ -59,12 +59,12 @@ struct FirstSettings {
         for (flag, value) in rotation where !server.mentions(flag) { server.flags[flag] = value }
     }
 
-    /// Texts by their paths on the masters.
+    /// The contents of the files, by their paths on the masters.
     var files: [String: String] { parts.reduce(into: [:]) { $0.merge($1.files) { $1 } } }
 
-    /// Refuses what would keep a component from starting, or lose its log.
+    /// Refuses settings that would keep a component from starting, or that would lose its log.
     ///
-    /// - Returns: the files that flags name, and that neither the settings nor kubeadm bring, by their paths on the masters.
+    /// - Returns: the paths on the masters of the files that flags name, and that neither the settings nor kubeadm provide.
     func expectedFiles() throws -> [String] {
         var expected: [String] = []
         for part in parts {
@@ -83,7 +83,7 @@ struct FirstSettings {
         return expected.filter { files[$0] == nil && !(makesKey && $0 == Self.keyFile) }
     }
 
-    /// Whether it lies in what kubeadm mounts itself.
+    /// Whether kubeadm itself mounts the path.
     private func isKubeadms(_ path: String) -> Bool {
         let folders = [
             paths.pki, "/etc/ssl/certs", "/etc/pki", "/etc/ca-certificates", "/usr/share/ca-certificates",
@@ -103,9 +103,9 @@ struct FirstSettings {
     private func requireWritable(_ log: String, for server: Part) throws {
         guard server.volume(holding: log)?.readOnly != false else { return }
         throw OperatorMessage.refusal(
-            "the audit log \(log) is on no volume that can be written, so it would not reach the host's disk",
+            "the audit log \(log) is not on a writable volume, so it would not reach the host's disk",
             next:
-                "take audit-log-path out, which gives \(Self.logFolder)/audit.log; or add a volume with readOnly: false"
+                "remove audit-log-path, to use \(Self.logFolder)/audit.log; or add a volume with readOnly: false"
         )
     }
 }

@@ -1,26 +1,26 @@
 import ClusterModel
 import RunEngine
 
-/// `cluster.init`: makes the first master of a new cluster.
+/// `cluster.init`: creates the first master of a new cluster.
 struct InitCluster: RepeatableStep {
     static let kind = "cluster.init"
-    static let summary = "Run kubeadm init on a bare host, with a pinned version and a name as endpoint"
+    static let summary = "Run kubeadm init on an empty host, with a pinned version and a name as endpoint"
     static let stepClass = StepClass.guarded
     static let reversal = Reversal.irreversible(
         reason: "Rollbook never deletes a cluster; node-join adds the missing hosts"
     )
 
-    @Parameter("of Kubernetes") var version: KubernetesVersion
-    @Parameter("where images come from") var registry = "registry.k8s.io"
+    @Parameter("the Kubernetes version") var version: KubernetesVersion
+    @Parameter("the image registry") var registry = "registry.k8s.io"
     @Parameter("the tag of a new cluster's etcd image, if not kubeadm's default") var etcdImageTag = ""
-    @Parameter("the same for CoreDNS") var corednsImageTag = ""
+    @Parameter("the tag of the CoreDNS image, if not kubeadm's default") var corednsImageTag = ""
     @Parameter("the name of the API (default: api.CLUSTER.internal)") var endpoint = ""
-    @Parameter("a file of the controller with keys of the KubeletConfiguration") var kubelet = ""
+    @Parameter("a file on the admin machine with keys of the KubeletConfiguration") var kubelet = ""
     @Parameter("phases of kubeadm init to leave out, such as addon/kube-proxy") var skipPhases: [String] = []
-    @Parameter("kubeadm's own checks that may fail") var ignorePreflightErrors: [String] = []
-    @Parameter("the domain of the names of Services") var dnsDomain = "cluster.local"
+    @Parameter("kubeadm's preflight checks to ignore") var ignorePreflightErrors: [String] = []
+    @Parameter("the DNS domain of Services") var dnsDomain = "cluster.local"
     @Parameter("more names and addresses for the API's certificate") var names: [String] = []
-    @Parameter("the file of settings on the controller; cluster.prepare-settings writes its files") var file = ""
+    @Parameter("the settings file on the admin machine; cluster.prepare-settings writes its files") var file = ""
     @Parameter("true: add what the settings lack for an audit log") var auditLog = false
     @Parameter("true: encrypt Secrets with a new key, unless the settings name a configuration") var encryptSecrets =
         false
@@ -87,7 +87,7 @@ struct InitCluster: RepeatableStep {
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let cluster = facts.cluster
-        // Also those that the plan leaves out: a second cluster behind the same VIP would take the first one's clients.
+        // Check the masters that the plan omits, too: a second cluster behind the same VIP would take the first cluster's clients.
         for master in cluster.hosts(in: .master) { try await facts.traces(on: master.name).requireBare() }
         try NewLayout(cluster: cluster).requirePossible(hasEndpoint: !endpoint.isEmpty)
         try NewLayout(cluster: cluster).requireRoomForNodes(flags: settings?.part(.controllerManager)?.flags ?? [:])
@@ -109,11 +109,12 @@ struct InitCluster: RepeatableStep {
         return .change(changes + [creation])
     }
 
-    /// A master that joins gets the first one's file in place of its own, and old backups may need the old key.
+    /// Refuses an existing key file, because a joining master's file is replaced by the first master's, and old backups may need
+    /// the old key.
     private func requireNoKey(_ facts: any FactReader, on target: StepTarget) async throws {
         for master in target.present(facts.cluster.hosts(in: .master)) {
             guard try await !facts.read(FileDigests([FirstSettings.keyFile]), on: master.name).isEmpty else { continue }
-            // That of an attempt that never became a cluster is used again.
+            // Reuse the key file from an earlier attempt that never finished creating a cluster.
             let traces = try await facts.traces(on: master.name)
             if !traces.run.isEmpty, !traces.isDone { continue }
             throw OperatorMessage.refusal(
@@ -123,7 +124,7 @@ struct InitCluster: RepeatableStep {
         }
     }
 
-    /// That of an earlier attempt stays: an external etcd keeps what was written with it.
+    /// Keeps the key from an earlier attempt, because an external etcd still has the data that was encrypted with it.
     private func makeKey(_ context: StepContext) async throws {
         let path = FirstSettings.keyFile
         guard try await context.freshFacts().read(FileDigests([path]), on: context.target.name).isEmpty else { return }
@@ -140,7 +141,7 @@ struct InitCluster: RepeatableStep {
             if context.cluster.topology == .external { try await context.becomeClientOfNewEtcd() }
             return ["config.yaml": try await configuration(context.facts, on: context.target)]
         }
-        // kubeadm always makes one, and joins do not need it.
+        // kubeadm always creates a bootstrap token, but Rollbook's joins do not need it.
         let tokens = ["-n", "kube-system", "delete", "secrets", "--field-selector=type=bootstrap.kubernetes.io/token"]
         try await KubernetesAPI(on: context.target.requiredHost, in: context.cluster).kubectl(tokens, in: context)
         return StepNote("\(context.target.name) created (kubeadm \(took))")

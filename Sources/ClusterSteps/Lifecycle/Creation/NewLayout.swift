@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// What an inventory must say for a cluster to be made of it; kubeadm finds most of this only minutes into `kubeadm init`.
+/// Checks that a cluster can be created from an inventory; kubeadm finds most of these problems only minutes into `kubeadm init`.
 struct NewLayout {
     let cluster: Cluster
 
@@ -10,7 +10,7 @@ struct NewLayout {
         guard cluster.paths.kubernetes == ClusterPaths().kubernetes else {
             throw OperatorMessage.refusal(
                 "kubeadm keeps its files in \(ClusterPaths().kubernetes)",
-                next: "take paths.kubernetes out of the inventory"
+                next: "remove paths.kubernetes from the inventory"
             )
         }
         try requirePlaceOfEtcd()
@@ -30,7 +30,7 @@ struct NewLayout {
         guard cluster.topology == .stacked ? !isOnMasters : !isApart else { return }
         throw OperatorMessage.refusal(
             "a new etcd runs on exactly the masters, or on hosts that are neither masters nor workers",
-            next: "take 'etcd' out of the inventory; or list hosts of its own there, with topology: external"
+            next: "remove 'etcd' from the inventory; or list dedicated hosts there, with topology: external"
         )
     }
 
@@ -75,7 +75,7 @@ struct NewLayout {
         }
     }
 
-    /// Each node gets a part of the pod range, of the size that the controller manager's `flags` say.
+    /// Each node gets a part of the pod range, whose size the controller manager's `flags` set.
     func requireRoomForNodes(flags: [String: String]) throws {
         guard flags["allocate-node-cidrs"] != "false" else { return }
         let pods = try CIDR(cluster.podRange)
@@ -86,7 +86,7 @@ struct NewLayout {
         guard !(0...16).contains(bits) || 1 << bits < cluster.nodes.count else { return }
         throw OperatorMessage.refusal(
             "each of \(cluster.nodes.count) nodes needs a /\(mask) of the pod range, "
-                + "and \(pods) is too \(bits > 16 ? "large" : "small") to be divided so",
+                + "and \(pods) is too \(bits > 16 ? "large" : "small") for that",
             next: "set cluster.networks.pods in the inventory to a /\(max(0, mask - 8))"
         )
     }

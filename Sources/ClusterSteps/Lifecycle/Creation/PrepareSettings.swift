@@ -1,20 +1,20 @@
 import ClusterModel
 import RunEngine
 
-/// `cluster.prepare-settings`: has kubeadm and the programs judge a new cluster's masters and settings, and gives a master the files that they name.
+/// `cluster.prepare-settings`: checks a new cluster's masters and settings with kubeadm and the binaries, and writes the settings' files.
 ///
-/// It comes before anything that leaves traces of a cluster, so that a run with a mistyped flag can simply be started again.
+/// This step runs before any step leaves cluster files on a host, so that a run with a mistyped flag can simply be started again.
 struct PrepareSettings: RepeatableStep {
     static let kind = "cluster.prepare-settings"
-    static let summary = "Check the settings of a new cluster with its own programs, and write their files"
+    static let summary = "Check the settings of a new cluster with its own binaries, and write their files"
     static let stepClass = StepClass.idempotent
 
-    @Parameter("of Kubernetes") var version: KubernetesVersion
-    @Parameter("where images come from") var registry = "registry.k8s.io"
+    @Parameter("the Kubernetes version") var version: KubernetesVersion
+    @Parameter("the image registry") var registry = "registry.k8s.io"
     @Parameter("the tag of etcd's image, if not kubeadm's default") var etcdImageTag = ""
-    @Parameter("kubeadm's own checks that may fail") var ignorePreflightErrors: [String] = []
-    @Parameter("the file of settings on the controller") var file = ""
-    @Parameter("a file of the controller with keys of the KubeletConfiguration") var kubelet = ""
+    @Parameter("kubeadm's preflight checks to ignore") var ignorePreflightErrors: [String] = []
+    @Parameter("the settings file on the admin machine") var file = ""
+    @Parameter("a file on the admin machine with keys of the KubeletConfiguration") var kubelet = ""
     @Parameter("true: add what the settings lack for an audit log") var auditLog = false
     /// Filled in when the plan is made.
     var settings: ControlPlaneSettings?
@@ -29,7 +29,7 @@ struct PrepareSettings: RepeatableStep {
         return try ControlPlaneSettings.completing(parameters, at: location, views)
     }
 
-    /// The key is left to `cluster.init`.
+    /// `cluster.init` creates the encryption key.
     private func first(in cluster: Cluster) -> FirstSettings {
         FirstSettings(settings, auditLog: auditLog, encryptSecrets: false, in: cluster)
     }
@@ -44,7 +44,7 @@ struct PrepareSettings: RepeatableStep {
         try await facts.read(FileTexts(wanted.files.keys.sorted(), isReliedOn: false), on: host)
     }
 
-    /// Of all hosts that get a kubelet: a worker's own join comes when the cluster exists already.
+    /// Checks all hosts that get a kubelet now, because a worker joins only after the cluster already exists.
     private func requireFitSystems(_ facts: any FactReader) async throws {
         let own = KubeadmDocuments.kubelet(with: kubeletText ?? "", cgroupDriver: NewRuntime.usualDriver).text
         let kubelet = BlockYAML(try settings?.change(of: .kubelet)?.applied(to: own) ?? own)
@@ -64,22 +64,22 @@ struct PrepareSettings: RepeatableStep {
         let found = try await facts.read(FileDigests(expected), on: target.name)
         if let missing = expected.first(where: { found[$0] == nil }) {
             throw OperatorMessage.refusal(
-                "a flag names \(missing), which it does not have",
+                "a flag names \(missing), which this host does not have",
                 next: "put its text under 'files' in the settings file, or put it on every master"
             )
         }
         let live = try await live(wanted, on: target.name, facts)
         var changes = ApplySettings.changes(from: live, to: wanted.files, in: facts.cluster.paths)
         if target.isFirst, settings != nil || kubeletText != nil {
-            changes.insert(PlannedChange("have the programs of \(version) check the flags and keys"), at: 0)
+            changes.insert(PlannedChange("check the flags and keys with the binaries of \(version)"), at: 0)
         }
         return .change(
-            [PlannedChange("have kubeadm check the host", commands: ["kubeadm init phase preflight"])] + changes
+            [PlannedChange("check the host with kubeadm", commands: ["kubeadm init phase preflight"])] + changes
         )
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
-        // The same paths on a running master hold that cluster's settings.
+        // On a running master, the same paths hold the settings of that master's cluster.
         try await context.facts.traces(on: context.target.name).requireBare()
         try await requirePreflight(context)
         let wanted = first(in: context.cluster)
@@ -139,11 +139,11 @@ struct PrepareSettings: RepeatableStep {
             return ("\(registry)/\(component.program):\(version.tag)", context.target.name)
         }
         let images = KubeadmImages(version: version, registry: registry, etcdTag: etcdImageTag, dnsTag: "")
-        let said = try await context.output(of: RemoteCommand(Script.etcdImage, [images.configuration]))
-        return (said.words.joined(), member.name)
+        let printed = try await context.output(of: RemoteCommand(Script.etcdImage, [images.configuration]))
+        return (printed.words.joined(), member.name)
     }
 
-    /// Returns the programs that could not be asked.
+    /// Returns the components whose flags could not be checked.
     private func requireAccepted(_ context: StepContext) async throws -> [String] {
         let (facts, host) = (context.facts, context.target.name)
         var documents = try (settings?.changes ?? []).map { try $0.document }

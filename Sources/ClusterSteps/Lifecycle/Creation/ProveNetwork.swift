@@ -1,12 +1,12 @@
 import ClusterModel
 import RunEngine
 
-/// `network.prove`: a pod on every node reaches a pod on every other, a Service, and cluster DNS.
+/// `network.prove`: checks that a pod on every node reaches a pod on every other node, a Service, and cluster DNS.
 ///
-/// The pods only pause, and each host asks from inside its pod's network: so no image is needed that a node does not have.
+/// The test pods run the pause image, and each host probes from its pod's network namespace, so no node needs a new image.
 struct ProveNetwork: RepeatableStep {
     static let kind = "network.prove"
-    static let summary = "Show that pods on all nodes reach each other, a Service and cluster DNS"
+    static let summary = "Check that pods on all nodes reach each other, a Service and cluster DNS"
     static let stepClass = StepClass.idempotent
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
@@ -51,7 +51,7 @@ struct ProveNetwork: RepeatableStep {
     {
         let essential = try await context.freshFacts().read(EssentialServices(api), on: api.master.name)
         let proxy = try await ConfigMapText.kubeProxy(api).read(context.facts)
-        // An operator who leaves both out brings others later.
+        // An operator who skips both will install replacements later.
         guard essential.dns != nil || !proxy.isEmpty else {
             return "; there is neither kube-proxy nor cluster DNS, so NO Service was tried"
         }
@@ -76,8 +76,8 @@ struct ProveNetwork: RepeatableStep {
 
     static func problem(_ seen: ServiceProbe.Value, hasDNS: Bool) -> String? {
         guard let isReached = seen.reachesService else { return "no Service could be tried" }
-        guard isReached else { return "the Service kubernetes is not reached" }
+        guard isReached else { return "the Service kubernetes is unreachable" }
         guard hasDNS else { return nil }
-        return seen.nameServer == nil ? "its kubelet names no name server" : seen.dnsProblem
+        return seen.nameServer == nil ? "its kubelet has no name server configured" : seen.dnsProblem
     }
 }

@@ -3,7 +3,7 @@ import RunEngine
 
 /// `dns.spread`: waits for CoreDNS, and moves one of its pods if all are on one node.
 ///
-/// They are scheduled while the first master is the only node. Its Deployment prefers different nodes, so deleting one is enough.
+/// The pods are scheduled while the first master is the only node. The Deployment prefers different nodes, so deleting one pod is enough.
 /// Source: the note on CoreDNS in kubernetes.io "Creating Highly Available Clusters with kubeadm".
 struct SpreadDNS: RepeatableStep {
     static let kind = "dns.spread"
@@ -26,7 +26,7 @@ struct SpreadDNS: RepeatableStep {
         .change([PlannedChange("wait for CoreDNS, and delete one of its pods if all are on one node")])
     }
 
-    /// `nodes` is how many the cluster is to have.
+    /// `nodes` is the number of nodes that the finished cluster will have.
     static func outlook(_ pods: [Pod], replicas: Int, nodes: Int, readyNodes: Int) -> Outlook {
         let ready = pods.filter(\.isReady)
         guard ready.count >= replicas else { return .waiting("\(ready.count) of \(replicas) pods are ready") }
@@ -62,7 +62,7 @@ struct SpreadDNS: RepeatableStep {
         return StepNote()
     }
 
-    /// Without those that are being deleted.
+    /// The CoreDNS pods, except those that are being deleted.
     private func pods(_ api: KubernetesAPI, _ context: StepContext) async throws -> [Pod] {
         let row =
             #"{.metadata.name}|{.spec.nodeName}|{.status.conditions[?(@.type=="Ready")].status}|{.metadata.deletionTimestamp}"#

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// Who answers at the VIP, seen from the first master of a cluster that does not exist yet.
+/// What answers at the VIP, as seen from the first master of a cluster that does not exist yet.
 struct VIPBeforeCreation: ChangingFact {
     static let name = "vip.before-creation"
 
@@ -19,7 +19,7 @@ struct VIPBeforeCreation: ChangingFact {
         enum Answer: String, Codable { case free, host, api }
 
         let answer: Answer
-        /// Whether this host has kube-vip or keepalived to carry a VIP itself.
+        /// Whether this host has kube-vip or keepalived, so that it can hold a VIP itself.
         let hasCarrier: Bool
     }
 
@@ -31,7 +31,7 @@ struct VIPBeforeCreation: ChangingFact {
         return Value(answer: found, hasCarrier: !(try output.lines("carrier").isEmpty))
     }
 
-    /// Refuses a VIP that is in use, or that nothing would carry.
+    /// Refuses a VIP that is already in use, or that no host would hold.
     static func requireUsable(_ facts: any FactReader, on target: StepTarget) async throws {
         let cluster = facts.cluster
         guard let vip = cluster.vip, let address = IPAddress(vip) else { return }
@@ -43,16 +43,16 @@ struct VIPBeforeCreation: ChangingFact {
 
         let balancers = cluster.hosts(in: .loadBalancer)
         if balancers.isEmpty {
-            // What answers is a load balancer outside of the inventory.
+            // If anything answers, it is a load balancer outside the inventory.
             guard seen.answer == .free, !seen.hasCarrier else { return }
             throw OperatorMessage.refusal(
                 "nothing would carry the VIP \(vip): the inventory has no load balancers, and nothing answers there",
                 next:
-                    "list loadBalancers, which may be the masters. For one outside of the inventory that does not answer "
-                    + "yet, take cluster.vip out, and name it: --control-plane-endpoint NAME"
+                    "list loadBalancers, which may be the masters. If an external load balancer does not answer "
+                    + "yet, remove cluster.vip, and give its name: --control-plane-endpoint NAME"
             )
         }
-        // One that is left out may be the holder.
+        // A load balancer that is left out of the plan may hold the VIP.
         guard seen.answer == .host, target.present(balancers) == balancers else { return }
         for balancer in balancers {
             let own = try await facts.read(HostAddresses(cluster.paths), on: balancer.name)

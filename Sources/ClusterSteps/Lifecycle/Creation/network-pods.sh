@@ -1,4 +1,4 @@
-# Starts a pausing pod on every node, once those of an earlier attempt are gone.
+# Starts a pause pod on every node, once the pods of an earlier attempt are gone.
 . Access/Kubernetes/kubectl.sh
 . Access/Kubernetes/runtime-client.sh
 existing=$(K -n kube-system get daemonset rollbook-network --ignore-not-found -o name) || exit

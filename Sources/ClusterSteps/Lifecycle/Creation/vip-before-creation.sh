@@ -1,7 +1,7 @@
 # Read-only: the fact `vip.before-creation`, parsed by VIPBeforeCreation. $1 the VIP, $2 its port, $3 both as in a URL, $4 the
 # folder of kubernetes.
 #
-# A bare host may have neither curl nor ping. Any attempt to connect makes the kernel ask the network for the address.
+# A new host may have neither curl nor ping. Any attempt to connect makes the kernel look up the address on the link.
 # shellcheck disable=SC2016 # expanded by bash
 link_address() { ip neighbour show to "$1" 2>/dev/null | awk '/REACHABLE|DELAY/ { for (i = 1; i < NF; i++) if ($i == "lladdr") print $(i + 1) }'; }
 # In some clouds the router answers for every address.

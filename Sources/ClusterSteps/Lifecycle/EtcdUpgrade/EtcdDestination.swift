@@ -1,11 +1,11 @@
 import ClusterModel
 import RunEngine
 
-/// Where a run takes etcd: to a version that is named, or wherever an upgrade of Kubernetes does.
+/// The etcd release that a run upgrades to: a named version, or the one that a Kubernetes upgrade installs.
 struct EtcdDestination {
     let release: EtcdRelease
 
-    /// Nil where the upgrade of Kubernetes leaves etcd alone, because that is external.
+    /// Returns nil if the Kubernetes upgrade leaves etcd alone, because etcd is external.
     ///
     /// Without `asksForPin`, no API server is needed.
     init?(etcd: String, kubernetes: KubernetesVersion?, asksForPin: Bool = true, _ facts: any FactReader) async throws {
@@ -17,7 +17,7 @@ struct EtcdDestination {
         release = .brought(by: kubernetes, pinned: asksForPin ? try await facts.kubeadmConfiguration().pinnedEtcd : nil)
     }
 
-    /// Whether a member of that version has its next minor ahead.
+    /// Whether this release is the next minor version for a member of that version.
     func follows(_ member: ProgramVersion) -> Bool { release.minor == member.minor + 1 }
 }
 
@@ -38,13 +38,13 @@ struct EtcdTag {
         self.text = text
     }
 
-    /// Three numbers are spelt as the tag in use is: Kubernetes' images end in `-0`, etcd's own begin with `v`.
+    /// Formats a plain version like the tag in use: Kubernetes' images end in `-0`, and etcd's own start with `v`.
     func spelt(like used: String) -> String {
         guard text == version.description else { return text }
         return (used.hasPrefix("v") ? "v" : "") + text + (used.contains(/-[0-9]+$/) ? "-0" : "")
     }
 
-    /// Refuses such parameters before any host is asked.
+    /// Refuses invalid versions in these parameters before any host is contacted.
     static func require(_ names: String..., in parameters: [String: JSONValue]) throws(OperatorMessage) {
         for text in names.compactMap({ parameters[$0]?.stringValue }) where !text.isEmpty { _ = try Self(text) }
     }

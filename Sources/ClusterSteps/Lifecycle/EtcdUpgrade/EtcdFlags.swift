@@ -1,20 +1,20 @@
 import ClusterModel
 
-/// The changes that etcd's flags need on the way to a release.
+/// The changes to etcd's flags that an upgrade to a release requires.
 ///
 /// Source: the flags that etcd 3.5.33, 3.6.13 and 3.7.1 define, and 3.6's `ExperimentalFlagToFeatureMap`.
 enum EtcdFlags {
-    /// 3.6 has no v2 API and no v2 proxy; these values had them off.
+    /// 3.6 has no v2 API and no v2 proxy; these values switched them off.
     private static let switchesOfV2 = ["enable-v2": "false", "experimental-enable-v2v3": "", "proxy": "off"]
     private static let settingsOfV2Proxy = [
         "proxy-dial-timeout", "proxy-failure-wait", "proxy-read-timeout", "proxy-refresh-interval",
         "proxy-write-timeout",
     ]
-    /// They count only at a member's very first start.
+    /// These flags matter only at a member's very first start.
     private static let discovery = ["discovery", "discovery-proxy"]
 
     private static let experimental = "experimental-"
-    /// Every other experimental flag only loses that word.
+    /// The experimental flags that became feature gates; every other one only loses its prefix.
     private static let featureGates = [
         "compact-hash-check-enabled": "CompactHashCheck", "enable-lease-checkpoint": "LeaseCheckpoint",
         "enable-lease-checkpoint-persist": "LeaseCheckpointPersist", "initial-corrupt-check": "InitialCorruptCheck",
@@ -22,15 +22,15 @@ enum EtcdFlags {
         "txn-mode-write-with-shared-buffer": "TxnModeWriteWithSharedBuffer",
     ]
 
-    /// Whether experimental flags need their new names: 3.7 has no others, and 3.6 refuses both at once, where kubeadm writes the new ones.
+    /// Whether experimental flags need their new names: 3.7 has only the new ones, and 3.6 refuses the old ones if kubeadm writes the new.
     static func areRenamed(for release: EtcdRelease, beside kubernetes: KubernetesVersion?) -> Bool {
         guard release == .v36 else { return release.minor > EtcdRelease.v36.minor }
         return kubernetes.map(release.isBrought) == true
     }
 
-    /// Drops the flags that `release` lacks; with `renames`, experimental ones get the names that they have from 3.6 on.
+    /// Drops the flags that `release` lacks; with `renames`, experimental flags get the names that they have from 3.6 on.
     ///
-    /// - Throws: a refusal if the v2 API is in use: only its users know what becomes of their data.
+    /// - Throws: a refusal if the v2 API is in use, because only its users can decide what happens to their data.
     static func change(
         of flags: [String: String],
         for release: EtcdRelease,

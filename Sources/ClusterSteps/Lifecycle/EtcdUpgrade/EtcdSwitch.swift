@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// The change of one member to another version of etcd, with the same data.
+/// Switches one member to another version of etcd, and keeps its data.
 struct EtcdSwitch {
     private enum Work {
         case image(String, manifest: String, diff: [String])
@@ -11,7 +11,7 @@ struct EtcdSwitch {
     /// The exit code of switch-etcd.sh when it has stopped nothing.
     private static let untouched = 3
 
-    /// What served before; nil if nothing did, as after an attempt that was cut off.
+    /// The version that was serving; nil if none was, as after an interrupted attempt.
     private let old: ProgramVersion?
     private let new: ProgramVersion
     private let work: Work
@@ -47,7 +47,7 @@ struct EtcdSwitch {
         }
     }
 
-    /// A digest goes with the old tag.
+    /// Replaces the image in a manifest, and drops any digest together with the old tag.
     static func manifest(_ text: String, with image: String, inPlaceOf name: String) throws -> String {
         let edited = text.replacing(/(image: *["']?)([^\s"']+)/) { found in
             found.1 + (found.2.hasPrefix(name + ":") ? image[...] : found.2)
@@ -74,7 +74,7 @@ struct EtcdSwitch {
         }
         guard folder.hasPrefix("/") else {
             throw OperatorMessage.refusal(
-                "its etcd is the program \(program.path), and no new one is named",
+                "its etcd is the binary \(program.path), and no new binary was given",
                 next: "unpack etcd \(version) on every etcd host, and add --binaries /THAT/FOLDER"
             )
         }
@@ -87,9 +87,9 @@ struct EtcdSwitch {
         }
     }
 
-    /// A unit's settings are not edited: they may be in any of several files.
+    /// Only checks a unit's settings and does not edit them, because they may be in any of several files.
     ///
-    /// etcd only warns of a variable or a key that it does not know, so a setting could be lost in silence.
+    /// etcd only warns about an unknown variable or key, so a setting could be lost silently.
     private static func requireFlags(of program: EtcdUnitProgram.Value, toSuit release: EtcdRelease) throws {
         let renames = EtcdFlags.areRenamed(for: release, beside: nil)
         let change = try EtcdFlags.change(of: program.flags, for: release, renames: renames)
@@ -100,22 +100,22 @@ struct EtcdSwitch {
         let successors = change.flags.sorted(by: <).map { "\($0)=\($1)" }
         throw OperatorMessage.refusal(
             "etcd \(release) does not know its settings \(harmful.listed)",
-            next: "take them out of its unit or configuration"
+            next: "remove them from its unit or configuration"
                 + (successors.isEmpty ? "" : ", and set \(successors.listed)")
         )
     }
 
     func decision(on host: HostName, _ facts: any FactReader, remark: String = "") async throws -> Decision {
         let exception = old?.minor == new.minor ? "" : ", unless it is the last member to get \(new.release)"
-        let wayBack = "go back to the old one if it does not come up\(exception)"
+        let rollback = "roll back if it does not come up\(exception)"
         switch work {
         case .image(let image, _, let diff):
             try await facts.require(images: [image], on: host)
-            return .change([PlannedChange("pull \(image), and restart etcd with it\(remark); \(wayBack)", diff: diff)])
+            return .change([PlannedChange("pull \(image), and restart etcd with it\(remark); \(rollback)", diff: diff)])
         case .programs(let folder, let path):
-            let replacing = "restart etcd with \(new) from \(folder) in place of \(path)"
+            let replacing = "restart etcd with \(new) from \(folder) instead of \(path)"
             return .change([
-                PlannedChange("\(replacing), and of the etcdctl and etcdutl beside it\(remark); \(wayBack)")
+                PlannedChange("\(replacing), and of the etcdctl and etcdutl beside it\(remark); \(rollback)")
             ])
         }
     }
@@ -132,7 +132,7 @@ struct EtcdSwitch {
                 ProgramVersion(status.version) == new ? nil : "it runs \(status.version), not \(new)"
             }
         } catch let failure as OperatorMessage where [.stepFailed, .deadline].contains(failure.code) {
-            throw try await goBack(after: failure, context)
+            throw try await rollBack(after: failure, context)
         }
         return StepNote()
     }
@@ -154,8 +154,8 @@ struct EtcdSwitch {
         )
     }
 
-    /// Returns what the step fails with.
-    private func goBack(after failure: OperatorMessage, _ context: StepContext) async throws -> OperatorMessage {
+    /// Rolls the member back if that is safe, and returns the error that the step fails with.
+    private func rollBack(after failure: OperatorMessage, _ context: StepContext) async throws -> OperatorMessage {
         let host = context.target.name
         let statuses = await EtcdHealth.now(context).statuses
         let own = statuses.first { $0.host == host }?.status ?? EtcdStatus.Value()
@@ -165,16 +165,16 @@ struct EtcdSwitch {
                 .stepFailed,
                 failure.event,
                 state:
-                    "It stays on \(new): it cannot be asked, or its data may have been converted. Members after it were not touched",
+                    "It stays on \(new): it cannot be queried, or its data may have been converted. Members after it were not touched",
                 next:
                     "\(Diagnosis.log(of: "etcd", on: host)), or journalctl -u etcd; then rollbook resume \(context.run), "
                     + "or abandon it and replace this member: etcd-member-replace"
             )
         }
-        context.progress("going back")
+        context.progress("rolling back")
         try await restart(with: "old", context)
         let back = try await StartEtcd.waitForLeader(context)
-        // A retry begins with the files as they are then.
+        // A retry starts from the files that the host has at that time.
         try await context.discardOldFiles()
         return OperatorMessage(
             .stepFailed,
@@ -184,7 +184,7 @@ struct EtcdSwitch {
         )
     }
 
-    /// etcd raises the version of the cluster and of its data when all members have the new minor; no older one starts after that.
+    /// Once all members run the new minor version, etcd raises the version of the cluster and its data, and no older etcd can start.
     static func mayGoBack(from new: ProgramVersion, to old: ProgramVersion?, others: [ProgramVersion]) -> Bool {
         old?.minor == new.minor || others.contains { $0.minor < new.minor }
     }

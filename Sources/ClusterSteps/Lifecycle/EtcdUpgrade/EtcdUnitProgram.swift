@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// The program that a host's unit of etcd starts, and the versions of those in a folder that are to replace it.
+/// The binary that a host's etcd unit starts, and the versions of the new binaries in a folder.
 struct EtcdUnitProgram: ChangingFact {
     static let name = "etcd.unit-program"
     let command: RemoteCommand
@@ -12,15 +12,15 @@ struct EtcdUnitProgram: ChangingFact {
 
     struct Value: Codable, Sendable, Hashable {
         let path: String
-        /// Empty unless it is etcd itself, and not a script that starts a container.
+        /// Empty unless the file is the etcd binary itself, and not a script that starts a container.
         let version: String
-        /// The package that it, or the etcdctl or etcdutl beside it, belongs to; empty for none.
+        /// The package that owns the binary, or the etcdctl or etcdutl beside it; empty for none.
         let package: String
-        /// Those that a later release may lack, wherever they are set.
+        /// The flags that a later release may lack, wherever they are set.
         let flags: [String: String]
-        /// The names of the flags on its command line; there, etcd refuses one that it does not know.
+        /// The names of the flags on the command line, where etcd refuses any flag that it does not know.
         let arguments: [String]
-        /// The version of each program in the folder that runs.
+        /// The version of each binary in the folder that can be run.
         let offered: [String: String]
     }
 

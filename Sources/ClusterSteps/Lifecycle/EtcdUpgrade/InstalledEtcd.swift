@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// What a host starts its member of etcd from, whether that runs or not.
+/// The manifest or unit that a host starts its etcd member from, whether the member is running or not.
 struct InstalledEtcd {
     enum Source {
         case staticPod(manifest: String, ComponentSettings)
@@ -10,10 +10,10 @@ struct InstalledEtcd {
 
     let source: Source
     let version: ProgramVersion
-    /// False after an attempt that was cut off, for example by a reboot.
+    /// False after an attempt that was interrupted, for example by a reboot.
     let isServing: Bool
 
-    /// `programs` is a folder on the host with the programs that are to replace a unit's.
+    /// `programs` is a folder on the host with the new binaries for a unit.
     init(on host: HostName, programs: String = "", _ facts: any FactReader) async throws {
         let paths = facts.cluster.paths
         let found = try await facts.read(EtcdInstallation(paths: paths), on: host)
@@ -23,7 +23,7 @@ struct InstalledEtcd {
             throw OperatorMessage.refusal("there is neither a manifest nor a unit of etcd")
         case .staticPod:
             guard found.canStart else {
-                throw OperatorMessage.refusal("its kubelet does not run", next: "systemctl start kubelet")
+                throw OperatorMessage.refusal("its kubelet is not running", next: "systemctl start kubelet")
             }
             let manifest =
                 try await facts.read(FileTexts([found.source], isReliedOn: false), on: host)[found.source] ?? ""
@@ -37,8 +37,8 @@ struct InstalledEtcd {
         }
         guard let version = ProgramVersion(spelt) else {
             throw OperatorMessage.refusal(
-                "\(found.source) starts neither a program of etcd nor an image whose tag is a version",
-                next: "upgrade it with the tool that has set it up"
+                "\(found.source) starts neither an etcd binary nor an image whose tag is a version",
+                next: "upgrade it with the tool that installed it"
             )
         }
         self.version = version

@@ -1,19 +1,19 @@
 import ClusterModel
 import RunEngine
 
-/// `etcd.patch`: gives a host's member the patch release and the flags that its next minor needs, if a run goes on to that.
+/// `etcd.patch`: gives a host's member the patch release and the flags that it needs before the next minor version of etcd.
 struct PatchEtcd: RepeatableStep {
     static let kind = "etcd.patch"
-    static let summary = "Restart a member with the patch release that etcd's next minor needs"
+    static let summary = "Restart a member with the patch release that etcd's next minor version needs"
     static let stepClass = StepClass.guarded
     static let reversal = UpgradeEtcd.reversal
     var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true) }
 
-    /// How many patch releases a registry is asked for.
+    /// How many patch releases Rollbook looks for in a registry.
     private static let patchesTried = 12
 
-    @Parameter("the version of etcd that the run goes on to") var etcd = ""
-    @Parameter("or that of Kubernetes") var kubernetes: KubernetesVersion?
+    @Parameter("the version of etcd that the run upgrades to") var etcd = ""
+    @Parameter("or the version of Kubernetes") var kubernetes: KubernetesVersion?
     @Parameter("the patch release, or its tag; by default the first that is enough and that the registry has")
     var patch = ""
 
@@ -27,7 +27,7 @@ struct PatchEtcd: RepeatableStep {
     }
 
     private func change(_ facts: any FactReader, _ target: StepTarget) async throws -> (EtcdSwitch, EtcdRelease)? {
-        // A member that an earlier attempt has left stopped may be the only one, and the API is down with it.
+        // An earlier attempt may have left the only member stopped, and then the API is down too.
         let own = try await facts.read(EtcdStatus(pki: facts.cluster.paths.pki, isReliedOn: false), on: target.name)
         guard let next = try await EtcdDestination(etcd: etcd, kubernetes: kubernetes, asksForPin: own.answers, facts),
             let least = next.release.leastBefore
@@ -62,7 +62,7 @@ struct PatchEtcd: RepeatableStep {
             let named = try EtcdTag(patch)
             guard named.version.minor == least.minor, named.version >= least else {
                 throw OperatorMessage.refusal(
-                    "etcd \(named.version) is not enough for the next minor",
+                    "etcd \(named.version) is not enough for the next minor version",
                     next: "name \(least), or a later patch of \(least.release)"
                 )
             }
@@ -77,8 +77,8 @@ struct PatchEtcd: RepeatableStep {
             }
         }
         throw OperatorMessage.refusal(
-            "etcd needs \(least) before its next minor, and the registry has no such tag of \(name)",
-            next: "put \(least) or a later patch into it, or name its tag: --etcd-patch TAG"
+            "etcd needs \(least) before its next minor version, and the registry has no such tag of \(name)",
+            next: "put \(least) or a later patch into the registry, or name its tag: --etcd-patch TAG"
         )
     }
 

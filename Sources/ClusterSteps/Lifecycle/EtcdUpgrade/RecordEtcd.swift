@@ -1,19 +1,19 @@
 import ClusterModel
 import RunEngine
 
-/// `etcd.record`: makes kubeadm-config fit the etcd that a run goes to, so that upgrades and new masters start it.
+/// `etcd.record`: updates kubeadm-config for the run's new etcd version, so that upgrades and new masters start that version.
 ///
-/// kubeadm never downgrades etcd, so a later patch needs no pin. One that is older than the members would keep etcd back for good.
+/// kubeadm never downgrades etcd, so a later patch needs no pin. A pin older than the members would block etcd's upgrades forever.
 struct RecordEtcd: RepeatableStep {
     static let kind = "etcd.record"
-    static let summary = "Make etcd's flags and pinned tag in kubeadm-config fit its new version"
+    static let summary = "Update etcd's flags and pinned tag in kubeadm-config for its new version"
     static let stepClass = StepClass.idempotent
 
     private static let local = ["etcd", "local"]
 
     @Parameter("the version of etcd that the members have now") var etcd = ""
-    @Parameter("or that of Kubernetes, which is about to bring the next etcd") var kubernetes: KubernetesVersion?
-    @Parameter("keep: a pinned tag becomes the new one, and none is made; set; remove") var pin = "keep"
+    @Parameter("or the Kubernetes version that will install the next etcd") var kubernetes: KubernetesVersion?
+    @Parameter("keep (update a pinned tag, but add none), set or remove") var pin = "keep"
 
     static func completed(
         _ parameters: [String: JSONValue],
@@ -79,7 +79,7 @@ struct RecordEtcd: RepeatableStep {
         }
         var change = try EtcdFlags.change(of: flags, for: release, renames: renames)
         guard !change.removedFlags.isEmpty else { return text }
-        // The flag takes the place of kubeadm's own, which has this gate.
+        // This flag replaces kubeadm's own `feature-gates`, which enables this gate.
         if flags["feature-gates"] == nil, let gates = change.flags["feature-gates"],
             !gates.contains("InitialCorruptCheck=")
         {
@@ -93,7 +93,7 @@ struct RecordEtcd: RepeatableStep {
         guard facts.cluster.topology == .stacked else { return .noop("kubeadm does not start an external etcd") }
         let next = try await EtcdDestination(etcd: etcd, kubernetes: kubernetes, facts)
         if kubernetes != nil, next?.release.leastBefore == nil {
-            return .noop("that etcd has all the flags of the one before")
+            return .noop("the new etcd has all the flags of the old one")
         }
         let old = try await ConfigMapText.kubeadm(.chosen(UnboundFacts(facts))).read(facts)
         guard !old.isEmpty else { throw OperatorMessage.refusal("there is no ConfigMap kubeadm-config") }
@@ -118,12 +118,12 @@ struct RecordEtcd: RepeatableStep {
             if let (host, status) = statuses.first(where: { !$0.status.answers }) {
                 throw OperatorMessage(
                     .stepFailed,
-                    "which etcd \(host) runs is not known: \(status.problem ?? "")",
-                    state: "kubeadm-config is as it was",
+                    "the etcd version of \(host) is unknown: \(status.problem ?? "")",
+                    state: "kubeadm-config was not changed",
                     next: Diagnosis.etcdMembers
                 )
             }
-            // The plan has left these out.
+            // These are the members that the plan left out.
             let behind = statuses.filter { ProgramVersion($0.status.version) != wanted }.map(\.host)
             guard behind.isEmpty else {
                 return StepNote("kubeadm-config stays as it is until etcd \(wanted) also runs on \(behind.inBrief)")

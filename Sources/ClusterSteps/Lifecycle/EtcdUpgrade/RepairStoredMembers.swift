@@ -1,18 +1,18 @@
 import ClusterModel
 import RunEngine
 
-/// `etcd.repair-members`: makes a member's database say of the members what is true, which etcd 3.6 relies on.
+/// `etcd.repair-members`: corrects the member list in a member's database, which etcd 3.6 relies on.
 ///
-/// etcd 3.5 takes its members from another store. 3.5.1 to 3.5.19 did not write a learner's promotion into the database, and up to 3.5.25
-/// a removal could be missed (etcd issues 19557, 20793 and 20967). From 3.5.26 on, `member update` writes that member into every
-/// database again, and any change of members drops those that are long gone.
+/// etcd 3.5 reads its members from another store. 3.5.1 to 3.5.19 did not write a learner's promotion into the database, and up to
+/// 3.5.25 a removal could be missed (etcd issues 19557, 20793 and 20967). From 3.5.26 on, `member update` writes that member into
+/// every database again, and any membership change drops the members that were removed earlier.
 struct RepairStoredMembers: RepeatableStep {
     static let kind = "etcd.repair-members"
     static let summary = "Before etcd 3.6: correct the list of members in a member's database"
     static let stepClass = StepClass.idempotent
 
-    @Parameter("the version of etcd that the run goes on to") var etcd = ""
-    @Parameter("or that of Kubernetes") var kubernetes: KubernetesVersion?
+    @Parameter("the version of etcd that the run upgrades to") var etcd = ""
+    @Parameter("or the version of Kubernetes") var kubernetes: KubernetesVersion?
 
     static func completed(
         _ parameters: [String: JSONValue],
@@ -24,7 +24,7 @@ struct RepairStoredMembers: RepeatableStep {
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        let idle = Decision.noop("it does not go from etcd 3.5 to 3.6")
+        let idle = Decision.noop("it is not upgraded from etcd 3.5 to 3.6")
         guard let next = try await EtcdDestination(etcd: etcd, kubernetes: kubernetes, facts), next.release == .v36
         else {
             return idle
@@ -52,7 +52,7 @@ struct RepairStoredMembers: RepeatableStep {
             throw OperatorMessage(
                 .stepFailed,
                 "its database is still wrong: \(left.joined(separator: "; "))",
-                state: "No member was given etcd 3.6",
+                state: "No member was upgraded to etcd 3.6",
                 next: "rollbook abandon \(context.run), then rollbook run etcd-member-replace "
                     + "--host \(context.target.name) --reason bad-disk"
             )

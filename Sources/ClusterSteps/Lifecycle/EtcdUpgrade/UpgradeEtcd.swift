@@ -1,16 +1,16 @@
 import ClusterModel
 import RunEngine
 
-/// `etcd.upgrade`: restarts a host's member with a later patch of etcd, or with its next minor.
+/// `etcd.upgrade`: restarts a host's member with a later patch of etcd, or with the next minor version.
 struct UpgradeEtcd: RepeatableStep {
     static let kind = "etcd.upgrade"
-    static let summary = "Restart a member with a newer etcd, and go back if that does not come up"
+    static let summary = "Restart a member with a newer etcd, and roll back if that does not come up"
     static let stepClass = StepClass.guarded
     static let reversal = Reversal.irreversible(reason: "etcd is not downgraded; finish the upgrade instead")
     var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true) }
 
     @Parameter("the version of etcd, or the tag of its image") var version: String
-    @Parameter("where etcd is a unit: a folder on the host with the new etcd, etcdctl and etcdutl") var programs = ""
+    @Parameter("if etcd is a unit: a folder on the host with the new etcd, etcdctl and etcdutl") var programs = ""
 
     static func completed(
         _ parameters: [String: JSONValue],
@@ -34,9 +34,9 @@ struct UpgradeEtcd: RepeatableStep {
         return try EtcdSwitch(installed, to: tag, flagsFor: release, renames: renames, programs: programs)
     }
 
-    /// From the host's own manifest: while the only member is down, no API server answers.
+    /// Reads the Kubernetes version from the host's own manifest, because no API server answers while the only member is down.
     ///
-    /// Nil for an external etcd.
+    /// Returns nil for an external etcd.
     private func kubernetes(on target: StepTarget, _ facts: any FactReader) async throws -> KubernetesVersion? {
         guard facts.cluster.topology == .stacked else { return nil }
         let settings = try await UnboundFacts(facts).read(NodeSettings(facts.cluster.paths), on: target.name)
@@ -68,7 +68,7 @@ struct UpgradeEtcd: RepeatableStep {
 
     func perform(_ context: StepContext) async throws -> StepNote {
         guard let change = try await change(context.freshFacts(), context.target) else { return StepNote() }
-        // An earlier stage sees to this, unless the plan has left some members out of it.
+        // An earlier stage ensures this, unless the plan left some members out of that stage.
         let release = EtcdRelease.of(minor: try EtcdTag(version).version.minor)
         for (host, status) in await EtcdHealth.now(context).statuses {
             guard let running = ProgramVersion(status.version), let least = release.leastBefore,

@@ -1,4 +1,4 @@
-# Read-only: the fact `etcd.unit-program`, parsed by EtcdUnitProgram. $1 is a folder of new programs, or empty.
+# Read-only: the fact `etcd.unit-program`, parsed by EtcdUnitProgram. $1 is a folder of new binaries, or empty.
 # shellcheck disable=SC2154 # etcd-access.sh sets `args` and `told`
 . Components/Etcd/installed-etcd.sh
 

@@ -1,4 +1,4 @@
-# Has etcd write members down again as they are. Its values are pairs: a voter's id in hex, and its peer URLs.
+# Makes etcd store its members again, unchanged. The arguments are pairs: a voter's id in hex, and its peer URLs.
 . Components/Etcd/member-change.sh
 
 while [ $# -gt 0 ]; do

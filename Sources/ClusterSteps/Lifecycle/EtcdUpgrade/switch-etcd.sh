@@ -1,7 +1,8 @@
-# Stops etcd, changes what it is started from, and starts it: in one go, so that a controller that dies leaves no member stopped.
+# Stops etcd, switches its version, and starts it, all in one script, so that a crash of the admin machine leaves no member stopped.
 #
-# $1 names the staged change, and $2 is `new`, or `old` for the way back. A static pod gets the staged manifest. A unit gets the
-# programs of the folder $3; its old ones are kept with the change. It ends with 3 if it fails before it stops anything.
+# $1 names the staged change, and $2 is `new`, or `old` for a rollback. A static pod gets the staged manifest. A unit gets the
+# binaries in the folder $3, and its old binaries are kept with the change. The script exits with 3 if it fails before it stops
+# anything.
 # shellcheck disable=SC2154 # etcd-access.sh sets `form`, `source`, `args`, `parked` and `kubernetes`
 . Components/Etcd/installed-etcd.sh
 . Basics/staged-files.sh
@@ -21,7 +22,7 @@ keep_old_programs() {
     done
     sync -f "$kept.part" && mv -T -- "$kept.part" "$kept"
 }
-# Beside their places, while etcd still runs: a full disk then stops nothing.
+# Copy the binaries next to their destinations while etcd still runs, so that a full disk causes no outage.
 draft_programs() {
     for each in etcd etcdctl etcdutl; do
         [ ! -e "$programs/$each" ] || install -m 755 -- "$programs/$each" "$(draft_of "$installed/$each")" || return 1
@@ -42,7 +43,7 @@ if [ "$form" = unit ]; then
     draft_programs || give_up "the programs cannot be written to $installed"
 else
     [ -s "$manifest" ] || give_up "there is no $manifest"
-    # An earlier attempt has put the new image there, and an operator may have repaired that manifest since.
+    # If an earlier attempt already installed the new image, keep that manifest: an operator may have repaired it since.
     if [ "$side" = new ] && [ "$(images_in "$source")" != "$(images_in "$staged/old$kubernetes/manifests/etcd.yaml")" ]; then
         [ "$(images_in "$source")" != "$(images_in "$manifest")" ] || manifest=
     fi

@@ -1,18 +1,18 @@
 import ClusterModel
 import RunEngine
 
-/// `etcd.create`: makes a prepared host a member of a new external etcd; the inventory's first member has to come first.
+/// `etcd.create`: makes a prepared host a member of a new external etcd; the inventory's first member must run this step first.
 struct CreateEtcd: RepeatableStep {
     static let kind = "etcd.create"
-    static let summary = "Start a member of a new external etcd on a bare host, with TLS"
+    static let summary = "Start a member of a new external etcd on an empty host, with TLS"
     static let stepClass = StepClass.guarded
     static let reversal = Reversal.irreversible(reason: "Rollbook never deletes an etcd")
 
-    @Parameter("of Kubernetes, whose kubeadm chooses etcd's") var version: KubernetesVersion
-    @Parameter("where images come from") var registry = "registry.k8s.io"
+    @Parameter("the Kubernetes version, which decides etcd's version") var version: KubernetesVersion
+    @Parameter("the image registry") var registry = "registry.k8s.io"
     @Parameter("the tag of etcd's image, if not kubeadm's default") var etcdImageTag = ""
-    @Parameter("the file of settings on the controller; its sections etcd and kubelet count") var file = ""
-    @Parameter("a file of the controller with keys of the KubeletConfiguration") var kubelet = ""
+    @Parameter("the settings file on the admin machine; its etcd and kubelet sections apply") var file = ""
+    @Parameter("a file on the admin machine with keys of the KubeletConfiguration") var kubelet = ""
     /// Filled in when the plan is made.
     var settings: ControlPlaneSettings?
     var kubeletText: String?
@@ -43,17 +43,17 @@ struct CreateEtcd: RepeatableStep {
         guard facts.cluster.topology == .external, try !target.requiredHost.isNode, let first = members.first else {
             throw OperatorMessage.refusal(
                 "only hosts that are not nodes can become members of an external etcd",
-                next: "list hosts of its own under 'etcd' in the inventory, with topology: external"
+                next: "list dedicated hosts under 'etcd' in the inventory, with topology: external"
             )
         }
         if let absent = members.first(where: { target.without.contains($0.name) }) {
             throw OperatorMessage.refusal(
                 "\(absent.name) is left out, and a new etcd needs all its members",
-                next: "take it out of the inventory, and add it later with etcd-host-replace"
+                next: "remove it from the inventory, and add it later with etcd-host-replace"
             )
         }
         try await NewMember.requireBare(target.name, facts)
-        let authority = first.name == target.name ? "make etcd's authority" : "copy etcd's authority from \(first.name)"
+        let authority = first.name == target.name ? "create etcd's CA" : "copy etcd's CA from \(first.name)"
         let files = ApplySettings.changes(from: [:], to: settings?.part(.etcd)?.files ?? [:], in: facts.cluster.paths)
         return .change(
             files + [
@@ -70,7 +70,7 @@ struct CreateEtcd: RepeatableStep {
     func perform(_ context: StepContext) async throws -> StepNote {
         let source = context.cluster.etcdHosts.first.flatMap { $0.name == context.target.name ? nil : $0 }
         if let source, try await context.facts.traces(on: source.name).run != context.run.text {
-            throw OperatorMessage.refusal("this run has not made an authority on \(source.name)")
+            throw OperatorMessage.refusal("this run has not created a CA on \(source.name)")
         }
         try await NewMember.requireBare(context.target.name, besides: context.run, context.facts)
         let keys = KubeadmDocuments.kubelet(with: kubeletText ?? "", cgroupDriver: NewRuntime.usualDriver).text

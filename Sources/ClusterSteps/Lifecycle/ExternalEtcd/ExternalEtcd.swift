@@ -1,10 +1,10 @@
 import ClusterModel
 import RunEngine
 
-/// An etcd on hosts of its own, as Rollbook makes it.
+/// An etcd on dedicated hosts, as Rollbook creates it.
 ///
-/// Each member is kubeadm's static pod under a kubelet that belongs to no cluster. All members have the authority's key, so that
-/// none of them is the one that must not be lost; the masters only have a client certificate.
+/// Each member is kubeadm's static pod under a kubelet that belongs to no cluster. All members have the CA key, so that losing any
+/// one member does not lose the key. The masters have only a client certificate.
 /// Source: kubernetes.io "Set up a High Availability etcd Cluster with kubeadm".
 struct ExternalEtcd {
     private let cluster: Cluster
@@ -18,7 +18,7 @@ struct ExternalEtcd {
 
     var clientURLs: [String] { cluster.etcdHosts.map { "https://" + $0.clusterAddress.withPort(2379) } }
 
-    /// As `--initial-cluster` has them.
+    /// The members, in the format of `--initial-cluster`.
     var members: String {
         cluster.etcdHosts.map { "\($0.name)=https://\($0.clusterAddress.withPort(2380))" }.joined(separator: ",")
     }
@@ -30,7 +30,7 @@ struct ExternalEtcd {
             + files.map { "    \($0): \(BlockYAML.quoted($1))" }
     }
 
-    /// An API server's manifest, by its path; refuses one that reads other files than kubeadm's.
+    /// An API server's manifest, by its path; refuses a manifest that uses other etcd certificate files than kubeadm's.
     func manifestOfClient(_ facts: any FactReader, on host: HostName) async throws -> [String: String] {
         let server = ControlPlaneSettings.Component.apiServer
         let path = server.manifest(in: facts.cluster.paths)
@@ -49,14 +49,14 @@ struct ExternalEtcd {
         return files
     }
 
-    /// Nil if the master has none that can be read.
+    /// When the master's client certificate expires; nil if the master has no readable certificate.
     func endOfClientCertificate(on master: Host, _ facts: any FactReader) async throws -> UTCMoment? {
         let fact = HostCertificates(paths: cluster.paths, address: master.clusterAddress)
         let found = try await UnboundFacts(facts).read(fact, on: master.name)
         return found.certificates.first { $0.place == .file && $0.path == clientCertificate }?.notAfter
     }
 
-    /// Whether a host has a member in kubeadm's form, with the authority's key and a kubeadm to use it.
+    /// Whether a host has a member in kubeadm's layout, the CA key, and a kubeadm binary to sign with.
     static func canSign(_ host: Host, _ facts: any FactReader) async throws -> Bool {
         guard !host.isNode, try await facts.certificates(on: host.name)["etcd/ca"]?.condition == .sound else {
             return false
@@ -71,18 +71,18 @@ struct ExternalEtcd {
             do {
                 if try await canSign(host, facts) { return host }
             } catch let failure as any OperatorMessageConvertible {
-                unseen.append("; \(host.name) could not be asked: \(failure.operatorMessage.event)")
+                unseen.append("; \(host.name) could not be checked: \(failure.operatorMessage.event)")
             }
         }
         throw OperatorMessage.refusal(
-            "no etcd host has a static pod of etcd, kubeadm and the key of etcd's authority" + unseen.joined(),
+            "no etcd host has a static pod of etcd, kubeadm and the key of etcd's CA" + unseen.joined(),
             next: "get the certificates from whoever issued them"
         )
     }
 
-    /// A new client certificate for API servers, its key, and the authorities that `signer` trusts, by their paths.
+    /// A new client certificate for API servers, its key, and the CAs that `signer` trusts, by their paths.
     ///
-    /// They pass through the controller's memory only.
+    /// The admin machine keeps these files only in memory.
     func clientFiles(from signer: Host, _ context: StepContext) async throws -> [String: String] {
         let issuer = try await KubeadmIssuer(on: signer, context.freshFacts())
         let command = cluster.paths.command(Script.issueEtcdClient, [issuer.configuration()])
@@ -94,8 +94,8 @@ struct ExternalEtcd {
 
 extension StepContext {
     /// Waits until the inventory's etcd hosts, and no others, are the healthy members of one etcd.
-    func waitForEtcd(within patience: Duration) async throws {
-        try await wait(within: patience, failure: "etcd is not healthy", next: Diagnosis.etcdMembers) {
+    func waitForEtcd(within timeout: Duration) async throws {
+        try await wait(within: timeout, failure: "etcd is not healthy", next: Diagnosis.etcdMembers) {
             let verdict = try EtcdHealthyGate(parameters: [:]).verdict(on: await EtcdHealth.now(self))
             guard case .closed(let why) = verdict else { return nil }
             return why.event
@@ -106,7 +106,7 @@ extension StepContext {
     func becomeClientOfNewEtcd() async throws {
         for member in cluster.etcdHosts where try await freshFacts().traces(on: member.name).run != run.text {
             throw OperatorMessage.refusal(
-                "this run has not created the etcd member on \(member.name), and uses no etcd that may hold another cluster",
+                "this run has not created the etcd member on \(member.name), and will not use an etcd that may hold another cluster",
                 next: "rollbook abandon \(run), and run it with all hosts"
             )
         }

@@ -4,13 +4,13 @@ import RunEngine
 /// `etcd.install`: sets a prepared host up like the other members of an external etcd, and leaves its etcd stopped.
 struct InstallEtcd: RepeatableStep {
     static let kind = "etcd.install"
-    static let summary = "Set a bare host up like the other members of an external etcd, with its etcd stopped"
+    static let summary = "Set up an empty host like the other members of an external etcd, with its etcd stopped"
     static let stepClass = StepClass.guarded
 
     private static let parked = "/var/lib/rollbook-host/parked/etcd.yaml"
     private static let kubeletFile = "/var/lib/kubelet/config.yaml"
 
-    /// A peer's manifest as this host needs it: it names the image and the flags that the members have now.
+    /// Adapts a peer's manifest for this host, because it has the image and the flags that the members use now.
     static func manifest(_ text: String, of peer: Host, for host: Host) throws -> String {
         var part = ControlPlaneSettings.Part(.etcd)
         let theirs = try ComponentSettings(manifest: text, program: "etcd").flags
@@ -24,7 +24,7 @@ struct InstallEtcd: RepeatableStep {
             part.flags[flag] = urls.joined(separator: ",")
         }
         part.flags["name"] = host.name.text
-        // Without data it must never start a cluster of its own.
+        // A member without data must never start a new cluster.
         part.flags["initial-cluster-state"] = "existing"
         guard part.flags["initial-advertise-peer-urls"] == "https://" + host.clusterAddress.withPort(2380) else {
             throw OperatorMessage.refusal(
@@ -38,7 +38,7 @@ struct InstallEtcd: RepeatableStep {
         return pod.text
     }
 
-    /// What its flags name besides a member's own certificates and the authority, such as a list of revoked ones.
+    /// The files that the flags name besides the member's own certificates and the CA, such as a certificate revocation list.
     static func sharedFiles(of manifest: String) throws -> [String] {
         let settings = try ComponentSettings(manifest: manifest, program: "etcd")
         let own = ["cert-file", "key-file", "trusted-ca-file"].flatMap { [$0, "peer-" + $0] }
@@ -80,7 +80,7 @@ struct InstallEtcd: RepeatableStep {
         let (peer, manifest, _) = try await files(facts, for: target)
         return .change([
             PlannedChange(
-                "copy etcd's authority and the kubelet's settings from \(peer.name), and issue the member's certificates",
+                "copy etcd's CA and the kubelet's settings from \(peer.name), and issue the member's certificates",
                 diff: try Self.sharedFiles(of: manifest).map { "  and copy \($0)" }
             ),
             PlannedChange("create \(Self.parked), from \(peer.name)'s", diff: manifest.lines.map { "+ \($0)" }),

@@ -1,11 +1,11 @@
 import ClusterModel
 import RunEngine
 
-/// What makes a bare host able to run a member of an external etcd, for a new etcd and for a running one.
+/// Prepares an empty host to run a member of an external etcd, which may be new or already running.
 enum NewMember {
-    /// Refuses a host with anything of an etcd or a cluster, unless `own` has put it there.
+    /// Refuses a host that has files from an earlier etcd or cluster, unless the run `own` put them there.
     ///
-    /// `orUnused` accepts one that an abandoned run has set up, and whose member has no data.
+    /// `orUnused` accepts a host that an abandoned run has set up, if its member has no data.
     static func requireBare(
         _ host: HostName,
         besides own: RunID? = nil,
@@ -19,10 +19,10 @@ enum NewMember {
         let installed = try await UnboundFacts(facts).read(EtcdInstallation(paths: facts.cluster.paths), on: host)
         let authority = try await facts.read(FileDigests([etcd.authority, etcd.authorityKey]), on: host)
         guard let found = installed.form != .none ? installed.source : authority.keys.min() else { return }
-        throw OperatorMessage.refusal("it has traces of an etcd: \(found)", next: NodeTraces.adviceForEtcdHost)
+        throw OperatorMessage.refusal("it has files from an earlier etcd: \(found)", next: NodeTraces.adviceForEtcdHost)
     }
 
-    /// A kubelet's configuration without what needs an API server; it listens for no one.
+    /// A kubelet configuration without the settings that need an API server, and with the kubelet's own API disabled.
     static func standalone(_ configuration: BlockYAML, runtime: NewRuntime, paths: ClusterPaths) throws -> String {
         var own = configuration
         let keys = [
@@ -37,13 +37,13 @@ enum NewMember {
         return own.text
     }
 
-    /// For a host that the caller has found bare; without `source`, it makes the authority.
+    /// Sets up a host that the caller has checked to be empty; without `source`, it also creates the CA.
     static func setUp(kubelet: BlockYAML, authorityFrom source: Host?, _ context: StepContext) async throws {
         let (host, paths) = (try context.target.requiredHost, context.cluster.paths)
         try await context.claim("\(context.attempt)")
         if let source {
             let etcd = ExternalEtcd(context.cluster)
-            // In a rotation, the new member begins in its source's phase.
+            // During a CA rotation, the new member starts in the same phase as its source.
             try await context.copy([etcd.authorityKey, etcd.authority, "\(paths.pki)/rotation"], from: source)
         }
         let runtime = try await NewRuntime(on: host.name, context.facts)

@@ -11,7 +11,7 @@ struct PointAtEtcd: RepeatableStep {
 
     private static let server = ControlPlaneSettings.Component.apiServer
 
-    /// The manifest by its path, as it is and as it should be.
+    /// The manifest by its path, in its current and its wanted form.
     private func manifests(
         _ facts: any FactReader,
         on host: HostName
@@ -41,7 +41,7 @@ struct PointAtEtcd: RepeatableStep {
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        guard facts.cluster.topology == .external else { return .noop("its etcd is its own") }
+        guard facts.cluster.topology == .external else { return .noop("its etcd is not external") }
         let (live, wanted) = try await manifests(facts, on: target.name)
         var changes = FileTexts.changes(from: live, to: wanted)
         if !changes.isEmpty {
@@ -59,7 +59,7 @@ struct PointAtEtcd: RepeatableStep {
     func perform(_ context: StepContext) async throws -> StepNote {
         try await context.waitForEtcd(within: .minutes(1))
         let (live, wanted) = try await manifests(context.facts, on: context.target.name)
-        // An attempt that was cut off has put the file in place, and may not have seen how that ended.
+        // An interrupted attempt may have put the file in place without seeing the result.
         if try await context.hasChanged(Self.server) || wanted != live {
             try await context.changeControlPlane(wanted, within: .minutes(3))
         }

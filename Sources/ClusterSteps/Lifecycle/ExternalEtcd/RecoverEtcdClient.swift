@@ -9,12 +9,12 @@ struct RecoverEtcdClient: RepeatableStep {
     static let stepClass = StepClass.guarded
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        guard facts.cluster.topology == .external else { return .noop("its etcd is its own") }
+        guard facts.cluster.topology == .external else { return .noop("its etcd is not external") }
         let etcd = ExternalEtcd(facts.cluster)
         let end = try await etcd.endOfClientCertificate(on: target.requiredHost, facts)
         if let end, end > (try facts.now) { return .noop("its certificate for etcd is valid") }
         let finding = "apiserver-etcd-client " + (end.map { "expired on \($0.date)" } ?? "cannot be read")
-        // The master's other certificates are recovered all the same.
+        // Only warn on failure, so that the master's other certificates are still recovered.
         do {
             _ = try await etcd.manifestOfClient(facts, on: target.name)
             let signer = try await ExternalEtcd.signer(facts, for: target)
@@ -29,7 +29,7 @@ struct RecoverEtcdClient: RepeatableStep {
         let etcd = ExternalEtcd(context.cluster)
         var files = try await etcd.clientFiles(from: ExternalEtcd.signer(context.facts, for: context.target), context)
         files[etcd.authority] = nil
-        // Half of a pair that an earlier attempt has staged would not fit the new one.
+        // A key or certificate that an earlier attempt staged would not match the new pair.
         if !context.isAttaching { try await context.discardOldFiles() }
         try await context.stage(files)
         try await context.guarded(

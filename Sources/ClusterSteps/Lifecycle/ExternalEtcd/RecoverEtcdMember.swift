@@ -1,9 +1,9 @@
 import ClusterModel
 import RunEngine
 
-/// `certificates.recover-etcd`: issues again those certificates of an external etcd's member that no peer would accept.
+/// `certificates.recover-etcd`: reissues the certificates of an external etcd's member that no peer would accept.
 ///
-/// It never refuses the run: whatever is wrong here, the masters and workers are recovered all the same.
+/// This step never blocks the run, so that the masters and workers are recovered whatever is wrong here.
 struct RecoverEtcdMember: RepeatableStep {
     static let kind = "certificates.recover-etcd"
     static let summary = "Issue the expired or damaged certificates of an external etcd's member again"

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// `certificates.etcd-client`: gives a master's API server a new certificate for an external etcd, and etcd's authorities.
+/// `certificates.etcd-client`: gives a master's API server a new certificate for an external etcd, and etcd's CAs.
 struct RenewEtcdClient: RepeatableStep {
     static let kind = "certificates.etcd-client"
     static let summary = "Give an API server a new certificate for an external etcd, and roll back if it does not serve"
@@ -9,8 +9,8 @@ struct RenewEtcdClient: RepeatableStep {
     var traits: StepTraits { StepTraits(Self.stepClass, isDisruptive: true) }
 
     @Parameter("only if it expires within this time") var within = Duration.days(30)
-    @Parameter("only if these are none, or include apiserver-etcd-client") var names: [String] = []
-    @Parameter("in a rotation of etcd's authority: the phase that all members have completed") var after: RotationPhase?
+    @Parameter("only if this list is empty, or includes apiserver-etcd-client") var names: [String] = []
+    @Parameter("in a rotation of etcd's CA: the phase that all members have completed") var after: RotationPhase?
 
     private func change(_ facts: any FactReader, on target: StepTarget, because reason: String) async throws -> Decision
     {
@@ -26,19 +26,19 @@ struct RenewEtcdClient: RepeatableStep {
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let (host, cluster, facts) = (try target.requiredHost, facts.cluster, UnboundFacts(facts))
-        guard cluster.topology == .external else { return .noop("its etcd is its own") }
+        guard cluster.topology == .external else { return .noop("its etcd is not external") }
         if let after {
-            let trusted = after == .drop ? "only etcd's new authority" : "etcd's new authority too"
+            let trusted = after == .drop ? "only etcd's new CA" : "etcd's new CA too"
             return try await change(facts, on: target, because: "trust \(trusted)")
         }
-        guard names.isEmpty || names.contains("apiserver-etcd-client") else { return .noop("it is not asked for") }
+        guard names.isEmpty || names.contains("apiserver-etcd-client") else { return .noop("it was not requested") }
         guard let end = try await ExternalEtcd(cluster).endOfClientCertificate(on: host, facts) else {
             return .noop("it has no apiserver-etcd-client.crt")
         }
         let now = try facts.now
-        let summary = "apiserver-etcd-client \(end > now ? "ends" : "ended") on \(end.date)"
+        let summary = "apiserver-etcd-client \(end > now ? "expires" : "expired") on \(end.date)"
         guard end.seconds - now.seconds < within.components.seconds else { return .noop(summary) }
-        // The master's other certificates are renewed all the same.
+        // Only warn on failure, so that the master's other certificates are still renewed.
         do { return try await change(facts, on: target, because: summary) } catch let why as OperatorMessage {
             return .warning("\(summary), and is not renewed: \(why.event)", next: why.next)
         }
@@ -51,17 +51,17 @@ struct RenewEtcdClient: RepeatableStep {
             try await context.requireMembers(past: after)
         } else if try await context.facts.read(RotationState(context.cluster.paths), on: signer.name) != nil {
             throw OperatorMessage.refusal(
-                "a rotation of etcd's authority is under way",
+                "a rotation of etcd's CA is in progress",
                 next: "rollbook run etcd-ca-rotate"
             )
         }
         var files = try await etcd.clientFiles(from: signer, context)
         if after == nil { files[etcd.authority] = nil }
         files.merge(try await etcd.manifestOfClient(context.facts, on: context.target.name)) { $1 }
-        // Half of a pair that an earlier attempt has staged would not fit the new one.
+        // A key or certificate that an earlier attempt staged would not match the new pair.
         if !context.isAttaching { try await context.discardOldFiles() }
         try await context.changeControlPlane(files, within: .minutes(3))
-        // They hold keys.
+        // The saved old files contain private keys.
         try await context.discardOldFiles()
         return StepNote()
     }

@@ -1,9 +1,9 @@
 import ClusterModel
 import RunEngine
 
-/// `certificates.renew-etcd`: renews the certificates of an external etcd's member, where its host has the authority's key.
+/// `certificates.renew-etcd`: renews the certificates of an external etcd's member, if its host has the CA key.
 ///
-/// Nothing restarts: etcd reads them for each new connection. Source: etcd.io "Transport security model".
+/// No restart is needed, because etcd reads the certificates for each new connection. Source: etcd.io "Transport security model".
 struct RenewEtcdMember: RepeatableStep {
     static let kind = "certificates.renew-etcd"
     static let summary = "Renew the certificates of an external etcd's member, without a restart"
@@ -22,7 +22,7 @@ struct RenewEtcdMember: RepeatableStep {
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let host = try target.requiredHost
-        // The certificates of an etcd that others have made are theirs to renew.
+        // If another tool created this etcd, that tool must renew its certificates.
         guard !leaves.isEmpty, (try? await ExternalEtcd.canSign(host, facts)) == true else {
             return try await ReviewCertificates(parameters: [:]).decide(facts, on: target)
         }

@@ -1,12 +1,12 @@
 import ClusterModel
 import RunEngine
 
-/// `ca.rotate-etcd`: takes a member of an external etcd through one phase of a rotation of its authority.
+/// `ca.rotate-etcd`: takes a member of an external etcd through one phase of a rotation of its CA.
 ///
-/// The phase is noted on the host, as for `ca.rotate`, so a later run continues where an abandoned one stopped.
+/// The phase is recorded on the host, as for `ca.rotate`, so a later run continues where an abandoned run stopped.
 struct RotateEtcdAuthority: RepeatableStep, ConsequentialStep {
     static let kind = "ca.rotate-etcd"
-    static let summary = "Take a member of an external etcd through one phase of a rotation of its authority"
+    static let summary = "Take a member of an external etcd through one phase of a rotation of its CA"
     static let stepClass = StepClass.guarded
     static let reversal = Reversal.irreversible(reason: "a CA rotation only goes forward; run the same runbook again")
 
@@ -14,7 +14,7 @@ struct RotateEtcdAuthority: RepeatableStep, ConsequentialStep {
         case create, accept, issue, drop, clear
 
         var noted: RotationPhase { RotationPhase(rawValue: rawValue) ?? .clear }
-        /// etcd loads new certificates while it runs, but not new authorities.
+        /// etcd loads new certificates while it runs, but not new CAs.
         var restarts: Bool { self == .accept || self == .drop }
     }
 
@@ -39,14 +39,14 @@ struct RotateEtcdAuthority: RepeatableStep, ConsequentialStep {
             )
         }
         let done = try await facts.read(RotationState(cluster.paths), on: host.name)
-        guard done.map({ $0 < phase.noted }) ?? true else { return .noop("it is past this phase") }
+        guard done.map({ $0 < phase.noted }) ?? true else { return .noop("it has already completed this phase") }
         if done == nil { try await requireOwnAuthority(on: host, facts) }
         let action =
             switch phase {
-            case .create: "store a new authority for etcd; nothing uses it yet"
-            case .accept: "trust the new authority beside the old one; restart etcd"
-            case .issue: "use new keys, with certificates of the new authority"
-            case .drop: "stop trusting the old authority; restart etcd"
+            case .create: "store a new CA for etcd; nothing uses it yet"
+            case .accept: "trust the new CA beside the old one; restart etcd"
+            case .issue: "use new keys, with certificates from the new CA"
+            case .drop: "stop trusting the old CA; restart etcd"
             case .clear: "delete what is left of the rotation, including the old key"
             }
         return .change([PlannedChange(action)])
@@ -55,12 +55,12 @@ struct RotateEtcdAuthority: RepeatableStep, ConsequentialStep {
     private func requireOwnAuthority(on host: Host, _ facts: any FactReader) async throws {
         guard try await ExternalEtcd.canSign(host, facts) else {
             throw OperatorMessage.refusal(
-                "it lacks a static pod of etcd, kubeadm or the key of etcd's authority",
-                next: "rotate it with whatever has set this etcd up"
+                "it lacks a static pod of etcd, kubeadm or the key of etcd's CA",
+                next: "rotate it with the tool that set up this etcd"
             )
         }
         guard try await facts.certificates(on: host.name).intermediates.contains("etcd/ca") else { return }
-        throw OperatorMessage.refusal("another CA has signed etcd/ca; a new one would be cut off from it")
+        throw OperatorMessage.refusal("another CA has signed etcd/ca; a new etcd CA would not be signed by it")
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
@@ -90,7 +90,7 @@ struct RotateEtcdAuthority: RepeatableStep, ConsequentialStep {
         }
     }
 
-    /// The first member makes it.
+    /// Copies the new CA from a member that has it; the first member creates it instead.
     private func copyNewAuthority(_ context: StepContext) async throws {
         let paths = context.cluster.paths
         for member in context.cluster.etcdHosts where member.name != context.target.name {
@@ -106,7 +106,7 @@ struct RotateEtcdAuthority: RepeatableStep, ConsequentialStep {
         }
         for master in context.cluster.hosts(in: .master) where !followed.contains(where: { $0.host == master.name }) {
             throw OperatorMessage.refusal(
-                "the API server of \(master.name) has not been given the new authority",
+                "the API server of \(master.name) has not been given the new CA",
                 next: "rollbook run \(context.plan.runbook), for all hosts"
             )
         }

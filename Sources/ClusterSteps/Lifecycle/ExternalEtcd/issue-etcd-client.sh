@@ -1,8 +1,8 @@
-# Read-only: prints the authorities that this member trusts, a new client certificate for API servers, and its key.
+# Read-only: prints the CAs that this member trusts, a new client certificate for API servers, and its key.
 # $1 kubeadm's configuration.
 . Components/Certificates/x509.sh
 . Components/Certificates/kubeadm-apart.sh
-# The new authority signs as soon as this member trusts it; the caller sees to it that the others do, too.
+# The new CA signs as soon as this member trusts it. The caller ensures that the other members trust it too.
 signer=$pki
 case $(cat "$rotation/phase" 2>/dev/null) in '' | create) ;; *) signer=$rotation/new ;; esac
 sign_apart_with etcd/ca "$signer"

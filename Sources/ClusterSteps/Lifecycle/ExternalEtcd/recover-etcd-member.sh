@@ -4,6 +4,6 @@
 . Components/Certificates/kubeadm-issuing.sh
 save_certificates
 for leaf; do
-    # One that can still be read keeps its names.
+    # If the certificate is still readable, renew it, so that it keeps its names.
     if [ -n "$(validity_of "$(leaf_certificate "$leaf")")" ]; then renew_leaf "$leaf"; else create_leaf "$leaf"; fi
 done

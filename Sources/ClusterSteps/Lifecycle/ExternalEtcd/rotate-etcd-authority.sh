@@ -1,6 +1,6 @@
 # Changes the files of an external etcd's member for a phase of a rotation. $1 kubeadm's configuration, $2 the phase.
 #
-# Each phase can be repeated from wherever it was cut off.
+# Each phase can be repeated after an interruption at any point.
 # shellcheck disable=SC2154 # the library sets `old` and `new`
 . Components/Certificates/authority-pairs.sh
 case $1 in

@@ -1,6 +1,6 @@
 # Gives a host the certificates of an etcd member, and a kubelet that belongs to no cluster. etcd is not started.
 #
-# $1 kubeadm's configuration for certificates, $2 the kubelet's, $3 etcd's data, $4 `first` to make the authority.
+# $1 kubeadm's configuration for certificates, $2 the kubelet's, $3 etcd's data, $4 `first` to create the CA.
 . Components/Certificates/kubeadm-issuing.sh
 
 make_authority() {

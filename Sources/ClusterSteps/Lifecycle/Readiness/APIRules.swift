@@ -1,38 +1,38 @@
 import ClusterModel
 import RunEngine
 
-/// What a new control plane will meet in the cluster: clients and objects of APIs that go, and webhooks in the way of its own writes.
+/// Checks for clients and objects of APIs that an upgrade removes, and for webhooks that would block the upgrade's own writes.
 struct APIRules {
-    /// Of the oldest control plane.
+    /// The version of the oldest control plane.
     let present: KubernetesVersion
 
     func judge(_ api: KubernetesAPI, _ masters: [Host], _ facts: any FactReader, _ readiness: inout Readiness) async {
-        await judgeWebhooks(api, facts, &readiness)
+        await checkWebhooks(api, facts, &readiness)
         guard present.minor < readiness.destination.minor else { return }
-        await judgeAlphaObjects(api, facts, &readiness)
-        for master in masters { await judgeRequests(to: master, facts, &readiness) }
+        await checkAlphaObjects(api, facts, &readiness)
+        for master in masters { await checkRequests(to: master, facts, &readiness) }
     }
 
-    /// Only a remark: the metric names no caller and no time, and one request of a scanner sets it.
-    private func judgeRequests(to master: Host, _ facts: any FactReader, _ readiness: inout Readiness) async {
+    /// This is only a warning: the metric names no caller and no time, and a single request from a scanner sets it.
+    private func checkRequests(to master: Host, _ facts: any FactReader, _ readiness: inout Readiness) async {
         let question = DeprecatedRequests(KubernetesAPI(on: master, in: facts.cluster))
         let requests = await readiness.look(at: question, on: master.name, for: "deprecated requests", facts) ?? []
         for request in requests where readiness.reaches(request.removedIn, from: present) {
             readiness.remark(
-                "a client has asked for \(request.resource) of \(request.api), which 1.\(request.removedIn) no longer serves; "
-                    + "the audit log names it, with k8s.io/removed-release"
+                "a client has requested \(request.resource) of \(request.api), which 1.\(request.removedIn) no longer serves; "
+                    + "to find the client, search the audit log for k8s.io/removed-release"
             )
         }
     }
 
-    private func judgeAlphaObjects(_ api: KubernetesAPI, _ facts: any FactReader, _ readiness: inout Readiness) async {
+    private func checkAlphaObjects(_ api: KubernetesAPI, _ facts: any FactReader, _ readiness: inout Readiness) async {
         let found = await readiness.look(at: AlphaObjects(api), on: api.master.name, for: "alpha objects", facts)
         for resource in found ?? [] {
             let objects = "\(resource.name) of \(resource.api) (\(resource.objects))"
             guard
                 let removal = readiness.releases(after: present).first(where: { $0.removedAPIs.contains(resource.api) })
             else {
-                readiness.remark("there are \(objects), and an alpha API may go in any release")
+                readiness.remark("there are \(objects), and any release may remove an alpha API")
                 continue
             }
             let parts = resource.api.split(separator: "/")
@@ -45,7 +45,7 @@ struct APIRules {
         }
     }
 
-    private func judgeWebhooks(_ api: KubernetesAPI, _ facts: any FactReader, _ readiness: inout Readiness) async {
+    private func checkWebhooks(_ api: KubernetesAPI, _ facts: any FactReader, _ readiness: inout Readiness) async {
         let failures = await readiness.look(at: OwnWrites(api), on: api.master.name, for: "webhooks", facts) ?? []
         for webhook in failures.map(\.webhook).uniqued {
             let own = failures.filter { $0.webhook == webhook }
@@ -57,7 +57,7 @@ struct APIRules {
             readiness.refuse(
                 webhook,
                 "the webhook \(webhook) does not answer, and \(writes), have to pass it",
-                next: "bring it back, or delete its configuration: "
+                next: "repair the webhook, or delete its configuration: "
                     + "kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations"
             )
         }

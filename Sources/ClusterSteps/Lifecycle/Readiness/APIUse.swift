@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// The deprecated APIs that one API server has been asked for since it started, by its metrics.
+/// The deprecated APIs that clients have requested from one API server since it started, according to its metrics.
 struct DeprecatedRequests: ChangingFact {
     static let name = "kubernetes.deprecated-requests"
     let command: RemoteCommand
@@ -12,7 +12,7 @@ struct DeprecatedRequests: ChangingFact {
         /// `GROUP/VERSION`.
         let api: String
         let resource: String
-        /// The minor that no longer serves it.
+        /// The minor version that no longer serves the API.
         let removedIn: Int
     }
 
@@ -57,7 +57,7 @@ struct OwnWrites: ChangingFact {
     struct Failure: Codable, Sendable, Hashable {
         let object: String
         let webhook: String
-        /// False if it answered, and denied the write.
+        /// False if the webhook answered and denied the write.
         let isSilent: Bool
     }
 

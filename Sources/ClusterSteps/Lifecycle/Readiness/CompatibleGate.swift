@@ -1,16 +1,16 @@
 import ClusterModel
 import RunEngine
 
-/// `upgrade.compatible`: nothing on the hosts or in the cluster is known to break with a release on the way to a version.
+/// `upgrade.compatible`: checks that no release up to a version is known to break anything on the hosts or in the cluster.
 ///
-/// `upgrade.ready` is about the cluster as it runs now, and about one hop. This one is about what the releases ahead no longer accept.
+/// `upgrade.ready` checks the cluster as it runs now, for one minor version. This gate checks what later releases no longer accept.
 struct CompatibleGate: Gate {
     static let kind = "upgrade.compatible"
     static let summary = "No release on the way to a version refuses the hosts, flags, feature gates or APIs in use"
 
     @Parameter("the version to upgrade to") var version: KubernetesVersion
     @Parameter(LaterHops.help) var then: [String] = []
-    @Parameter("findings that do not close it, by their names") var ignore: [String] = []
+    @Parameter("the names of findings that do not close the gate") var ignore: [String] = []
     @Parameter("the value that kubeadm.upgrade will get") var ignorePreflightErrors: [String] = []
 
     func facts(in cluster: Cluster) -> [FactRequest] {
@@ -47,10 +47,10 @@ struct CompatibleGate: Gate {
         let present = await settings.readControlPlanes(of: masters, facts, &readiness)
         let kubelets = planned.compactMap { nodes.node(of: $0)?.version }.filter { $0 < readiness.destination }
         settings.noteSharedGates(oldestKubelet: kubelets.min())
-        let isJudgedByPrograms = await settings.judge(on: masters, facts, &readiness)
+        let isCheckedByBinaries = await settings.judge(on: masters, facts, &readiness)
         if let present {
             await APIRules(present: present).judge(api, masters, facts, &readiness)
-            remarkOnUnknownReleases(after: present, &readiness)
+            warnOfUnknownReleases(after: present, &readiness)
         }
         if hops.count > 1 {
             await settings.judgeForWaitingKubelets(facts, &readiness)
@@ -58,18 +58,18 @@ struct CompatibleGate: Gate {
             let others = nodes.nodes.filter { !upgraded.contains($0.name) }
             try await LaterHopRules(hops: hops.dropFirst()).judge(leaving: others, api, settings, facts, &readiness)
         }
-        let judge = isJudgedByPrograms ? "the rules, and by the programs of \(readiness.destination)" : "the rules"
-        if !isJudgedByPrograms, present != nil {
+        let judge = isCheckedByBinaries ? "the rules and the binaries of \(readiness.destination)" : "the rules"
+        if !isCheckedByBinaries, present != nil {
             readiness.remark(
-                "no program of \(readiness.destination) has judged the control plane's flags yet; a run's rehearsal does that before "
+                "no binary of \(readiness.destination) has checked the control plane's flags yet; a run's rehearsal does that before "
                     + "any change, and so does: rollbook run upgrade-rehearsal --version \(readiness.destination)"
             )
         }
-        if hops.count > 1 { readiness.remark("the way, with one run for each: \(hops.map(\.description).listed)") }
-        return readiness.verdict(ignoring: ignore, detail: "judged up to \(readiness.destination) by \(judge)")
+        if hops.count > 1 { readiness.remark("upgrade path, one run for each: \(hops.map(\.description).listed)") }
+        return readiness.verdict(ignoring: ignore, detail: "checked up to \(readiness.destination) with \(judge)")
     }
 
-    private func remarkOnUnknownReleases(after present: KubernetesVersion, _ readiness: inout Readiness) {
+    private func warnOfUnknownReleases(after present: KubernetesVersion, _ readiness: inout Readiness) {
         for minor in stride(from: present.minor + 1, through: readiness.destination.minor, by: 1) {
             switch KubernetesRelease.of(minor: minor)?.isComplete {
             case true?: break

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// The flags of a node's kubelet in every file that has some, and those that a fetched kubelet does not know.
+/// The kubelet flags in each file on a node, and the flags that a fetched kubelet does not know.
 struct KubeletFlags: ChangingFact {
     static let name = "kubelet.flags"
     let command: RemoteCommand
@@ -12,7 +12,7 @@ struct KubeletFlags: ChangingFact {
 
     struct Flag: Codable, Sendable, Hashable {
         let name: String
-        /// Only of `feature-gates`: other values may be credentials.
+        /// Set only for `feature-gates`, because other values may be credentials.
         let value: String
         let file: String
     }

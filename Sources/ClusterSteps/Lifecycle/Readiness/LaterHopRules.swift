@@ -1,11 +1,11 @@
 import ClusterModel
 import RunEngine
 
-/// What the gates of a later hop would refuse, as far as that can be seen today.
+/// Checks what the gates of a later minor version's upgrade would refuse, as far as that can be known now.
 struct LaterHopRules {
     let hops: ArraySlice<KubernetesVersion>
 
-    /// `others` are the nodes that no hop upgrades.
+    /// `others` are the nodes that none of the runs upgrades.
     func judge(
         leaving others: [NodeEntry],
         _ api: KubernetesAPI,
@@ -19,7 +19,7 @@ struct LaterHopRules {
             readiness.refuse(
                 node.name,
                 "\(node.name) is not in the plan, and its kubelet \(kubelet) is too old for \(destination.release)",
-                next: "take it into the plan, or remove it from the cluster"
+                next: "add it to the plan, or remove it from the cluster"
             )
         }
         let pinned = try await facts.read(ClusterConfiguration(api), on: api.master.name).pinnedEtcd

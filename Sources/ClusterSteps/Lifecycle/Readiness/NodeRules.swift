@@ -1,9 +1,9 @@
 import ClusterModel
 import RunEngine
 
-/// What the releases ahead ask of one node: its kernel, cgroups and runtime, its kubelet's flags, and its static pods.
+/// What later releases require of one node: its kernel, cgroups and runtime, its kubelet's flags, and its static pods.
 struct NodeRules {
-    /// kubeadm is told to let `SystemVerification` fail.
+    /// Whether kubeadm ignores a failure of `SystemVerification`.
     let skipsSystemChecks: Bool
     /// The configuration that kubeadm gives every kubelet.
     let sharedKubelet: ComponentSettings?
@@ -31,7 +31,7 @@ struct NodeRules {
             }
         }
         let files = NodeSettings(facts.cluster.paths)
-        // kubeadm writes this file again from the ConfigMap, so only a patch can keep a gate of its own there.
+        // kubeadm rewrites this file from the ConfigMap, so only a patch can keep a node's own feature gate in it.
         if facts.cluster.paths.patches != nil,
             let own = await readiness.look(at: files, on: name, for: "the kubelet's configuration", facts)?.kubelet
         {
@@ -100,7 +100,7 @@ struct NodeRules {
                 flag.name,
                 on: host,
                 "the kubelet of \(removal?.description ?? readiness.destination.description) does not start with --\(flag.name)",
-                next: "take it out of \(flag.file)"
+                next: "remove it from \(flag.file)"
             )
         }
         let podRule = KubernetesRelease.firstWithSelfContainedStaticPods

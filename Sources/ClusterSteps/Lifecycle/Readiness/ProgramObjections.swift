@@ -1,9 +1,9 @@
 import ClusterModel
 import RunEngine
 
-/// What a program of the control plane, in an image that a host has, says against flags.
+/// The errors that a control plane binary, from an image on a host, reports for a list of flags.
 ///
-/// With `--version` it reads all its flags and feature gates and then ends, without etcd and without opening a file that they name.
+/// With `--version`, the binary parses all its flags and feature gates and then exits, without etcd and without opening any file they name.
 struct ProgramObjections: ChangingFact {
     static let name = "controlplane.objections"
     let command: RemoteCommand
@@ -14,7 +14,7 @@ struct ProgramObjections: ChangingFact {
         command = RemoteCommand(Script.programObjections, [image, program] + flags)
     }
 
-    /// By flag; nil if the image is not there, or its program cannot be run.
+    /// The errors by flag; nil if the image is missing, or its binary cannot be run.
     func parse(_ answer: ProbeBatch.Answer) throws -> [String: String]? {
         let output = try SectionedOutput(complete: answer)
         guard try output.line("asked") == "yes" else { return nil }

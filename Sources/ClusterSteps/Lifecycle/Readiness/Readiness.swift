@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// What will break on the way to a version, and what is worth knowing besides.
+/// What would break in an upgrade to a version, plus warnings.
 struct Readiness {
     /// Something that stops the upgrade, unless the input `ignore` has its name.
     struct Finding: Hashable {
@@ -11,7 +11,7 @@ struct Readiness {
     }
 
     let destination: KubernetesVersion
-    /// In the order in which they were found; the same finding on many hosts is one.
+    /// In the order in which they were found; the same finding on several hosts is one entry.
     private(set) var findings: [(finding: Finding, hosts: [HostName])] = []
     private(set) var remarks: [String] = []
     /// What could not be read, with the reason, and on which hosts.
@@ -19,12 +19,12 @@ struct Readiness {
 
     init(for destination: KubernetesVersion) { self.destination = destination }
 
-    /// The releases that a part of this version has yet to go through.
+    /// The releases that a component of this version still has to go through.
     func releases(after version: KubernetesVersion) -> [KubernetesRelease] {
         KubernetesRelease.between(version.minor, and: destination.minor)
     }
 
-    /// Whether a rule from that minor on is new to a part of this version.
+    /// Whether a rule that starts with that minor version is new for a component of this version.
     func reaches(_ minor: Int, from version: KubernetesVersion) -> Bool {
         version.minor < minor && minor <= destination.minor
     }
@@ -41,7 +41,7 @@ struct Readiness {
         if !remarks.contains(text) { remarks.append(text) }
     }
 
-    /// The value of a fact; if it cannot be read, a remark says what was not judged.
+    /// The value of a fact; if it cannot be read, a warning says what was not checked.
     mutating func look<F: Fact>(
         at fact: F,
         on host: HostName,
@@ -63,7 +63,7 @@ struct Readiness {
 
     func verdict(ignoring ignored: [String], detail: String) -> GateVerdict {
         var refusals: [OperatorMessage] = []
-        var remarks = unseen.map { "not judged on \($0.hosts.inBrief): \($0.what)" } + remarks
+        var remarks = unseen.map { "not checked on \($0.hosts.inBrief): \($0.what)" } + remarks
         for (finding, hosts) in findings {
             let text = (hosts.isEmpty ? "" : "\(hosts.inBrief): ") + finding.text
             if ignored.contains(finding.name) {

@@ -5,7 +5,7 @@ import RunEngine
 struct UsedGate: Hashable {
     enum Place: Hashable {
         case controlPlane(ControlPlaneSettings.Component)
-        /// In its ConfigMap.
+        /// In the component's ConfigMap.
         case configuration(ConfigurationChange.Program)
         case file(String, HostName)
         case kubeletPatch(HostName)
@@ -17,9 +17,9 @@ struct UsedGate: Hashable {
             }
         }
 
-        /// The program that is asked about it.
+        /// The binary that checks the feature gate.
         ///
-        /// The kubelet and kube-proxy look at their gates only when they start, but the API server knows the same ones.
+        /// The kubelet and kube-proxy check their gates only when they start, but the API server knows the same gates.
         var judge: String {
             guard case .controlPlane(let component) = self else { return "kube-apiserver" }
             return component.program
@@ -37,7 +37,7 @@ struct UsedGate: Hashable {
     let name: String
     let value: String
     let place: Place
-    /// The version of the program that has it now.
+    /// The current version of the component that has the gate.
     let since: KubernetesVersion
 
     var flag: String { "--feature-gates=\(name)=\(value)" }
@@ -45,11 +45,11 @@ struct UsedGate: Hashable {
     var remedy: String {
         switch place {
         case .controlPlane(let component):
-            "take it out of \(component.rawValue).flags.feature-gates in a settings file, and \(UsedSettings.apply)"
+            "remove it from \(component.rawValue).flags.feature-gates in a settings file, and \(UsedSettings.apply)"
         case .configuration(let program):
             "put featureGates.\(name) under \(program.rawValue).remove in a settings file, and \(UsedSettings.apply)"
-        case .file(let path, _): "take it out of --feature-gates in \(path)"
-        case .kubeletPatch: "take it out of featureGates in kubeadm's patch of the kubelet"
+        case .file(let path, _): "remove it from --feature-gates in \(path)"
+        case .kubeletPatch: "remove it from featureGates in kubeadm's patch of the kubelet"
         }
     }
 

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// The flags of the control plane and the feature gates of all programs, judged by the table and by the destination's own programs.
+/// Checks the control plane's flags and all components' feature gates, with the release table and the new version's binaries.
 struct UsedSettings {
     static let apply = "rollbook run control-plane-settings --settings FILE"
     private static let components: [ControlPlaneSettings.Component] = [.apiServer, .controllerManager, .scheduler]
@@ -44,7 +44,7 @@ struct UsedSettings {
         return behind.map(\.version).min()
     }
 
-    /// Adds the gates of the ConfigMaps, for programs that are of this version now.
+    /// Adds the feature gates of the ConfigMaps, each with the oldest version that uses it now.
     mutating func noteSharedGates(oldestKubelet: KubernetesVersion?) {
         let users = [
             (ConfigurationChange.Program.kubelet, sharedKubelet, oldestKubelet),
@@ -57,12 +57,12 @@ struct UsedSettings {
         }
     }
 
-    /// Returns whether the destination's programs were there to be asked.
+    /// Returns whether the new version's binaries were available for the check.
     func judge(on masters: [Host], _ facts: any FactReader, _ readiness: inout Readiness) async -> Bool {
         var gates = gates
         var flags: [UsedFlag] = []
         for (master, live, version) in behind {
-            judgeKubeadmGates(since: version, &readiness)
+            checkKubeadmGates(since: version, &readiness)
             let written = await written(by: readiness.destination, for: live, on: master, facts, &readiness)
             for component in Self.components {
                 for (name, values) in ((written ?? live)[component]?.flags ?? [:]).sorted(by: { $0.key < $1.key }) {
@@ -80,7 +80,7 @@ struct UsedSettings {
         return objections != nil
     }
 
-    /// A kubelet that waits for a later hop gets the shared configuration all the same, and must start with it after a reboot.
+    /// A kubelet that waits for a later minor version still gets the shared configuration, and must start with it after a reboot.
     func judgeForWaitingKubelets(_ facts: any FactReader, _ readiness: inout Readiness) async {
         let shared = gates.filter { $0.place == .configuration(.kubelet) }
         guard !shared.isEmpty, let oldest = behind.min(by: { $0.version < $1.version }) else { return }
@@ -88,16 +88,16 @@ struct UsedSettings {
         let question = ProgramObjections(image: image, program: "kube-apiserver", flags: shared.map(\.flag))
         guard case .seen(let objections?) = await facts.look(at: question, on: oldest.master.name) else { return }
         for gate in shared {
-            guard let said = objections[gate.flag] else { continue }
+            guard let reason = objections[gate.flag] else { continue }
             readiness.refuse(
                 gate.name,
-                "a kubelet of \(oldest.version.release) that waits for the last hop would not start again: \(said)",
-                next: "until the last hop, \(gate.remedy)"
+                "a kubelet of \(oldest.version.release) that waits for the last run would not start again: \(reason)",
+                next: "until the last run, \(gate.remedy)"
             )
         }
     }
 
-    /// What the destination's kubeadm would write; nil if it is not there, or refuses the configuration.
+    /// The manifests that the new version's kubeadm would write; nil if that kubeadm is missing, or refuses the configuration.
     private func written(
         by version: KubernetesVersion,
         for live: NodeSettings.Value,
@@ -110,7 +110,7 @@ struct UsedSettings {
         case .seen(let written): return written
         case .couldNotLook(let why):
             let text = "kubeadm \(version) cannot write manifests from today's kubeadm-config: \(why.event)"
-            // A hop before it may migrate the configuration.
+            // The upgrade to an earlier minor version may migrate the configuration.
             if behind.contains(where: { version.minor - $0.version.minor > 1 }) {
                 readiness.remark(text)
             } else {
@@ -132,7 +132,7 @@ struct UsedSettings {
         for component in Self.components {
             let program = component.program
             let own = flags.filter { $0.component == component }
-            // One master's values stand for all: they differ in addresses only.
+            // Checking one master's values is enough, because the masters differ only in addresses.
             let words =
                 own.map(\.name).uniqued.flatMap { name in own.first { $0.name == name }?.words ?? [] }
                 + gates.filter { $0.place.judge == program }.map(\.flag).uniqued
@@ -151,30 +151,30 @@ struct UsedSettings {
         let text: String
         if let removal = readiness.releases(after: gate.since).first(where: { $0.removedGates.contains(gate.name) }) {
             text = "\(gate.place.reader) of \(removal) does not start with the feature gate \(gate.name)"
-        } else if let said = objections?[gate.place.judge]?[gate.flag] {
+        } else if let reason = objections?[gate.place.judge]?[gate.flag] {
             text =
-                "\(gate.place.reader) of \(readiness.destination) does not start with \(gate.name)=\(gate.value): \(said)"
+                "\(gate.place.reader) of \(readiness.destination) does not start with \(gate.name)=\(gate.value): \(reason)"
         } else {
             return
         }
         readiness.refuse(gate.name, on: gate.place.host, text, next: gate.remedy)
     }
 
-    private func judgeKubeadmGates(since version: KubernetesVersion, _ readiness: inout Readiness) {
+    private func checkKubeadmGates(since version: KubernetesVersion, _ readiness: inout Readiness) {
         let configuration = BlockYAML(configuration)
         for release in readiness.releases(after: version) {
             for gate in release.removedKubeadmGates where configuration["featureGates", gate] != nil {
                 readiness.refuse(
                     gate,
                     "kubeadm \(release) refuses its feature gate \(gate)",
-                    next: "take it out of featureGates: kubectl -n kube-system edit configmap kubeadm-config"
+                    next: "remove it from featureGates: kubectl -n kube-system edit configmap kubeadm-config"
                 )
             }
         }
     }
 }
 
-/// By program and flag, what a program says against that flag.
+/// The error that a binary reports for a flag, by binary and flag.
 private typealias Objections = [String: [String: String]]
 
 private struct UsedFlag {
@@ -192,10 +192,10 @@ private struct UsedFlag {
         let unset = "put \(name) into \(component.rawValue).remove of a settings file, and \(UsedSettings.apply)"
         if let removal = releases.first(where: { $0.removedFlags[program]?.contains(name) == true }) {
             readiness.refuse(name, "\(program) of \(removal) does not start with --\(name)", next: unset)
-        } else if let said = words.lazy.compactMap({ objections?[program]?[$0] }).first {
+        } else if let reason = words.lazy.compactMap({ objections?[program]?[$0] }).first {
             readiness.refuse(
                 name,
-                "\(program) of \(readiness.destination) does not start with --\(name): \(said)",
+                "\(program) of \(readiness.destination) does not start with --\(name): \(reason)",
                 next: unset
             )
         }
@@ -206,7 +206,7 @@ private struct UsedFlag {
                 readiness.refuse(
                     api,
                     "\(program) of \(release) no longer has \(api), which --runtime-config names",
-                    next: "take it out of \(place) in a settings file, and \(UsedSettings.apply)"
+                    next: "remove it from \(place) in a settings file, and \(UsedSettings.apply)"
                 )
             }
         }

@@ -1,10 +1,10 @@
 # Read-only: the fact `kubernetes.alpha-objects`, parsed by AlphaObjects.
 . Access/Kubernetes/kubectl.sh
-# The API server registers its own groups at its start; those of custom resources have another value of this label.
+# The API server registers its own groups when it starts; the groups of custom resources have another value for this label.
 builtin=$(K get apiservices -l kube-aggregator.kubernetes.io/automanaged=onstart -o name) || exit
 for service in $(printf '%s\n' "$builtin" | sed -n 's|.*/\(v[0-9]*alpha[0-9]*\.\)|\1|p'); do
     version=${service%%.*}; group=${service#*.}
-    # Each resource is listed with its best version. An aggregated API that is down fails this, but not what it prints.
+    # Each resource is listed with its best version. If an aggregated API is down, the command fails, but its output is still usable.
     for resource in $(K api-resources --api-group="$group" --verbs=list --no-headers 2>/dev/null | awk -v api=" $group/$version " 'index($0, api) { print $1 }'); do
         names=$(K get "$resource.$service" --all-namespaces -o name 2>/dev/null) || { echo "$resource.$service cannot be listed" >&2; exit 1; }
         printf 'alpha\t%s\t%s\t%s\n' "$group/$version" "$resource" "$(printf '%s' "$names" | grep -c .)"

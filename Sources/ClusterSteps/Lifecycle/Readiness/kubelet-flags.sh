@@ -1,10 +1,10 @@
-# Read-only: the fact `kubelet.flags`, parsed by KubeletFlags. $1 kubeadm's folder, $2 a kubelet that may be there to judge them.
+# Read-only: the fact `kubelet.flags`, parsed by KubeletFlags. $1 kubeadm's folder, $2 a kubelet that checks the flags, if it exists.
 property() { timeout 3 systemctl show kubelet --value -p "$1" 2>/dev/null; }
 
-# The lines of a unit that can give the kubelet a flag; ExecStartPre and its like have those of other programs.
+# The lines of a unit that can give the kubelet a flag; ExecStartPre and similar lines have the flags of other commands.
 unit_lines() { awk '/^[ \t]*[#;]/ { next } isGoingOn || /^[ \t]*(ExecStart|Environment)[ \t]*=/ { print; isGoingOn = /\\$/ }' "$1"; }
 
-# FILE, with its lines on standard input. The kubelet takes an underscore for a dash.
+# FILE, with its lines on standard input. The kubelet treats an underscore as a dash.
 flags_in() {
     sed -E 's/--feature[-_]gates[[:space:]=]+["'"'"']?/--feature-gates=/g' | tr -s " \t\r\"'\\\\" '\n' | sed -E 's/^[A-Za-z_=]+=--/--/' |
         awk -v file="$1" '/^--[a-z]/ {
@@ -25,7 +25,7 @@ echo '[flags]'
 printf '%s\n' "$found"
 echo '[unknown]'
 if [ -x "$2" ]; then
-    # With --version before it, and no value behind it, no flag can make the kubelet start.
+    # With --version before it, and no value after it, no flag can make the kubelet start.
     for name in $(printf '%s\n' "$found" | sed 's/[ =].*//' | sort -u); do
         ! timeout 5 "$2" --version "--$name" 2>&1 | grep -qF "unknown flag: --$name" || echo "$name"
     done

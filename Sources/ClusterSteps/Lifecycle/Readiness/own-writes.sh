@@ -1,7 +1,7 @@
-# Read-only: the fact `kubernetes.own-writes`, parsed by OwnWrites. A dry run passes the webhooks, and stores nothing.
+# Read-only: the fact `kubernetes.own-writes`, parsed by OwnWrites. A dry run goes through the webhooks, but stores nothing.
 #
-# A new API server ends itself if it cannot bring its default roles up to date. Only the API server knows which webhook a write
-# meets, with all selectors and conditions.
+# A new API server exits if it cannot update its default roles. Only the API server knows which webhooks a write matches, with all
+# their selectors and conditions.
 . Access/Kubernetes/kubectl.sh
 K get --raw /version >/dev/null || exit
 
@@ -12,7 +12,7 @@ try() {
 }
 as_server() { object=$1; shift; try "$object" --as=system:apiserver --as-group=system:masters "$@"; }
 
-# All at once: each waits for as long as a silent webhook may take.
+# Try all writes in parallel, because each may wait for the full timeout of a webhook that does not answer.
 for object in clusterrole/system:basic-user clusterrolebinding/system:basic-user role/extension-apiserver-authentication-reader \
     rolebinding/system::extension-apiserver-authentication-reader configmap/extension-apiserver-authentication flowschema/catch-all; do
     as_server "$object" -n kube-system patch "$object" --type=merge -p '{}' &

@@ -1,6 +1,6 @@
-# Read-only: the fact `controlplane.objections`, parsed by ProgramObjections. $1 image, $2 its program, then flags.
+# Read-only: the fact `controlplane.objections`, parsed by ProgramObjections. $1 image, $2 its binary, then flags.
 #
-# The image is mounted read-only until the shell ends. Its program sees that tree alone, and no network.
+# The image is mounted read-only until the shell exits. The binary sees only that tree, and has no network.
 # shellcheck disable=SC2034,SC2154 # shares `image` and `tree` with image-tree.sh
 . Access/Kubernetes/image-tree.sh
 
@@ -10,7 +10,7 @@ ask() { timeout 10 unshare --net chroot "$tree" "${folder#"$tree"}/$program" --v
 echo '[asked]'
 if has_image && open_tree 2>/dev/null && folder=$(program_folder "$program") && ask >/dev/null; then echo yes; else set --; fi
 echo '[objections]'
-# It stops at the first flag that it refuses, so then each is tried alone.
+# The binary stops at the first flag that it refuses, so after a failure each flag is tried alone.
 if [ "$#" != 0 ] && ! ask "$@" >/dev/null; then
     number=0
     for flag; do

@@ -2,12 +2,12 @@ import BackupStore
 import ClusterModel
 import RunEngine
 
-/// One archive of a backup, open.
+/// One opened archive of a backup.
 struct ArchivedFiles {
     let archive: StoredArchive
     let contents: [String: [UInt8]]
 
-    /// Of a file by its path on the host, through links; nil if the archive lacks it.
+    /// The text of a file by its path on the host, following links; nil if the archive lacks the file.
     func text(of path: String) -> String? {
         archive.file(at: path).flatMap { contents[$0.path] }.map(String.init(anyBytes:))
     }

@@ -1,18 +1,18 @@
 import ClusterModel
 import RunEngine
 
-/// `restore.catch-up`: tells the restored cluster what has happened to its hosts since the backup.
+/// `restore.catch-up`: updates the restored cluster with the changes to its hosts since the backup.
 ///
-/// A restore takes the API's objects back and leaves the hosts as they are, so what the objects say of the hosts is out of date.
+/// A restore rolls the API's objects back but leaves the hosts as they are, so the objects that describe the hosts are out of date.
 struct CatchUpCluster: RepeatableStep {
     static let kind = "restore.catch-up"
     static let summary =
-        "Give the restored cluster the hosts' present version and CAs, and mark masters that joined since"
+        "Give the restored cluster the hosts' current version and CAs, and mark masters that joined since"
     static let stepClass = StepClass.idempotent
 
     @Parameter("the backup's id") var backup: String
-    @Parameter("the age identity file on the controller, for an encrypted backup") var identity = ""
-    @Parameter("true: the hosts have gone back to the backup's version") var rollback = false
+    @Parameter("the age identity file on the admin machine, for an encrypted backup") var identity = ""
+    @Parameter("true: the hosts were rolled back to the backup's version") var rollback = false
 
     private static let role = "node-role.kubernetes.io/control-plane"
     /// The labels that kubeadm gives a master's Node.
@@ -52,7 +52,7 @@ struct CatchUpCluster: RepeatableStep {
         if !work.nodes.lines.isEmpty {
             changes.append(PlannedChange("name the nodes that joined or left in the summary"))
         }
-        return changes.isEmpty ? .noop("versions, CAs and nodes are those of the backup") : .change(changes)
+        return changes.isEmpty ? .noop("versions, CAs and nodes match the backup") : .change(changes)
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
@@ -71,9 +71,9 @@ struct CatchUpCluster: RepeatableStep {
         return StepNote(notes.isEmpty ? nil : notes.joined(separator: "; "))
     }
 
-    /// Without the label, kubeadm does not count it as a master.
+    /// Gives a Node the label and the taint of a master.
     ///
-    /// Without the taint, it would get ordinary pods.
+    /// Without the label, kubeadm does not count the Node as a master. Without the taint, the Node would get ordinary pods.
     private func markAsMaster(_ master: Host, through api: KubernetesAPI, _ context: StepContext) async throws {
         let (node, others) = try await context.wait(within: .minutes(3), failure: "\(master.name) has no Node") {
             () -> Awaited<(NodeEntry, [NodeEntry])> in

@@ -7,14 +7,14 @@ struct EncryptionSinceBackup {
     /// The master's file, with the missing keys added for reading; nil if its API server has none.
     private(set) var configuration: EncryptionConfiguration?
     private(set) var added: [EncryptionPrefix] = []
-    /// About leftovers that the cluster could not read at the time of the backup either.
+    /// Warnings about leftover objects that the cluster could not read at the time of the backup either.
     private(set) var warnings: [String] = []
 
     private typealias Need = (resource: StoredResource, key: DecryptionKeys.Key)
 
-    /// Refuses what it cannot add.
+    /// Adds the missing keys, and refuses if a key cannot be added.
     ///
-    /// `saved` is the backup's own file, if it has one, and `archive` says where an operator finds that.
+    /// `saved` is the backup's own file, if it has one, and `archive` says where an operator can find that file.
     init(
         stored: [StoredResource: Set<EncryptionPrefix>],
         present: EncryptionConfiguration?,
@@ -35,7 +35,7 @@ struct EncryptionSinceBackup {
         let own = try DecryptionKeys(edited.text)
         for need in needs { try Self.requireAddable(need, beside: own, in: edited.path, source: source) }
         for need in needs { try? edited.read(need.resource, with: need.key) }
-        // The result decides, since a file in flow style or in JSON is not edited, or not as it should be.
+        // Check the result, because editing a file in flow style or JSON may fail or give a wrong result.
         let result = try? DecryptionKeys(edited.text)
         guard needs.allSatisfy({ result?.keys(of: $0.resource).contains($0.key) == true }) else {
             throw OperatorMessage.refusal(
@@ -60,11 +60,11 @@ struct EncryptionSinceBackup {
             for prefix in prefixes.sorted(by: { $0.description < $1.description }) {
                 let keys = prefix == .plainText ? [.identity] : then.keys(of: resource).filter { $0.prefix == prefix }
                 needs += keys.filter { !own.contains($0) }.map { (resource, $0) }
-                // Where the backup lacks the key, the master's key of that name is the only one to try.
+                // If the backup lacks the key, the master's key with the same name is the only one to try.
                 guard keys.isEmpty, !own.contains(where: { $0.prefix == prefix }) else { continue }
                 let lack =
                     "some \(resource.fullName) of the backup need \(prefix), which neither the master nor the backup has"
-                // Every backup has such a leftover, so only a cluster without any readable Secret is worth a refusal.
+                // Such a leftover would be in every backup, so refuse only if no Secret at all is readable.
                 let known = (own + then.keys(of: resource)).map(\.prefix) + [.plainText]
                 guard resource.fullName == "secrets", prefixes.isDisjoint(with: known) else {
                     warnings.append(lack + ": they stay unreadable")
@@ -101,7 +101,7 @@ struct EncryptionSinceBackup {
                 "\(path) and the backup have different aescbc keys with the name '\(prefix.name)', "
                     + "which the API server cannot always tell apart",
                 next:
-                    "while the cluster works: rollbook run encryption-rotate, which gives the present key a new name. "
+                    "while the cluster works: rollbook run encryption-rotate, which gives the current key a new name. "
                     + "If etcd's data is lost: rename that key in \(path) on every master"
             )
         }
@@ -129,7 +129,7 @@ extension ChangesSinceBackup {
         )
     }
 
-    /// The file that an old manifest names, as the master has it now.
+    /// The master's current copy of the file that an old manifest names.
     private func file(of server: APIServer, on master: HostName) async throws -> EncryptionConfiguration? {
         guard let path = server.encryptionFile else { return nil }
         guard let text = try await facts.read(FileTexts([path]), on: master)[path] else {

@@ -6,9 +6,9 @@ import RunEngine
 struct NodesSinceBackup {
     /// Hosts of the inventory whose Node the backup lacks.
     var joined: [Host] = []
-    /// Nodes of the backup that are no host of the inventory.
+    /// Nodes in the backup that match no host in the inventory.
     ///
-    /// They are never deleted: an inventory need not list every worker.
+    /// Rollbook never deletes these Nodes, because an inventory need not list every worker.
     var left: [String] = []
 
     var lines: [String] { [aboutJoined.map { "- " + $0 }, aboutLeft.map { "- " + $0 }].compactMap(\.self) }
@@ -51,7 +51,7 @@ extension ChangesSinceBackup {
         return found
     }
 
-    /// A master whose files are in the backup was there, and has no Node on purpose.
+    /// If a master's files are in the backup, the master existed then, and has no Node on purpose.
     private func isNew(_ host: Host) -> Bool {
         guard host.has(.master) else { return true }
         return controlPlane != .rebuilt && !backup.archives.contains { $0.kind == .master && $0.host == host.name }

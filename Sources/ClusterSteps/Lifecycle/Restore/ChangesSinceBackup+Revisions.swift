@@ -2,39 +2,39 @@ import BackupStore
 import ClusterModel
 import RunEngine
 
-/// How far etcd has counted since a backup, and where a restore has to start so that no client sees a revision twice.
+/// How far etcd's revision has advanced since a backup, and where a restore must start so that no client sees a revision twice.
 struct RevisionsSinceBackup {
     let ofBackup: Int64
-    /// The highest of the members that answer; nil if none does.
+    /// The highest revision of the members that answer; nil if none answers.
     let ofMembers: Int64?
-    /// The highest of members, backups and earlier restores.
+    /// The highest revision of all members, backups and earlier restores.
     let highestKnown: Int64
-    /// The latest of the clocks of the controller and the etcd hosts, in seconds since 1970.
+    /// The latest time on the clocks of the admin machine and the etcd hosts, in seconds since 1970.
     let clock: Int64
 
-    /// No cluster makes so many writes between two backups, and every restore moves the revision further than this.
+    /// No cluster makes this many writes between two backups, and every restore moves the revision further than this.
     private static let jumpOfRestore: Int64 = 1_000_000_000
-    /// Room for the writes that nothing has recorded, in case the clock is only just ahead of a known revision.
+    /// A margin for unrecorded writes, in case the clock is only just ahead of a known revision.
     private static let leastLead: Int64 = 10_000_000
     /// The year 2255.
     ///
-    /// Beyond it, revisions would not fit the numbers of JSON.
+    /// After that year, revisions would not fit into JSON numbers.
     private static let latestClock: Int64 = 9_000_000_000
 
     /// The time in microseconds.
     ///
-    /// No etcd writes a million times a second, so that is above the revisions of any cluster that
-    /// an earlier restore has started, also if nothing is left of that cluster and its controller.
+    /// No etcd writes a million times a second. So this number is above the revisions of any cluster that an earlier restore
+    /// started, even if that cluster and its admin machine are gone.
     static func revision(at clock: Int64) -> Int64 { min(max(0, clock), latestClock) * 1_000_000 }
 
     /// The revision at which the restored etcd starts.
     var first: Int64 {
         let byClock = Self.revision(at: clock)
-        // Otherwise a clock is wrong, now or at an earlier restore.
+        // If the time is not far enough above the known revisions, a clock is wrong now or was wrong at an earlier restore.
         return byClock - Self.leastLead > highestKnown ? byClock : highestKnown + Self.jumpOfRestore
     }
 
-    /// Nil where they cannot be counted: no member answers, or etcd was restored since.
+    /// The number of writes since the backup; nil if no member answers, or if etcd was restored since.
     var writes: Int64? {
         ofMembers.map { $0 - ofBackup }.flatMap { (0..<Self.jumpOfRestore).contains($0) ? $0 : nil }
     }
@@ -49,24 +49,24 @@ struct RevisionsSinceBackup {
         }
     }
 
-    /// The plan's line about clients that watch, where this etcd makes the members' data.
+    /// The plan's line about clients that watch, given the etcd version that creates the members' data.
     func start(with etcd: ProgramVersion) -> String {
         etcd.bumpsRevisions
             ? "  etcd starts far above \(highestKnown), the highest revision that is known (beyond 32 bits): clients that watch will list again"
-            : "- etcd \(etcd) cannot move the revision on, so clients that watch will miss changes. "
+            : "- etcd \(etcd) cannot raise the revision, so clients that watch will miss changes. "
                 + "Put a later patch of etcd \(etcd.release) into PATH, or restart all such pods afterwards"
     }
 }
 
 extension ChangesSinceBackup {
-    /// `health` is nil where no member is left to ask.
+    /// `health` is nil if no member is left to query.
     func revisions(by health: EtcdHealth?) async throws -> RevisionsSinceBackup {
         let ofBackup = backup.bestSnapshot?.facts.revision ?? 0
         let ofMembers = health?.statuses.filter(\.status.answers).map(\.status.revision).max()
         var highest = max(ofBackup, ofMembers ?? 0, try outlook.highestRevision())
         var clock = outlook.now.seconds
         for member in members {
-            // The controller's clock is enough; the hosts only help where that is wrong.
+            // The admin machine's clock is enough; the hosts' clocks matter only if that clock is wrong.
             guard case .seen(let last) = await facts.look(at: LastRestore(), on: member.name) else { continue }
             highest = max(highest, min(last.revision ?? 0, .max / 2))
             clock = max(clock, last.clock)

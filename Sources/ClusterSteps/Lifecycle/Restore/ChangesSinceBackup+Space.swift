@@ -2,15 +2,15 @@ import BackupStore
 import ClusterModel
 import RunEngine
 
-/// Whether an etcd that is restored from a backup takes writes: a snapshot keeps its size and its alarms.
+/// Whether an etcd restored from a backup accepts writes, given that a snapshot keeps its size and its alarms.
 struct SpaceSinceBackup {
     let hasAlarms: Bool
     let fileBytes: Int64
     /// An estimate of the file after compaction and defragmentation.
     let leastBytes: Int64
-    /// The smallest of the members.
+    /// The smallest quota of the members.
     let quota: Int64
-    /// Where an operator can raise it; nil where it comes back with the backup's own manifests.
+    /// The file in which an operator can raise the quota; nil if the quota is restored from the backup's own manifests.
     let quotaFile: String?
 
     /// etcd's largest request.
@@ -18,7 +18,7 @@ struct SpaceSinceBackup {
     /// With less room than this, the next write may raise NOSPACE.
     private static let margin: Int64 = 1536 << 10
 
-    /// The value of `--quota-backend-bytes`; 0 stands for the default, and a negative one for no limit.
+    /// Converts the value of `--quota-backend-bytes`, where 0 means the default and a negative value means no limit.
     static func quota(_ flag: Int64?) -> Int64 {
         guard let flag, flag != 0 else { return Int64(EtcdSpace.defaultQuota) }
         return flag < 0 ? .max : flag
@@ -32,7 +32,7 @@ struct SpaceSinceBackup {
             let enough = 2 * fileBytes + 2 * Self.margin
             throw .refusal(
                 "the backup's database has \(byteCount(fileBytes)), and may not fit etcd's quota of \(byteCount(quota)) "
-                    + "even after defragmentation: the restored cluster would take no writes",
+                    + "even after defragmentation: the restored cluster would refuse all writes",
                 next: quotaFile.map {
                     "on every etcd host, set --quota-backend-bytes=\(enough) in \($0); then plan again"
                 }
@@ -50,8 +50,8 @@ extension ChangesSinceBackup {
         let summary = try await snapshot()
         let fileBytes = backup.bestSnapshot?.file.plain.bytes ?? 0
         let (quota, file) = try await quotas().min { $0.bytes < $1.bytes } ?? (SpaceSinceBackup.quota(nil), nil)
-        // The pages of a defragmented database are 50 to 90 % full. Where the operator can raise the quota, the worst counts.
-        // Where not, only what certainly does not fit is refused.
+        // The pages of a defragmented database are 50 to 90 % full. If the operator can raise the quota, assume the worst case.
+        // Otherwise, refuse only a database that certainly does not fit.
         let defragmented = file == nil ? summary.liveBytes * 10 / 9 : summary.liveBytes * 2
         let leastBytes = min(fileBytes, backup.bestSnapshot?.facts.inUseBytes ?? .max, defragmented)
         return SpaceSinceBackup(
@@ -63,7 +63,7 @@ extension ChangesSinceBackup {
         )
     }
 
-    /// Those that the members will have after the restore.
+    /// The quotas that the members will have after the restore.
     private func quotas() async throws -> [(bytes: Int64, file: String?)] {
         let manifest = try await savedMaster()?.files.text(of: "\(facts.cluster.paths.kubernetes)/manifests/etcd.yaml")
         if controlPlane != .present, let manifest {

@@ -2,21 +2,21 @@ import BackupStore
 import ClusterModel
 import RunEngine
 
-/// The versions that wrote a backup, and those that will meet its data.
+/// The versions that wrote a backup, and the versions that will read its data.
 struct VersionsSinceBackup {
     typealias Versions = [(host: HostName, version: ProgramVersion)]
 
     let backup: BackupID
-    /// Of Kubernetes; nil if the backup does not say.
+    /// The Kubernetes version of the backup; nil if the backup does not record it.
     let saved: KubernetesVersion?
     let savedEtcd: ProgramVersion?
-    /// Those that stay as they are now.
+    /// The versions of the components that stay as they are now.
     ///
-    /// Programs that come back with the backup are not listed.
+    /// Components that are restored from the backup are not listed.
     var apiServers: Versions = []
     var members: Versions = []
     var kubelets: Versions = []
-    /// The newest good backup that the hosts' versions fit.
+    /// The newest good backup that is compatible with the hosts' versions.
     var fitting: BackupID?
 
     /// The version that `kubeadm-config` must get after the restore; nil if the backup's is right, or the masters differ.
@@ -29,7 +29,7 @@ struct VersionsSinceBackup {
         fitting.map { "restore the backup \($0)" } ?? "choose another backup (rollbook backups list)"
     }
 
-    /// Refuses programs that cannot work with the backup, and returns the plan's lines about other differences.
+    /// Refuses versions that cannot work with the backup, and returns the plan's lines about other differences.
     func review() throws(OperatorMessage) -> [String] {
         try requireFittingEtcd()
         guard let saved else { return [] }
@@ -53,8 +53,8 @@ struct VersionsSinceBackup {
         guard let present = apiServers.map(\.version).max(), present != saved else { return [] }
         var lines = [
             "- the backup is of Kubernetes \(saved), and the hosts stay at \(present)"
-                + (present > saved ? "; upgrade-rollback would take them back too" : ""),
-            "  kube-proxy and CoreDNS are those of the backup until the next upgrade",
+                + (present > saved ? "; upgrade-rollback would roll them back too" : ""),
+            "  kube-proxy and CoreDNS keep the backup's versions until the next upgrade",
         ]
         if let toRecord {
             lines.append("  kubeadm-config gets \(toRecord) again, so that new nodes join with that version")
@@ -103,7 +103,7 @@ extension ChangesSinceBackup {
         return found
     }
 
-    /// A backup from the middle of an upgrade has two, and the older API servers were reading its data.
+    /// A backup from the middle of an upgrade has two versions, and the older API servers could read its data.
     private func savedVersions() async throws -> [KubernetesVersion] {
         var found: [KubernetesVersion] = []
         for archive in backup.archives {
@@ -112,7 +112,7 @@ extension ChangesSinceBackup {
         return found
     }
 
-    /// Nil for data of 3.5, which a member of 3.6 keeps writing until all members are upgraded.
+    /// The backup's etcd version; nil for data in the 3.5 format, which 3.6 keeps writing until all members are upgraded.
     private var savedEtcd: ProgramVersion? {
         guard let version = ProgramVersion(backup.etcd.version) else { return nil }
         let storage = backup.bestSnapshot?.facts.storageVersion.flatMap { ProgramVersion($0) }

@@ -2,17 +2,17 @@ import BackupStore
 import ClusterModel
 import RunEngine
 
-/// How the cluster differs from a backup now: the one comparison of all runbooks that restore something.
+/// How the cluster differs from a backup now; all runbooks that restore something share this comparison.
 ///
-/// Each part is read when it is asked for. No plan relies on these facts, since the restore itself changes them.
+/// Each part is read on demand. No plan relies on these facts, since the restore itself changes them.
 struct ChangesSinceBackup {
     /// Which control plane will run on the restored data.
     enum ControlPlane {
-        /// The one that the masters have now.
+        /// The control plane that the masters have now.
         case present
-        /// The one from before an upgrade, on the same masters.
+        /// The control plane from before an upgrade, on the same masters.
         case rolledBack
-        /// The backup's, on bare hosts.
+        /// The backup's control plane, on new or reinstalled hosts.
         case rebuilt
     }
 
@@ -58,7 +58,7 @@ struct ChangesSinceBackup {
         self.target = target
     }
 
-    /// What is worth reading ahead, in one round trip for each host.
+    /// The facts to prefetch, in one round trip for each host.
     static func facts(on target: StepTarget) -> [FactRequest] {
         let paths = target.cluster.paths
         let ofMasters = target.present(target.cluster.hosts(in: .master)).flatMap {
@@ -78,13 +78,13 @@ struct ChangesSinceBackup {
 
     /// Refuses every difference that a restore of all of etcd cannot handle, and returns the plan's lines about the others.
     ///
-    /// The keys are left to `encryption.restore-keys`, which asks for each master.
+    /// `encryption.restore-keys` checks the encryption keys, for each master.
     func review() async throws -> [String] {
         var lines = try await versions().review()
         lines += try await space().review()
         if try await hasOtherCAs() {
             lines.append(
-                "  the CAs have changed since: cluster-info and extension API servers get the present ones again"
+                "  the CAs have changed since: cluster-info and extension API servers get the current ones again"
             )
         }
         return try await lines + nodes().lines
@@ -92,7 +92,7 @@ struct ChangesSinceBackup {
 
     /// The plan's lines for single objects.
     ///
-    /// They go through the present API servers, so revisions, keys and space are no obstacle.
+    /// The objects go through the running API servers, so revisions, keys and space do not matter.
     func reviewForObjects() async throws -> [String] {
         var lines: [String] = []
         let versions = try await versions()
@@ -100,7 +100,7 @@ struct ChangesSinceBackup {
             present.minor < saved.minor
         {
             lines.append(
-                "- the backup is of Kubernetes \(saved), and the cluster of \(present): it drops fields that it does not know"
+                "- the backup is of Kubernetes \(saved), and the cluster runs \(present): the API drops fields that it does not know"
             )
         }
         if try await hasOtherCAs() {
@@ -167,7 +167,7 @@ struct ChangesSinceBackup {
             do { return try APIServer(of: master, manifest: texts[path] ?? "") } catch let problem as OperatorMessage {
                 throw OperatorMessage.refusal(
                     "\(path) of \(master) cannot be used: \(problem.event)",
-                    next: "correct it, or take it from the backup's hosts/\(master).tar"
+                    next: "correct it, or copy it from the backup's hosts/\(master).tar"
                 )
             }
         }

@@ -2,19 +2,19 @@ import BackupStore
 import ClusterModel
 import RunEngine
 
-/// `backup.check-recovery`: finds out whether this controller could restore the new backup, and rebuild the masters from it.
+/// `backup.check-recovery`: checks whether the admin machine could restore the new backup, and rebuild the masters from it.
 ///
-/// The backup is whole either way, so the run does not fail. Its summary, `backups status` and `health` say what is missing.
+/// The backup is intact either way, so the run does not fail. The run's summary, `backups status` and `health` report what is missing.
 struct CheckRecovery: RepeatableStep {
     static let kind = "backup.check-recovery"
-    static let summary = "See whether this controller could restore the new backup, and rebuild the masters from it"
+    static let summary = "Check whether this machine could restore the new backup, and rebuild the masters from it"
     static let stepClass = StepClass.idempotent
-    /// It writes on the controller only.
+    /// The step writes only on the admin machine.
     var traits: StepTraits { StepTraits(Self.stepClass, changesHost: false) }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         .change([
-            PlannedChange("see whether this controller could restore the new backup, and rebuild the masters from it")
+            PlannedChange("check whether this machine could restore the new backup, and rebuild the masters from it")
         ])
     }
 

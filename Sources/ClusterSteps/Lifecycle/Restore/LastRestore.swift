@@ -8,7 +8,7 @@ struct LastRestore: ChangingFact {
     struct Value: Codable, Sendable, Hashable {
         /// In seconds since 1970.
         let clock: Int64
-        /// Nil if no restore has left a note.
+        /// Nil if no restore has recorded a revision on this host.
         let revision: Int64?
     }
 

@@ -2,10 +2,10 @@ import BackupStore
 import ClusterModel
 import RunEngine
 
-/// The masters that a backup knew, and which master of the inventory takes the place of each.
+/// The masters in a backup, and which master of the inventory replaces each.
 struct LostControlPlane {
     struct Master {
-        /// Its name in the inventory of that time.
+        /// The master's name in the inventory at the time of the backup.
         let host: HostName
         /// The name of its Node, which kubeadm also gives to its member of etcd.
         let node: String
@@ -15,11 +15,11 @@ struct LostControlPlane {
         let etcd: ComponentSettings
     }
 
-    /// A master of the inventory, and the lost one whose files it gets.
+    /// A master of the inventory, and the lost master whose files it gets.
     struct Succession {
         let host: Host
         let old: Master
-        /// False where there are more new masters than lost ones with files: it then only has its settings from `old`.
+        /// False if there are more new masters than lost masters with files; this host then only copies its settings from `old`.
         let takesItsPlace: Bool
 
         var node: String { takesItsPlace && old.host == host.name ? old.node : host.name.text.lowercased() }
@@ -28,7 +28,7 @@ struct LostControlPlane {
 
     let manifest: Manifest
     let successions: [Succession]
-    /// Every master of that time, also one that gave the backup no files: the names of their Nodes, and their addresses.
+    /// The Node name and address of every master at the time of the backup, including masters without files in the backup.
     let members: [(node: String, address: String)]
     /// `ADDRESS:PORT`, where the workers look for the API.
     let endpoint: String
@@ -66,7 +66,7 @@ struct LostControlPlane {
         successions = Self.pair(target.present(facts.cluster.hosts(in: .master)), with: lost)
     }
 
-    /// Nil for one that was halfway through some repair when the backup was taken.
+    /// Returns nil for a master that was in the middle of a repair when the backup was taken.
     private static func master(in files: ArchivedFiles, _ paths: ClusterPaths) throws -> Master? {
         func settings(_ program: String) throws -> ComponentSettings? {
             try files.text(of: "\(paths.kubernetes)/manifests/\(program).yaml").map {
@@ -80,7 +80,7 @@ struct LostControlPlane {
         return Master(host: host, node: node, address: address, files: files, apiServer: apiServer, etcd: etcd)
     }
 
-    /// By name, then by address, then in their order.
+    /// Pairs new and lost masters by name, then by address, then in their order.
     static func pair(_ hosts: [Host], with lost: [Master]) -> [Succession] {
         var free = lost
         var taken: [HostName: Master] = [:]
@@ -107,12 +107,12 @@ struct LostControlPlane {
         Dictionary(successions.filter(\.takesItsPlace).map { ($0.old.address, $0.host.clusterAddress) }) { $1 }
     }
 
-    /// Lost masters whose address no master of the inventory has: nothing shows that those were wiped.
+    /// The lost masters whose address no master of the inventory has, so that nothing shows that they were wiped.
     var elsewhere: [(node: String, address: String)] {
         members.filter { member in !successions.contains { $0.host.clusterAddress == member.address } }
     }
 
-    /// The masters whose Node the backup lacks; one that only gave the backup no files has its own.
+    /// The masters whose Node is not in the backup; a master that only has no files in the backup still has its Node there.
     var newcomers: [Succession] {
         successions.filter { succession in
             let hasOwnNode = !succession.takesItsPlace && members.contains { $0.node == succession.node }
@@ -122,7 +122,7 @@ struct LostControlPlane {
 
     /// The Nodes that no kubelet will report again.
     ///
-    /// A name that a worker has now is not the lost master's any more.
+    /// If a worker now has a lost master's name, that Node is not stale.
     func staleNodes(in cluster: Cluster) -> [String] {
         members.map(\.node).filter { node in
             let isUsedByMaster = successions.contains { $0.node == node }
@@ -133,9 +133,9 @@ struct LostControlPlane {
 }
 
 extension String {
-    /// With each whole address that `addresses` has replaced, all at once: two hosts may have swapped theirs.
+    /// Replaces each whole address that is a key of `addresses`, all in one pass, because two hosts may have swapped addresses.
     func replacing(addresses: [String: String]) -> String {
-        // IPv6 first, so that its colons are not taken for those before a port.
+        // Match IPv6 first, so that its colons are not mistaken for the colon before a port.
         replacing(/[0-9A-Fa-f]*(?::[0-9A-Fa-f]*){2,7}(?![0-9A-Fa-f.:])|[0-9]+(?:\.[0-9]+){3,}/) {
             addresses[String($0.0)] ?? String($0.0)
         }

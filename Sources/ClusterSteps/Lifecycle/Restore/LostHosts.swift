@@ -1,17 +1,17 @@
 import ClusterModel
 import RunEngine
 
-/// The masters and etcd hosts that a restore does without (`--without`), because they are gone.
+/// The masters and etcd hosts that a restore leaves out (`--without`), because they are gone.
 ///
-/// A host that cannot be reached from here may still serve clients, and write what the restored cluster never hears of. So an operator
-/// has to say that it is powered off, and no host that is left may get an answer from it.
+/// A host that is unreachable from here may still serve clients, and accept writes that the restored cluster never sees. So the
+/// operator must confirm that the host is powered off, and no remaining host may get an answer from it.
 struct LostHosts {
     let hosts: [Host]
-    /// How many members the cluster had, and has afterwards.
+    /// The number of members before and after the restore.
     private let members: (before: Int, after: Int)
     private let target: StepTarget
 
-    /// The one that its advice names.
+    /// The runbook that the next steps name.
     private let runbook: String
 
     init(_ target: StepTarget, in runbook: String) {
@@ -28,11 +28,11 @@ struct LostHosts {
 
     private var names: String { hosts.map(\.name.text).joined(separator: ", ") }
 
-    /// What an operator has to know who leaves them out, as lines of a plan.
+    /// The plan's lines about the consequences of leaving these hosts out.
     var outlook: [String] {
         guard !hosts.isEmpty else { return [] }
         let spare = Quorum.tolerated(voters: members.after)
-        var lines = ["- \(names) must be powered off: what still runs there would serve clients another cluster"]
+        var lines = ["- \(names) must be powered off: anything still running there would serve the old cluster"]
         if members.after < members.before {
             lines.append(
                 "- etcd has \(members.after) member\(members.after == 1 ? "" : "s") afterwards, not \(members.before): "
@@ -41,7 +41,7 @@ struct LostHosts {
         }
         return lines
             + hosts.map { host in
-                // After another runbook, the programs on it need not fit the cluster any more.
+                // After any other runbook, the binaries on the host may no longer match the cluster.
                 runbook == "etcd-restore"
                     ? "  \(host.name) comes back when it is switched on, alone, with: rollbook run etcd-member-replace "
                         + "--host \(host.name) --reason dead"
@@ -49,14 +49,14 @@ struct LostHosts {
             }
     }
 
-    /// The command that restores a backup without them, and without one more.
+    /// The command that restores a backup without these hosts, and optionally without one more.
     func command(_ backup: String, losing more: Host? = nil) -> String {
         let all = (hosts + (more.map { [$0] } ?? [])).map(\.name.text)
         return "rollbook run \(runbook) --backup \(backup) --confirm \(target.cluster.id)"
             + (all.isEmpty ? "" : " --powered-off \(all.joined(separator: ","))")
     }
 
-    /// Why a restore cannot begin: a host that nobody left out cannot be reached; nil when all can.
+    /// The error for an unreachable host that the operator has not left out; nil if all hosts are reachable.
     func unreachable(_ facts: any FactReader, restoring backup: String) async -> OperatorMessage? {
         for host in target.present(Self.serving(target.cluster)) {
             do throws(FactFailure) { _ = try await facts.read(HostIdentity(), on: host.name) } catch {
@@ -78,19 +78,19 @@ struct LostHosts {
         Set((text ?? "").split { $0 == "," || $0 == " " }.map(String.init))
     }
 
-    /// Refuses unless the operator has said of exactly these hosts that they are off.
-    func requireNamed(in said: String?, restoring backup: String) throws(OperatorMessage) {
-        let said = Self.names(in: said)
-        if let name = said.subtracting(hosts.map(\.name.text)).min() {
+    /// Refuses unless the operator has confirmed that exactly these hosts are powered off.
+    func requireNamed(in named: String?, restoring backup: String) throws(OperatorMessage) {
+        let named = Self.names(in: named)
+        if let name = named.subtracting(hosts.map(\.name.text)).min() {
             throw OperatorMessage(
                 .usage,
                 at: "--powered-off \(name)",
                 "it is not a master or an etcd host",
                 state: "Nothing was changed",
-                next: "take it out of --powered-off, and use --without \(name)"
+                next: "remove it from --powered-off, and use --without \(name)"
             )
         }
-        if let host = hosts.first(where: { !said.contains($0.name.text) }) {
+        if let host = hosts.first(where: { !named.contains($0.name.text) }) {
             throw OperatorMessage(
                 .refused,
                 at: host.name.text,
@@ -101,7 +101,7 @@ struct LostHosts {
         }
     }
 
-    /// Refuses when one of them answers a host that is left, or when none of those can ask.
+    /// Refuses if one of these hosts answers a remaining host, or if no remaining host can check.
     func requirePoweredOff(_ facts: any FactReader) async throws {
         let survivors = target.present(Self.serving(target.cluster))
         for host in hosts {
@@ -111,7 +111,7 @@ struct LostHosts {
                 .refused,
                 at: host.name.text,
                 found.hearing.map { "it is not powered off: \($0.name) gets an answer from \(host.clusterAddress)" }
-                    ?? "no other host can tell whether it is powered off: that takes curl or bash",
+                    ?? "no other host can tell whether it is powered off: the check needs curl or bash",
                 state: "Nothing was changed",
                 next: "switch it off, or restore with it: do not leave \(host.name) out"
             )

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// `restore.make-writable`: disarms the alarms that came back with a snapshot, and shrinks a database that is near its quota.
+/// `restore.make-writable`: disarms the alarms that were restored with a snapshot, and shrinks a database that is near its quota.
 ///
 /// The alarms name members of the old cluster. All restored members have the same data, so even CORRUPT no longer applies.
 struct MakeEtcdWritable: RepeatableStep {
@@ -10,7 +10,7 @@ struct MakeEtcdWritable: RepeatableStep {
     static let stepClass = StepClass.idempotent
 
     @Parameter("the backup's id") var backup: String
-    @Parameter("the age identity file on the controller, for an encrypted backup") var identity = ""
+    @Parameter("the age identity file on the admin machine, for an encrypted backup") var identity = ""
     @Parameter("true: the members get the backup's manifests, with its quota") var savedQuota = false
 
     private static let defragmentationTimeout = Duration.minutes(10)
@@ -49,9 +49,9 @@ struct MakeEtcdWritable: RepeatableStep {
             () -> Awaited<EtcdHealth> in
             let health = await EtcdHealth.now(context)
             let isWhole = health.healthy.count == members.count && !health.members.isEmpty
-            return isWhole ? .done(health) : .notYet("not every member knows a leader", next: Diagnosis.etcdMembers)
+            return isWhole ? .done(health) : .notYet("not every member has a leader", next: Diagnosis.etcdMembers)
         }
-        // Only the data of this run's restore is touched. An alarm that one of its own members has raised is true.
+        // Touch only the data that this run restored. An alarm that one of the restored members raised is real.
         guard try context.results(of: RestoreEtcdData.kind).count(where: \.succeeded) == members.count else {
             throw StepFault("restore.make-writable needs a stage with etcd.restore-data before it")
         }
@@ -63,7 +63,7 @@ struct MakeEtcdWritable: RepeatableStep {
                 next: "rollbook abandon \(context.run) puts the old data back"
             )
         }
-        // First, since etcd refuses a compaction under CORRUPT.
+        // Disarm first, because etcd refuses a compaction while CORRUPT is active.
         if let first = members.first, !health.alarms.isEmpty {
             try await context.output(of: RemoteCommand(Script.disarmRestored, [pki]), on: first)
         }

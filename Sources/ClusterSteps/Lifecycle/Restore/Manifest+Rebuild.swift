@@ -4,7 +4,7 @@ package import ClusterModel
 extension Manifest {
     /// Why `control-plane-rebuild` could not use this backup; nil if it could.
     ///
-    /// Only the names of the archived files count, so an encrypted backup needs no key for this.
+    /// The check uses only the names of the archived files, so it needs no key for an encrypted backup.
     package func rebuildObstacle(in cluster: Cluster) -> RestoreObstacle? {
         func obstacle(_ why: String, next: String) -> RestoreObstacle {
             RestoreObstacle(why: "control-plane-rebuild cannot use backup \(id): \(why)", next: next)
@@ -17,11 +17,11 @@ extension Manifest {
         let masters = archives.filter { $0.kind == .master && $0.file(at: "\(manifests)/kube-apiserver.yaml") != nil }
         guard !masters.isEmpty else {
             return obstacle(
-                "it has the files of no master",
+                "it has no files from any master",
                 next: "choose one that nightly-backup made: rollbook backups list"
             )
         }
-        // One master without it may have been in the middle of a repair.
+        // A single master without etcd.yaml may have been in the middle of a repair.
         let whole = masters.filter { $0.file(at: "\(manifests)/etcd.yaml") != nil }
         guard !whole.isEmpty else {
             return obstacle(

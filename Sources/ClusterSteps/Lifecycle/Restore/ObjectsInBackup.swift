@@ -2,7 +2,7 @@ import BackupStore
 import ClusterModel
 import RunEngine
 
-/// The objects of a backup that an operator has asked for, as both steps of `objects-restore` read them.
+/// The objects that an operator has selected from a backup, which both steps of `objects-restore` read.
 struct ObjectsInBackup {
     let manifest: Manifest
     let all: [ClusterObject]

@@ -2,12 +2,12 @@ import BackupStore
 import ClusterModel
 import RunEngine
 
-/// `rebuild.open`: proves that a backup has all that a control plane is made of, and that none of the old one is left.
+/// `rebuild.open`: checks that a backup has everything that a control plane needs, and that nothing of the old one still runs.
 ///
-/// Two control planes with one CA behind one endpoint would both be believed by the workers.
+/// The workers would trust both of two control planes with the same CA behind the same endpoint.
 struct OpenRebuild: ConsequentialStep {
     static let kind = "rebuild.open"
-    static let summary = "Prove that a backup can rebuild the control plane, and that no old master serves"
+    static let summary = "Verify that a backup can rebuild the control plane, and that no old master serves"
     static let stepClass = StepClass.read
     var losses: [String] {
         ["pods that were created after the backup: their kubelets stop them, and start the backup's"]
@@ -15,7 +15,7 @@ struct OpenRebuild: ConsequentialStep {
 
     @Parameter("the backup's id") var backup: String
     @Parameter("the cluster's id, to confirm the rebuild") var confirm = ""
-    @Parameter("the age identity file on the controller, for an encrypted backup") var identity = ""
+    @Parameter("the age identity file on the admin machine, for an encrypted backup") var identity = ""
     @Parameter("old masters at other addresses that are known to be off") var poweredOff: [String] = []
 
     func facts(on target: StepTarget) -> [FactRequest] {
@@ -48,7 +48,7 @@ struct OpenRebuild: ConsequentialStep {
         lines += plane.successions.map {
             "  \($0.node) (\($0.host.clusterAddress)) \($0.takesItsPlace ? "takes the place" : "gets the settings") of \($0.old.node) (\($0.old.address))"
         }
-        lines.append("  the workers stay with \(plane.endpoint)")
+        lines.append("  the workers keep using \(plane.endpoint)")
         let changes = try changes(facts, target)
         lines.append(try await changes.revisions(by: nil).start(with: try await outlook.etcdVersion(for: manifest)))
         lines += try await changes.review()
@@ -60,7 +60,7 @@ struct OpenRebuild: ConsequentialStep {
         if let left = facts.cluster.hosts(in: .master).first(where: { target.without.contains($0.name) }) {
             throw OperatorMessage.refusal(
                 "\(left.name) is left out, and may still serve",
-                next: "take it out of the inventory, and name it in --powered-off"
+                next: "remove it from the inventory, and name it in --powered-off"
             )
         }
         try await requireBareMasters(plane, facts)
@@ -84,7 +84,7 @@ struct OpenRebuild: ConsequentialStep {
 
     private func requireBareMasters(_ plane: LostControlPlane, _ facts: any FactReader) async throws {
         for host in plane.successions.map(\.host) {
-            // Else the host that is seen to be bare is not the one that has the old master's address.
+            // Otherwise, the host that was found empty might not be the host that has the old master's address.
             if case .seen(let own) = await UnboundFacts(facts).look(
                 at: HostAddresses(facts.cluster.paths),
                 on: host.name
@@ -101,9 +101,9 @@ struct OpenRebuild: ConsequentialStep {
             let files = try await facts.traces(on: host.name).files
             guard !files.isEmpty else { continue }
             throw OperatorMessage.refusal(
-                "\(host.name) is not bare: it has \(files.prefix(3).listed)",
+                "\(host.name) is not an empty host: it has \(files.prefix(3).listed)",
                 next:
-                    "while a master is left, use etcd-restore and master-replace (Docs/Recovery.md); else install it again"
+                    "while a master is left, use etcd-restore and master-replace (Docs/Recovery.md); otherwise reinstall it"
             )
         }
     }
@@ -119,7 +119,7 @@ struct OpenRebuild: ConsequentialStep {
                 state: "Nothing was changed"
             )
         }
-        // The masters may have nothing to ask with yet.
+        // The new masters may not have a tool for this check yet.
         let witnesses = target.present(
             cluster.hosts(in: .loadBalancer) + cluster.hosts(in: .master) + cluster.hosts(in: .worker).prefix(2)
         )
@@ -159,7 +159,7 @@ struct OpenRebuild: ConsequentialStep {
         }
     }
 
-    /// Masters that joined after the backup: HAProxy lists them beside those that the backup knows.
+    /// The masters that joined after the backup, which HAProxy lists beside the masters in the backup.
     private func laterMasters(
         _ plane: LostControlPlane,
         _ facts: any FactReader,
@@ -183,7 +183,7 @@ struct OpenRebuild: ConsequentialStep {
         return later.sorted { $0.key < $1.key }.map { ($0.value, $0.key) }
     }
 
-    /// A worker with another CA would never reach the new API servers, and its pods would be given to the others while they still run.
+    /// A worker with another CA would never reach the new API servers, and its pods would be rescheduled while they still run.
     private func requireTrust(in manifest: Manifest, _ facts: any FactReader, _ target: StepTarget) async throws {
         guard let saved = manifest.identity.caFingerprint else { return }
         var strangers: [String] = []
@@ -196,14 +196,14 @@ struct OpenRebuild: ConsequentialStep {
         throw OperatorMessage(
             .security,
             at: backup,
-            "its CA (SHA-256 \(saved.prefix(16))…) is not that of \(strangers.listed)",
+            "its CA (SHA-256 \(saved.prefix(16))…) is not the CA of \(strangers.listed)",
             state: "Nothing was changed",
             next: "choose a backup from after the last ca-rotate; "
                 + "or switch those workers off, leave them out with --without, and install and join them again afterwards"
         )
     }
 
-    /// Refuses new addresses at which a worker would not look for the API.
+    /// Refuses new addresses for the masters if a worker would not look for the API there.
     private func requireEndpoint(of plane: LostControlPlane, _ facts: any FactReader, _ target: StepTarget) async throws
     {
         var addresses = [plane.endpoint.hostOfURL]

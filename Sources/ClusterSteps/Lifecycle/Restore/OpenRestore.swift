@@ -2,21 +2,21 @@ import BackupStore
 import ClusterModel
 import RunEngine
 
-/// `restore.open`: proves, before anything is stopped, that a backup can be restored and is this cluster's own.
+/// `restore.open`: verifies, before anything is stopped, that a backup can be restored and belongs to this cluster.
 ///
-/// The plan has all that can be known without writing: cluster id and CA, the files, the key, programs and space. The run adds
-/// level 3: the snapshot is restored on the controller into a scratch etcd, with the tools that the restore itself will use.
+/// The plan checks everything that needs no writes: cluster id and CA, the files, the key, binaries and space. The run adds level
+/// 3: it restores the snapshot into a scratch etcd on the admin machine, with the binaries that the restore itself will use.
 struct OpenRestore: Step {
     static let kind = "restore.open"
-    static let summary = "Prove that a backup can be restored and belongs to this cluster"
+    static let summary = "Verify that a backup can be restored and belongs to this cluster"
     static let stepClass = StepClass.read
 
     @Parameter("the backup's id") var backup: String
     @Parameter("the cluster's id, to confirm the restore") var confirm: String?
-    @Parameter("age identity file on the controller, for an encrypted backup") var identity: String?
+    @Parameter("age identity file on the admin machine, for an encrypted backup") var identity: String?
     @Parameter("hosts left out that are known to be off, separated by commas") var poweredOff: String?
     @Parameter("true: no restore follows, so nothing has to be confirmed") var rehearsal = false
-    @Parameter("the runbook that its advice names") var runbook = "etcd-restore"
+    @Parameter("the runbook to name in next steps") var runbook = "etcd-restore"
 
     /// An input that was not given is an empty text.
     private var key: String? { identity.flatMap { $0.isEmpty ? nil : $0 } }
@@ -25,7 +25,7 @@ struct OpenRestore: Step {
         let backup: String
         let revision: Int64
         let keys: Int64
-        /// How many a restored etcd has at least, when all leases have run out; nil in runs of earlier releases.
+        /// The number of keys that a restored etcd has once all leases have expired; nil in runs of earlier releases.
         let leastKeys: Int64?
         /// Version of the servers when the backup was taken.
         let etcd: String
@@ -35,7 +35,7 @@ struct OpenRestore: Step {
         var firstRevision: Int64?
     }
 
-    /// Copies of released runbooks tell a rollback only by this parameter.
+    /// In copies of released runbooks, only the parameter `runbook` identifies a rollback.
     private func changes(_ facts: any FactReader, _ target: StepTarget) throws -> ChangesSinceBackup {
         let controlPlane: ChangesSinceBackup.ControlPlane = runbook == "upgrade-rollback" ? .rolledBack : .present
         return try ChangesSinceBackup(backup, identity: key, for: controlPlane, facts, target)
@@ -111,7 +111,7 @@ struct OpenRestore: Step {
             }
         } else if let (host, status) = health.unasked.first {
             lines.append(
-                "- etcd on \(host) cannot be asked, and may work (\(status.problem ?? "")): "
+                "- etcd on \(host) cannot be queried, and may be working (\(status.problem ?? "")): "
                     + "everything written since the backup is lost, and cannot be counted"
             )
         } else {
@@ -128,12 +128,12 @@ struct OpenRestore: Step {
         let etcd = if let missingEtcd { missingEtcd.version } else { try await outlook.etcdVersion(for: manifest) }
         lines += [revisions.start(with: etcd)] + differences + lost.outlook
         let taking = missingEtcd.map {
-            [PlannedChange("take \($0.name) from \($0.host.name), and keep it beside the backups")]
+            [PlannedChange("copy \($0.name) from \($0.host.name), and keep it beside the backups")]
         }
         return .change(
             (taking ?? []) + [
                 PlannedChange(
-                    "restore backup \(backup) in a scratch etcd first, and compare whose it is",
+                    "restore backup \(backup) in a scratch etcd first, and check which cluster it belongs to",
                     diff: lines,
                     commands: ["rollbook backups verify \(backup) --level 3"]
                 )
@@ -141,7 +141,7 @@ struct OpenRestore: Step {
         )
     }
 
-    /// The run asks this again: its plan may be old, or be that of a release which did not ask.
+    /// The run repeats this check, because its plan may be old, or may come from a release without the check.
     private func requireFit(
         _ manifest: Manifest,
         _ facts: any FactReader,
@@ -155,9 +155,9 @@ struct OpenRestore: Step {
         try await outlook.requireRestorable(manifest.id, members: members, identity: key)
     }
 
-    /// Nil if a fitting etcd is at hand; else a host's, which the run takes.
+    /// Returns nil if a suitable etcd is available here, otherwise a host's etcd that the run will copy.
     ///
-    /// Throws if there is neither.
+    /// Throws if neither exists.
     private func etcdToTake(
         for manifest: Manifest,
         _ facts: any FactReader,
@@ -248,7 +248,7 @@ extension StepContext {
 }
 
 extension EtcdHealth {
-    /// The member with the newest data when there is no quorum; what it has may be all that is left of the nights since.
+    /// The member with the newest data if there is no quorum; it may have the only copy of the writes since the backup.
     fileprivate var newestWithoutQuorum: (host: HostName, status: EtcdStatus.Value)? {
         guard !Quorum.holds(healthy: healthyVoters, of: voters) else { return nil }
         return statuses.filter(\.status.answers).max { $0.status.revision < $1.status.revision }

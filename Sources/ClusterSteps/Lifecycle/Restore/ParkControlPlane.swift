@@ -3,10 +3,10 @@ import RunEngine
 
 /// `controlplane.park`: stops a master's API server, controller manager and scheduler in order.
 ///
-/// All of them on every master, before etcd's data is replaced: an API server that goes on would serve what it has cached, and
-/// write it. Their manifests are moved out of the kubelet's folder. An API server that is told to end waits for its clients'
-/// watches, which never end, and for etcd, which may be gone: up to 30 s of outage. Here it is killed after 3 s. Short requests are
-/// over by then, and etcd has all that it acknowledged.
+/// All three must stop on every master before etcd's data is replaced, because a running API server would serve its cache and
+/// write it back. The step moves their manifests out of the kubelet's folder. On shutdown, an API server waits for its clients'
+/// watches, which never end, and for etcd, which may be gone. That adds up to 30 s of outage, so the step kills it after 3 s.
+/// Short requests have finished by then, and etcd has every write that it acknowledged.
 struct ParkControlPlane: Step {
     static let kind = "controlplane.park"
     static let summary = "Stop a master's API server, controller manager and scheduler"
@@ -43,7 +43,7 @@ struct ParkControlPlane: Step {
         do { try await run(Script.parkControlPlane, context) } catch let problem as OperatorMessage
             where problem.code == .stepFailed
         {
-            // A step that failed is not undone when the run is abandoned, and a host without an API server would be left.
+            // Abandoning a run does not undo a failed step, so restart the components now, or the host would have no API server.
             try await run(Script.startControlPlane, part: "start", context)
             throw OperatorMessage(
                 .stepFailed,

@@ -2,11 +2,11 @@ import BackupStore
 import ClusterModel
 import RunEngine
 
-/// `etcd.prepare-data`: makes a member's data from a backup on the controller, and brings it to the host, beside the old data.
+/// `etcd.prepare-data`: creates a member's data from a backup on the admin machine, and copies it to the host, beside the old data.
 ///
-/// Nothing is stopped for it, so that whatever can fail (tools, room, the link) fails while the old cluster still runs. All members
-/// get the same snapshot, the same list of members and the same new token (the run's), each its own name. The database's SHA-256 is
-/// compared on the host; `etcd.restore-data` then only renames.
+/// The step stops nothing, so that whatever can fail (tools, space, the connection) fails while the old cluster still runs. All
+/// members get the same snapshot, the same member list and the same new token (from the run's id), and each gets its own name. The
+/// step verifies the database's SHA-256 on the host, so `etcd.restore-data` only has to rename.
 struct PrepareEtcdData: Step {
     static let kind = "etcd.prepare-data"
     static let summary = "Make a member's data from a backup, beside its old data"
@@ -14,10 +14,10 @@ struct PrepareEtcdData: Step {
     static let reversal = Reversal.undoable
 
     @Parameter("the backup's id") var backup: String
-    @Parameter("age identity file on the controller, for an encrypted backup") var identity: String?
-    @Parameter("true: send it gently, check it, and remove it again") var rehearsal = false
+    @Parameter("age identity file on the admin machine, for an encrypted backup") var identity: String?
+    @Parameter("true: send the data slowly, check it, and remove it again") var rehearsal = false
 
-    /// A rehearsal leaves nothing, and must not keep a real restore from owning the hosts.
+    /// A rehearsal leaves nothing behind, and must not keep a real restore from owning the hosts.
     var traits: StepTraits {
         rehearsal ? StepTraits(Self.stepClass, changesHost: false) : StepTraits(Self.stepClass, Self.reversal)
     }
@@ -25,11 +25,11 @@ struct PrepareEtcdData: Step {
     /// An input that was not given is an empty text.
     private var key: String? { identity.flatMap { $0.isEmpty ? nil : $0 } }
 
-    /// In place of the run's id, so that each rehearsal removes what a killed one left.
+    /// Used instead of the run's id, so that each rehearsal removes what a killed rehearsal left.
     private static let rehearsalName = "rehearsal"
 
     struct Output: Codable, Sendable {
-        /// Of `member/snap/db`.
+        /// The digest of `member/snap/db`.
         let database: FileDigest
     }
 
@@ -43,11 +43,11 @@ struct PrepareEtcdData: Step {
         let manifest = try facts.view((any RestoreOutlook).self).backup(backup).manifest
         let found = try await facts.read(EtcdInstallation(paths: facts.cluster.paths), on: target.name)
         guard found.form != .none, !found.dataDirectory.isEmpty, let best = manifest.bestSnapshot else {
-            return .blocked(OperatorMessage(.refused, "it is not known where its etcd keeps its data"))
+            return .blocked(OperatorMessage(.refused, "the data directory of its etcd is unknown"))
         }
         let need = best.file.plain.bytes * 2 + 128 << 20
         let beside = found.dataDirectory + (found.isMountPoint ? "/" : "") + ".restore-"
-        let makeRoom = "make room there; a rehearsal that was killed may have left \(beside)\(Self.rehearsalName)*"
+        let makeRoom = "free space there; a rehearsal that was killed may have left \(beside)\(Self.rehearsalName)*"
         guard found.freeBytes > need else {
             return .blocked(
                 OperatorMessage(
@@ -74,7 +74,7 @@ struct PrepareEtcdData: Step {
             PlannedChange(
                 "make the data of \(found.name) from revision \(best.facts.revision), in \(place)\(log)\(end); etcd keeps running",
                 commands: [
-                    "etcdutl snapshot restore (on the controller) --name \(found.name) --initial-cluster \(all) "
+                    "etcdutl snapshot restore (on this machine) --name \(found.name) --initial-cluster \(all) "
                         + "--initial-cluster-token RUN --bump-revision N --mark-compacted",
                     "rm -r \(beside)\(Self.rehearsalName)*, if a rehearsal has left that",
                     "tar --extract into \(place)",
@@ -83,7 +83,7 @@ struct PrepareEtcdData: Step {
         ])
     }
 
-    /// A kubelet evicts pods when less than 10 % of its disk is free, or 15 % of that of the images.
+    /// A kubelet evicts pods when less than 10 % of its disk is free, or less than 15 % of the disk that holds the images.
     private static func requireNoDiskPressure(
         after bytes: Int64,
         next: String,
@@ -103,7 +103,7 @@ struct PrepareEtcdData: Step {
         )
     }
 
-    /// All etcd hosts that nobody left out, by the names and peer URLs that they are set up with.
+    /// All etcd hosts that the operator has not left out, with their configured names and peer URLs.
     private static func initialCluster(_ facts: any FactReader, _ target: StepTarget) async throws -> String {
         var all: [(host: HostName, name: String, peer: String)] = []
         for host in target.present(facts.cluster.etcdHosts) {
@@ -112,7 +112,7 @@ struct PrepareEtcdData: Step {
                 throw OperatorMessage(
                     .refused,
                     at: host.name.text,
-                    "it is not known by what name and peer URL it is a member"
+                    "the name or peer URL of its etcd member is unknown"
                 )
             }
             if let other = all.first(where: { $0.name == found.name || $0.peer == found.peerURL }) {
@@ -174,13 +174,13 @@ struct PrepareEtcdData: Step {
         return Output(database: packed.database)
     }
 
-    /// All members must get the same one, so it comes from the journal, or else from the time in the run's id.
+    /// All members must get the same first revision, so it comes from the journal, or else from the time in the run's id.
     private static func firstRevision(_ context: StepContext) throws -> Int64? {
         if let opened = try context.openedRestore { return opened.firstRevision }
         return RevisionsSinceBackup.revision(at: try BackupID(context.run).moment.seconds)
     }
 
-    /// Runs a script whose values begin with run and attempt.
+    /// Runs a script whose arguments start with the run and the attempt.
     @discardableResult
     private func run(
         _ script: StaticString,
@@ -204,7 +204,7 @@ struct PrepareEtcdData: Step {
             throw OperatorMessage(
                 .storage,
                 "its data could not be made on the host: \(result.errorOutput.lastLine)",
-                state: "The old data is as it was, and this step stopped nothing"
+                state: "The old data is unchanged, and this step stopped nothing"
             )
         }
         return result.output.text
@@ -217,8 +217,8 @@ struct PrepareEtcdData: Step {
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
         guard !rehearsal else { return .notDone(detail: "a rehearsal is simply repeated") }
-        let said = try await run(Script.prepareEtcdDataProbe, context)
-        let words = said.split(whereSeparator: \.isWhitespace)
+        let printed = try await run(Script.prepareEtcdDataProbe, context)
+        let words = printed.split(whereSeparator: \.isWhitespace)
         guard words.count == 2, let bytes = Int64(words[0]),
             let digest = FileDigest(bytes: bytes, sha256: String(words[1]))
         else { return .notDone(detail: "its data was not complete; nothing of it is left") }

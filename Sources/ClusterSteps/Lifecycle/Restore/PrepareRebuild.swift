@@ -5,18 +5,18 @@ import RunEngine
 /// `rebuild.prepare`: `node.prepare` with the versions and the registry that a lost master had, and its runtime's files.
 struct PrepareRebuild: RepeatableStep {
     static let kind = "rebuild.prepare"
-    static let summary = "Install the packages and images of a backup's version on a bare master"
+    static let summary = "Install the packages and images of a backup's version on an empty master"
     static let stepClass = StepClass.guarded
 
     @Parameter("the backup's id") var backup: String
-    @Parameter("the age identity file on the controller, for an encrypted backup") var identity = ""
+    @Parameter("the age identity file on the admin machine, for an encrypted backup") var identity = ""
     @Parameter("address of the package repository (default: the host's, or the official one)") var repository = ""
 
     private static let otherRuntimes = ["crio.sock", "cri-dockerd.sock"]
 
     func facts(on target: StepTarget) -> [FactRequest] { (try? PrepareNode(parameters: [:]))?.facts(on: target) ?? [] }
 
-    /// It pulls the images that the manifests name, and not kubeadm's defaults, which a registry need not have.
+    /// The step pulls the images that the manifests name, and not kubeadm's defaults, which the registry may not have.
     private func preparation(_ plane: LostControlPlane, _ target: StepTarget) throws -> PrepareNode {
         let old = try plane.succession(of: target.name).old
         guard let version = KubernetesVersion(old.apiServer.imageTag) else {
@@ -44,7 +44,7 @@ struct PrepareRebuild: RepeatableStep {
         master.files.text(of: "/var/lib/kubelet/config.yaml") ?? ""
     }
 
-    /// Old releases of kubeadm gave it as a flag, which wins.
+    /// Old releases of kubeadm set the driver with a flag, which overrides the configuration file.
     static func cgroupDriver(of master: LostControlPlane.Master) -> String? {
         let ofKubeadm = [KubeletUnitFlags.ofKubeadm: master.files.text(of: KubeletUnitFlags.ofKubeadm) ?? ""]
         return KubeletUnitFlags(among: ofKubeadm, manager: nil).values(of: "cgroup-driver").first

@@ -2,7 +2,7 @@ import ClusterModel
 import RunEngine
 import BackupStore
 
-/// `backup.prove`: restores this run's backup in a scratch etcd on the controller.
+/// `backup.prove`: restores this run's backup in a scratch etcd on the admin machine.
 struct ProveBackup: RepeatableStep {
     static let kind = "backup.prove"
     static let summary = "Restore this run's backup in a scratch etcd (level 3)"
@@ -12,7 +12,7 @@ struct ProveBackup: RepeatableStep {
         guard facts.cluster.backup.encryption == .none else {
             return .warning("the backup is encrypted", next: "rollbook backups verify --level 3 --identity FILE")
         }
-        return .change([PlannedChange("restore the backup in a scratch etcd on the controller")])
+        return .change([PlannedChange("restore the backup in a scratch etcd on this machine")])
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
@@ -24,6 +24,6 @@ struct ProveBackup: RepeatableStep {
         if let finding = report.findings.first {
             throw OperatorMessage(.integrity, "the backup cannot be restored: \(finding.what)")
         }
-        return StepNote("backup proven by a restore")
+        return StepNote("backup verified by a restore")
     }
 }

@@ -4,20 +4,20 @@ import RunEngine
 
 /// `rebuild.balancer`: points a load balancer at the new masters.
 ///
-/// One that was lost too first gets its files from the backup.
+/// If the load balancer was lost too, it first gets its files from the backup.
 struct RebuildBalancer: RepeatableStep {
     static let kind = "rebuild.balancer"
     static let summary = "Give a load balancer the new masters' addresses, or all its files from a backup"
     static let stepClass = StepClass.idempotent
 
     @Parameter("the backup's id") var backup: String
-    @Parameter("the age identity file on the controller, for an encrypted backup") var identity = ""
+    @Parameter("the age identity file on the admin machine, for an encrypted backup") var identity = ""
 
     private struct Work {
         let present: [String: String]
         let files: [RebuiltFiles.File]
         let isLost: Bool
-        /// Masters that its files will name neither by address nor by name.
+        /// The masters that the load balancer's files will list neither by address nor by name.
         let unlisted: [HostName]
     }
 
@@ -37,7 +37,7 @@ struct RebuildBalancer: RepeatableStep {
         question.takesAnyBytes = true
         let present = try await facts.read(question, on: target.name)
 
-        // One that names a master has outlived them, and may have been changed since the backup.
+        // A load balancer whose files name a master has survived, and may have been changed since the backup.
         let successors = plane.successions.flatMap { [$0.host.name.text, $0.host.clusterAddress] }
         let marks = Set(plane.members.flatMap { [$0.node, $0.address] } + successors)
         let isLost = Self.words(in: present.values).isDisjoint(with: marks)
@@ -74,16 +74,16 @@ struct RebuildBalancer: RepeatableStep {
         return Work(present: present, files: files, isLost: isLost, unlisted: unlisted.map(\.name))
     }
 
-    /// Changes only a text that still has an address which no master keeps.
+    /// Replaces the addresses only if the text still has an address that no master keeps.
     ///
-    /// Where one master has another's old address, a second pass would move that again.
+    /// If one master has another's old address, a second pass would replace that address again.
     static func pointed(_ text: String, at addresses: [String: String]) -> String {
-        let givenUp = Set(addresses.keys).subtracting(addresses.values)
-        let erased = text.replacing(addresses: Dictionary(uniqueKeysWithValues: givenUp.map { ($0, "") }))
+        let vacated = Set(addresses.keys).subtracting(addresses.values)
+        let erased = text.replacing(addresses: Dictionary(uniqueKeysWithValues: vacated.map { ($0, "") }))
         return erased == text ? text : text.replacing(addresses: addresses)
     }
 
-    /// A server that shows these files to be in use; the samples in HAProxy's packages have some on the loopback.
+    /// Finds a server that shows that these files are in use; the samples in HAProxy's packages have only loopback servers.
     private static func otherServer(in files: [String: String]) -> (path: String, address: String)? {
         for (path, text) in files.sorted(by: { $0.key < $1.key }) {
             let lines = text.lines.filter { $0.words.first == "server" }
@@ -95,7 +95,7 @@ struct RebuildBalancer: RepeatableStep {
         return nil
     }
 
-    /// All that may be a host's name or address, with the first label of each DNS name.
+    /// Every word that may be a host's name or address, plus the first label of each DNS name.
     private static func words(in texts: some Sequence<String>) -> Set<String> {
         let whole = texts.flatMap { $0.matches(of: /[A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\]/) }.map {
             String($0.0.filter { $0 != "[" && $0 != "]" })
@@ -133,7 +133,7 @@ struct RebuildBalancer: RepeatableStep {
             of: RemoteCommand(Script.rebuildFiles, ["save"]),
             input: RebuiltFiles.packed(work.files)
         )
-        // Whatever was written now: an earlier attempt may have been cut off before its reload.
+        // Reload even if nothing was written now, because an earlier attempt may have been interrupted before its reload.
         let state = try await context.freshFacts().balancer(on: context.target.name)
         let installed = ([state.proxy] + (context.cluster.vip == nil ? [] : [.keepalived])).filter {
             state[$0]?.isInstalled == true

@@ -2,18 +2,18 @@ import BackupStore
 import ClusterModel
 import RunEngine
 
-/// `rebuild.master`: gives a prepared host the files of a lost master, and certificates of its own under the old CAs.
+/// `rebuild.master`: gives a prepared host the files of a lost master, and its own certificates from the old CAs.
 ///
-/// The files and not kubeadm's configuration: only they have what was set by hand. etcd and the control plane stay parked, so
-/// that the steps of `etcd-restore` can do the rest.
+/// The step restores the files instead of using kubeadm's configuration, because only the files have the manual changes. etcd and
+/// the control plane stay parked, so that the steps of `etcd-restore` can do the rest.
 struct RebuildMaster: RepeatableStep {
     static let kind = "rebuild.master"
-    static let summary = "Give a bare master the files of a lost one, and new certificates"
+    static let summary = "Give an empty master the files of a lost master, and new certificates"
     static let stepClass = StepClass.idempotent
-    static let reversal = Reversal.irreversible(reason: "the host is no longer bare; etcd-restore can finish it")
+    static let reversal = Reversal.irreversible(reason: "the host is no longer empty; etcd-restore can finish it")
 
     @Parameter("the backup's id") var backup: String
-    @Parameter("the age identity file on the controller, for an encrypted backup") var identity = ""
+    @Parameter("the age identity file on the admin machine, for an encrypted backup") var identity = ""
 
     private func files(
         for succession: LostControlPlane.Succession,
@@ -40,7 +40,7 @@ struct RebuildMaster: RepeatableStep {
                     + needs.lines(isSameHost: succession.isUnchanged)
             ),
             PlannedChange(
-                "issue its certificates again, start its kubelet, and see that it stays up",
+                "issue its certificates again, start its kubelet, and check that it stays up",
                 commands: ["kubeadm certs renew", "systemctl restart kubelet"]
             ),
         ])
@@ -84,7 +84,7 @@ struct RebuildMaster: RepeatableStep {
         return StepNote(needs.asksForCertificate ? RebuildNeeds.approval : nil)
     }
 
-    /// The API server's certificate keeps all names of the old one but those of lost masters.
+    /// The API server's certificate keeps all names of the old certificate, except the names of lost masters.
     private func configuration(
         for succession: LostControlPlane.Succession,
         in plane: LostControlPlane,
@@ -93,7 +93,7 @@ struct RebuildMaster: RepeatableStep {
         let (host, facts) = (succession.host, context.freshFacts())
         let found = try await facts.read(IssuingMaster(context.cluster.paths), on: host.name)
         let flags = succession.old.apiServer.flags
-        // What the fact reads from manifests, it does not find while those are parked.
+        // The fact cannot read these values from the manifests while they are parked.
         let known = IssuingMaster.Value(
             kubeadm: found.kubeadm,
             node: succession.node,

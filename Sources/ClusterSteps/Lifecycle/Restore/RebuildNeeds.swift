@@ -2,25 +2,25 @@ import BackupStore
 import ClusterModel
 import RunEngine
 
-/// What the settings of a lost master need of a new host, beyond the files in the backup.
+/// What a new host must have for a lost master's settings, beyond the files in the backup.
 struct RebuildNeeds {
     /// Folders that static pods mount.
     ///
-    /// An archive has no folders of logs, and a rebuild writes no empty ones.
+    /// An archive has no log folders, and a rebuild writes no empty folders.
     private(set) var folders: [String] = []
     /// Log files that static pods mount.
     private(set) var logs: [String] = []
     /// What only the operator can put on the host, with the reason for each path.
     private(set) var fromOperator: [String: String] = [:]
-    /// With `protectKernelDefaults`, the kubelet ends at its start unless the kernel has its values already.
+    /// With `protectKernelDefaults`, the kubelet exits at startup unless the kernel already has the values that it expects.
     let protectsKernel: Bool
     /// With `serverTLSBootstrap`, the kubelet serves nothing until its request for a certificate is approved.
     let asksForCertificate: Bool
-    /// The kubelet's own serving certificate and key, where its settings name them, and the files behind those that are links.
+    /// The kubelet's serving certificate and key, if its settings name them, plus their targets if they are links.
     let servingFiles: [String]
     /// Files of the backup that do not parse, each with the reason.
     ///
-    /// They are a warning: a refusal would leave the operator with no way to rebuild from this backup.
+    /// These only cause a warning, because a refusal would leave the operator with no way to rebuild from this backup.
     private var unreadable: [String: String] = [:]
 
     static let sysctlFile = "/etc/sysctl.d/99-rollbook-kubelet.conf"
@@ -71,7 +71,7 @@ struct RebuildNeeds {
         addKMSSockets(of: old.apiServer, besideMounts: mountsOfOtherPods)
     }
 
-    /// The script's values; none if it has nothing to do.
+    /// The arguments of the script; empty if it has nothing to do.
     var scriptValues: [String] {
         (protectsKernel ? Self.kernelDefaults.map { "sysctl:\($0)" } : []) + folders.map { "folder:\($0)" }
             + logs.map { "file:\($0)" }
@@ -135,7 +135,7 @@ struct RebuildNeeds {
         }
     }
 
-    /// Only of Kubernetes' own programs is it known that such a flag names a file that they read.
+    /// Checks only Kubernetes' own components, because only for them is such a flag known to name a file that they read.
     private mutating func addNeeds(ofFlagsIn manifest: String, in file: String) {
         let programs = ControlPlaneSettings.Component.allCases.map(\.program)
         guard let program = programs.first(where: { file.hasSuffix("/\($0).yaml") }) else { return }
@@ -151,9 +151,9 @@ struct RebuildNeeds {
         }
     }
 
-    /// A plugin that is a static pod comes back with the other manifests.
+    /// Requires the sockets of KMS plugins that ran as units.
     ///
-    /// One that was a unit does not.
+    /// A plugin that is a static pod is restored with the other manifests.
     private mutating func addKMSSockets(of apiServer: ComponentSettings, besideMounts mounts: [String]) {
         guard let inner = apiServer.flags["encryption-provider-config"]?.last else { return }
         let file = apiServer.hostPath(of: inner) ?? inner

@@ -2,7 +2,7 @@ import BackupStore
 import ClusterModel
 import RunEngine
 
-/// `rebuild.nodes`: gives the Node of each master with a new name what its predecessor had, and deletes those of lost masters.
+/// `rebuild.nodes`: gives each renamed master's Node the labels and taints of its predecessor, and deletes the Nodes of lost masters.
 struct RebuildNodes: RepeatableStep {
     static let kind = "rebuild.nodes"
     static let summary = "Move labels and taints to the Nodes of renamed masters, and delete the old Nodes"
@@ -10,9 +10,9 @@ struct RebuildNodes: RepeatableStep {
     static let reversal = Reversal.irreversible(reason: "a deleted Node is gone")
 
     @Parameter("the backup's id") var backup: String
-    @Parameter("the age identity file on the controller, for an encrypted backup") var identity = ""
+    @Parameter("the age identity file on the admin machine, for an encrypted backup") var identity = ""
 
-    /// What says something about the machine, which its kubelet knows better.
+    /// The labels that describe the machine, which the new kubelet sets itself.
     private static let ownLabels = [
         "kubernetes.io/hostname", "kubernetes.io/arch", "kubernetes.io/os", "beta.kubernetes.io/arch",
         "beta.kubernetes.io/os",
@@ -41,7 +41,7 @@ struct RebuildNodes: RepeatableStep {
             ).objects[path]
         }
         for succession in plane.newcomers {
-            // The old Nodes go only when all new ones are done, so an earlier attempt has got that far.
+            // Old Nodes are deleted only after all new Nodes are patched. So if the old Node is gone, an earlier attempt did the work.
             guard let old = try await node(succession.old.node) else { continue }
             let host = succession.host.name
             try await context.wait(
@@ -70,7 +70,7 @@ struct RebuildNodes: RepeatableStep {
         return StepNote()
     }
 
-    /// Taints below `node.kubernetes.io` tell a Node's condition, so each Node keeps its own.
+    /// Taints below `node.kubernetes.io` report a Node's condition, so each Node keeps its own.
     static func patch(of new: ObjectValue, toSucceed old: ObjectValue) -> ObjectValue {
         func taints(_ node: ObjectValue, ofCondition: Bool) -> [ObjectValue] {
             (node["spec", "taints"]?.items ?? []).filter {

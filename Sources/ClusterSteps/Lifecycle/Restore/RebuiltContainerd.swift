@@ -3,11 +3,11 @@ import RunEngine
 
 /// A lost master's `config.toml` in a format that only newer releases of containerd read.
 ///
-/// The new host's distribution may have an older one, which would not start with it.
+/// The new host's distribution may have an older containerd, which would not start with that file.
 struct RebuiltContainerd {
     private static let path = "/etc/containerd/config.toml"
     private static let aside = path + ".of-backup"
-    /// Every containerd since 1.3 reads it.
+    /// Every containerd since 1.3 reads this format.
     private static let commonFormat = 2
 
     private let file: RebuiltFiles.File
@@ -31,7 +31,7 @@ struct RebuiltContainerd {
         )
     }
 
-    /// Leaves an empty file in its place, for which `node.prepare` writes a new one; a file of the host's own stays.
+    /// Moves the backup's file aside and leaves an empty one, which `node.prepare` then fills; a file of the host's own is kept.
     func setAsideIfUnreadable(_ context: StepContext) async throws -> StepNote {
         try await context.guarded(
             RemoteCommand(Script.installPrograms, ["containerd"]),

@@ -2,32 +2,32 @@ import BackupStore
 import ClusterModel
 import FoundationEssentials
 
-/// The files that a new master gets of a lost one, with its own name and address in them.
+/// The files that a new master gets from a lost master, with the new name and address in them.
 struct RebuiltFiles {
     struct File: Hashable {
         let path: String
-        /// For a link, where it leads.
+        /// The content, or the target of a link.
         var text: String
         /// Octal; nil for a link.
         let mode: String?
     }
 
-    /// kubeadm's and the kubelet's: they take the place of what a package has brought.
+    /// The files of kubeadm and the kubelet, which replace any files that a package installed.
     private(set) var own: [File] = []
-    /// The container runtime's, which say where images come from.
+    /// The container runtime's files, which say where images come from.
     ///
-    /// Like `others`, they are written only where the host has none.
+    /// Like `others`, these files are written only if the host does not have them.
     private(set) var ofRuntime: [File] = []
     private(set) var others: [File] = []
-    /// Paths of files that are too large to be brought back.
+    /// The paths of the files that are too large to restore.
     private(set) var leftOut: [String] = []
-    /// The file of extra flags that the lost master's unit read, if its drop-ins tell.
+    /// The file of extra flags that the lost master's unit read, if its drop-ins name exactly one.
     private let readFlags: String?
 
     /// Where etcd's and the control plane's manifests wait until the data is in place.
     private static let parked = "/var/lib/rollbook-host/parked"
     private static let pods = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"]
-    /// A new Node has it from its first moment; `rebuild.nodes` then gives it the old one's taints in its place.
+    /// A new Node has this taint from the start; `rebuild.nodes` later replaces it with the old Node's taints.
     private static let registrationTaint = "--register-with-taints=node-role.kubernetes.io/control-plane:NoSchedule"
     private static let runtimePlaces = [
         "/etc/containerd/", "/etc/crio/", "/etc/crictl.yaml", "/etc/systemd/system/containerd.service.d/",
@@ -53,7 +53,7 @@ struct RebuiltFiles {
             guard !["/usr/lib/", "/lib/"].contains(where: path.hasPrefix) else { continue }
             // The kubelet gets new certificates, except those that its settings name.
             guard !path.hasPrefix("/var/lib/kubelet/pki/") || servingFiles.contains(path) else { continue }
-            // A unit of the operator's own starts a program that no backup has, and would hide the package's.
+            // An operator's own unit starts a binary that no backup has, and would override the package's unit.
             guard path.wholeMatch(of: #//etc/systemd/system/[^/]+\.service/#) == nil else { continue }
             // A network plugin writes these for its node.
             let isOfOtherNode = path.hasPrefix("/etc/cni/") && succession.node != old.node
@@ -97,12 +97,12 @@ struct RebuiltFiles {
         }
     }
 
-    /// Those of `own` that an operator may have written on the new host as well.
+    /// The files in `own` that an operator may have written on the new host as well.
     var withExtraFlags: [File] {
         own.filter { [KubeletUnitFlags.ofOperator.deb, KubeletUnitFlags.ofOperator.rpm].contains($0.path) }
     }
 
-    /// A master of another distribution also gets the operator's flags where its own kubelet reads them.
+    /// On a different distribution, also writes the operator's flags to the file that the new kubelet reads.
     func adapted(to manager: PackageTool?) -> Self {
         guard let manager else { return self }
         let place = KubeletUnitFlags.fileOfOperator(for: manager)
@@ -115,7 +115,7 @@ struct RebuiltFiles {
         return adapted
     }
 
-    /// Those that the kubelet will have on a host where these files are present, by path.
+    /// The flags that the kubelet will have on a host that already has the files in `present`.
     func kubeletFlags(beside present: [String: String], manager: PackageTool?) -> KubeletUnitFlags {
         var texts = present
         for file in others where texts[file.path] == nil { texts[file.path] = file.text }
@@ -132,7 +132,7 @@ struct RebuiltFiles {
         manifest.replacing(/--([a-z-]+)=[^\s"']*/) { $0.1 == flag ? "--\(flag)=\(value)" : String($0.0) }
     }
 
-    /// The kubelet is always told its name: a host that was installed again may call itself otherwise.
+    /// Always sets the kubelet's node name, because a reinstalled host may have a different host name.
     private static func naming(_ node: String, in flags: String, isKubeadms: Bool) -> String {
         let named = flags.replacing(/--hostname-override[= ][^\s"']+/, with: "--hostname-override=\(node)")
         guard isKubeadms, !named.contains("--hostname-override") else { return named }

@@ -1,14 +1,14 @@
 import ClusterModel
 import RunEngine
 
-/// `restore.rehearse-outage`: asks the steps of a restore's outage whether they would refuse on this host, and runs none of them.
+/// `restore.rehearse-outage`: checks whether the outage steps of a restore would refuse on this host, and runs none of them.
 struct RehearseOutage: RepeatableStep {
     static let kind = "restore.rehearse-outage"
-    static let summary = "See that nothing on a host would refuse the outage of a restore"
+    static let summary = "Check that nothing on a host would refuse the outage of a restore"
     static let stepClass = StepClass.read
 
     @Parameter("the backup's id") var backup: String
-    @Parameter("the age identity file on the controller, for an encrypted backup") var identity = ""
+    @Parameter("the age identity file on the admin machine, for an encrypted backup") var identity = ""
 
     private func steps(on target: StepTarget) throws -> [any Step] {
         let host = try target.requiredHost

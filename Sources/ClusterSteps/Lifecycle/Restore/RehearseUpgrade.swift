@@ -2,9 +2,9 @@ import BackupStore
 import ClusterModel
 import RunEngine
 
-/// `upgrade.rehearse`: the API server of the next version starts on this run's backup, in isolation on the controller, and lists all of it.
+/// `upgrade.rehearse`: starts the next version's API server on this run's backup, isolated on the admin machine, and lists all objects.
 ///
-/// Only what the present version does better counts against the new one: the rest is a matter of the backup, or of the isolation.
+/// A failed check blocks the upgrade only if it passes on the current version. Other failures come from the backup or the isolation.
 struct RehearseUpgrade: RepeatableStep {
     static let kind = "upgrade.rehearse"
     static let summary = "Start the API server of a version on this run's backup, in isolation (level 4)"
@@ -12,9 +12,9 @@ struct RehearseUpgrade: RepeatableStep {
     var traits: StepTraits { StepTraits(Self.stepClass, changesHost: false) }
 
     @Parameter("the version to upgrade to") var version: KubernetesVersion
-    @Parameter("true: it fails if this controller cannot rehearse; false: that is a note") var required = false
+    @Parameter("true: fail if this machine cannot rehearse; false: only add a note") var required = false
 
-    /// Why there was no rehearsal; that says nothing against the version.
+    /// Why the rehearsal could not run, which is not a finding against the version.
     private struct NotRehearsed: Error {
         let why: String
         var next: String?
@@ -88,9 +88,9 @@ struct RehearseUpgrade: RepeatableStep {
         let old = try await test(archived.with(live[.apiServer]?.flags ?? [:], version: present))
         guard old.resources > 0 else {
             let why = (old.findings + old.unchecked).listed
-            throw NotRehearsed(why: "the present API server does not run in isolation either: \(why)")
+            throw NotRehearsed(why: "the current API server does not run in isolation either: \(why)")
         }
-        // What follows the colon is the server's own wording, which may change with its version.
+        // The text after the colon is the server's own wording, which may change with its version.
         let known = old.findings.map { $0.prefix { $0 != ":" } }
         let regressions =
             new.findings.filter { !known.contains($0.prefix { $0 != ":" }) } + (new.resources == 0 ? new.unchecked : [])
@@ -98,14 +98,14 @@ struct RehearseUpgrade: RepeatableStep {
             throw OperatorMessage(
                 .refused,
                 "the rehearsal of \(version) failed: \(regressions.joined(separator: "; "))",
-                state: "Nothing of the cluster was changed",
+                state: "Nothing in the cluster was changed",
                 next: "rollbook abandon \(context.run), remove the cause, and run it again"
             )
         }
         return StepNote("\(passed); as with \(present): \(new.findings.listed)")
     }
 
-    /// Takes the new API server out of the image that `upgrade.fetch` has pulled.
+    /// Extracts the new API server from the image that `upgrade.fetch` has pulled.
     private func keepProgram(
         from master: Host,
         _ live: NodeSettings.Value,
@@ -122,7 +122,7 @@ struct RehearseUpgrade: RepeatableStep {
             )
             _ = try await offer.keep(context)
         } catch let problem as OperatorMessage {
-            throw NotRehearsed(why: "its API server cannot be taken from \(master.name): \(problem.event)")
+            throw NotRehearsed(why: "its API server cannot be copied from \(master.name): \(problem.event)")
         }
     }
 }

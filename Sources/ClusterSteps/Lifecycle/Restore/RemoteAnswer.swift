@@ -6,27 +6,27 @@ struct RemoteAnswer: ChangingFact {
     static let name = "host.answers"
     let command: RemoteCommand
 
-    /// To a ping, or on the port of the API server, of etcd or of SSH: a host that is only stopped can start them again.
+    /// Tries a ping and the ports of the API server, etcd and SSH, because a host that is still on can start its services again.
     init(from address: String, in cluster: Cluster) {
         command = RemoteCommand(Script.lostHosts, [address, String(cluster.apiPort), "2379", "2380", "22"])
     }
 
-    /// From an API server behind `ADDRESS:PORT`.
+    /// Checks for an API server behind `ADDRESS:PORT`.
     init(behind endpoint: String) { command = RemoteCommand(Script.endpointAnswers, [endpoint]) }
 
     enum Value: String, Codable, Sendable, Hashable {
         case answers, silent
-        /// The host has nothing to ask with.
+        /// The host has no tool for the check.
         case unable
     }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         guard answer.exitCode == 0 else { throw IncompleteAnswer(section: "answers") }
-        let said = answer.text.words
-        return said.contains("answers") ? .answers : said.contains("unable") ? .unable : .silent
+        let printed = answer.text.words
+        return printed.contains("answers") ? .answers : printed.contains("unable") ? .unable : .silent
     }
 
-    /// Who of these hosts gets an answer, and whether any of them could ask.
+    /// The first of these hosts that gets an answer, and whether any of them could run the check.
     func asked(by hosts: [Host], _ facts: any FactReader) async -> (hearing: Host?, wasAsked: Bool) {
         var wasAsked = false
         for host in hosts {

@@ -2,15 +2,15 @@ import BackupStore
 import ClusterModel
 import RunEngine
 
-/// `restore.report-rehearsal`: lets Kubernetes read the rehearsed backup, and says what a restore of it would cost now.
+/// `restore.report-rehearsal`: lets Kubernetes read the rehearsed backup, and reports what a restore of it would cost now.
 struct ReportRehearsal: RepeatableStep {
     static let kind = "restore.report-rehearsal"
-    static let summary = "Let Kubernetes read the backup, and tell the loss and the outage of a restore"
+    static let summary = "Let Kubernetes read the backup, and report the loss and the outage of a restore"
     static let stepClass = StepClass.read
 
-    @Parameter("the age identity file on the controller, for an encrypted backup") var identity = ""
+    @Parameter("the age identity file on the admin machine, for an encrypted backup") var identity = ""
 
-    /// What an outage takes whatever the size of the data: stopping and starting static pods, and the checks between.
+    /// The part of an outage that does not depend on the size of the data: stopping and starting static pods, and the checks between.
     ///
     /// Measured on the practice cluster (Docs/Recovery.md).
     private static let fixedOutage = Duration.seconds(18)
@@ -18,7 +18,7 @@ struct ReportRehearsal: RepeatableStep {
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         .change([
             PlannedChange(
-                "let an API server with the masters' version and keys read the backup; tell what a restore would lose, and its outage"
+                "let an API server with the masters' version and keys read the backup; report what a restore would lose, and its outage"
             )
         ])
     }
@@ -63,7 +63,7 @@ struct ReportRehearsal: RepeatableStep {
                 "\($0.host): its data arrived whole (\(byteCount($0.output.database.bytes))), and was removed again"
             } + [
                 "not rehearsed: stopping and starting etcd and the control plane",
-                "outage: \(Self.fixedOutage.brief) as on the practice cluster, and what the controller took on this data: "
+                "outage: \(Self.fixedOutage.brief) as on the practice cluster, plus the time measured here on this data: "
                     + "\(etcd.brief) for etcd, \(apiServer.brief) for the API server",
             ]
         return note
@@ -83,7 +83,7 @@ struct ReportRehearsal: RepeatableStep {
             let source = try context.service((any RestoreSource).self)
             result = try await source.read(id, by: servers, identity: identity.isEmpty ? nil : identity, context.time)
         } catch let lack as BackupError where lack.code == .refused {
-            // A restore does not need what level 4 needs.
+            // A restore does not need the tools that level 4 needs, so this is not a failure.
             return ([], false, ["level 4: \(lack.message.event)"])
         }
         guard let failure = result.tests.failure(of: id) else { return (result.tests, result.isLevel4, []) }

@@ -2,16 +2,16 @@ import ClusterModel
 import RunEngine
 import BackupStore
 
-/// `certificates.restore`: takes a master's damaged certificates from the newest good backup.
+/// `certificates.restore`: restores a master's damaged certificates from the newest good backup.
 ///
-/// They may have expired, but they have the names that a new one needs; and a lost authority is nowhere else.
+/// The backup's certificates may have expired, but they have the names that new ones need. A lost CA exists nowhere else.
 struct RestoreCertificates: RepeatableStep {
     static let kind = RecoverCertificates.restoringKind
     static let summary = "Take damaged certificates and their keys from the newest good backup"
     static let stepClass = StepClass.idempotent
     var subjects: [StepSubject] { [.thing("damaged certificates")] }
 
-    @Parameter("the age identity file on the controller, for an encrypted backup") var identity = ""
+    @Parameter("the age identity file on the admin machine, for an encrypted backup") var identity = ""
 
     func facts(on target: StepTarget) -> [FactRequest] { target.certificateFacts }
 
@@ -33,7 +33,7 @@ struct RestoreCertificates: RepeatableStep {
         guard await isOfThisCluster(backup, facts, target) else {
             return .warning("backup \(backup.id) has another CA, and is not used")
         }
-        // Opening it tries the key.
+        // Open the archive now to test the key.
         _ = try await saved(in: backup, facts, target)
         return .change([PlannedChange("take \(paths.listed) from backup \(backup.id)")])
     }
@@ -49,7 +49,7 @@ struct RestoreCertificates: RepeatableStep {
         return try await facts.files(of: archive, in: backup.id, identity: identity)
     }
 
-    /// A backup from before a CA rotation would bring the old authority back.
+    /// A backup from before a CA rotation would restore the old CA.
     private func isOfThisCluster(_ backup: Manifest, _ facts: any FactReader, _ target: StepTarget) async -> Bool {
         let own = ClusterIdentity(caFingerprint: await UnboundFacts(facts).authority(for: target)?.fingerprint)
         return (try? backup.requireIdentity(of: facts.cluster.id, own)) != nil

@@ -8,7 +8,7 @@ struct RestoreEncryptionKeys: RepeatableStep {
     static let stepClass = StepClass.idempotent
 
     @Parameter("the id of the backup") var backup: String
-    @Parameter("the age identity file on the controller, for an encrypted backup") var identity = ""
+    @Parameter("the age identity file on the admin machine, for an encrypted backup") var identity = ""
     @Parameter("true: the master gets the manifests from before an upgrade back") var rollback = false
 
     func facts(on target: StepTarget) -> [FactRequest] {

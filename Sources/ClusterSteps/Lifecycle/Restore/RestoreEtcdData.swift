@@ -2,10 +2,10 @@ import BackupStore
 import ClusterModel
 import RunEngine
 
-/// `etcd.restore-data`: puts the data that `etcd.prepare-data` made into the place of the old, which was set aside.
+/// `etcd.restore-data`: moves the data that `etcd.prepare-data` created into the place of the old data, which was set aside.
 ///
-/// Only renames within a file system, so that it is soon done. It is started only when all members have theirs: one alone would wait
-/// for the others, or come up beside their old cluster.
+/// The step only renames within a file system, so it is fast. etcd is started only when all members have their data, because a
+/// single member would wait for the others, or come up beside their old cluster.
 struct RestoreEtcdData: ConsequentialStep {
     static let kind = "etcd.restore-data"
     static let summary = "Put a member's prepared data into its place"
@@ -14,14 +14,14 @@ struct RestoreEtcdData: ConsequentialStep {
     static let reversal = Reversal.undoable
 
     @Parameter("prepare the data from this backup first; better done earlier, by etcd.prepare-data") var backup: String?
-    @Parameter("with backup: age identity file on the controller, for an encrypted one") var identity: String?
+    @Parameter("with backup: age identity file on the admin machine, for an encrypted one") var identity: String?
 
     struct Output: Codable, Sendable {
-        /// Of `member/snap/db`; nil where the step prepared it itself, and was interrupted since.
+        /// The digest of `member/snap/db`; nil if this step prepared the data itself and was then interrupted.
         let database: FileDigest?
     }
 
-    /// The step that this one stands in for as well, where it is given a backup.
+    /// The preparation step, which this step also performs if it is given a backup.
     private func preparation() throws -> PrepareEtcdData? {
         try backup.map { try PrepareEtcdData(parameters: ["backup": .string($0), "identity": identity.parameter]) }
     }
@@ -57,7 +57,7 @@ struct RestoreEtcdData: ConsequentialStep {
 
     private func preparedDatabase(_ context: StepContext) async throws -> FileDigest? {
         if let preparation = try preparation() {
-            // Preparing again would take the data away under a rename that may still be running.
+            // Preparing again would remove the data during a rename that may still be running.
             return context.isAttaching ? nil : try await preparation.perform(context).database
         }
         let made = try context.resultsOfAllStages(of: PrepareEtcdData.kind)
@@ -76,7 +76,7 @@ struct RestoreEtcdData: ConsequentialStep {
         .notDone(detail: "putting the data in place a second time changes nothing")
     }
 
-    /// Stops etcd first: one that was started and never knew a leader is stopped by no undo of its own.
+    /// Stops etcd first, because no other undo stops a member that was started but never found a leader.
     func undo(_ output: Output, _ context: StepContext) async throws {
         _ = try await EtcdScript.run(Script.parkEtcd, in: context, part: "park", deadline: .seconds(180))
         _ = try await EtcdScript.run(

@@ -2,9 +2,9 @@ import BackupStore
 import ClusterModel
 import RunEngine
 
-/// `objects.restore`: brings a namespace, or named objects, back from a backup while the cluster runs.
+/// `objects.restore`: restores a namespace, or named objects, from a backup while the cluster runs.
 ///
-/// It deletes nothing. The plan relies only on the objects that it changes, and never holds their content.
+/// The step deletes nothing. The plan relies only on the objects that it changes, and never stores their content.
 struct RestoreObjects: RepeatableStep {
     static let kind = "objects.restore"
     static let summary = "Create a namespace's objects, or named ones, as a backup has them"
@@ -15,9 +15,9 @@ struct RestoreObjects: RepeatableStep {
     @Parameter("the namespace; without objects, all of it") var namespace = ""
     @Parameter("single objects, as TYPE/NAME") var objects: [String] = []
     @Parameter("true: replace objects that exist and differ") var overwrite = false
-    @Parameter("true: take them from a backup with another CA than the cluster has") var otherCA = false
-    @Parameter("the age identity file on the controller, for an encrypted backup") var identity = ""
-    @Parameter("how long objects are tried again that wait for a webhook or a CRD") var timeout = Duration.minutes(3)
+    @Parameter("true: accept a backup whose CA differs from the cluster's") var otherCA = false
+    @Parameter("the age identity file on the admin machine, for an encrypted backup") var identity = ""
+    @Parameter("how long to retry objects that wait for a webhook or a CRD") var timeout = Duration.minutes(3)
 
     static func completed(
         _ parameters: [String: JSONValue],
@@ -35,7 +35,7 @@ struct RestoreObjects: RepeatableStep {
         try await ObjectsInBackup(backup, namespace: namespace, objects: objects, identity: identity, facts)
     }
 
-    /// Two clusters may have one id, and each would take the other's Secrets and volumes for its own.
+    /// Two clusters may have the same id, and each would treat the other's Secrets and volumes as its own.
     private func requireOwnBackup(_ facts: any FactReader, _ target: StepTarget) async throws {
         guard !otherCA else { return }
         let manifest = try facts.view((any RestoreOutlook).self).backup(backup).manifest
@@ -67,7 +67,7 @@ struct RestoreObjects: RepeatableStep {
             case .missing: ["- \(entry.line)"]
             }
         }
-        let hasClaims = entries.contains { $0.object.isOf("persistentvolumeclaims") }
+        let hasPVCs = entries.contains { $0.object.isOf("persistentvolumeclaims") }
         let changes = try ChangesSinceBackup(backup, identity: identity, for: .present, facts, target)
         let age = changes.outlook.age(of: changes.backup.started)
         let since = try await changes.reviewForObjects()
@@ -75,7 +75,7 @@ struct RestoreObjects: RepeatableStep {
             PlannedChange(
                 "restore \(entries.count(where: \.isChange)) objects\(namespace.isEmpty ? "" : " for the namespace \(namespace)") "
                     + "from backup \(backup), taken \(age.brief) ago"
-                    + (hasClaims ? "; the data in volumes is not in the backup" : ""),
+                    + (hasPVCs ? "; the data in volumes is not in the backup" : ""),
                 diff: lines + since
             )
         ])
@@ -89,8 +89,8 @@ struct RestoreObjects: RepeatableStep {
         var remarks: [String: [String]] = [:]
         let changes = plan.entries.filter(\.isChange)
         var failures = try await inRounds(changes, &remarks, context) { try await writer.apply($0) }
-        try await letOperatorsAdoptClaims(of: plan, writer)
-        // Also those that an earlier attempt has created.
+        try await letOperatorsAdoptPVCs(of: plan, writer)
+        // Include the objects that an earlier attempt created.
         let owned = plan.entries.filter { entry in
             switch entry.action {
             case .leaveOut, .missing: false
@@ -118,10 +118,10 @@ struct RestoreObjects: RepeatableStep {
         return note(on: plan.entries, remarks)
     }
 
-    /// CloudNativePG, for one, finds its old data only in claims without an owner.
+    /// Waits for operators such as CloudNativePG, which finds its old data only in PVCs without an owner.
     ///
-    /// Its first status shows that it has looked.
-    private func letOperatorsAdoptClaims(of plan: ObjectPlan, _ writer: ObjectWriter) async throws {
+    /// The first status of the operator's resource shows that it has checked the PVCs.
+    private func letOperatorsAdoptPVCs(of plan: ObjectPlan, _ writer: ObjectWriter) async throws {
         let claims = plan.entries.filter { $0.isChange && $0.object.isOf("persistentvolumeclaims") }
         let owners = claims.compactMap { $0.object.controller.flatMap(plan.graph.owner) }
             .filter { $0.resource.isCustom && $0.value["status"] != nil }.uniqued
@@ -145,7 +145,7 @@ struct RestoreObjects: RepeatableStep {
         var notable = entries.filter { remarks[$0.object.label] != nil }.map {
             "\($0.object.label): \(remarks[$0.object.label]?.listed ?? "")"
         }
-        // A namespace in use has many objects that have changed, and they must not push out the rest.
+        // A namespace in use has many changed objects, and their warnings must not push out the other notes.
         let warnings = entries.filter(\.isWorthAWarning)
         notable += warnings.prefix(5).map(\.line)
         if warnings.count > 5 { notable.append("\(warnings.count - 5) more warnings are in rollbook show") }
@@ -160,9 +160,9 @@ struct RestoreObjects: RepeatableStep {
         return note
     }
 
-    /// Tries all entries in their order, and again those that may only be early.
+    /// Tries all entries in order, and retries the entries that may only have come too early.
     ///
-    /// Returns why some failed, by their labels.
+    /// Returns the reasons for failures, by the objects' labels.
     private func inRounds(
         _ entries: [ObjectPlan.Entry],
         _ remarks: inout [String: [String]],

@@ -1,52 +1,52 @@
 package import BackupStore
 package import ClusterModel
 
-/// What a restore may know of a backup before anything is done; read-only.
+/// The read-only view of backups that a restore uses before it changes anything.
 package protocol RestoreOutlook: Sendable {
-    /// The manifest of a set, and the highest level at which it was verified.
+    /// The manifest of a backup, and the highest level at which the backup was verified.
     ///
-    /// - Throws: when there is no such set, or it cannot be relied on.
+    /// - Throws: if there is no such backup, or its manifest is unusable.
     func backup(_ id: String) throws -> (manifest: Manifest, level: Int)
-    /// Why Kubernetes could not read the set at level 4; nil unless that was tried and failed.
+    /// Why Kubernetes could not read the backup at level 4; nil unless that check ran and failed.
     func unreadable(_ id: BackupID) throws -> String?
     func newestGood(where fits: (Manifest) -> Bool) throws -> Manifest?
-    /// The highest revision of all sets; 0 without one.
+    /// The highest revision of all backups; 0 if there are none.
     func highestRevision() throws -> Int64
-    /// The controller's clock.
+    /// The admin machine's clock.
     var now: UTCMoment { get }
-    /// Refuses when this machine cannot make the data of so many members: files, key, space.
+    /// Refuses if this machine cannot create the data of this many members, because of the files, the key or the space.
     func requireRestorable(_ id: BackupID, members: Int, identity: String?) async throws
-    /// Refuses unless an etcd for this set is at hand, and runs on this machine.
+    /// Refuses unless an etcd for this backup is available and runs on this machine.
     func requireEtcd(for manifest: Manifest) async throws
-    /// Refuses unless this machine can run programs that come from a host of that architecture.
+    /// Refuses unless this machine can run binaries that come from a host of that architecture.
     func requireRunnable(architecture: String) async throws
     /// The version of the etcd that would make the members' data.
     func etcdVersion(for manifest: Manifest) async throws -> ProgramVersion
-    /// Why this machine could not restore the set for so many members; nil if it could.
+    /// Why this machine could not restore the backup for this many members; nil if it could.
     func obstacle(toRestoring manifest: Manifest, members: Int) async throws -> RestoreObstacle?
 }
 
 extension RestoreOutlook {
     func newestGood() throws -> Manifest? { try newestGood { _ in true } }
 
-    /// The age of something that began then.
+    /// The time that has passed since `moment`.
     func age(of moment: UTCMoment) -> Duration { .seconds(max(0, now.seconds - moment.seconds)) }
 }
 
-/// What a restore does with a backup on the controller.
+/// What a restore does with a backup on the admin machine.
 package protocol RestoreSource: Sendable {
-    /// Restores the set in a scratch etcd: level 3.
+    /// Restores the backup in a scratch etcd: level 3.
     func prove(_ id: BackupID, identity: String?, _ time: any TimeSource) async throws -> VerificationReport
-    /// Lets API servers with these versions and keys read the set.
+    /// Lets API servers with these versions and keys read the backup.
     ///
-    /// If they are the set's own, that is level 4, and the result is noted beside the set.
+    /// If the versions and keys are the backup's own, this is level 4, and the result is stored beside the backup.
     func read(
         _ id: BackupID,
         by servers: [ArchivedAPIServer],
         identity: String?,
         _ time: any TimeSource
     ) async throws -> (tests: [ReadTest], isLevel4: Bool)
-    /// Makes the data directory of a member from the set's best snapshot.
+    /// Makes the data directory of a member from the backup's best snapshot.
     func memberData(
         of id: BackupID,
         as member: RestoredMember,
@@ -55,7 +55,7 @@ package protocol RestoreSource: Sendable {
     ) async throws -> PackedMember
 }
 
-/// The controller's side of a restore: the store and the programs that make data directories.
+/// The admin machine's side of a restore: the store, and the binaries that create data directories.
 package struct RestoreWorkspace: RestoreSource {
     package let store: BackupStore
     package let tools: ToolPath
@@ -92,7 +92,7 @@ package struct RestoreWorkspace: RestoreSource {
         let access = SnapshotAccess(request(level: 3, identity: identity, time))
         var tests: [ReadTest] = []
         for server in servers { tests.append(try await ReadTest.of(id, by: server, in: store, access)) }
-        // A set of etcd-save-member has no API server of its own.
+        // A backup from etcd-save-member has no API server of its own.
         let hasMasters = try store.manifest(of: id).manifest.archives.contains { $0.kind == .master }
         let own = hasMasters ? try await ArchivedAPIServer.all(in: id, of: store, access) : []
         let isLevel4 = Set(own.map(\.keys)) == Set(servers.map(\.keys)) && own.first?.version == servers.first?.version
@@ -130,11 +130,11 @@ extension BackupID {
     }
 }
 
-/// What is inside the controller's backups, as plans and runs may see it.
+/// The contents of the backups on the admin machine, as plans and runs may see them.
 package protocol BackupContents: Sendable {
     func objects(_ selection: ObjectSelection, in id: BackupID, identity: String?) async throws -> [ClusterObject]
     /// The small files of an archive, by their paths in it.
     func files(of archive: StoredArchive, in id: BackupID, identity: String?) async throws -> [String: [UInt8]]
-    /// Of the snapshot that a restore would use; `root` is the folder of Kubernetes' keys in etcd.
+    /// A summary of the snapshot that a restore would use; `root` is the folder of Kubernetes' keys in etcd.
     func snapshot(of id: BackupID, below root: String, identity: String?) async throws -> SnapshotSummary
 }

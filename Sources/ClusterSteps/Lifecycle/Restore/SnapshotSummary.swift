@@ -4,7 +4,7 @@ package import EtcdSnapshot
 package struct SnapshotSummary: Sendable, Hashable {
     /// How the objects of each resource are encrypted.
     var encryption: [StoredResource: Set<EncryptionPrefix>] = [:]
-    /// The internal addresses of each Node, by its name; none where Nodes are encrypted.
+    /// The internal addresses of each Node, by its name; none if Nodes are encrypted.
     var nodes: [String: [String]] = [:]
     var hasAlarms = false
     /// The size of all live keys and values, without their history.

@@ -1,19 +1,19 @@
 import ClusterModel
 import RunEngine
 
-/// `controlplane.start`: starts what `controlplane.park` stopped, and waits until the API server is proven to serve.
+/// `controlplane.start`: starts what `controlplane.park` stopped, and waits until it has verified that the API server serves.
 struct StartControlPlane: Step {
     static let kind = "controlplane.start"
     static let summary = "Start a master's parked API server, controller manager and scheduler"
     static let stepClass = StepClass.guarded
     static let reversal = Reversal.irreversible(
-        reason: "clients write to the restored cluster from here on; going back would lose that"
+        reason: "clients write to the restored cluster from here on; a rollback would lose those writes"
     )
 
     var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isOutage: true) }
 
-    /// How long an API server may take.
-    private static let patience = Duration.seconds(300)
+    /// How long to wait for an API server.
+    private static let timeout = Duration.seconds(300)
 
     struct Output: Codable, Sendable {
         let started: [String]
@@ -25,7 +25,7 @@ struct StartControlPlane: Step {
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let found = try await facts.read(ControlPlanePods(paths: facts.cluster.paths), on: target.name)
-        guard !found.all.isEmpty else { return .noop("there are no manifests of them") }
+        guard !found.all.isEmpty else { return .noop("it has no control plane manifests") }
         return .change([
             PlannedChange(
                 "start \(found.all.joined(separator: ", ")), and wait until objects can be read and written through the API server",
@@ -44,7 +44,7 @@ struct StartControlPlane: Step {
         let command = RemoteCommand(Script.startControlPlane, [context.target.cluster.paths.kubernetes])
         try await context.guarded(command, deadline: .seconds(150))
         if let master = context.target.host, before.all.contains("kube-apiserver") {
-            try await context.proveAPIServer(of: master, within: Self.patience)
+            try await context.proveAPIServer(of: master, within: Self.timeout)
         }
         return Output(started: before.all)
     }
@@ -56,7 +56,7 @@ struct StartControlPlane: Step {
         guard now.parked.isEmpty, let master = context.target.host else {
             return .cannotTell(detail: "some of them were started, and some were not")
         }
-        do { try await context.proveAPIServer(of: master, within: Self.patience) } catch let message as OperatorMessage
+        do { try await context.proveAPIServer(of: master, within: Self.timeout) } catch let message as OperatorMessage
         {
             return .cannotTell(detail: "they were started; \(message.event)")
         }

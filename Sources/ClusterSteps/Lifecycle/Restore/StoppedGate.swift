@@ -1,16 +1,16 @@
 import ClusterModel
 import RunEngine
 
-/// `etcd.stopped`: no etcd and no API server runs anywhere, and none will be started.
+/// `etcd.stopped`: checks that no etcd and no API server runs anywhere, and that none will be started.
 ///
-/// Restoring one member while another still runs makes two clusters.
+/// Restoring one member while another still runs would create two clusters.
 struct StoppedGate: Gate {
     static let kind = "etcd.stopped"
-    static let summary = "Every etcd and every API server is stopped, and stays so"
+    static let summary = "Every etcd and every API server is stopped, and stays stopped"
 
-    @Parameter("hosts that are off and are not asked, separated by commas") var poweredOff: String?
+    @Parameter("hosts that are off and are not checked, separated by commas") var poweredOff: String?
 
-    /// Hosts that are to be asked.
+    /// The hosts to check.
     private func present(_ hosts: [Host]) -> [Host] {
         let off = LostHosts.names(in: poweredOff)
         return hosts.filter { !off.contains($0.name.text) }

@@ -1,11 +1,11 @@
 import ClusterModel
 import RunEngine
 
-/// `restore.verify`: the restored members are one healthy cluster, and hold what the backup held.
+/// `restore.verify`: checks that the restored members are one healthy cluster, and have the backup's data.
 ///
-/// Members are looked at until all are healthy, and no longer: nobody is served before the API servers start. Keys are counted as the
-/// backup's manifest counts: those that live. Those with a lease may be gone by now: every API server has one in
-/// `/registry/masterleases/` that ends 15 s after it does.
+/// The step polls the members only until all are healthy, because no client is served before the API servers start. It counts live
+/// keys, as the backup's manifest does. Keys with a lease may be gone by now: every API server has such a key in
+/// `/registry/masterleases/`, which expires 15 s after that server stops.
 struct VerifyRestored: Step {
     static let kind = "restore.verify"
     static let summary = "Compare what the restored members hold with the backup"
@@ -85,7 +85,7 @@ struct VerifyRestored: Step {
         )
     }
 
-    /// What the members say when `etcd.healthy` is open, for which it waits a minute.
+    /// Waits up to a minute for `etcd.healthy` to open, and returns the members' status.
     private func whenHealthy(_ context: StepContext) async throws -> EtcdHealth {
         try await context.wait(within: .minutes(1), failure: "etcd is not healthy") {
             let health = await EtcdHealth.now(context)

@@ -1,10 +1,10 @@
 import ClusterModel
 import RunEngine
 
-/// `objects.ready`: the restored workloads have as many ready pods as they had in the backup.
+/// `objects.ready`: waits until the restored workloads have as many ready pods as they had in the backup.
 ///
-/// A workload counts as restored if it, or the custom resource that controls it, has the annotation of this backup. So a second run
-/// checks what the first one has created.
+/// A workload counts as restored if it, or the custom resource that controls it, has the annotation of this backup. So a second
+/// run also checks what the first run created.
 struct WaitForRestoredPods: RepeatableStep {
     static let kind = "objects.ready"
     static let summary = "Wait until restored workloads have the ready pods that they had in the backup"
@@ -14,15 +14,15 @@ struct WaitForRestoredPods: RepeatableStep {
     @Parameter("the namespace; without objects, all of it") var namespace = ""
     @Parameter("single objects, as TYPE/NAME") var objects: [String] = []
     @Parameter("true: objects that exist and differ are replaced") var overwrite = false
-    @Parameter("the age identity file on the controller, for an encrypted backup") var identity = ""
-    @Parameter("how long the pods may take") var timeout = Duration.minutes(3)
+    @Parameter("the age identity file on the admin machine, for an encrypted backup") var identity = ""
+    @Parameter("how long to wait for the pods") var timeout = Duration.minutes(3)
 
     /// A workload with fewer ready pods than it should have.
     private struct Shortfall {
         let root: ClusterObject
         let ready: Int
         let expected: Int
-        /// The live root and what it controls; none if it is not in the cluster.
+        /// The live root and the objects that it controls; empty if the root is not in the cluster.
         let family: [ClusterObject]
 
         var text: String { "\(root.label) has \(ready) of \(expected) pods ready" }
@@ -45,7 +45,7 @@ struct WaitForRestoredPods: RepeatableStep {
             saved = try await self.saved(facts)
             plan = try await saved.plan(overwrites: overwrite, facts)
         } catch is OperatorMessage {
-            // That step is refused for the same reason, and says it once.
+            // `objects.restore` is refused for the same reason, so the plan reports it only there.
             return .unknown(until: RestoreObjects.kind)
         }
         let then = ReadyPods(saved.all)
@@ -74,7 +74,7 @@ struct WaitForRestoredPods: RepeatableStep {
                 unread = failure.message
                 return .notYet(failure.message.event, next: "")
             }
-            // What was not created does not come by waiting.
+            // Waiting does not help an object that was never created.
             return lacking.first { !$0.family.isEmpty }.map { .notYet($0.text, next: "") } ?? .done(())
         }
         if let unread { throw unread }
@@ -110,7 +110,7 @@ struct WaitForRestoredPods: RepeatableStep {
         }
     }
 
-    /// They tell why a workload is not ready, also where it was named alone.
+    /// These resources show why a workload is not ready, even if only the workload was selected.
     private static let ofPods = [
         ServedResource(group: "", version: "v1", name: "pods", kind: "Pod"),
         ServedResource(group: "apps", version: "v1", name: "replicasets", kind: "ReplicaSet"),
@@ -130,9 +130,9 @@ struct WaitForRestoredPods: RepeatableStep {
         return paths.compactMap { byPath[$0] }.flatMap { live.items(of: $0, in: namespace) }
     }
 
-    /// The newest first.
+    /// The warning events of the namespace, newest first.
     ///
-    /// They only add to a message, so it is no failure if they cannot be read.
+    /// The events only add detail to a message, so it is not a failure if they cannot be read.
     private func warningEvents(_ api: KubernetesAPI, _ context: StepContext) async -> [ObjectValue] {
         let path = "/api/v1/namespaces/\(namespace)/events?fieldSelector=type%3DWarning"
         let fact = LiveObjects(api: api, paths: [path], wanted: [], whole: [path])
@@ -141,18 +141,18 @@ struct WaitForRestoredPods: RepeatableStep {
         return live.objects.values.sorted { time($0) > time($1) }
     }
 
-    /// In Kubernetes' own words.
+    /// The reason that Kubernetes gives for a shortfall, redacted.
     ///
-    /// The output of a probe can be among them, and hold a password.
+    /// The reason may include the output of a probe, which can contain a password.
     private func reason(for shortfall: Shortfall, _ events: [ObjectValue]) -> String {
         guard !shortfall.family.isEmpty else { return "it is not in the cluster" }
         let uids = shortfall.family.compactMap { $0.value["metadata", "uid"] }
         let event = events.first { $0["involvedObject", "uid"].map(uids.contains) == true }
-        guard let said = shortfall.family.flatMap(\.complaints).first ?? event?.reasonAndMessage else {
+        guard let explanation = shortfall.family.flatMap(\.complaints).first ?? event?.reasonAndMessage else {
             return shortfall.root.resource.isCustom
-                ? "Kubernetes gives no reason, so see whether its operator runs" : "Kubernetes gives no reason"
+                ? "Kubernetes gives no reason, so check whether its operator runs" : "Kubernetes gives no reason"
         }
         var redactor = Redactor(harmless: [])
-        return String(redactor.redacted(said.lines.joined(separator: " ")).prefix(400))
+        return String(redactor.redacted(explanation.lines.joined(separator: " ")).prefix(400))
     }
 }

@@ -1,4 +1,4 @@
-# $1 address, then ports; says `answers` when anything there does.
+# $1 address, then ports; prints `answers` if anything at that address answers.
 address=$1; shift
 if command -v curl >/dev/null 2>&1; then
     case $address in *:*) host="[$address]" ;; *) host=$address ;; esac

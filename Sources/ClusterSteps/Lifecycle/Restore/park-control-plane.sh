@@ -3,7 +3,7 @@
 . Access/Kubernetes/stuck-kubelet.sh
 . Basics/file-writing.sh
 
-# Leaves the first that runs in `running`.
+# Sets `running` to the first component that still runs.
 have_stopped() {
     for running in $pods; do
         if is_running "$running"; then return 1; fi

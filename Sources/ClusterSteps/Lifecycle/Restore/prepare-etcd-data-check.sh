@@ -4,7 +4,7 @@
 
 umask 077; beside "$1"; part=$new.part-$2; db=$part/member/snap/db
 [ "$(sha256sum "$db" | cut -d' ' -f1)" = "$3" ] || { echo 'the database is not what was sent' >&2; exit 1; }
-# The next restore has to start above this one, also from another controller and when etcd's data is gone.
+# The next restore must start above this revision, even from another admin machine and when etcd's data is gone.
 if [ -n "${4-}" ]; then
     note=/var/lib/rollbook-host/restored-revision
     mkdir -p -- "${note%/*}" && echo "$4" >"$note.new" && sync "$note.new" && mv -T -- "$note.new" "$note" || exit 1

@@ -1,10 +1,10 @@
 # $1 run, $2 attempt, $3 `fast` or `gently`; the packed folder `member` comes on standard input.
 #
-# Each attempt has a folder of its own: one whose link was lost may still be at it.
+# Each attempt has its own folder, because an earlier attempt that lost its connection may still be writing.
 # shellcheck disable=SC2174 # only the last folder can be missing
 . Components/Etcd/restored-data.sh
 
-# Passes 8 MiB on at a time, and waits until they are on the disk. The live etcd's fsync never queues behind more than that.
+# Copies 8 MiB at a time, and waits until they are on disk, so that the live etcd's fsync never queues behind more than that.
 in_small_pieces() {
     while :; do
         counted=$(LC_ALL=C dd bs=1M count=8 iflag=fullblock 2>&1 >&3) || return 1

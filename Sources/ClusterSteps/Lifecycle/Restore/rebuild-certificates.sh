@@ -1,7 +1,7 @@
 # Gives a rebuilt master certificates of its own. $1 kubeadm's configuration, $2 `same` or `moved`: whether its name and address are the old ones.
 . Components/Certificates/kubeadm-issuing.sh
 
-# The manifests that would tell so are parked.
+# List the CAs here, because the manifests that would show which are in use are parked.
 authorities='ca front-proxy-ca etcd/ca'
 for leaf in $leaves; do
     is_used "$leaf" || continue

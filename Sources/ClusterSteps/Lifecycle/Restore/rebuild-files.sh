@@ -1,6 +1,6 @@
 # Writes files of a backup, which come as lines `MODE BASE64 PATH`; the mode `link` is for a symbolic link.
 #
-# $1 says what becomes of a file that the host has: `keep` it, `replace` it, or `save` a copy of it first.
+# $1 says what to do with a file that the host already has: `keep` it, `replace` it, or `save` a copy of it first.
 . Basics/file-writing.sh
 umask 022
 while read -r mode content file; do

@@ -1,4 +1,4 @@
-# Takes away only what the run $1 put there.
+# Removes only the data that the run $1 put in place.
 . Components/Etcd/restored-data.sh
 
 ! running || { echo 'etcd runs on the restored data' >&2; exit 1; }

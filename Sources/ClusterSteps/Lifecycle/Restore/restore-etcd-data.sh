@@ -1,6 +1,6 @@
 # $1 is the run.
 #
-# The log comes first: data without it would be taken for a member that has lost it.
+# Move the WAL first, because data without a WAL would look like a member that has lost its WAL.
 . Components/Etcd/restored-data.sh
 
 ! running || { echo 'etcd still runs' >&2; exit 1; }

@@ -1,11 +1,11 @@
 package import ClusterModel
 package import RunEngine
 
-/// Finds the last upgrade by the records that `upgrade.remember` has left on the masters, so that a new controller finds it too.
+/// Finds the last upgrade from the records that `upgrade.remember` left on the masters, so that a new admin machine finds it too.
 package enum LastUpgrade {
-    /// The id of its run, which is also that of the backup that it made before its first change.
+    /// The id of the upgrade's run, which is also the id of the backup that the run made before its first change.
     ///
-    /// It never goes further back than it must: one upgrade too many could lose months of data.
+    /// The search never goes further back than it must, because rolling back one upgrade too many could lose months of data.
     package static func run(without: [HostName], _ facts: any FactReader) async throws -> String {
         let masters = facts.cluster.hosts(in: .master).filter { !without.contains($0.name) }
         func records(of run: String) async -> [RememberedNode.Value] {
@@ -22,7 +22,7 @@ package enum LastUpgrade {
         let rolledBack = Set(lists.flatMap { $0.rolledBack ?? [] })
         let byID =
             "name the backup with --backup ID; it has the id of the upgrade's run: rollbook runs --runbook rolling-upgrade"
-        // A rollback marks all runs from the upgrade's on, and then leaves a record of its own.
+        // A rollback marks the upgrade's run and all later runs, and then leaves its own record.
         if runs.count > 1, rolledBack.contains(runs[runs.count - 2]) {
             throw OperatorMessage.refusal(
                 "run \(runs[runs.count - 1]) has already started a rollback of the last upgrade",
@@ -34,7 +34,7 @@ package enum LastUpgrade {
             let found = await records(of: run)
             let versions = Set(found.compactMap(\.apiServer))
             if let continued, versions.min() != continued.from { break }
-            // With different API servers, this run only continued an upgrade that had started before it.
+            // If the API servers had different versions, this run only continued an earlier upgrade.
             guard versions.count == 1 else {
                 if !versions.isEmpty { continued = (run, versions.min()) }
                 continue
@@ -49,7 +49,7 @@ package enum LastUpgrade {
         }
         if let continued {
             throw OperatorMessage.refusal(
-                "run \(continued.run) continued an upgrade of whose start the masters have no record",
+                "run \(continued.run) continued an upgrade, but the masters have no record of its start",
                 next: "install the old packages and manifests by hand, then run etcd-restore with a backup from before"
             )
         }

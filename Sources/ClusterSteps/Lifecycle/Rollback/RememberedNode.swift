@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// What a node had before a run, by the record that `upgrade.remember` made on it, and what differs now.
+/// What a node had before a run, according to the record of `upgrade.remember`, and what differs now.
 struct RememberedNode: ChangingFact {
     static let name = "node.remembered"
     let command: RemoteCommand
@@ -19,14 +19,14 @@ struct RememberedNode: ChangingFact {
     }
 
     struct Value: Codable, Sendable, Hashable {
-        /// All that the node has a record of, the oldest first.
+        /// All runs that the node has a record of, oldest first.
         let runs: [String]
-        /// Empty if it has none of this run.
+        /// Empty if the node has no record of this run.
         let packages: [String: KubernetesVersion]
-        /// Those of the kubelet that differ.
+        /// The kubelet's files that differ from the record.
         let files: [String]
         let manifests: [Manifest]
-        /// Those of `runs` that a rollback has marked; nil for none.
+        /// The runs that a rollback has marked; nil for none.
         var rolledBack: [String]?
 
         var apiServer: KubernetesVersion? {
@@ -58,7 +58,7 @@ struct RememberedNode: ChangingFact {
 extension FactReader {
     /// The version that all masters had before that run.
     ///
-    /// - Throws: a refusal unless each master has a record of it, and they had one version.
+    /// - Throws: a refusal unless each master has a record of the run, and all masters had the same version.
     func controlPlaneVersion(before run: String, for target: StepTarget) async throws -> KubernetesVersion {
         var records: [(master: HostName, value: RememberedNode.Value)] = []
         for master in target.present(cluster.hosts(in: .master)) {

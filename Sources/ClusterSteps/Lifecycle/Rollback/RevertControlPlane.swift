@@ -1,13 +1,13 @@
 import ClusterModel
 import RunEngine
 
-/// `controlplane.revert`: replaces a master's parked manifests by those from before an upgrade.
+/// `controlplane.revert`: replaces a master's parked manifests with the manifests from before an upgrade.
 ///
-/// Only together with a restore of etcd: older programs cannot read what newer ones have written. To undo it, `upgrade.remember` must
-/// have run on the master earlier in the same run.
+/// Use this step only together with a restore of etcd, because older binaries cannot read what newer ones have written. Undoing
+/// the step requires that `upgrade.remember` ran on the master earlier in the same run.
 struct RevertControlPlane: RepeatableStep {
     static let kind = "controlplane.revert"
-    static let summary = "Replace a master's parked manifests by those from before an upgrade"
+    static let summary = "Replace a master's parked manifests with those from before an upgrade"
     static let stepClass = StepClass.guarded
     static let reversal = Reversal.undoable
 
@@ -23,7 +23,7 @@ struct RevertControlPlane: RepeatableStep {
         if let missing = record.manifests.first(where: { $0.presentImage == nil }) {
             let kubernetes = facts.cluster.paths.kubernetes
             throw OperatorMessage.refusal(
-                "the manifest of \(missing.component) is missing, as when kubeadm is cut off between two renames",
+                "the manifest of \(missing.component) is missing, as when kubeadm is interrupted between two renames",
                 next:
                     "on \(target.name): cp $(ls -d \(kubernetes)/tmp/kubeadm-backup-manifests-*/\(missing.component).yaml | tail -n 1) "
                     + "\(kubernetes)/manifests/"

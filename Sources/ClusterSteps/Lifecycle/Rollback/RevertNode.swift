@@ -3,14 +3,15 @@ import RunEngine
 
 /// `node.revert`: gives a node the packages, the package repository and the kubelet's files that it had before an upgrade.
 ///
-/// The node is not drained: there may be no API to ask. To undo it, `upgrade.remember` must have run on the node earlier in the same run.
+/// The node is not drained, because the API may be down. Undoing the step requires that `upgrade.remember` ran on the node earlier
+/// in the same run.
 struct RevertNode: RepeatableStep {
     static let kind = ControlPlanePods.mendingKind
     static let summary = "Put back a node's packages and kubelet files from before an upgrade"
     static let stepClass = StepClass.guarded
     static let reversal = Reversal.undoable
     var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true, isOutage: true) }
-    /// A kubelet that was down runs afterwards, and must be restarted after the restore like the others.
+    /// A kubelet that was down is running afterwards, so it must be restarted after the restore like the other kubelets.
     var subjects: [StepSubject] { [EnsureService.subject("kubelet")] }
 
     @Parameter("the backup of the upgrade, which has the id of its run") var backup: String
@@ -41,7 +42,7 @@ struct RevertNode: RepeatableStep {
         guard kubeadm == 0 else {
             throw OperatorMessage.refusal(
                 "kubeadm upgrade still runs there",
-                next: "wait for its end, or: kill \(kubeadm)"
+                next: "wait until it finishes, or: kill \(kubeadm)"
             )
         }
         var changes = Self.differing(record, now).map { name, version in
@@ -73,7 +74,7 @@ struct RevertNode: RepeatableStep {
         }
     }
 
-    /// The version whose repository the host has to go back to; nil if it has that one, or one for all minors.
+    /// The version whose repository the host must switch back to; nil if the host has that repository, or one for all minor versions.
     private static func repositoryVersion(
         _ record: RememberedNode.Value,
         _ now: KubernetesRepository.Value
@@ -91,14 +92,14 @@ struct RevertNode: RepeatableStep {
     }
 
     func undo(_ output: StepNote, _ context: StepContext) async throws {
-        // The old API servers stay from then on, and no kubelet may be newer than they are.
+        // Once the old API servers have started, they stay, and no kubelet may be newer than they are.
         guard try context.resultsOfAllStages(of: StartControlPlane.kind).allSatisfy(\.wasSkipped) else { return }
         let kubelet = try await putBack(from: context.run.text, context)
         do { try await UpgradeKubelet.restart(to: kubelet, in: context, part: "restart") } catch let problem
             as OperatorMessage
             where problem.code == .stepFailed
         {
-            // It may be what the rollback was for, and must not keep the other nodes from being put back.
+            // This kubelet failure may be the reason for the rollback, and must not keep the other nodes from being restored.
             throw OperatorMessage(
                 .partial,
                 problem.event,
@@ -115,14 +116,14 @@ struct RevertNode: RepeatableStep {
         guard let kubelet = record.packages["kubelet"] else {
             throw OperatorMessage(.stepFailed, "it has no record of what it had before run \(run)")
         }
-        // First, while nothing is changed: the kubelet may have removed them since.
+        // Pull the images before any change, because the kubelet may have removed them since the upgrade.
         let images = RemoteCommand(Script.pullImages, record.manifests.map(\.image))
         try await context.guarded(images, part: "images", deadline: .minutes(20))
         let repository = try await facts.read(KubernetesRepository(), on: host)
         if let version = Self.repositoryVersion(record, repository) {
             _ = try await ConfigureRepository(parameters: ["version": version.parameter]).perform(context)
         }
-        // All of them, whatever is found: each attempt sends the same commands.
+        // Install all packages, whatever is installed now, so that each attempt sends the same commands.
         try await PackageManager.install(record.packages, in: context)
         let files = RemoteCommand(Script.revertKubeletFiles, [paths.kubernetes, run])
         try await context.guarded(files, part: "files", deadline: .minutes(1))

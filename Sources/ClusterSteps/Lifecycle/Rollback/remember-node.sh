@@ -1,4 +1,4 @@
-# Makes the record of a run, all at once. $3 is an earlier run from which on all are marked as rolled back, or nothing.
+# Creates the record of a run atomically. $3, if given, is an earlier run: it and all later runs are marked as rolled back.
 . Lifecycle/Rollback/node-record.sh
 . Access/Packages/package-queries.sh
 . Basics/shell-basics.sh

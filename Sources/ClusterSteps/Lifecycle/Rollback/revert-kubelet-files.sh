@@ -3,7 +3,7 @@
 . Basics/file-writing.sh
 
 [ -f "$record/packages" ] || fail "there is no record $record"
-# They get the time of now: that is how a plan tells that the installed kubeadm has nothing left to write.
+# Set each file's time to now, which is how a plan detects that the installed kubeadm has nothing left to write.
 for file in $files; do
     if [ -e "$record/${file##*/}" ]; then
         mkdir -p "${file%/*}" && copy_file "$record/${file##*/}" "$file" && touch "$file"

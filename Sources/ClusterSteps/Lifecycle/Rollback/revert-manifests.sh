@@ -1,9 +1,9 @@
-# Replaces the parked manifests of the control plane by those of a record.
+# Replaces the parked manifests of the control plane with those of a record.
 . Lifecycle/Rollback/node-record.sh
 . Basics/file-writing.sh
 
 [ -f "$record/packages" ] || fail "there is no record $record"
-# An old program must never start on data that a new one has written.
+# An old binary must never start on data that a new one has written.
 for component in $components; do
     [ ! -f "$record/$component.yaml" ] || [ ! -e "$manifests/$component.yaml" ] || fail "$component is not parked"
 done

@@ -1,20 +1,20 @@
 import ClusterModel
 import RunEngine
 
-/// `upgrade.fetch`: downloads a node's packages and images while it still serves, and unpacks the programs that judge its settings.
+/// `upgrade.fetch`: downloads a node's packages and images while it still serves, and unpacks the binaries that check its settings.
 ///
-/// What cannot be had is a note: the steps that need it fetch it themselves, and say why if they cannot either.
+/// A failed download is only a note: the steps that need the file fetch it themselves, and report the reason if they fail too.
 struct FetchUpgrade: RepeatableStep {
     static let kind = "upgrade.fetch"
     static let summary = "Download the packages and images of an upgrade, and install nothing"
     static let stepClass = StepClass.idempotent
-    /// It downloads: nothing that runs on the host is another afterwards.
+    /// The step only downloads, and changes nothing that runs on the host.
     var traits: StepTraits { StepTraits(Self.stepClass, changesHost: false) }
 
     static let controlPlane = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"]
 
     @Parameter("the version to upgrade to") var version: KubernetesVersion
-    @Parameter("\(LaterHops.help); the programs of the last are fetched as well") var then: [String] = []
+    @Parameter("\(LaterHops.help); the binaries of the last one are fetched too") var then: [String] = []
 
     func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(KubernetesPackages(), on: target.name)] }
 
@@ -26,7 +26,7 @@ struct FetchUpgrade: RepeatableStep {
         if ["kubeadm", "kubelet"].allSatisfy({ found.version(of: $0) == destination }) {
             return .noop("its packages are at \(destination)")
         }
-        let more = destination == version ? "" : ", and the programs of \(destination) to try them"
+        let more = destination == version ? "" : ", and the binaries of \(destination) to test them"
         return .change([
             PlannedChange("download the packages and images of \(version)\(more), in place of earlier downloads")
         ])
@@ -58,7 +58,7 @@ struct FetchUpgrade: RepeatableStep {
             missing = [(error as? any OperatorMessageConvertible)?.operatorMessage.event ?? "\(error)"]
         }
         return StepNote(
-            missing.isEmpty ? nil : "\(host.name) could not fetch ahead: \(missing.joined(separator: "; "))"
+            missing.isEmpty ? nil : "\(host.name) could not fetch in advance: \(missing.joined(separator: "; "))"
         )
     }
 }

@@ -1,15 +1,16 @@
 import ClusterModel
 import RunEngine
 
-/// Whether a stage runs kubeadm in a pass of its own, or in the one that upgrades the kubelets.
+/// Whether a stage runs kubeadm in a separate pass, or in the pass that upgrades the kubelets.
 ///
-/// Before the last hop it has its own, since kubelets may wait. In the last hop, a worker does both in one turn, so that the first
-/// one shows whether a kubelet starts with what kubeadm wrote. Masters do so only where each kubelet talks to its own API server:
-/// through the VIP it talks to any of them, and must not be newer than that one.
+/// Before the last minor version, kubeadm has a separate pass, because the kubelets may wait. For the last minor version, a worker
+/// does both in one turn, so that the first worker shows whether a kubelet starts with what kubeadm wrote. Masters do both in one
+/// turn only if each kubelet connects to its own API server. Through the VIP, a kubelet may reach any API server, and must not be
+/// newer than that server.
 enum KubeadmPass: String, ParameterValue, CaseIterable {
     case any, own, shared
 
-    /// Why this stage leaves kubeadm to the other; nil if it is this stage's work.
+    /// Why this stage leaves kubeadm to the other stage; nil if this stage runs it.
     func reasonToSkip(
         on host: Host,
         _ version: KubernetesVersion,
@@ -20,7 +21,7 @@ enum KubeadmPass: String, ParameterValue, CaseIterable {
         var isShared = isLastHop
         if isShared, host.has(.master) { isShared = await Self.kubeletsStayLocal(at: version, facts) }
         if self == .own, isShared { return "it is upgraded together with its kubelet" }
-        if self == .shared, !isShared { return "kubeadm has a pass of its own" }
+        if self == .shared, !isShared { return "kubeadm runs in a separate pass" }
         return nil
     }
 
@@ -28,7 +29,7 @@ enum KubeadmPass: String, ParameterValue, CaseIterable {
         cluster.hosts(in: .master).map { FactRequest(KubeletServer(cluster.paths), on: $0.name) }
     }
 
-    /// A single master keeps two passes, so that its pods are not away while kubeadm works.
+    /// A single master keeps two passes, so that its pods are not evicted while kubeadm works.
     private static func kubeletsStayLocal(at version: KubernetesVersion, _ facts: any FactReader) async -> Bool {
         let masters = facts.cluster.hosts(in: .master)
         for master in masters where await !facts.isKubeletLocal(on: master) { return false }
@@ -42,7 +43,7 @@ enum KubeadmPass: String, ParameterValue, CaseIterable {
 }
 
 extension FactReader {
-    /// Whether a master's kubelet is seen to talk to that master's own API server, and not to a proxy on it.
+    /// Whether a master's kubelet is known to connect to that master's own API server, and not to a proxy on the master.
     func isKubeletLocal(on master: Host) async -> Bool {
         guard case .seen(let server) = await look(at: KubeletServer(cluster.paths), on: master.name) else {
             return false

@@ -1,23 +1,23 @@
 import ClusterModel
 
-/// Where a host stands on its way to a version of the control plane, and what that calls for: the resume map.
+/// How far a host has got in an upgrade of the control plane, which decides how a run resumes.
 ///
-/// Source of the states: `kubeadm upgrade` killed at each of them on a real cluster. kubeadm is the way out of every one, with the
-/// same command; they differ in what has to be put in order before.
+/// Source of the states: `kubeadm upgrade` killed at each of them on a real cluster. The same kubeadm command recovers from every
+/// state; the states differ in what must be repaired first.
 enum KubeadmSituation: Sendable, Hashable {
-    /// The package is to be installed; nothing of the version was started.
+    /// The kubeadm package still has to be installed; the upgrade has not started.
     case packageIsOld
-    /// kubeadm is there, every manifest is as before: not begun, or rolled back by kubeadm itself.
+    /// kubeadm is installed and every manifest is unchanged: the upgrade has not started, or kubeadm rolled it back.
     case notBegun
-    /// Cut off: some manifests are new, or all of them and what comes after is missing.
+    /// Interrupted: some manifests are new, or all are new and the later phases are missing.
     case cutOff(new: [String])
-    /// Cut off between kubeadm's two renames: these manifests are in its backup only.
+    /// Interrupted between kubeadm's two renames: these manifests exist only in kubeadm's backup.
     case manifestMissing([String])
     case done
-    /// Nothing that kubeadm could fix.
+    /// A state that kubeadm cannot fix.
     case hopeless(String)
 
-    /// Judges a host; `hasEtcd` says whether etcd is one of its static pods.
+    /// Determines a host's state; `hasEtcd` says whether etcd is one of its static pods.
     static func of(
         _ state: KubeadmState.Value,
         kubeadm: KubernetesVersion?,
@@ -26,7 +26,7 @@ enum KubeadmSituation: Sendable, Hashable {
         hasEtcd: Bool
     ) -> KubeadmSituation {
         if let kubeadm, kubeadm > wanted {
-            return .hopeless("kubeadm is \(kubeadm) already; going back to \(wanted) is not supported")
+            return .hopeless("kubeadm is \(kubeadm) already; a downgrade to \(wanted) is not supported")
         }
         let isInstalled = kubeadm == wanted
         let isFinished = isInstalled && state.hasWrittenKubelet && !state.wasCutOff && state.begun.isEmpty
@@ -41,17 +41,17 @@ enum KubeadmSituation: Sendable, Hashable {
             return .hopeless("\(parked) is parked by another run, which has to be finished or abandoned first")
         }
         if absent.count == needed.count {
-            return .hopeless("it has no manifests, so kubeadm did not make this master")
+            return .hopeless("it has no manifests, so kubeadm did not create this master")
         }
         if let lost = absent.first(where: { !state.restorable.contains($0) }) {
             return .hopeless("the manifest of \(lost) is missing, and kubeadm kept no copy of it")
         }
         for pod in pods {
             guard let version = state.version(of: pod) else { continue }
-            if version > wanted { return .hopeless("its \(pod) is \(version) already; going back is not supported") }
+            if version > wanted { return .hopeless("its \(pod) is \(version) already; a downgrade is not supported") }
             if wanted.minors(ahead: version).map({ $0 > 1 }) ?? true {
                 return .hopeless(
-                    "its \(pod) is \(version): kubeadm goes one minor at a time, and \(wanted) is further away"
+                    "its \(pod) is \(version): kubeadm goes one minor version at a time, and \(wanted) is further away"
                 )
             }
         }
@@ -62,13 +62,13 @@ enum KubeadmSituation: Sendable, Hashable {
         return isInstalled ? .notBegun : .packageIsOld
     }
 
-    /// What is said of it in a plan, before what is going to be done; nil where there is nothing to say.
+    /// The plan's note about this state, shown before the action; nil if there is nothing to say.
     var remark: String? {
         switch self {
-        case .cutOff(let new) where new.isEmpty: "an earlier upgrade was cut off"
-        case .cutOff(let new): "an earlier upgrade was cut off: new are \(new.joined(separator: ", "))"
+        case .cutOff(let new) where new.isEmpty: "an earlier upgrade was interrupted"
+        case .cutOff(let new): "an earlier upgrade was interrupted; already new: \(new.joined(separator: ", "))"
         case .manifestMissing(let names):
-            "an earlier upgrade was cut off while it replaced \(names.joined(separator: ", ")), which is put back first"
+            "an upgrade was interrupted while it replaced \(names.joined(separator: ", ")), which is put back first"
         case .packageIsOld, .notBegun, .done, .hopeless: nil
         }
     }

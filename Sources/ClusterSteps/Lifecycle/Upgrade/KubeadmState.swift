@@ -3,16 +3,16 @@ import RunEngine
 
 /// What kubeadm has done on a host, and what an interrupted upgrade left of it.
 ///
-/// Sources: images in the manifests; `/etc/kubernetes/tmp`, where kubeadm prepares manifests and keeps what it replaced; the times of
-/// the kubelet's configuration, which an upgrade writes last, and of the installation of the kubeadm program (its inode's change
-/// time: its modification time is the package's).
+/// Sources: the images in the manifests; `/etc/kubernetes/tmp`, where kubeadm prepares manifests and keeps what it replaced; the
+/// time of the kubelet's configuration, which an upgrade writes last; and the time at which the kubeadm binary was installed (its
+/// inode's change time, because its modification time comes from the package).
 struct KubeadmState: Fact {
     static let name = "kubeadm.state"
     static let components = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"]
     private let kubernetes: String
     private let data: String
 
-    /// The version that a plan goes to: then it relies on that being in reach, whatever an attempt of its own has done of it.
+    /// The plan's target version; if it is set, the plan relies only on that version being reachable, however far its own attempts got.
     private let wanted: KubernetesVersion?
 
     init(paths: ClusterPaths, toward wanted: KubernetesVersion? = nil) {
@@ -28,19 +28,19 @@ struct KubeadmState: Fact {
         let restorable: [String]
         /// Components whose manifest Rollbook parked.
         let parked: [String]
-        /// Folders with manifests that a run of kubeadm did not get to; those of runs that end well are removed.
+        /// Folders with manifests that kubeadm prepared but did not install; a successful kubeadm run removes its folder.
         let leftovers: [String]
-        /// One of these is newer than the kubelet's configuration.
+        /// Whether one of the leftovers is newer than the kubelet's configuration.
         let wasCutOff: Bool
         /// The kubelet's configuration was written after this kubeadm was installed.
         let hasWrittenKubelet: Bool
-        /// The version whose upgrade Rollbook began and did not see the end of; empty for none.
+        /// The version of an upgrade that Rollbook started and did not see finish; empty for none.
         let begun: String
-        /// A `kubeadm upgrade` that runs now; 0 for none.
+        /// The process id of a running `kubeadm upgrade`; 0 for none.
         let process: Int
         let freeBytes: Int64
         let etcdBytes: Int64
-        /// Copies of etcd's data that kubeadm keeps, without the newest two.
+        /// The size of the copies of etcd's data that kubeadm keeps, without the newest two.
         let spareBytes: Int64
 
         func version(of component: String) -> KubernetesVersion? {
@@ -71,7 +71,7 @@ struct KubeadmState: Fact {
         )
     }
 
-    /// Only what nothing but an upgrade changes.
+    /// Binds only values that nothing but an upgrade changes.
     func bound(_ value: Value) throws -> JSONValue? {
         guard let wanted else { return .object(["images": try JSONValue(encoding: value.images)]) }
         let beyond = Self.components.filter { pod in

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// Reads where a cluster stands, and chooses the patch of each minor on its way from the masters' package repository.
+/// Reads a cluster's versions, and chooses a patch for each minor version of its upgrade from the masters' package repository.
 struct KubernetesRoutes: RouteFinder {
     func facts(in cluster: Cluster) -> [FactRequest] {
         KubernetesAPI.facts(in: cluster)
@@ -39,7 +39,7 @@ struct KubernetesRoutes: RouteFinder {
         return hops
     }
 
-    /// None if the API does not answer: the gates refuse that.
+    /// Returns no versions if the API does not answer, which the gates refuse later.
     private func kubelets(without: [HostName], _ facts: any FactReader) async -> [KubernetesVersion] {
         guard let api = try? await KubernetesAPI.chosen(facts),
             case .seen(let nodes) = await facts.look(at: ClusterNodes(api), on: api.master.name)
@@ -63,9 +63,9 @@ struct KubernetesRoutes: RouteFinder {
             throw OperatorMessage(
                 .refused,
                 at: master.text,
-                "there is no repository at \(address), so Kubernetes 1.\(minor) cannot be had",
+                "there is no repository at \(address), so Kubernetes 1.\(minor) is not available",
                 state: "Nothing was changed",
-                next: "check the version, or add that minor to your mirror"
+                next: "check the version, or add that minor version to your mirror"
             )
         }
         guard let newest = known.filter({ $0.minor == minor }).max() else {
@@ -74,7 +74,7 @@ struct KubernetesRoutes: RouteFinder {
                 at: master.text,
                 "the newest patch of 1.\(minor) is not known: curl there finds no kubeadm in \(address)",
                 state: "Nothing was changed",
-                next: "name every hop: --version FIRST --then SECOND,THIRD"
+                next: "name every version: --version FIRST --then SECOND,THIRD"
             )
         }
         return newest

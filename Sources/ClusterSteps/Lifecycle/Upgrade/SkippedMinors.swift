@@ -1,9 +1,9 @@
 import ClusterModel
 import RunEngine
 
-/// The minors whose `kubeadm upgrade node` a worker has missed, because it was left behind.
+/// The minor versions whose `kubeadm upgrade node` a worker has missed, because it was left out of those upgrades.
 ///
-/// Each kubeadm migrates a node's files from the minor before it only, so none may be skipped.
+/// Each kubeadm migrates a node's files only from the previous minor version, so none may be skipped.
 struct SkippedMinors {
     let minors: [Int]
 
@@ -17,14 +17,14 @@ struct SkippedMinors {
         minors = Array(stride(from: hasNotRun ? kubeadm.minor : kubeadm.minor + 1, to: wanted.minor, by: 1))
     }
 
-    /// Refuses where the host's mirror is seen to lack one of them.
+    /// Refuses if the host's mirror is known to lack one of these minor versions.
     func requireRepositories(on host: HostName, _ facts: any FactReader) async throws {
         for minor in minors {
             let address = try await UnboundFacts(facts).read(KubernetesRepository(), on: host).address(ofMinor: minor)
             guard await facts.offer(at: address, on: host) == .noRepository else { continue }
             throw OperatorMessage.refusal(
                 "it has missed kubeadm 1.\(minor), and there is no repository at \(address)",
-                next: "add that minor to your mirror, or remove the node and join it again"
+                next: "add that minor version to your mirror, or remove the node and join it again"
             )
         }
     }

@@ -1,36 +1,36 @@
 import ClusterModel
 import RunEngine
 
-/// `kubeadm.upgrade`: installs kubeadm of a version and has it bring this host's control plane and kubelet configuration to it.
+/// `kubeadm.upgrade`: installs a version of kubeadm, and runs it to upgrade this host's control plane and kubelet configuration.
 ///
-/// On a master it is `kubeadm upgrade apply` until the cluster's own record (ConfigMap kubeadm-config) has the version, and
-/// `kubeadm upgrade node` from then on; on a worker `node`. Its exit code alone is not believed: the images of the manifests are
-/// compared, and whether the pods run is for the gates after it. May be run again from any point it was cut off at.
+/// A master runs `kubeadm upgrade apply` until the ConfigMap kubeadm-config has the new version, and `kubeadm upgrade node` from
+/// then on. A worker always runs `node`. The step does not trust the exit code alone, but also compares the images in the
+/// manifests. Later gates check whether the pods run. The step can be run again after an interruption at any point.
 struct UpgradeKubeadm: Step {
     static let kind = "kubeadm.upgrade"
     static let summary = "Bring a host's control plane and kubelet configuration to a version with kubeadm"
     static let stepClass = StepClass.guarded
     static let reversal = Reversal.irreversible(
-        reason: "kubeadm cannot go back to an older version; finish the upgrade instead"
+        reason: "kubeadm cannot roll back to an older version; finish the upgrade instead"
     )
     var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true) }
 
-    /// kubeadm waits up to 5 min for each of four components, and may have to take it all back.
+    /// kubeadm waits up to 5 min for each of four components, and may have to roll all of them back.
     static let patience = Duration.seconds(1800)
 
     @Parameter("the version to upgrade to") var version: KubernetesVersion
     @Parameter("false: certificates stay as they are") var renewCertificates = true
     @Parameter("folder with patches of manifests on every host, in place of the inventory's paths.patches") var patches:
         String?
-    @Parameter("kubeadm's own checks that may fail") var ignorePreflightErrors: [String] = []
+    @Parameter("kubeadm's preflight checks to ignore") var ignorePreflightErrors: [String] = []
     @Parameter(LaterHops.help) var then: [String] = []
     @Parameter("own: only if kubeadm needs a pass before the kubelets; shared: only if it does not") var pass =
         KubeadmPass.any
 
     struct Output: Codable, Sendable {
-        /// Of kubeadm before; empty when it was not known.
+        /// The previous version of kubeadm; empty if it was not known.
         let previous: String
-        /// What was run in the end; empty when its outcome was found out later.
+        /// The command that was run; empty if the outcome was only found out later.
         let command: String
         /// Where the host keeps what kubeadm printed.
         let log: String
@@ -52,7 +52,7 @@ struct UpgradeKubeadm: Step {
         return await pass.reasonToSkip(on: host, version, isLastHop: then.isEmpty, facts)
     }
 
-    /// kubectl supports API servers one minor away, so it cannot wait for the kubelet.
+    /// kubectl supports only API servers within one minor version, so its upgrade cannot wait for the kubelet's.
     private var packages: [String] { then.isEmpty ? ["kubeadm"] : ["kubeadm", "?kubectl"] }
 
     /// The host as it is now.
@@ -60,7 +60,7 @@ struct UpgradeKubeadm: Step {
         let packages: KubernetesPackages.Value
         let state: KubeadmState.Value
         let situation: KubeadmSituation
-        /// Nil for a master: it goes with its control plane.
+        /// Nil for a master, which is always upgraded together with its control plane.
         let skipped: SkippedMinors?
     }
 
@@ -142,7 +142,7 @@ struct UpgradeKubeadm: Step {
         return .change(changes)
     }
 
-    /// What is most likely run: whether the cluster's own record has the version is only known when its turn comes.
+    /// The command that will most likely run; whether kubeadm-config has the new version is known only when this host's turn comes.
     private func command(on host: Host, _ target: StepTarget) -> [String] {
         (target.isFirst && host.role == .master ? ["upgrade", "apply", version.tag, "--yes"] : ["upgrade", "node"])
             + flags(on: host, target.cluster.paths)
@@ -180,7 +180,7 @@ struct UpgradeKubeadm: Step {
     }
 
     func perform(_ context: StepContext) async throws -> Output {
-        guard let host = context.target.host else { throw StepFault("a step on the controller upgrades nothing") }
+        guard let host = context.target.host else { throw StepFault("a step on this machine upgrades nothing") }
         if host.role == .worker { try await catchUp(host, context) }
         let before = try await PackageManager.install(packages, version, in: context)
         let outcome = try await runKubeadm(on: host, version.description, part: "main", context)
@@ -219,7 +219,7 @@ struct UpgradeKubeadm: Step {
             throw OperatorMessage(
                 .stepFailed,
                 said,
-                state: "What it printed is in \(Self.log(of: context)) on \(host.name)"
+                state: "kubeadm's output is in \(Self.log(of: context)) on \(host.name)"
             )
         }
         return outcome
@@ -229,7 +229,7 @@ struct UpgradeKubeadm: Step {
         "/var/lib/rollbook-host/logs/kubeadm-upgrade-\(context.run.text).log"
     }
 
-    /// The same text and values in every attempt: what it decides by is looked up where and when it runs.
+    /// The script and its arguments are the same in every attempt; the script looks up what it needs on the host when it runs.
     private func script(on host: Host, _ context: StepContext, _ version: String) -> RemoteCommand {
         let cluster = context.target.cluster
         let masters = cluster.hosts(in: .master)

@@ -3,8 +3,8 @@ import RunEngine
 
 /// `kubelet.upgrade`: installs kubelet and kubectl of a version, restarts the kubelet once, and waits until the new one runs.
 ///
-/// On a master a new minor makes the kubelet replace all static pods some seconds after it reports its version, so nothing there is
-/// judged before 20 s have passed, and whether the control plane is back is for the gates.
+/// On a master, a kubelet of a new minor version replaces all static pods a few seconds after it reports its version. So the step
+/// watches a master for at least 20 s, and later gates check whether the control plane is back.
 struct UpgradeKubelet: Step {
     static let kind = "kubelet.upgrade"
     static let summary = "Install kubelet and kubectl of a version, and restart the kubelet"
@@ -18,7 +18,7 @@ struct UpgradeKubelet: Step {
     @Parameter("\(LaterHops.help); a kubelet waits for them as long as the skew policy allows") var then: [String] = []
 
     struct Output: Codable, Sendable {
-        /// Versions of what was replaced, by package.
+        /// The versions that were replaced, by package.
         let previous: [String: String]
     }
 
@@ -26,7 +26,7 @@ struct UpgradeKubelet: Step {
         [FactRequest(KubernetesPackages(), on: target.name)]
     }
 
-    /// What of it is installed; a worker need not have kubectl.
+    /// The packages that are installed; a worker may not have kubectl.
     private static func present(_ found: KubernetesPackages.Value) -> [KubernetesPackages.Package] {
         names.compactMap { name in found.packages.first { $0.name == name } }
     }
@@ -48,15 +48,15 @@ struct UpgradeKubelet: Step {
             )
         }
         if Self.isDone(found, version) { return .noop("the kubelet that runs is \(version)") }
-        // One that is half replaced is finished.
+        // Finish a half-replaced kubelet instead of letting it wait.
         if found.isKubeletCurrent, let running = found.runningKubelet, try LaterHops(then).leave(kubelet: running) {
-            return .noop("the kubelet \(running) may wait for a later hop")
+            return .noop("the kubelet \(running) may wait for a later minor version")
         }
         if let installed = KubernetesVersion(kubelet.version), installed > version {
             return .blocked(
                 OperatorMessage(
                     .refused,
-                    "kubelet is \(installed) already; going back to \(version) is not an upgrade",
+                    "kubelet is \(installed) already; \(version) would be a downgrade",
                     state: "Nothing was changed"
                 )
             )
@@ -89,7 +89,7 @@ struct UpgradeKubelet: Step {
         return Output(before, version)
     }
 
-    /// Always the same words, whatever is found: kubectl only where it is installed.
+    /// The arguments are the same in every attempt; `?` installs kubectl only where it is already installed.
     private static let installed = ["kubelet", "?kubectl"]
 
     static func restart(
@@ -123,13 +123,13 @@ struct UpgradeKubelet: Step {
         )
     }
 
-    /// Installs what was there before: a kubelet may be older than its API servers, by the skew policy up to three minors.
+    /// Reinstalls the previous packages, since the skew policy lets a kubelet be up to three minor versions older than its API servers.
     ///
-    /// The configuration that kubeadm wrote stays; it is read by both. From a repository of the older minor beside the host's own, which
-    /// is not touched.
+    /// The configuration that kubeadm wrote stays, because both versions read it. The packages come from a separate repository for
+    /// the older minor version, and the host's own repository is not changed.
     func undo(_ output: Output, _ context: StepContext) async throws {
         guard let old = output.previous["kubelet"].flatMap({ KubernetesVersion($0) }) else { return }
-        // A rollback has chosen this node's kubelet since, and may have gone back further than this run began.
+        // If a rollback has chosen this node's kubelet since, keep it: it may be older than the version that this run started from.
         let mark = FileState("/var/lib/rollbook-host/before-upgrade/\(context.run)/rolled-back")
         if case .seen(let found) = await context.freshFacts().look(at: mark, on: context.target.name),
             found.kind == .file

@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// `upgrade.ready`: the cluster, as it runs now, may go to a version, and nothing in it is bound to stop that half-way.
+/// `upgrade.ready`: checks that the running cluster can be upgraded to a version, and that nothing is known to stop that halfway.
 struct UpgradeReadyGate: Gate {
     static let kind = "upgrade.ready"
     static let summary =
@@ -10,7 +10,7 @@ struct UpgradeReadyGate: Gate {
     @Parameter("the version to upgrade to") var version: KubernetesVersion
     @Parameter("the value that node.drain will get") var deleteLocalData = false
     @Parameter("the value that node.drain will get") var allowUnmanaged = false
-    @Parameter("true: etcd.patch follows, so etcd may lack the patch that its next minor needs") var patchesEtcd = false
+    @Parameter("true: etcd.patch follows, so etcd may lack the patch that the upgrade needs") var patchesEtcd = false
 
     func facts(in cluster: Cluster) -> [FactRequest] {
         KubernetesAPI.facts(in: cluster) + KubeadmPass.facts(in: cluster)
@@ -29,7 +29,7 @@ struct UpgradeReadyGate: Gate {
         let nodes = try await facts.read(ClusterNodes(api), on: api.master.name)
         let configured = try await facts.read(ClusterConfiguration(api), on: api.master.name)
         var findings = Findings()
-        let servers = await findings.judgeMasters(facts)
+        let servers = await findings.checkMasters(facts)
         let kubelets = await Self.kubelets(of: nodes, servers, facts)
         for node in nodes.nodes where node.version == nil {
             findings.refuse(
@@ -61,9 +61,9 @@ struct UpgradeReadyGate: Gate {
             findings.remark("kubeadm-config pins etcd's image to \(tag), so etcd is not upgraded")
         }
         let hosts = cluster.hosts.filter { !occasion.spares($0) }
-        findings.judgeNodes(nodes, of: hosts)
-        try await judgePods(of: hosts, facts, api, nodes, upgrading: target, &findings)
-        await findings.judgeWebhooks(facts, api)
+        findings.checkNodes(nodes, of: hosts)
+        try await checkPods(of: hosts, facts, api, nodes, upgrading: target, &findings)
+        await findings.checkWebhooks(facts, api)
         guard !findings.refusals.isEmpty else {
             return .open(
                 detail: "from \(configured.kubernetesVersion) to \(target.tag): \(servers.count) API servers, "
@@ -94,8 +94,8 @@ struct UpgradeReadyGate: Gate {
         await EtcdHealth.read(facts).statuses.map { SkewRules.Member($0.host.text, $0.status.version) }
     }
 
-    /// What draining the nodes that are still to be upgraded would meet.
-    private func judgePods(
+    /// Checks what would block the drain of the nodes that still have to be upgraded.
+    private func checkPods(
         of hosts: [Host],
         _ facts: any FactReader,
         _ api: KubernetesAPI,
@@ -122,24 +122,24 @@ struct UpgradeReadyGate: Gate {
             } else {
                 for (budget, pods) in outlook.held {
                     findings.remark(
-                        "\(host.name): \(DrainOutlook.list(pods)) would have to wait: the budget \(budget.words)"
+                        "\(host.name): \(DrainOutlook.list(pods)) would wait: the PodDisruptionBudget \(budget.words)"
                     )
                 }
                 if !outlook.unmanaged.isEmpty {
                     findings.remark("\(host.name): not recreated: \(DrainOutlook.list(outlook.unmanaged))")
                 }
                 if !outlook.local.isEmpty {
-                    findings.remark("\(host.name): local data will be lost of: \(DrainOutlook.list(outlook.local))")
+                    findings.remark("\(host.name): local data will be lost in: \(DrainOutlook.list(outlook.local))")
                 }
             }
         }
     }
 
-    /// What was found, refusals with their next step.
+    /// The gate's findings: refusals with their next step, and warnings.
     private struct Findings {
         private(set) var refusals: [Obstacle] = []
         private(set) var remarks: [String] = []
-        /// One of the refusals stays what it is until somebody does something.
+        /// Whether one of the refusals will persist until the operator acts.
         private(set) var isFinal = false
 
         mutating func refuse(_ obstacle: Obstacle, isFinal: Bool = false) {
@@ -153,8 +153,8 @@ struct UpgradeReadyGate: Gate {
 
         mutating func remark(_ text: String) { remarks.append(text) }
 
-        /// The versions of the API servers; every one has to answer and to be ready.
-        mutating func judgeMasters(_ facts: any FactReader) async -> [SkewRules.Component] {
+        /// Returns the versions of the API servers, and refuses unless every API server answers and is ready.
+        mutating func checkMasters(_ facts: any FactReader) async -> [SkewRules.Component] {
             var servers: [SkewRules.Component] = []
             var answers: [(HostName, APIServerReadiness.Value)] = []
             for master in facts.cluster.hosts(in: .master) {
@@ -165,7 +165,7 @@ struct UpgradeReadyGate: Gate {
                     )
                     let state = try await facts.read(ControlPlaneState(of: master, in: facts.cluster), on: master.name)
                     answers.append((master.name, server))
-                    judge(state.copies, on: master, facts.cluster.paths)
+                    check(state.copies, on: master, facts.cluster.paths)
                     guard let version = KubernetesVersion(state.version) else { continue }
                     servers.append(SkewRules.Component(master.name.text, version))
                     if let problem = state.livez, server.isReady {
@@ -185,8 +185,8 @@ struct UpgradeReadyGate: Gate {
             return servers
         }
 
-        /// kubeadm writes its own manifest, waits for that pod, and takes the old one for it where the kubelet runs a copy.
-        private mutating func judge(_ copies: [ManifestCopy]?, on master: Host, _ paths: ClusterPaths) {
+        /// If the kubelet runs a copy of a manifest, kubeadm mistakes the old pod for the pod of the manifest that it has just written.
+        private mutating func check(_ copies: [ManifestCopy]?, on master: Host, _ paths: ClusterPaths) {
             guard let obstacle = ManifestCopy.obstacle(copies, on: master.name, paths) else { return }
             if copies?.contains(where: \.isHarmful) == true {
                 refuse(obstacle, isFinal: true)
@@ -195,8 +195,8 @@ struct UpgradeReadyGate: Gate {
             }
         }
 
-        /// `hosts` are those that are to be upgraded; another node keeps nobody from that.
-        mutating func judgeNodes(_ nodes: ClusterNodes.Value, of hosts: [Host]) {
+        /// `hosts` are the hosts to upgrade; a problem on any other node does not block the upgrade.
+        mutating func checkNodes(_ nodes: ClusterNodes.Value, of hosts: [Host]) {
             let hosts = hosts.filter { $0.role == .master || $0.role == .worker }
             for host in hosts where nodes.node(of: host) == nil { refuse(.notANode(host.name)) }
             let known = hosts.reduce(into: [:]) { $0[nodes.node(of: $1)?.name ?? ""] = $1 }
@@ -220,13 +220,13 @@ struct UpgradeReadyGate: Gate {
                 switch (node.isCordoned, node.cordonedBy) {
                 case (true, nil): remark("\(node.name) was cordoned by an operator, and stays cordoned")
                 case (true, let run?): remark("\(node.name) is still cordoned by run \(run)")
-                case (false, let run?): remark("\(node.name) bears the mark of run \(run), but is not cordoned")
+                case (false, let run?): remark("\(node.name) has the marker of run \(run), but is not cordoned")
                 case (false, nil): break
                 }
             }
         }
 
-        mutating func judgeWebhooks(_ facts: any FactReader, _ api: KubernetesAPI) async {
+        mutating func checkWebhooks(_ facts: any FactReader, _ api: KubernetesAPI) async {
             do {
                 for webhook in try await facts.read(ClusterWebhooks(api), on: api.master.name).failing
                 where webhook.endpoints < 2 {
@@ -243,7 +243,7 @@ struct UpgradeReadyGate: Gate {
                         "\(count) answers the webhook \(webhook.name) (\(webhook.service)), and requests fail while nothing does"
                     )
                 }
-            } catch { remark("webhooks were not looked at: \(error.message.event)") }
+            } catch { remark("webhooks were not checked: \(error.message.event)") }
         }
     }
 }

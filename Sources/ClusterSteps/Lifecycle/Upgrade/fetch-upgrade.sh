@@ -1,7 +1,7 @@
-# $1 the folder for programs, $2 versions (this hop's first), $3 the ClusterConfiguration on a master, then images.
+# $1 the folder for binaries, $2 versions (this run's version first), $3 the ClusterConfiguration on a master, then images.
 #
-# Prints a line for each thing that could not be had. The host's own entry of the repository is not touched.
-# Packages come ahead with apt only.
+# Prints a line for each item that could not be downloaded. The host's own repository entry is not changed.
+# Packages are downloaded in advance only with apt.
 # shellcheck disable=SC2086 # lists are split into words on purpose
 . Access/Packages/package-manager.sh
 . Access/Packages/use-minor.sh
@@ -34,7 +34,7 @@ fetch_deb() {
 fetch_packages() (
     version=$1; minor=${1#*.}; minor=${minor%.*}
     if [ -z "$(exact kubeadm "$version")" ]; then
-        # With lists of its own: the plan relies on what the host's lists offer.
+        # Use separate package lists, because the plan relies on what the host's own lists offer.
         mkdir -p "$work/$version/partial" && export APT_CONFIG="$work/apt.conf" || exit 1
         printf 'Dir::State::lists "%s"; Dir::Cache::pkgcache ""; Dir::Cache::srcpkgcache ""; APT::Sandbox::User "root";\n' \
             "$work/$version" >"$APT_CONFIG"
@@ -42,7 +42,7 @@ fetch_packages() (
     fi
     for name in kubeadm kubelet kubectl; do
         is_known "$name" && ! is_at "$name" "$version" || continue
-        # Of a later hop, only the programs that judge are needed.
+        # For a later minor version, only the binaries that check the settings are needed.
         [ "$version" = "$this" ] || { [ "$name" != kubectl ] && [ ! -x "$version/$name" ]; } || continue
         [ -n "$(exact "$name" "$version")" ] || fail "the repository has no $name $version"
         fetch_deb "$name" "$version" || exit 1
@@ -57,7 +57,7 @@ if [ "$pm" = apt-get ]; then
     done
 fi
 
-# Only kubeadm knows which etcd and CoreDNS it brings.
+# Only kubeadm knows which etcd and CoreDNS it installs.
 if [ -n "$configuration" ] && [ -x "$this/kubeadm" ]; then
     printf '%s\n' "$configuration" >"$work/configuration.yaml"
     # shellcheck disable=SC2046 # one image a line

@@ -1,8 +1,8 @@
 # $1 kubeadm's folder, $2 version, $3 master or worker, $4 etcd's data by the inventory where it is a static pod, $5 API servers in the
-# order to ask them, $6 run, then kubeadm's own flags. For a worker that catches up, $2 is a minor that the cluster has passed.
+# order to ask them, $6 run, then kubeadm's own flags. For a worker that catches up, $2 is a minor version that the cluster has passed.
 #
-# From any point that an earlier run was cut off at it goes on to the same end: what that run left is put in order first
-# (kubeadm takes manifests that are equal for done without looking whether they run, and cannot go on when one is missing).
+# The script finishes the upgrade wherever an earlier run was interrupted. It first repairs what that run left, because kubeadm
+# treats equal manifests as done without checking that they run, and cannot continue when a manifest is missing.
 # shellcheck disable=SC2012 # these file names have no special characters
 . Lifecycle/Upgrade/kubeadm-files.sh
 . Components/Etcd/etcd-data-folder.sh
@@ -20,7 +20,7 @@ i=0; while p=$(upgrading); do
     i=$((i + 1)); [ "$i" -lt 300 ] || fail "another kubeadm upgrade is still running after 25 min (process $p)"
     say "waits for another kubeadm upgrade (process $p)"; sleep 5
 done
-# The proxy of the host's shells is kubeadm's business, which writes it into the manifests; API servers are asked without it.
+# Query the API servers without the host's proxy. The proxy stays set for kubeadm, which writes it into the manifests.
 ask() {
     NO_PROXY='*' timeout 20 kubectl --kubeconfig "$conf" --request-timeout=10s --cache-dir=/dev/null/none -n kube-system get "$@" \
         2>"$log.api"

@@ -1,6 +1,6 @@
-# $1 version, $2 for how many seconds at least it is watched after a restart.
+# $1 version, $2 the minimum number of seconds to watch the kubelet after a restart.
 #
-# A kubelet that is the installed program already is not restarted again: an attempt before this one did it.
+# If the running kubelet is already the installed binary, an earlier attempt restarted it, so it is not restarted again.
 . Access/Packages/kubernetes-packages-running.sh
 
 version=$1; least=$2; verified=
@@ -35,5 +35,5 @@ until [ "$good" -ge 5 ] && [ "$i" -ge "$least" ]; do
     fi
     sleep 1
 done
-# What `upgrade.fetch` unpacked to try it is installed now.
+# The binaries that `upgrade.fetch` unpacked for its checks are installed now.
 rm -rf "/var/lib/rollbook-host/upgrade/$version"

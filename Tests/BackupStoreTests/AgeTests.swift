@@ -160,6 +160,6 @@ struct AgeTests {
         let error = await #expect(throws: BackupError.self) {
             try await staged.seal(name, with: encryption, time: TestTime())
         }
-        #expect(error?.message.description.contains("700 bytes that are not a whole file") == true)
+        #expect(error?.message.description.contains("700 bytes that are not a complete file") == true)
     }
 }

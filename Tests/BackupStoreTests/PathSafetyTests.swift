@@ -209,7 +209,7 @@ struct PathSafetyTests {
             try sandbox.overwrite("\(id)/manifest.json", Array(changed.utf8))
             let report = try await store.verify(id, level: 1)
             #expect(report.reached == nil)
-            #expect(report.findings.summary.contains("names a file that no set has"))
+            #expect(report.findings.summary.contains("names a file that no backup has"))
         }
     }
 }

@@ -75,7 +75,7 @@ struct RestoreReadinessTests {
     func keys() async throws {
         #expect(try await refusal(key: nil)?.event == "it is encrypted and no key was given")
         let other = try await ChildProcess(program: "/usr/bin/age-keygen", arguments: []).run(time: TestTime()).output
-        #expect(try await refusal(key: other)?.event.contains("opens none of the recipients") == true)
+        #expect(try await refusal(key: other)?.event.contains("matches none of the recipients") == true)
         let noKey = try await refusal(key: AgeKeys.recipient)
         #expect(noKey?.code == .stepFailed && noKey?.event.hasPrefix("with this key") == true)
     }

@@ -139,7 +139,7 @@ struct RetentionTests {
         let sets = (0..<20).map { set($0 - 20) } + [set(0)]
         let decision = plan(hours, policy(last: 15)).decide(sets)
         #expect(decision.refusal?.code == .refused && decision.delete.isEmpty)
-        #expect(decision.refusal?.message.description.contains("the clock is in doubt") == true)
+        #expect(decision.refusal?.message.description.contains("the clock may be wrong") == true)
         #expect(plan(9 * 24 - 1, policy(last: 15)).decide(sets).delete.count == 6)
     }
 

@@ -128,6 +128,6 @@ struct TarListingTests {
         )
         _ = try staged.publish(ClusterSupply.manifest(id, archives: [archive]))
         let report = try await store.verify(id, level: 2)
-        #expect(report.reached == 1 && report.findings.map(\.what) == ["its entries are not those of the manifest"])
+        #expect(report.reached == 1 && report.findings.map(\.what) == ["its entries do not match the manifest"])
     }
 }

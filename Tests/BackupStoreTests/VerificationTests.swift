@@ -124,7 +124,7 @@ struct VerificationTests {
         try folder.subdirectory("etcd").writeFile("master1.db", whole)
         try folder.writeFile("extra", [1])
         try folder.subdirectory("etcd").writeFile("extra.db", [1])
-        #expect(try await findings() == ["etcd/extra.db is not part of this set", "extra is not part of this set"])
+        #expect(try await findings() == ["etcd/extra.db is not part of this backup", "extra is not part of this backup"])
     }
 
     @Test("rot found later moves the set to bad, and the last good one is an earlier one (B12)")
@@ -190,8 +190,8 @@ struct VerificationTests {
         try FileManager.default.copyItem(atPath: sandbox.place(id.text), toPath: sandbox.place(other.text))
         let stage = try BackupStore(root: sandbox.root, cluster: ClusterSupply.known(ClusterID("stage")))
         try FileManager.default.copyItem(atPath: sandbox.place(id.text), toPath: sandbox.root + "/stage/" + id.text)
-        #expect(try store.catalogue().problems.map(\.what) == ["manifest.json is of set \(id)"])
-        #expect(try stage.catalogue().problems.map(\.what) == ["manifest.json is of cluster prod"])
+        #expect(try store.catalogue().problems.map(\.what) == ["manifest.json is for backup \(id)"])
+        #expect(try stage.catalogue().problems.map(\.what) == ["manifest.json is for cluster prod"])
         #expect(try stage.catalogue().sets.isEmpty)
     }
 

@@ -20,7 +20,7 @@ struct SkewRulesTests {
         Row(name: "the next minor", target: "1.32.13"),
         Row(name: "a later patch", target: "1.31.15"),
         Row(name: "the same again", target: "1.31.14"),
-        Row(name: "two minors", target: "1.33.1", refused: ["one minor release at a time: from master1 1.31.14"]),
+        Row(name: "two minors", target: "1.33.1", refused: ["one minor release at a time: to get from master1 1.31.14"]),
         Row(
             name: "an earlier patch",
             target: "1.31.13",
@@ -47,7 +47,7 @@ struct SkewRulesTests {
             api: ["1.32.13", "1.31.14", "1.31.14"],
             configured: "1.32.13",
             target: "1.33.1",
-            refused: ["one minor release at a time: from master2 1.31.14, master3 1.31.14 to 1.33 goes by way of 1.32"]
+            refused: ["one minor release at a time: to get from master2 1.31.14, master3 1.31.14 to 1.33, first upgrade to 1.32"]
         ),
         Row(
             name: "the control plane is done, the kubelets not all",
@@ -76,7 +76,7 @@ struct SkewRulesTests {
             target: "1.33.1",
             refused: [
                 "the API servers are 2 minor releases apart",
-                "one minor release at a time: from master2 1.31.14 to 1.33 goes by way of 1.32",
+                "one minor release at a time: to get from master2 1.31.14 to 1.33, first upgrade to 1.32",
             ]
         ),
         Row(
@@ -110,7 +110,7 @@ struct SkewRulesTests {
             etcd: ["3.5.26", "3.5.24", "3.5.21"],
             target: "1.34.0",
             refused: [
-                "Kubernetes 1.34 brings etcd 3.6, which only members of 3.5.26 or later may go to: etcd2 has 3.5.24, etcd3"
+                "Kubernetes 1.34 brings etcd 3.6, which needs members of 3.5.26 or later: etcd2 has 3.5.24, etcd3"
             ]
         ),
         Row(
@@ -135,10 +135,10 @@ struct SkewRulesTests {
             etcd: [""],
             target: "1.34.0",
             refused: [
-                "Kubernetes 1.34 brings etcd 3.6, which only members of 3.5.26 or later may go to: etcd1 has an unknown one"
+                "Kubernetes 1.34 brings etcd 3.6, which needs members of 3.5.26 or later: etcd1 has an unknown version"
             ]
         ),
-        Row(name: "another major", target: "2.0.0", refused: ["2.0.0 is of another major release than what runs"]),
+        Row(name: "another major", target: "2.0.0", refused: ["2.0.0 has a different major version than the cluster"]),
         Row(name: "nobody answers", api: [], target: "1.32.13", refused: ["no API server reports its version"]),
         Row(name: "no configuration known", configured: nil, target: "1.32.13"),
     ]

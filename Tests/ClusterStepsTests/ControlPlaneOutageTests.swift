@@ -82,7 +82,7 @@ struct ControlPlaneOutageTests {
         let end = try await trial.executor(for: plan, on: try trial.resumed(journal)).abandon()
         #expect(end.result == .abandoned && end.exitCode == .partial)
         #expect(end.problems.map(\.place) == ["master1/controlplane.start", "master2/controlplane.start"])
-        #expect(end.problems.allSatisfy { $0.event.contains("going back would lose that") })
+        #expect(end.problems.allSatisfy { $0.event.contains("a rollback would lose those") })
         #expect(pods == ["running", "running", "running"])
     }
 

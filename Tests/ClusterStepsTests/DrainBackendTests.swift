@@ -205,7 +205,7 @@ struct DrainBackendTests {
         #expect(ending.exitCode == .stepFailed)
         #expect(
             ending.problems.first?.event
-                == "HAProxy was asked to drain api/master1, but has it as UP: was it reloaded?"
+                == "HAProxy was asked to drain api/master1, but shows it as UP: was it reloaded?"
         )
         #expect(world.lb2.now.servers[0].admin == 0)
     }
@@ -305,7 +305,7 @@ struct DrainBackendTests {
             }
             #expect(
                 remark.hasPrefix(
-                    "clients of its API server are cut off without notice: lb1: HAProxy has no stats socket"
+                    "clients of its API server are dropped without warning: lb1: HAProxy has no stats socket"
                 )
             )
         }
@@ -332,7 +332,7 @@ struct DrainBackendTests {
         let said = plan.steps.first?.decision.changes.last?.summary ?? ""
         #expect(
             said.contains(
-                "cut off without notice: lb2: \(problem == "nginx" ? "nginx balances" : "HAProxy runs in a container")"
+                "dropped without warning: lb2: \(problem == "nginx" ? "nginx balances" : "HAProxy runs in a container")"
             )
         )
         let (ending, _) = try await world.run(plan)

@@ -55,7 +55,7 @@ struct DrillChoiceTests {
         trial.hosts["lb1"].answers[command] = CommandResult(
             text: usual.replacing("[nonlocal]", with: "listen shop\n bind :443\n[nonlocal]")
         )
-        #expect(try await decision(on: "proxy", trial).contains("also hit, and not measured: listen shop"))
+        #expect(try await decision(on: "proxy", trial).contains("also affected, and not measured: listen shop"))
     }
 
     private func decision(on fault: String, _ trial: EngineTrial) async throws -> String {

@@ -109,12 +109,12 @@ struct EtcdHealthTests {
         #expect(checked == 1093)
     }
 
-    @Test("members that serve different clusters, or name different leaders, are refused")
+    @Test("members that serve different clusters, or report different leaders, are refused")
     func splitBrain() {
         let two = Members.health("Lvv") { $0[2].clusterID = 7 }
         check(two.refusals, "2 different clusters (m1 63, m2 63, m3 7): split brain")
         let leaders = Members.health("Lvv") { $0[2].leader = 3 }
-        check(leaders.refusals, "name different leaders")
+        check(leaders.refusals, "report different leaders")
     }
 
     @Test("a recorded split brain is refused")

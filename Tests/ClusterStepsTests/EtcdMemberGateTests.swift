@@ -157,7 +157,7 @@ struct EtcdMemberGateTests {
         let gate = try await gate("etcd.removable", parameters, masters: 3, bare("master2", isListed: true))
         #expect(gate.closed == nil)
         #expect(
-            gate.remarks == ["its host answers, and has no etcd: neither a manifest nor a unit nor a process"]
+            gate.remarks == ["its host answers, and has no etcd: no manifest, unit or process"]
         )
         let second = try await self.gate("etcd.removable", parameters) {
             bare("master2", isListed: true)($0, $1)

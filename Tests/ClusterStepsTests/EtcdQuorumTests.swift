@@ -88,13 +88,13 @@ struct EtcdQuorumTests {
         let closed = try await gate("etcd.quorum", ["healthy-leader", "healthy-follower", "no-process"])
         #expect(
             closed.closed?.event
-                == "no more etcd member can be lost: 2 of 3 voters are healthy, 2 are needed (master3: no etcd process)"
+                == "etcd cannot lose another member: 2 of 3 voters are healthy, 2 are needed (master3: no etcd process)"
         )
         #expect(closed.closed?.code == .refused)
         let away = try await gate("etcd.quorum", ["healthy-leader", nil, nil])
         #expect(away.closed?.event.contains("no quorum (1 of 3 voters healthy, 2 needed)") == true)
         let alone = try await gate("etcd.quorum", ["healthy-alone"])
-        #expect(alone.closed == nil && alone.remarks == ["while the only member of etcd is away, the cluster is"])
+        #expect(alone.closed == nil && alone.remarks == ["the cluster is unavailable while its only etcd member is down"])
     }
 
     @Test("etcd.healthy is closed by a full database, and open with a remark where that is what is to be fixed")

@@ -47,7 +47,7 @@ struct EtcdSpaceTests {
         }
         #expect(CompareKeyspace.obstacle([member(512 << 20), member(1)]) == nil)
         let large = CompareKeyspace.obstacle([member(1), member(3 << 30)])
-        #expect(large == "left out: to hash 3.0 GiB would hold the members' writes for too long")
+        #expect(large == "skipped: hashing 3.0 GiB would block the members' writes for too long")
     }
 
     @Test("more in use than there is, as between two readings, is no gain")

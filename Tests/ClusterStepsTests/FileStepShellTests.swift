@@ -24,7 +24,7 @@ struct FileStepShellTests {
         defer { trial.remove() }
         let call = put(trial, "/etc/app/app.conf", ["content": .string("one\ntwo\n"), "mode": .string("0640")])
         let plan = try await trial.plan(call, ShellTrial.failing)
-        #expect(plan.summary() == "make \(trial.root)/etc/app/app.conf")
+        #expect(plan.summary() == "create \(trial.root)/etc/app/app.conf")
         #expect(plan.diff() == ["+ one", "+ two"])
         #expect(trial.text("/etc/app/app.conf") == nil)
         let (ending, journal) = try await trial.run(plan)
@@ -263,7 +263,7 @@ struct FileStepShellTests {
         )
         #expect(plan.summary(1) == "unknown: file.put")
         #expect(plan.summary(3) == "unknown: file.put" && plan.summary(4) == "unknown: file.put")
-        #expect(plan.summary(2) == "make \(trial.root)/etc/b")
+        #expect(plan.summary(2) == "create \(trial.root)/etc/b")
         let (ending, journal) = try await trial.run(plan)
         #expect(ending.problems.map(\.place) == ["worker1/shell.run"], "\(ending.problems)")
         #expect(journal.state.steps.first { $0.key.text == "1.worker1.shell.run" }?.value.phase == .skipped)

@@ -130,13 +130,13 @@ struct KubeadmSituationTests {
         Row(
             kubeadm: new,
             missing: KubeadmState.components,
-            expected: .hopeless("it has no manifests, so kubeadm did not make this master"),
+            expected: .hopeless("it has no manifests, so kubeadm did not create this master"),
             testDescription: "no master"
         ),
         Row(
             kubeadm: KubernetesVersion(1, 33, 0),
             wrote: true,
-            expected: .hopeless("kubeadm is 1.33.0 already; going back to 1.32.13 is not supported"),
+            expected: .hopeless("kubeadm is 1.33.0 already; a downgrade to 1.32.13 is not supported"),
             testDescription: "kubeadm is newer"
         ),
         Row(
@@ -201,10 +201,10 @@ struct KubeadmSituationTests {
         #expect(
             judge("1.33.0")
                 == .hopeless(
-                    "its kube-apiserver is 1.31.14: kubeadm goes one minor at a time, and 1.33.0 is further away"
+                    "its kube-apiserver is 1.31.14: kubeadm goes one minor version at a time, and 1.33.0 is further away"
                 )
         )
-        #expect(judge("1.31.13") == .hopeless("its kube-apiserver is 1.31.14 already; going back is not supported"))
+        #expect(judge("1.31.13") == .hopeless("its kube-apiserver is 1.31.14 already; a downgrade is not supported"))
         #expect(judge("1.31.15") == .packageIsOld)
     }
 }

@@ -29,7 +29,7 @@ struct LastUpgradeTests {
         #expect(await found(["a": [32, 32, 32], "b": [33, 33, 33]]) == "b")
         #expect(await found(["a": [33, 33, 33], "b": [34, 33, 33]]) == "a")
         #expect(
-            await found(["a": [32, 32, 32], "b": [34, 33, 33]]).contains("of whose start the masters have no record")
+            await found(["a": [32, 32, 32], "b": [34, 33, 33]]).contains("the masters have no record of its start")
         )
         #expect(await found(["a": [33, 33, 33], "b": [34, 34, 34]]).contains("has changed no control plane"))
         #expect(await found([:]).contains("has a record of an upgrade"))

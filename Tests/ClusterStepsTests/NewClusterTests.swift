@@ -73,8 +73,8 @@ struct NewClusterTests {
         "a file that the API server would not see, and a log that would stay in its container, are refused",
         arguments: [
             ("oidc-ca-file: /srv/ca.pem", "would not see /srv/ca.pem"),
-            ("audit-log-path: /var/log/audit.log", "on no volume that can be written"),
-            ("audit-log-path: /etc/kubernetes/audit/log", "on no volume that can be written"),
+            ("audit-log-path: /var/log/audit.log", "not on a writable volume"),
+            ("audit-log-path: /etc/kubernetes/audit/log", "not on a writable volume"),
         ]
     )
     func unmounted(flag: String, refusal: String) throws {

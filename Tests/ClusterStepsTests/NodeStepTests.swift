@@ -29,14 +29,14 @@ struct NodeStepTests {
             cordon: "no new pods on worker1",
             drain: "evict 2 pods: demo/web-1, demo/web-2"
         ),
-        Row(name: "empty", cordon: "no new pods on worker1", drain: "no pod has to leave"),
+        Row(name: "empty", cordon: "no new pods on worker1", drain: "no pods to evict"),
         Row(
             name: "cordoned by an operator",
             prepare: { trial in
                 trial.deployWeb()
                 trial.kubernetes.node("worker1") { $0.isCordoned = true }
             },
-            cordon: "noop: it was cordoned by an operator",
+            cordon: "noop: already cordoned by an operator",
             drain: "evict 2 pods: demo/web-1, demo/web-2; worker1 was cordoned by an operator, and stays cordoned"
         ),
         Row(
@@ -48,9 +48,9 @@ struct NodeStepTests {
                     node.by = "20261119T101010Z-00000001"
                 }
             },
-            cordon: "noop: it is cordoned, by run 20261119T101010Z-00000001",
+            cordon: "noop: already cordoned by run 20261119T101010Z-00000001",
             drain: "evict 2 pods: demo/web-1, demo/web-2; worker1 is cordoned by run 20261119T101010Z-00000001",
-            uncordon: "pods may come to worker1 again; run 20261119T101010Z-00000001 had cordoned it"
+            uncordon: "allow pods on worker1 again; run 20261119T101010Z-00000001 had cordoned it"
         ),
         Row(
             name: "drained already",
@@ -58,8 +58,8 @@ struct NodeStepTests {
                 trial.kubernetes.node("worker1") { $0.isCordoned = true }
                 trial.addPod("net") { $0.owner = "DaemonSet/net" }
             },
-            cordon: "noop: it was cordoned by an operator",
-            drain: "noop: it is cordoned, and no pod has to leave"
+            cordon: "noop: already cordoned by an operator",
+            drain: "noop: already cordoned, with no pods to evict"
         ),
         Row(
             name: "not Ready",
@@ -73,15 +73,15 @@ struct NodeStepTests {
         Row(
             name: "not in the cluster",
             prepare: { trial in trial.kubernetes.change { $0.nodes.removeAll { $0.name == "worker1" } } },
-            cordon: "blocked: it is not a node of the cluster",
-            drain: "blocked: it is not a node of the cluster",
-            uncordon: "blocked: it is not a node of the cluster"
+            cordon: "blocked: the host is not a node of the cluster",
+            drain: "blocked: the host is not a node of the cluster",
+            uncordon: "blocked: the host is not a node of the cluster"
         ),
         Row(
             name: "a budget that never lets go",
             prepare: { $0.deployWeb(4) },
             cordon: "no new pods",
-            drain: "blocked: demo/web-1, demo/web-2 cannot be evicted: the budget demo/web allows no disruption: "
+            drain: "blocked: demo/web-1, demo/web-2 cannot be evicted: PodDisruptionBudget demo/web allows no disruption: "
                 + "it needs 4 healthy pods and has 4"
         ),
         Row(
@@ -92,7 +92,7 @@ struct NodeStepTests {
             },
             cordon: "no new pods",
             drain:
-                "evict 2 pods: demo/web-1, demo/web-2; waits for the budget demo/web allows no disruption"
+                "evict 2 pods: demo/web-1, demo/web-2; waits for PodDisruptionBudget demo/web allows no disruption"
         ),
         Row(
             name: "an unmanaged pod",
@@ -119,7 +119,7 @@ struct NodeStepTests {
                 }
             },
             cordon: "no new pods",
-            drain: "blocked: demo/web-1, demo/web-2 cannot be evicted: more than one budget covers demo/web-1, "
+            drain: "blocked: demo/web-1, demo/web-2 cannot be evicted: several PodDisruptionBudgets cover demo/web-1, "
                 + "demo/web and demo/all"
         ),
         Row(
@@ -171,7 +171,7 @@ struct NodeStepTests {
         let change = try #require(found?.changes.first)
         #expect(
             found?.changes.dropFirst().map(\.summary) == [
-                "not recreated: demo/bare", "local data is lost of: demo/cache",
+                "not recreated: demo/bare", "local data is lost in: demo/cache",
             ]
         )
         #expect(change.commands == ["kubectl drain worker1 --ignore-daemonsets --delete-emptydir-data --force"])
@@ -270,7 +270,7 @@ struct NodeStepTests {
         let message = try #require(ending.problems.first)
         #expect(
             message.event == "after 2m00s 2 pods are still there: demo/web-1, demo/web-2 "
-                + "(the budget demo/web allows no disruption: it needs 3 healthy pods and has 3)"
+                + "(PodDisruptionBudget demo/web allows no disruption: it needs 3 healthy pods and has 3)"
         )
         #expect(message.state == "worker1 stays cordoned; 0 pods were evicted")
         let took = trial.engine.time.elapsed - began
@@ -299,7 +299,7 @@ struct NodeStepTests {
         trial.addPod("slow") { $0.isStuck = true }
         let plan = try await trial.engine.plan(Self.runbook())
         let ending = try await trial.engine.execute(plan, on: try trial.engine.foldJournal(for: plan))
-        #expect(ending.problems.first?.event == "after 2m00s 1 pod is still there: demo/slow (still ending)")
+        #expect(ending.problems.first?.event == "after 2m00s 1 pod is still there: demo/slow (still terminating)")
     }
 
     @Test("what no waiting changes ends it at once")
@@ -334,7 +334,7 @@ struct NodeStepTests {
         let ending = try await trial.engine.execute(plan, on: try trial.engine.foldJournal(for: plan))
         #expect(
             ending.problems.first?.event
-                == "not all that was evicted runs again after 2m00s: ReplicaSet demo/web (2 of 4 ready)"
+                == "some evicted pods are not running again after 2m00s: ReplicaSet demo/web (2 of 4 ready)"
         )
     }
 

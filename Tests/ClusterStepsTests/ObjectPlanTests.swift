@@ -216,7 +216,7 @@ struct ObjectPlanTests {
         let binds = "persistentvolumeclaims/data: create; binds to its volume pv"
         #expect(
             try outcome(volume("Retain"), live: [volume("Retain")]) == [
-                "persistentvolumes/pv: reserve for its restored claim", binds,
+                "persistentvolumes/pv: reserve for its restored PVC", binds,
             ]
         )
         #expect(
@@ -245,7 +245,7 @@ struct ObjectPlanTests {
             return value["spec", "claimRef", "uid"]
         }
         #expect(try holder(volume("Retain"), live: [survivor]) == .text("live"))
-        #expect(try holder(volume("Delete"), live: [survivor])?.text?.contains("name it in objects") == true)
+        #expect(try holder(volume("Delete"), live: [survivor])?.text?.contains("name it in --objects") == true)
         var named = try volume("Delete")
         (named.isNamed, named.isNeededOnly) = (true, false)
         #expect(try holder(named, live: [survivor]) == .text("live"))
@@ -287,7 +287,7 @@ struct ObjectPlanTests {
         }
         #expect(
             try refusal([claim, volume("Retain")], live: [volume("Retain", claim: "other")]).contains(
-                "belongs to the claim shop/other"
+                "belongs to the PVC shop/other"
             )
         )
         #expect(try refusal([claim, volume("Delete")], live: [volume("Delete")]).contains("about to be wiped"))

@@ -59,7 +59,7 @@ struct OperatorObjectsTests {
     )
     func finished(kind: String, rest: String, comesBack: Bool) throws {
         let said = try line(of: object("things.example.com/\(kind)/a", rest))
-        #expect(said.contains(comesBack ? "create; its status does not come back" : "would run again"), "\(said)")
+        #expect(said.contains(comesBack ? "create; its status is not restored" : "would run again"), "\(said)")
     }
 
     @Test("a status that is an ordinary field comes back, and an overwrite keeps the live one")
@@ -166,7 +166,7 @@ struct OperatorObjectsTests {
                 .next ?? ""
         }
         #expect(try next("Delete").contains("do not stop any pod") && next("Delete").contains("kubectl patch pv pv -p"))
-        #expect(try next("Retain").contains("shows what holds it"))
+        #expect(try next("Retain").contains("shows what blocks it"))
     }
 
     @Test("what a workload needs is brought back or named, and only for a workload that is restored")
@@ -202,7 +202,7 @@ struct OperatorObjectsTests {
         let saved = try object("{ manager: helm, operation: Apply }, { manager: old, subresource: status }")
         let live = try object("{ manager: rollbook-restore }, { manager: new, subresource: status }")
         #expect(saved.managedFields(for: live.value)?.items.map { $0["manager"]?.text } == ["helm", "new"])
-        #expect(try line(of: saved, live: [live]).hasSuffix("managedFields back"))
+        #expect(try line(of: saved, live: [live]).hasSuffix("restore its managedFields"))
         #expect(saved.managedFields(for: try object("{ manager: argocd }").value) == nil)
     }
 

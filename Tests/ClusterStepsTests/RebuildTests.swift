@@ -85,7 +85,7 @@ struct RebuildTests {
         let traces = "[files]\n/var/lib/etcd/member\n[claim]\n[end]\n"
         #expect(
             try await answering(NodeTraces(cluster.paths).command, with: traces, on: ["master2"]).contains(
-                "master2 is not bare"
+                "master2 is not an empty host"
             )
         )
     }
@@ -213,7 +213,7 @@ struct RebuildTests {
                 text: String(repeating: digits, count: 32) + "  -\n"
             )
         }
-        #expect(digits == "c4" ? plan.obstacles == [] : refusal(plan).contains("is not that of worker1"))
+        #expect(digits == "c4" ? plan.obstacles == [] : refusal(plan).contains("is not the CA of worker1"))
     }
 
     @Test("a Node is not deleted if a worker has its name now")

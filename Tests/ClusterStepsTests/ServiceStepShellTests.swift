@@ -84,8 +84,8 @@ struct ServiceStepShellTests {
     @Test(
         "what systemd would refuse is refused in the plan",
         arguments: [
-            ("masked", "masked", "app is masked"), ("loaded", "static", "app is static: nothing of its own starts"),
-            ("not-found", "", "there is no unit app"), ("bad-setting", "disabled", "its unit file is not valid"),
+            ("masked", "masked", "app is masked"), ("loaded", "static", "app is static, so it cannot be enabled"),
+            ("not-found", "", "there is no unit app"), ("bad-setting", "disabled", "the unit file is not valid"),
         ]
     )
     func refused(load: String, file: String, what: String) async throws {

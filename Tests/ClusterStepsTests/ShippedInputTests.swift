@@ -44,7 +44,7 @@ struct ShippedInputTests {
             ("node-remove host=", "'' is not a valid host"),
             ("master-replace old=worker1", "worker1 is not among 'masters'"),
             ("master-replace host=masters", "is a group"),
-            ("master-replace host=two words", "is not a valid name of a host"),
+            ("master-replace host=two words", "is not a valid host name"),
             ("etcd-member-replace member=master9", "did you mean 'master1'?"),
             ("etcd-member-remove host=masters", "is a group"),
             ("etcd-save-member member=lb1", "lb1 is not among"),

@@ -41,6 +41,6 @@ struct StoredMembersTests {
             try await KubernetesTrial().gate("etcd.stored-members", ["version": .string("1.\(minor).1")])
         )
         #expect(gate.closed == nil)
-        #expect(gate.detail?.hasPrefix(minor == 34 ? "looked for in the snapshots" : "this upgrade does not") == true)
+        #expect(gate.detail?.hasPrefix(minor == 34 ? "to be checked in the" : "this upgrade does not") == true)
     }
 }

@@ -98,7 +98,7 @@ struct UpgradeGateTests {
                 upgrade(&master)
                 master.reported = "v1.31.14"
             },
-            closed: "master2: the pod of kube-apiserver is still of registry.k8s.io/kube-apiserver:v1.31.14"
+            closed: "master2: the pod of kube-apiserver still has registry.k8s.io/kube-apiserver:v1.31.14"
         ),
         MasterRow(
             name: "started just now",
@@ -235,7 +235,7 @@ struct UpgradeGateTests {
             },
             remarks: [
                 "worker1 was cordoned by an operator, and stays cordoned",
-                "worker2 bears the mark of run 20261119T101010Z-00000001, but is not cordoned",
+                "worker2 has the marker of run 20261119T101010Z-00000001, but is not cordoned",
             ]
         ),
         ReadyRow(
@@ -289,8 +289,8 @@ struct UpgradeGateTests {
         ReadyRow(
             name: "a budget that never lets go",
             prepare: { $0.deployWeb(4) },
-            closed: "worker1: demo/web-1, demo/web-2 cannot be evicted: the budget demo/web",
-            next: "more replicas, or a budget that lets one go: kubectl -n demo edit pdb web"
+            closed: "worker1: demo/web-1, demo/web-2 cannot be evicted: PodDisruptionBudget demo/web",
+            next: "add replicas, or relax the PodDisruptionBudget: kubectl -n demo edit pdb web"
         ),
         ReadyRow(
             name: "a budget whose operator lets go",
@@ -301,7 +301,7 @@ struct UpgradeGateTests {
                 }
             },
             remarks: ["worker1: demo/web-1, demo/web-2", "worker2: demo/web-3, demo/web-4"].map {
-                "\($0) would have to wait: the budget demo/web allows no disruption: it needs 4 healthy pods and has 4"
+                "\($0) would wait: the PodDisruptionBudget demo/web allows no disruption: it needs 4 healthy pods and has 4"
             }
         ),
         ReadyRow(
@@ -311,7 +311,7 @@ struct UpgradeGateTests {
                 trial.kubernetes.change { $0.budgets.append(.init(name: "volumes", labels: "io=volumes,", needed: 1)) }
             },
             remarks: [
-                "worker1: demo/volumes would have to wait: the budget demo/volumes allows no disruption: "
+                "worker1: demo/volumes would wait: the PodDisruptionBudget demo/volumes allows no disruption: "
                     + "it needs 1 healthy pods and has 1"
             ]
         ),
@@ -326,7 +326,7 @@ struct UpgradeGateTests {
             prepare: { trial in trial.kubernetes.master("master2") { $0.copies = ["apiserver.yaml"] } },
             remarks: [
                 "master2: apiserver.yaml lies beside kube-apiserver.yaml, and the kubelet would run it as soon as "
-                    + "kube-apiserver.yaml leaves: mv '/etc/kubernetes/manifests/apiserver.yaml' /etc/kubernetes/"
+                    + "kube-apiserver.yaml is moved: mv '/etc/kubernetes/manifests/apiserver.yaml' /etc/kubernetes/"
             ]
         ),
         ReadyRow(
@@ -337,9 +337,9 @@ struct UpgradeGateTests {
             },
             remarks: [
                 "short of replicas already: ReplicaSet demo/web has 3 of 4 replicas ready",
-                "worker1: demo/web-1, demo/web-2 would have to wait: the budget demo/web allows no disruption: "
+                "worker1: demo/web-1, demo/web-2 would wait: the PodDisruptionBudget demo/web allows no disruption: "
                     + "it needs 3 healthy pods and has 3",
-                "worker2: demo/web-3, demo/web-4 would have to wait: the budget demo/web allows no disruption: "
+                "worker2: demo/web-3, demo/web-4 would wait: the PodDisruptionBudget demo/web allows no disruption: "
                     + "it needs 3 healthy pods and has 3",
             ]
         ),
@@ -364,7 +364,7 @@ struct UpgradeGateTests {
             },
             with: ["allowUnmanaged": .bool(true), "deleteLocalData": .bool(true)],
             remarks: [
-                "worker1: not recreated: demo/bare", "worker1: local data will be lost of: demo/cache",
+                "worker1: not recreated: demo/bare", "worker1: local data will be lost in: demo/cache",
             ]
         ),
         ReadyRow(
@@ -404,7 +404,7 @@ struct UpgradeGateTests {
             },
             target: "1.34.1",
             closed:
-                "Kubernetes 1.34 brings etcd 3.6, which only members of 3.5.26 or later may go to: master1 has 3.5.16"
+                "Kubernetes 1.34 brings etcd 3.6, which needs members of 3.5.26 or later: master1 has 3.5.16"
         ),
         ReadyRow(
             name: "etcd's image chosen by hand",

@@ -43,7 +43,7 @@ struct UpgradeOutputTests {
     }
 
     @Test("nothing at all is said so")
-    func silent() { #expect(KubeadmOutput.failure(in: "\n  \n") == "it said nothing") }
+    func silent() { #expect(KubeadmOutput.failure(in: "\n  \n") == "it printed nothing") }
 
     @Test(
         "while it is installed, a lock that is waited for is told with its holder, else what the package manager does"

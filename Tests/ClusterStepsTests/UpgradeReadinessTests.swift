@@ -154,7 +154,7 @@ struct UpgradeReadinessTests {
     @Test("a node that cannot be looked at is said to be unjudged")
     func unseen() async throws {
         trial.hosts["worker1"].isUp = false
-        #expect(try await judged(to: "1.32.13").remarks.contains("not judged on worker1: the kubelet's flags"))
+        #expect(try await judged(to: "1.32.13").remarks.contains("not checked on worker1: the kubelet's flags"))
     }
 
     @Test("a minor stands for its newest patch, and each plan leads to the next")

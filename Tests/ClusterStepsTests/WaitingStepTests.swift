@@ -37,7 +37,7 @@ struct WaitingStepTests {
         #expect(late.exitCode == .deadline)
         #expect(
             late.problems.first?.event
-                == "still waits for its script to end with 0 after 20.0s: it ended with 4"
+                == "still waiting for its script to end with 0 after 20.0s: it ended with 4"
         )
     }
 
@@ -277,7 +277,7 @@ struct WaitingStepTests {
             [.success(CommandResult(text: "done 0 7 0\nboot-1\n"))] + Array(repeating: .failure(refused), count: 40)
         let (ending, journal) = try await restart(answers)
         #expect(ending.exitCode == .outcomeUnknown)
-        #expect(ending.problems.first?.event.contains("it does not answer: connection refused") == true)
+        #expect(ending.problems.first?.event.contains("the host does not answer: connection refused") == true)
         #expect(journal.state.steps.values.first?.needsProbe == true)
     }
 

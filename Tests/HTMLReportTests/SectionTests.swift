@@ -140,7 +140,7 @@ struct SectionTests {
         let history = try #require(trial.page(alike).fields["history"] as? Fields)
         #expect(
             history["summary"] as? String
-                == "It took 1m47s; the median of 3 earlier ones that are unknown is 1m40s (+7 %)."
+                == "It took 1m47s; the median of 3 earlier runs that are unknown is 1m40s (+7 %)."
         )
         let rows = try #require(history["rows"] as? [Fields])
         #expect(rows.compactMap { $0["share"] as? String } == ["71.3", "33.3", "66.6", "100.0"])
@@ -211,7 +211,7 @@ struct SectionTests {
         let page = try ReportTrial(plan, looks + work + looks.suffix(1), run: trial.run).page()
         let stages = try #require(page.fields["stages"] as? [Fields])
         let told = (stages[0]["gates"] as? [Fields] ?? []).compactMap { $0["text"] as? String }
-        #expect(told == ["a: 6 s (the last of 2 looks)", "b: r2 (the last of 2 looks)", "a: yes", "a: yes"])
+        #expect(told == ["a: 6 s (the last of 2 checks)", "b: r2 (the last of 2 checks)", "a: yes", "a: yes"])
     }
 
     @Test("what a run was started with stands in one line")

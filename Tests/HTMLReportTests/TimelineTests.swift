@@ -62,7 +62,7 @@ struct TimelineTests {
         #expect(timeline.gates.map(\.reads) == [4, 3])
         #expect(timeline.gates.allSatisfy { $0.passed && $0.stage == 0 })
         #expect(
-            timeline.gates[0].title.contains("open after 15.0s, 4 looks: ready is yes"),
+            timeline.gates[0].title.contains("open after 15.0s, 4 checks: ready is yes"),
             "\(timeline.gates[0].title)"
         )
     }

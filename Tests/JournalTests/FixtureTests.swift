@@ -59,7 +59,7 @@ struct FixtureTests {
             error("cut")
                 == .integrity(
                     path: folder("cut").journal.string,
-                    reason: "head.json knows record 61, but the journal ends with 58: its end was cut off"
+                    reason: "head.json knows record 61, but the journal ends with 58: it was truncated"
                 )
         )
         let later = error("later-version")

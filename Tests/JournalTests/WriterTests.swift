@@ -222,7 +222,7 @@ struct WriterTests {
         let cut = whole[...(try #require(whole.dropLast().lastIndex(of: newline)))]
         try Data(cut).write(to: URL(fileURLWithPath: folder.journal.string))
         var error = #expect(throws: JournalError.self) { try JournalReader.verify(folder) }
-        #expect(error?.message.event == "head.json knows record 4, but the journal ends with 3: its end was cut off")
+        #expect(error?.message.event == "head.json knows record 4, but the journal ends with 3: it was truncated")
         try Data().write(to: URL(fileURLWithPath: folder.journal.string))
         #expect(throws: JournalError.self) { try JournalReader.verify(folder) }
         // The same events at another time: a whole journal, and another one.

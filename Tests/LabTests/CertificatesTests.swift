@@ -71,7 +71,7 @@ extension LabSuite {
                         let answer = try await process.run()
                         #expect(answer.code == 0, "\(answer)")
                         #expect(
-                            answer.output.contains("certificates of 3 masters renewed, the first ends on "),
+                            answer.output.contains("certificates of 3 masters renewed, the first expires on "),
                             "\(answer)"
                         )
                     }

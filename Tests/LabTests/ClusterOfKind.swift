@@ -86,7 +86,7 @@ struct ClusterOfKind {
     func create(etcdTag: String = Lab.etcdTag) async throws {
         try await lab.play("old-coredns.sh", on: ["master1"])
         let words = creation.map { $0.hasPrefix("etcdImageTag=") ? "etcdImageTag=\(etcdTag)" : $0 }
-        try await controller.run(words, saying: "backup proven")
+        try await controller.run(words, saying: "backup verified")
         try await new.expectOfUse()
         try await new.expectIngress()
         try await controller.run(["preflight"])

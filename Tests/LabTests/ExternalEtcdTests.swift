@@ -11,7 +11,7 @@ extension LabSuite {
         private func create(_ new: NewCluster, kills: Int = 0) async throws {
             try await new.makeHostsBare()
             let words = NewCluster.creation() + ["dnsDomain=corp.example"]
-            try await new.controller.run(words, kills: kills, saying: "backup proven")
+            try await new.controller.run(words, kills: kills, saying: "backup verified")
         }
 
         /// The one that an earlier test has made, or else a new one.
@@ -39,7 +39,7 @@ extension LabSuite {
         @Test("bare hosts become a cluster that is of use at once, and after a blackout")
         func created() async throws {
             let new = try NewCluster()
-            try await new.controller.run(NewCluster.creation(), code: 4, saying: "traces of an etcd")
+            try await new.controller.run(NewCluster.creation(), code: 4, saying: "files from an earlier etcd")
             try await create(new, kills: 15)
             try await new.expectOfUse()
             #expect(try await new.storedSecret().hasPrefix("k8s:enc:secretbox:"))
@@ -111,7 +111,7 @@ extension LabSuite {
         func replaced() async throws {
             let new = try await cluster()
             let controller = new.controller
-            try await controller.run(["etcd-host-replace", "host=etcd2"], code: 4, saying: "traces of a cluster")
+            try await controller.run(["etcd-host-replace", "host=etcd2"], code: 4, saying: "files from an earlier cluster")
             try await lab.run("reinstall", "--bare", "etcd1")
             try await controller.health(until: "a leader is back") { !"\($0)".contains("no leader") }
             try await Clients.undisturbed(by: "etcd-host-replace") {

@@ -19,7 +19,7 @@ extension LabSuite {
         func refused() async throws {
             try await lab.heal()
             let controller = try Controller()
-            try await controller.run(NewCluster.creation(), code: 4, saying: "traces of a cluster")
+            try await controller.run(NewCluster.creation(), code: 4, saying: "files from an earlier cluster")
             try await controller.run(["master-replace", "old=master2"], code: 4, saying: "is still a node")
             try await controller.run(
                 ["node-remove", "host=worker1", "dead=true"],

@@ -55,7 +55,7 @@ extension LabSuite {
                 let inputs = [
                     "control-plane-rebuild", "backup=latest", "confirm=lab", "identity=\(key.file)", repository,
                 ]
-                try await lost.run(inputs, code: 4, saying: "master1 is not bare")
+                try await lost.run(inputs, code: 4, saying: "master1 is not an empty host")
                 let before = try await containers(on: "worker1", "worker2")
                 try await lab.run("reinstall", "master1", "master2", "master3")
 

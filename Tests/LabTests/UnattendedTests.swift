@@ -82,7 +82,7 @@ extension LabSuite {
         func cannotRestore() async throws {
             let controller = try Controller()
             let never = try await controller.rollbook("health")
-            #expect(never.code == 13 && never.output.contains("this controller has no backup"), "\(never)")
+            #expect(never.code == 13 && never.output.contains("this machine has no backup"), "\(never)")
             try await controller.backup()
             let night = try await controller.bash(
                 #"exec unshare --mount sh -c 'mount --bind /bin/false /usr/bin/bwrap && exec "$ROLLBOOK" run nightly-backup --yes --quiet'"#
@@ -92,7 +92,7 @@ extension LabSuite {
             )
             #expect([night.code, status.code, health.code] == [0, 0, 13])
             for answer in [night, status, health] {
-                #expect(answer.output.contains("would fail on this controller"), "\(answer)")
+                #expect(answer.output.contains("would fail on this machine"), "\(answer)")
             }
             try await controller.backup()
             try await controller.waitUntilWell()

@@ -57,7 +57,7 @@ extension LabSuite {
             let late = try await controller.rollbook("run", file, "--yes")
             #expect(late.code == 14, "\(late)")
             let words = late.output + late.errors
-            #expect(words.contains("budget demo/web"), "\(late)")
+            #expect(words.contains("PodDisruptionBudget demo/web"), "\(late)")
             #expect(words.contains("demo/web-"), "\(late)")
             #expect(words.contains("rollbook abandon"), "\(late)")
             #expect(try await UpgradeDrill.nodes()["worker1"]?.isCordoned == true)

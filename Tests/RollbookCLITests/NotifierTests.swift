@@ -171,7 +171,7 @@ final class NotifierTests {
             "7 of 8 notifications", "webhooks[0]: the answer was HTTP 302", "webhooks[1]: no connection",
             "webhooks[2]: ", "mode 0644; want 0600",
             "webhooks[3]: ",
-            "webhooks[4]: ", "does not hold an http", "commands[0]: /bin/sh ended with 3", "commands[1]: ",
+            "webhooks[4]: ", "does not hold an http", "commands[0]: /bin/sh exited with code 3", "commands[1]: ",
         ] { #expect(warning.contains(part), "\(part) in \(warning)") }
         #expect(!warning.contains("commands[2]"))
     }

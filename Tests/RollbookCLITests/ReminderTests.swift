@@ -26,7 +26,7 @@ extension NotifierTests {
             await notifier.ended(outcome, took: .zero)
         }
         #expect(
-            try String(contentsOfFile: log, encoding: .utf8).matches(of: /ends in (\d+) day/).map(\.1) == [
+            try String(contentsOfFile: log, encoding: .utf8).matches(of: /expires in (\d+) day/).map(\.1) == [
                 "30", "14", "6", "3", "1",
             ]
         )

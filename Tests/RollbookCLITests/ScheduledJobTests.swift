@@ -86,8 +86,8 @@ final class ScheduledJobTests {
         }
         #expect(event { try job("rolling-upgrade") } == "the runbook needs this input")
         #expect(event { try job("host-maintenance", inputs: ["between": "night"]) }?.contains("valid window") == true)
-        #expect(event { try job("nightly-backup", program: "lost") } == "there is no such program")
-        #expect(event { try job("nightly-backup", program: "/bin") } == "there is no such program")
+        #expect(event { try job("nightly-backup", program: "lost") } == "there is no such binary")
+        #expect(event { try job("nightly-backup", program: "/bin") } == "there is no such binary")
         #expect(event { try job("nightly-backup", answers: ["go": true]) } == "the runbook has no such question")
         #expect(event { try job("asks", answers: ["go": false]) }?.contains("has no terminal") == true)
         #expect(event { try job("asks") }?.contains("has no terminal") == true)

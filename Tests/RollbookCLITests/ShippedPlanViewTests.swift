@@ -67,6 +67,6 @@ struct ShippedPlanViewTests {
         let plan = try await trial.plan(.toy([.toy(on: "workers", (1...5).map { .set("x\($0)", "new") })]))
         let text = PlanView(plan: plan, id: "sha256:…", detail: .usual).text
         #expect((1...5).allSatisfy { text.contains("set x\($0)") }, "\(text)")
-        #expect(text.contains("toy.set is different again on 6 more hosts"), "\(text)")
+        #expect(text.contains("toy.set has other changes on 6 more hosts"), "\(text)")
     }
 }

@@ -98,7 +98,7 @@ struct SnapshotViewTests {
         let reversed = try difference("night-two-3.5.16", "night-one-3.5.16")
         #expect(reversed.notes.contains { $0.contains("older") })
         let unknown = try difference("deletions-3.5.16", "night-one-3.5.16")
-        #expect(unknown.isSameCluster == nil && unknown.notes.contains { $0.contains("cannot be determined") })
+        #expect(unknown.isSameCluster == nil && unknown.notes.contains { $0.contains("cannot check") })
     }
 
     @Test("no value of a Secret is in any answer", arguments: ["3.4.23", "3.5.16"])

@@ -93,7 +93,7 @@ struct AbandonTests {
         let ending = try await trial.executor(for: plan, on: try trial.resumed(journal)).abandon()
         #expect(ending.result == .abandoned && ending.exitCode == .partial)
         #expect(ending.problems.map(\.place) == ["master1/toy.add"])
-        #expect(ending.problems.first?.state?.contains("on any host") == true)
+        #expect(ending.problems.first?.state?.contains("on all hosts") == true)
         #expect(["x", "y"].map { trial.hosts["master1"].values[$0] } == ["held", "held"])
         #expect(["x", "y"].map { trial.hosts["master2"].values[$0] } == ["before", "held"])
     }

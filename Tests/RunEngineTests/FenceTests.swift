@@ -70,7 +70,7 @@ struct FenceTests {
             try await trial.fence(plan, controller: "aaaa").survey(after: nil)
         }
         #expect(message?.code == .locked)
-        #expect(message?.event.contains("run 20261120T221302Z-00000001 of controller ops2 (epoch 8)") == true)
+        #expect(message?.event.contains("run 20261120T221302Z-00000001 of admin machine ops2 (epoch 8)") == true)
         #expect(trial.hosts.sentOnlyReads)
         #expect(try await trial.fence(plan, controller: "aaaa", takesOver: true).survey(after: nil) == 9)
     }

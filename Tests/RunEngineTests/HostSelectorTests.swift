@@ -58,7 +58,7 @@ struct HostSelectorTests {
             ("masters[-1]", "not an index"), ("masters[1:2:3]", "more than one colon"), ("masters[3]", "there are 3"),
             ("master", "did you mean 'master1'"), ("nothing-like-it", "not a host or group"),
             ("masters]", "not a host or group"),
-            ("masters[+1]", "not an index"), ("masters[0][0]", "not an index"), ("controller[0]", "is one place"),
+            ("masters[+1]", "not an index"), ("masters[0][0]", "not an index"), ("controller[0]", "is one machine"),
         ]
     )
     func refused(selector: String, reason: String) {

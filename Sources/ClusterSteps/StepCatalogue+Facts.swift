@@ -78,7 +78,7 @@ extension StepCatalogue {
             NodeExposure(of: host),
             NodeHealth(paths),
             NodeSettings(paths),
-            NodeTraces(paths),
+            ClusterLeftovers(paths),
             OpenWindow.TimeLeft(command: RemoteCommand(Script.windowLeft, ["UTC", "22:00", "05:00", "0"])),
             OperatingSystem(),
             OwnWrites(api),

@@ -33,7 +33,7 @@ struct ReadTestTests {
     ) throws -> ReadTest {
         var test = ReadTest(master: try #require(HostName("master1")), version: "1.33.4")
         let all = listings.merging([Self.namespaces: .listed([1])]) { own, _ in own }
-        test.judge(all)
+        test.check(all)
         let stored = (["namespaces/shop"] + keys).enumerated().map {
             ScratchEtcd.Key(name: "/registry/" + $1, revision: Int64($0 + 1), hasLease: $1.hasPrefix("events/"))
         }

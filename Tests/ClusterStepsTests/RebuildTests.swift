@@ -84,7 +84,7 @@ struct RebuildTests {
         #expect(try await answering(endpoint, with: "answers\n", on: ["lb1"]).contains("an API server answers"))
         let traces = "[files]\n/var/lib/etcd/member\n[claim]\n[end]\n"
         #expect(
-            try await answering(NodeTraces(cluster.paths).command, with: traces, on: ["master2"]).contains(
+            try await answering(ClusterLeftovers(cluster.paths).command, with: traces, on: ["master2"]).contains(
                 "master2 is not an empty host"
             )
         )

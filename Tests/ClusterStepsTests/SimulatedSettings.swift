@@ -28,7 +28,7 @@ enum SimulatedSettings {
             (usual["/var/lib/kubelet/config.yaml"] ?? "") + "\nend\n"
         case "\(Script.configMapText)" where arguments.contains("config.conf"):
             "apiVersion: kubeproxy.config.k8s.io/v1alpha1\nkind: KubeProxyConfiguration\nmode: ipvs\nend\n"
-        case "\(Script.configMapText)" where arguments.contains(KubeProxyWayBack.name): "\nend\n"
+        case "\(Script.configMapText)" where arguments.contains(KubeProxyBackup.name): "\nend\n"
         case "\(Script.configMapText)": configuration + "\nend\n"
         default: nil
         }

@@ -3,7 +3,7 @@ import ClusterModel
 /// Reads the `backup:` section.
 struct BackupReader {
     let log: ProblemLog
-    let paths: ControllerPaths
+    let paths: LocalPaths
 
     /// The places for copies still lack what the rest of the file says of SSH.
     ///

@@ -20,7 +20,7 @@ struct CopyDraft {
 /// Reads `backup.copies`.
 struct CopyReader {
     let log: ProblemLog
-    let paths: ControllerPaths
+    let paths: LocalPaths
 
     func read(_ backup: Section) -> [CopyDraft] {
         var drafts: [CopyDraft] = []

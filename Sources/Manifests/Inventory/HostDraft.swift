@@ -21,7 +21,7 @@ struct HostDraft {
     }
 
     /// Returns nil when there is no usable name or address; both are logged.
-    init?(_ section: Section, role: Role, paths: ControllerPaths) {
+    init?(_ section: Section, role: Role, paths: LocalPaths) {
         let log = section.log
         let name = section.string("name", required: true).flatMap { hostName($0, section.name("name"), log: log) }
         let address = section.string("address", required: true)

@@ -15,7 +15,7 @@ extension InventoryLoader {
         // One syntax error makes the whole file unreadable, but each top-level key can still be read alone.
         func top(for key: String) -> Section? { parsed(bytes) ?? parsed(Array(block(key, in: lines).utf8)) }
 
-        let paths = ControllerPaths(inventory: path, context: context)
+        let paths = LocalPaths(inventory: path, context: context)
         var notify = top(for: "notify").map { NotifyReader(log: $0.log, paths: paths).read($0) } ?? NotifyPolicy()
         if let top = top(for: "backup") { _ = BackupReader(log: top.log, paths: paths).read(top, notify: &notify) }
         // The reader reports such a command as an error, and still returns it.

@@ -32,7 +32,7 @@ package enum InventoryLoader {
     ) -> (cluster: Cluster, notify: NotifyPolicy, silences: Silences)? {
         let log = top.log
         guard checkFormat(top) else { return nil }
-        let paths = ControllerPaths(inventory: path, context: context)
+        let paths = LocalPaths(inventory: path, context: context)
         let shape = ClusterShape(top)
         let defaults = top.section("ssh").map { SSHDraft($0, paths: paths, isHost: false) } ?? SSHDraft()
         let groups = HostGroups(top, paths: paths)
@@ -145,7 +145,7 @@ struct HostGroups {
     /// Groups whose hosts may stand in another one, too, and then need no more than a name here.
     private static let besides: Set<Role> = [.loadBalancer, .etcd]
 
-    init(_ top: Section, paths: ControllerPaths) {
+    init(_ top: Section, paths: LocalPaths) {
         let groups: [(key: String, role: Role)] = [
             ("masters", .master), ("workers", .worker), ("loadBalancers", .loadBalancer), ("etcd", .etcd),
         ]

@@ -3,7 +3,7 @@ import ClusterModel
 /// Reads the `notify:` section.
 struct NotifyReader {
     let log: ProblemLog
-    let paths: ControllerPaths
+    let paths: LocalPaths
 
     func read(_ top: Section) -> NotifyPolicy {
         var policy = NotifyPolicy()

@@ -14,7 +14,7 @@ package struct PortableInventory: Sendable, Hashable {
 
     /// Returns nil when the result would not say the same: the original is then better than a guess.
     package init?(_ bytes: [UInt8], of inventory: Inventory, context: InventoryContext) {
-        let paths = ControllerPaths(inventory: inventory.path, context: context)
+        let paths = LocalPaths(inventory: inventory.path, context: context)
         let hosts = inventory.cluster.hosts
         let hostKeys = Set(hosts.flatMap(\.ssh.knownHosts))
         var names: [String: String] = [:]

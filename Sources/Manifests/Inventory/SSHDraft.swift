@@ -20,7 +20,7 @@ struct SSHDraft {
 
     init() {}
 
-    init(_ section: Section, paths: ControllerPaths, isHost: Bool) {
+    init(_ section: Section, paths: LocalPaths, isHost: Bool) {
         let log = section.log
         func file(_ key: String) -> String? {
             section.string(key).flatMap { paths.resolve($0, section.name(key), log: log) }

@@ -61,7 +61,7 @@ struct RunCommand: AsyncParsableCommand {
         } work: {
             let plan =
                 try await yes
-                ? session.planPatiently(entry, inputs: given, scope: scope, checks: checks)
+                ? session.planWithRetries(entry, inputs: given, scope: scope, checks: checks)
                 : session.plan(entry, inputs: given, scope: scope, checks: checks)
             // If a signal interrupted planning, the plan has false obstacles.
             try Task.checkCancellation()

@@ -44,7 +44,7 @@ struct RunSession: Sendable {
     }
 
     /// Plans an unattended run: a closed gate is checked again before it refuses the run.
-    func planPatiently(
+    func planWithRetries(
         _ entry: RunbookSource.Entry,
         inputs: GivenInputs,
         scope: ScopeOptions,

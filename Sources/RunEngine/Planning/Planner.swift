@@ -281,7 +281,7 @@ package struct Planner: Sendable {
                 without: without,
                 skipped: skipped
             )
-            if !draft.asksForNothing { drafts.append(draft) }
+            if !draft.hasNothingToApply { drafts.append(draft) }
         }
         return drafts
     }

@@ -90,9 +90,9 @@ struct StageDraft {
     }
 
     /// Whether the parameters leave the stage nothing to do; steps that only support other steps, such as a drain, do not count.
-    var asksForNothing: Bool {
+    var hasNothingToApply: Bool {
         let own = steps.map(\.step).filter { $0.traits.purpose == nil }
-        return !own.isEmpty && own.allSatisfy(\.asksForNothing)
+        return !own.isEmpty && own.allSatisfy(\.hasNothingToApply)
     }
 
     /// In a serial stage, moves the hosts that a step wants to be last to the end.

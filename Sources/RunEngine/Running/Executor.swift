@@ -154,7 +154,7 @@ package struct Executor: Sendable {
         events(.stageBegan(index: index, name: stage.name, hosts: stage.batches.reduce(0) { $0 + $1.count }))
         if let closed = try await closedRequirement(of: stage) { return ([closed], true) }
         var problems: [OperatorMessage] = []
-        let budget = FailureBudget(budget: stage.maxFailures)
+        let budget = FailureLimit(budget: stage.maxFailures)
         /// Hosts of batches that had nothing left to do: one check of the gates covers all of them.
         var unproven: [HostName] = []
         for batch in stage.batches {
@@ -193,7 +193,7 @@ package struct Executor: Sendable {
         _ batch: [HostName],
         ofStage index: Int,
         _ stage: PlannedStage,
-        _ budget: FailureBudget
+        _ budget: FailureLimit
     ) async throws -> [OperatorMessage] {
         let limit = stage.parallel > 0 ? min(stage.parallel, parallel) : parallel
         var byHost: [HostName: OperatorMessage] = [:]
@@ -222,7 +222,7 @@ package struct Executor: Sendable {
     }
 
     /// What must stop after this failure, whatever `onFailure` and `maxFailures` say.
-    private func leastHold(after failure: OperatorMessage) -> FailureBudget.Hold {
+    private func leastHold(after failure: OperatorMessage) -> FailureLimit.Hold {
         switch failure.code {
         case .security, .locked: .everything
         case .outcomeUnknown: .newHosts

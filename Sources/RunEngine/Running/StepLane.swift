@@ -18,7 +18,7 @@ struct StepLane {
     let executor: Executor
     let host: HostName
     let stage: Int
-    let budget: FailureBudget
+    let budget: FailureLimit
 
     /// Returns why the lane failed, or nil if all its steps are satisfied or were not allowed to start.
     ///

@@ -16,7 +16,7 @@ package protocol Step: RunbookKind {
     /// Whether its parameters alone leave it nothing to do, as with a file that has no section for it.
     ///
     /// A stage of only such steps is left out of the plan with its gates, so its hosts need not even be up.
-    var asksForNothing: Bool { get }
+    var hasNothingToApply: Bool { get }
 
     /// The parameters, completed once during planning with data from the admin machine; `location` is the step's place in its runbook.
     ///
@@ -51,7 +51,7 @@ extension Step {
     package static var reversal: Reversal { .nothingToUndo }
     package var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal) }
     package var subjects: [StepSubject] { [] }
-    package var asksForNothing: Bool { false }
+    package var hasNothingToApply: Bool { false }
     package static func completed(
         _ parameters: [String: JSONValue],
         at location: SourceLocation,

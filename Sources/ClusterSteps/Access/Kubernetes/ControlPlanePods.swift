@@ -5,7 +5,7 @@ import RunEngine
 struct ControlPlanePods: Fact {
     static let name = "controlplane.pods"
     /// The step kind that gives a master a working kubelet again.
-    static let mendingKind = "node.revert"
+    static let repairKind = "node.revert"
     let kubernetes: String
 
     init(paths: ClusterPaths) { kubernetes = paths.kubernetes }

@@ -23,7 +23,7 @@ enum StaticPodRestart {
     }
 
     /// How long an API server may take: it waits up to 30 s for watches that never end.
-    static let patience = Duration.seconds(240)
+    static let timeout = Duration.seconds(240)
 
     /// What plans say of `end-back-off.sh`.
     static let endOfBackOff = "set the label rollbook.io/restarted in the manifest, which ends a back-off"

@@ -99,7 +99,7 @@ struct ConfigureRepository: Step {
                 given?.ofMinor(version.minor).withLogin ?? "",
             ]
         )
-        try await context.guarded(command, deadline: PackageManager.patience, state: "The host's files are unchanged")
+        try await context.guarded(command, deadline: PackageManager.timeout, state: "The host's files are unchanged")
         return output(of: context)
     }
 

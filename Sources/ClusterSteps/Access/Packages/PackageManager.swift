@@ -7,7 +7,7 @@ import RunEngine
 enum PackageManager {
 
     /// The timeout for the package manager's own waiting, and for downloads.
-    static let patience = Duration.seconds(1200)
+    static let timeout = Duration.seconds(1200)
 
     /// Puts back holds that an interrupted attempt left, over a connection, when the fact says that there are any.
     ///
@@ -35,7 +35,7 @@ enum PackageManager {
         let items = names.map { "\($0)=\(version)" }
         context.progress("installing \(names.map { $0.trimmingPrefix("?") }.joined(separator: ", ")) \(version)")
         let command = RemoteCommand(Script.packageManagerInstall, [context.run.text] + items)
-        let outcome = try await context.guardedOutcome(command, part: "package", deadline: patience, telling: news)
+        let outcome = try await context.guardedOutcome(command, part: "package", deadline: timeout, telling: news)
         guard outcome.exitCode == 0 else {
             throw OperatorMessage(.stepFailed, complaint(output: outcome.text, errorOutput: outcome.errorText))
         }
@@ -55,7 +55,7 @@ enum PackageManager {
     /// Installs `NAME=VERSION` or `NAME=newest` from the repository of a minor; the host's own entry is not touched.
     static func install(_ items: [String], ofMinor minor: Int, part: String, in context: StepContext) async throws {
         let command = RemoteCommand(Script.installFromMinor, [String(minor)] + items)
-        let outcome = try await context.guardedOutcome(command, part: part, deadline: patience, telling: news)
+        let outcome = try await context.guardedOutcome(command, part: part, deadline: timeout, telling: news)
         guard outcome.exitCode == 0 else {
             throw OperatorMessage(.stepFailed, complaint(output: outcome.text, errorOutput: outcome.errorText))
         }

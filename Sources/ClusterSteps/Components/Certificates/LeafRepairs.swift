@@ -4,7 +4,7 @@ import RunEngine
 /// The repair that each leaf certificate of a master needs: a pure function of the host's facts.
 struct LeafRepairs {
     /// As `recover-certificates.sh` takes them.
-    enum Way: String {
+    enum Action: String {
         /// kubeadm issues the certificate again with its existing subject and names.
         case renew
         /// kubeadm issues the certificate with kubeadm's default subject and names.
@@ -14,7 +14,7 @@ struct LeafRepairs {
     }
 
     /// What the master can do alone.
-    private(set) var own: [(name: String, way: Way)] = []
+    private(set) var own: [(name: String, way: Action)] = []
     /// What only an external CA can sign.
     private(set) var external: [PKIState.Certificate] = []
     /// The names of the API server's certificate, if it is created from scratch.

@@ -9,7 +9,7 @@ extension StepContext {
         for component in components {
             progress("restarts \(component)")
             let restart = StaticPodRestart.command(component, in: cluster.paths.kubernetes)
-            let outcome = try await guarded(restart, part: component, deadline: StaticPodRestart.patience, state: state)
+            let outcome = try await guarded(restart, part: component, deadline: StaticPodRestart.timeout, state: state)
             guard StaticPodRestart.Result(printed: outcome.text) == .restarted else { continue }
             if component == "etcd" { _ = try await StartEtcd.waitForLeader(self) }
             if component == "kube-apiserver" { try await proveAPIServer(of: target.requiredHost, within: .minutes(5)) }

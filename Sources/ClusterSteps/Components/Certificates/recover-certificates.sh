@@ -1,4 +1,4 @@
-# $1 run, $2 kubeadm's configuration, then leaves, each followed by its `LeafRepairs.Way`.
+# $1 run, $2 kubeadm's configuration, then leaves, each followed by its `LeafRepairs.Action`.
 . Components/Certificates/leaves.sh
 . Components/Certificates/renewal-folder.sh
 . Components/Certificates/kubeadm-issuing.sh

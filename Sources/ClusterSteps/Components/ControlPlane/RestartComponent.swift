@@ -27,7 +27,7 @@ struct RestartComponent: Step {
     func perform(_ context: StepContext) async throws -> Component {
         guard let master = context.target.host else { throw StepFault("a static pod is on a master") }
         let restart = StaticPodRestart.command(component.rawValue, in: context.target.cluster.paths.kubernetes)
-        try await context.guarded(restart, deadline: StaticPodRestart.patience)
+        try await context.guarded(restart, deadline: StaticPodRestart.timeout)
         try await context.proveAPIServer(of: master, within: timeout)
         return component
     }

@@ -29,7 +29,7 @@ struct JoinEtcd: Step {
         }
         return .change([
             PlannedChange(
-                "start etcd as the added member, and wait until it has caught up (up to \(StartEtcd.patience.brief))",
+                "start etcd as the added member, and wait until it has caught up (up to \(StartEtcd.timeout.brief))",
                 diff: [
                     "  \(found.source)", "+ initial-cluster: all members, as member add gives them",
                     "+ initial-cluster-state: existing",

@@ -39,7 +39,7 @@ struct ParkEtcd: Step {
         case .staticPod:
             guard found.canStart else {
                 return .blockedUntil(
-                    kind: ControlPlanePods.mendingKind,
+                    kind: ControlPlanePods.repairKind,
                     OperatorMessage(
                         .refused,
                         "its kubelet does not run, so changing a manifest would not stop the pod",

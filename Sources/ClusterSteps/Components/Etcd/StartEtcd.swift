@@ -8,7 +8,7 @@ struct StartEtcd: Step {
     static let stepClass = StepClass.guarded
     static let reversal = Reversal.undoable
 
-    static let patience = Duration.seconds(300)
+    static let timeout = Duration.seconds(300)
 
     struct Output: Codable, Sendable {
         /// In hex.
@@ -31,7 +31,7 @@ struct StartEtcd: Step {
         case .staticPod:
             return .change([
                 PlannedChange(
-                    "start etcd, and wait until it knows a leader (up to \(Self.patience.brief))",
+                    "start etcd, and wait until it knows a leader (up to \(Self.timeout.brief))",
                     commands: [
                         "mv /var/lib/rollbook-host/parked/etcd.yaml \(facts.cluster.paths.kubernetes)/manifests/etcd.yaml",
                         StaticPodRestart.endOfBackOff, StaticPodRestart.startByNewKubelet,
@@ -42,7 +42,7 @@ struct StartEtcd: Step {
         case .unit:
             return .change([
                 PlannedChange(
-                    "start etcd, and wait until it knows a leader (up to \(Self.patience.brief))",
+                    "start etcd, and wait until it knows a leader (up to \(Self.timeout.brief))",
                     commands: ["systemctl enable etcd", "systemctl start --no-block etcd"]
                 )
             ])
@@ -76,7 +76,7 @@ struct StartEtcd: Step {
         until isReady: (EtcdStatus.Value) -> String? = { _ in nil }
     ) async throws -> EtcdStatus.Value {
         let fact = EtcdStatus(pki: context.target.cluster.paths.pki)
-        return try await context.wait(within: patience, every: .milliseconds(500), failure: "etcd was started, but") {
+        return try await context.wait(within: timeout, every: .milliseconds(500), failure: "etcd was started, but") {
             let status = try await context.freshFacts().read(fact, on: context.target.name)
             let lacks =
                 status.problem ?? (status.leader == 0 ? "it knows no leader" : nil) ?? status.errors.first

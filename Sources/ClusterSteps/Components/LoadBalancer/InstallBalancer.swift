@@ -45,7 +45,7 @@ struct InstallBalancer: RepeatableStep {
         let programs = try needed(await context.facts.balancer(on: context.target.name), context.target).map(\.rawValue)
         try await context.guarded(
             RemoteCommand(Script.installPrograms, programs + ["curl"]),
-            deadline: PackageManager.patience
+            deadline: PackageManager.timeout
         )
         if try await needsSELinuxSwitch(context.facts, on: context.target) {
             try await context.output(of: RemoteCommand(Script.letHaproxyConnect), deadline: .minutes(5))

@@ -8,7 +8,7 @@ struct DialledPorts: Fact {
     static let name = "host.dialled"
 
     /// How long an answer may take.
-    static let patience = Duration.seconds(3)
+    static let timeout = Duration.seconds(3)
 
     private let plan: DialPlan
 

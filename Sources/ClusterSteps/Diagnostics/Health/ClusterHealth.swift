@@ -122,8 +122,8 @@ package struct ClusterHealth: Sendable {
             \.host.name
         )
         var ofHosts = HealthFindings(cluster, observations, inner)
-        ofHosts.judgeVIP(vipHolders, observations)
-        ofHosts.judgeFailover(observations)
+        ofHosts.checkVIP(vipHolders, observations)
+        ofHosts.checkFailover(observations)
         kubernetes = above.map { [readyMasters] in
             KubernetesHealth(cluster, observations, $0, readyMasters: readyMasters)
         }

@@ -28,7 +28,7 @@ struct DamageObservation: Sendable {
         let masters = answering.filter { $0.host.has(.master) && $0.api?.isReady != true }.map(\.host.name)
         let workers = answering.map(\.host).filter { $0.role == .worker }
         let notReady = workers.filter { nodes?.node(of: $0)?.isReady == false }.map(\.name)
-        let (installation, traces) = (EtcdInstallation(paths: cluster.paths), NodeTraces(cluster.paths))
+        let (installation, traces) = (EtcdInstallation(paths: cluster.paths), ClusterLeftovers(cluster.paths))
         let files = HostCertificates(paths: cluster.paths, address: "")
         await cache.prefetch(
             members.map { FactRequest(installation, on: $0) } + masters.map { FactRequest(traces, on: $0) }

@@ -95,7 +95,7 @@ struct HealthFindings {
     }
 
     /// A VIP that answers needs no holder among the hosts: another device may have it, or all masters may have it on loopback (BGP).
-    mutating func judgeVIP(_ holders: [HostName], _ observations: [HostObservation]) {
+    mutating func checkVIP(_ holders: [HostName], _ observations: [HostObservation]) {
         guard let vip = cluster.vip else { return }
         let balancers = cluster.hosts(in: .loadBalancer).map(\.name)
         func note(_ what: String, isEffect: Bool = true) {
@@ -115,7 +115,7 @@ struct HealthFindings {
     }
 
     /// Reports a VIP that would not move, and health checks that would make a failover slow.
-    mutating func judgeFailover(_ observations: [HostObservation]) {
+    mutating func checkFailover(_ observations: [HostObservation]) {
         let instances = observations.compactMap { seen in
             seen.balancer?.vrrp.instance(of: cluster.vip ?? "").map { (seen.host, $0) }
         }

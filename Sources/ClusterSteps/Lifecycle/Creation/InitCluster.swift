@@ -88,7 +88,7 @@ struct InitCluster: RepeatableStep {
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let cluster = facts.cluster
         // Check the masters that the plan omits, too: a second cluster behind the same VIP would take the first cluster's clients.
-        for master in cluster.hosts(in: .master) { try await facts.traces(on: master.name).requireBare() }
+        for master in cluster.hosts(in: .master) { try await facts.leftovers(on: master.name).requireEmpty() }
         try NewLayout(cluster: cluster).requirePossible(hasEndpoint: !endpoint.isEmpty)
         try NewLayout(cluster: cluster).requireRoomForNodes(flags: settings?.part(.controllerManager)?.flags ?? [:])
         try await VIPBeforeCreation.requireUsable(facts, on: target)
@@ -115,7 +115,7 @@ struct InitCluster: RepeatableStep {
         for master in target.present(facts.cluster.hosts(in: .master)) {
             guard try await !facts.read(FileDigests([FirstSettings.keyFile]), on: master.name).isEmpty else { continue }
             // Reuse the key file from an earlier attempt that never finished creating a cluster.
-            let traces = try await facts.traces(on: master.name)
+            let traces = try await facts.leftovers(on: master.name)
             if !traces.run.isEmpty, !traces.isDone { continue }
             throw OperatorMessage.refusal(
                 "\(master.name) has \(FirstSettings.keyFile), which may hold the keys of an earlier cluster",

@@ -57,7 +57,7 @@ struct PrepareSettings: RepeatableStep {
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        try await facts.traces(on: target.name).requireBare()
+        try await facts.leftovers(on: target.name).requireEmpty()
         if target.isFirst { try await requireFitSystems(facts) }
         let wanted = first(in: facts.cluster)
         let expected = try wanted.expectedFiles()
@@ -80,7 +80,7 @@ struct PrepareSettings: RepeatableStep {
 
     func perform(_ context: StepContext) async throws -> StepNote {
         // On a running master, the same paths hold the settings of that master's cluster.
-        try await context.facts.traces(on: context.target.name).requireBare()
+        try await context.facts.leftovers(on: context.target.name).requireEmpty()
         try await requirePreflight(context)
         let wanted = first(in: context.cluster)
         let unchecked = context.target.isFirst ? try await requireAccepted(context) : []

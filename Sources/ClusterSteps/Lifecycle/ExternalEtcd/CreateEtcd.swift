@@ -52,7 +52,7 @@ struct CreateEtcd: RepeatableStep {
                 next: "remove it from the inventory, and add it later with etcd-host-replace"
             )
         }
-        try await NewMember.requireBare(target.name, facts)
+        try await NewMember.requireEmpty(target.name, facts)
         let authority = first.name == target.name ? "create etcd's CA" : "copy etcd's CA from \(first.name)"
         let files = ApplySettings.changes(from: [:], to: settings?.part(.etcd)?.files ?? [:], in: facts.cluster.paths)
         return .change(
@@ -69,10 +69,10 @@ struct CreateEtcd: RepeatableStep {
 
     func perform(_ context: StepContext) async throws -> StepNote {
         let source = context.cluster.etcdHosts.first.flatMap { $0.name == context.target.name ? nil : $0 }
-        if let source, try await context.facts.traces(on: source.name).run != context.run.text {
+        if let source, try await context.facts.leftovers(on: source.name).run != context.run.text {
             throw OperatorMessage.refusal("this run has not created a CA on \(source.name)")
         }
-        try await NewMember.requireBare(context.target.name, besides: context.run, context.facts)
+        try await NewMember.requireEmpty(context.target.name, besides: context.run, context.facts)
         let keys = KubeadmDocuments.kubelet(with: kubeletText ?? "", cgroupDriver: NewRuntime.usualDriver).text
         let kubelet = try settings?.change(of: .kubelet)?.applied(to: keys) ?? keys
         try await NewMember.setUp(kubelet: BlockYAML(kubelet), authorityFrom: source, context)

@@ -104,7 +104,7 @@ extension StepContext {
 
     /// Waits for the etcd that this run has created, and gives the step's master what it needs to use it.
     func becomeClientOfNewEtcd() async throws {
-        for member in cluster.etcdHosts where try await freshFacts().traces(on: member.name).run != run.text {
+        for member in cluster.etcdHosts where try await freshFacts().leftovers(on: member.name).run != run.text {
             throw OperatorMessage.refusal(
                 "this run has not created the etcd member on \(member.name), and will not use an etcd that may hold another cluster",
                 next: "rollbook abandon \(run), and run it with all hosts"

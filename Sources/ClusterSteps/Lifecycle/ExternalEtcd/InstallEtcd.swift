@@ -73,7 +73,7 @@ struct InstallEtcd: RepeatableStep {
                 next: "rollbook run master-replace --host \(host.name)"
             )
         }
-        try await NewMember.requireBare(host.name, orUnused: true, facts)
+        try await NewMember.requireEmpty(host.name, orUnused: true, facts)
         if let obstacle = try await EtcdSurvivors(UnboundFacts(facts), of: host).obstacle(toRemoving: host) {
             return .blocked(obstacle)
         }
@@ -93,7 +93,7 @@ struct InstallEtcd: RepeatableStep {
             throw OperatorMessage.refusal("the manifest of \(peer.name) names no image")
         }
         try await context.output(of: RemoteCommand(Script.pullImage, [image]), deadline: .minutes(15))
-        try await NewMember.requireBare(context.target.name, besides: context.run, orUnused: true, context.facts)
+        try await NewMember.requireEmpty(context.target.name, besides: context.run, orUnused: true, context.facts)
         try await NewMember.setUp(kubelet: BlockYAML(kubelet), authorityFrom: peer, context)
         try await context.copy(Self.sharedFiles(of: manifest), from: peer)
         try await context.output(

@@ -6,20 +6,20 @@ enum NewMember {
     /// Refuses a host that has files from an earlier etcd or cluster, unless the run `own` put them there.
     ///
     /// `orUnused` accepts a host that an abandoned run has set up, if its member has no data.
-    static func requireBare(
+    static func requireEmpty(
         _ host: HostName,
         besides own: RunID? = nil,
         orUnused: Bool = false,
         _ facts: any FactReader
     ) async throws {
-        let traces = try await facts.traces(on: host)
+        let traces = try await facts.leftovers(on: host)
         guard traces.run != own?.text, !(orUnused && traces.isUnusedEtcdHost) else { return }
-        try traces.requireBare(next: NodeTraces.adviceForEtcdHost)
+        try traces.requireEmpty(next: ClusterLeftovers.adviceForEtcdHost)
         let etcd = ExternalEtcd(facts.cluster)
         let installed = try await UnboundFacts(facts).read(EtcdInstallation(paths: facts.cluster.paths), on: host)
         let authority = try await facts.read(FileDigests([etcd.authority, etcd.authorityKey]), on: host)
         guard let found = installed.form != .none ? installed.source : authority.keys.min() else { return }
-        throw OperatorMessage.refusal("it has files from an earlier etcd: \(found)", next: NodeTraces.adviceForEtcdHost)
+        throw OperatorMessage.refusal("it has files from an earlier etcd: \(found)", next: ClusterLeftovers.adviceForEtcdHost)
     }
 
     /// A kubelet configuration without the settings that need an API server, and with the kubelet's own API disabled.

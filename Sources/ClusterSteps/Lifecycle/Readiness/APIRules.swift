@@ -6,7 +6,7 @@ struct APIRules {
     /// The version of the oldest control plane.
     let present: KubernetesVersion
 
-    func judge(_ api: KubernetesAPI, _ masters: [Host], _ facts: any FactReader, _ readiness: inout Readiness) async {
+    func check(_ api: KubernetesAPI, _ masters: [Host], _ facts: any FactReader, _ readiness: inout Readiness) async {
         await checkWebhooks(api, facts, &readiness)
         guard present.minor < readiness.destination.minor else { return }
         await checkAlphaObjects(api, facts, &readiness)

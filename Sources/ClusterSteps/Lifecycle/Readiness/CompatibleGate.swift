@@ -42,21 +42,21 @@ struct CompatibleGate: Gate {
         let rules = NodeRules(skipsSystemChecks: skipsSystemChecks, sharedKubelet: settings.sharedKubelet)
         for host in planned {
             guard let kubelet = nodes.node(of: host)?.version, kubelet < readiness.destination else { continue }
-            settings.gates += await rules.judge(host, at: kubelet, facts, &readiness)
+            settings.gates += await rules.check(host, at: kubelet, facts, &readiness)
         }
         let present = await settings.readControlPlanes(of: masters, facts, &readiness)
         let kubelets = planned.compactMap { nodes.node(of: $0)?.version }.filter { $0 < readiness.destination }
         settings.noteSharedGates(oldestKubelet: kubelets.min())
-        let isCheckedByBinaries = await settings.judge(on: masters, facts, &readiness)
+        let isCheckedByBinaries = await settings.check(on: masters, facts, &readiness)
         if let present {
-            await APIRules(present: present).judge(api, masters, facts, &readiness)
+            await APIRules(present: present).check(api, masters, facts, &readiness)
             warnOfUnknownReleases(after: present, &readiness)
         }
         if hops.count > 1 {
-            await settings.judgeForWaitingKubelets(facts, &readiness)
+            await settings.checkForWaitingKubelets(facts, &readiness)
             let upgraded = Set(planned.compactMap { nodes.node(of: $0)?.name })
             let others = nodes.nodes.filter { !upgraded.contains($0.name) }
-            try await LaterHopRules(hops: hops.dropFirst()).judge(leaving: others, api, settings, facts, &readiness)
+            try await LaterMinorRules(hops: hops.dropFirst()).check(leaving: others, api, settings, facts, &readiness)
         }
         let judge = isCheckedByBinaries ? "the rules and the binaries of \(readiness.destination)" : "the rules"
         if !isCheckedByBinaries, present != nil {

@@ -9,7 +9,7 @@ struct NodeRules {
     let sharedKubelet: ComponentSettings?
 
     /// Returns the feature gates that the node's own files set.
-    func judge(
+    func check(
         _ host: Host,
         at kubelet: KubernetesVersion,
         _ facts: any FactReader,
@@ -17,15 +17,15 @@ struct NodeRules {
     ) async -> [UsedGate] {
         let name = host.name
         if let system = await readiness.look(at: OperatingSystem(), on: name, for: "kernel and cgroups", facts) {
-            judge(system, on: name, at: kubelet, &readiness)
+            check(system, on: name, at: kubelet, &readiness)
         }
         if let runtime = await readiness.look(at: ContainerRuntime(), on: name, for: "the runtime", facts) {
-            judge(runtime, on: name, &readiness)
+            check(runtime, on: name, &readiness)
         }
         var gates: [UsedGate] = []
         let question = KubeletFlags(facts.cluster.paths, judgedBy: readiness.destination)
         if let found = await readiness.look(at: question, on: name, for: "the kubelet's flags", facts) {
-            judge(found, on: name, at: kubelet, &readiness)
+            check(found, on: name, at: kubelet, &readiness)
             for flag in found.flags where flag.name == "feature-gates" {
                 gates += UsedGate.all(inFlag: flag.value, at: .file(flag.file, name), since: kubelet)
             }
@@ -43,7 +43,7 @@ struct NodeRules {
         return gates
     }
 
-    private func judge(
+    private func check(
         _ system: OperatingSystem.Value,
         on host: HostName,
         at kubelet: KubernetesVersion,
@@ -65,7 +65,7 @@ struct NodeRules {
         }
     }
 
-    private func judge(_ runtime: ContainerRuntime.Value, on host: HostName, _ readiness: inout Readiness) {
+    private func check(_ runtime: ContainerRuntime.Value, on host: HostName, _ readiness: inout Readiness) {
         let used = runtime.endpoint.flatMap(ContainerRuntime.Kind.init(path:)) ?? .containerd
         guard used == .containerd, let version = runtime.sockets.first(where: { $0.kind == used })?.version,
             version < SkewRules.nextContainerd
@@ -83,7 +83,7 @@ struct NodeRules {
         }
     }
 
-    private func judge(
+    private func check(
         _ found: KubeletFlags.Value,
         on host: HostName,
         at kubelet: KubernetesVersion,

@@ -58,7 +58,7 @@ struct UsedSettings {
     }
 
     /// Returns whether the new version's binaries were available for the check.
-    func judge(on masters: [Host], _ facts: any FactReader, _ readiness: inout Readiness) async -> Bool {
+    func check(on masters: [Host], _ facts: any FactReader, _ readiness: inout Readiness) async -> Bool {
         var gates = gates
         var flags: [UsedFlag] = []
         for (master, live, version) in behind {
@@ -75,13 +75,13 @@ struct UsedSettings {
             }
         }
         let objections = await objections(to: flags, gates, on: masters, facts, readiness.destination)
-        for flag in flags { flag.judge(objections, &readiness) }
-        for gate in gates { judge(gate, objections, &readiness) }
+        for flag in flags { flag.check(objections, &readiness) }
+        for gate in gates { check(gate, objections, &readiness) }
         return objections != nil
     }
 
     /// A kubelet that waits for a later minor version still gets the shared configuration, and must start with it after a reboot.
-    func judgeForWaitingKubelets(_ facts: any FactReader, _ readiness: inout Readiness) async {
+    func checkForWaitingKubelets(_ facts: any FactReader, _ readiness: inout Readiness) async {
         let shared = gates.filter { $0.place == .configuration(.kubelet) }
         guard !shared.isEmpty, let oldest = behind.min(by: { $0.version < $1.version }) else { return }
         let image = "\(registry)/kube-apiserver:\(oldest.version.tag)"
@@ -147,7 +147,7 @@ struct UsedSettings {
         return objections
     }
 
-    private func judge(_ gate: UsedGate, _ objections: Objections?, _ readiness: inout Readiness) {
+    private func check(_ gate: UsedGate, _ objections: Objections?, _ readiness: inout Readiness) {
         let text: String
         if let removal = readiness.releases(after: gate.since).first(where: { $0.removedGates.contains(gate.name) }) {
             text = "\(gate.place.reader) of \(removal) does not start with the feature gate \(gate.name)"
@@ -185,7 +185,7 @@ private struct UsedFlag {
 
     var words: [String] { values.map { "--\(name)=\($0)" } }
 
-    func judge(_ objections: Objections?, _ readiness: inout Readiness) {
+    func check(_ objections: Objections?, _ readiness: inout Readiness) {
         let program = component.program
         let releases = readiness.releases(after: since)
         let place = "\(component.rawValue).flags.\(name)"

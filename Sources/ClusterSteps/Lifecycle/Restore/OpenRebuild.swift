@@ -20,7 +20,7 @@ struct OpenRebuild: ConsequentialStep {
 
     func facts(on target: StepTarget) -> [FactRequest] {
         target.present(target.cluster.hosts(in: .master)).map {
-            FactRequest(NodeTraces(target.cluster.paths), on: $0.name)
+            FactRequest(ClusterLeftovers(target.cluster.paths), on: $0.name)
         }
             + target.present(target.cluster.hosts(in: .worker)).flatMap {
                 [
@@ -98,7 +98,7 @@ struct OpenRebuild: ConsequentialStep {
                     next: "set its clusterAddress in the inventory"
                 )
             }
-            let files = try await facts.traces(on: host.name).files
+            let files = try await facts.leftovers(on: host.name).files
             guard !files.isEmpty else { continue }
             throw OperatorMessage.refusal(
                 "\(host.name) is not an empty host: it has \(files.prefix(3).listed)",

@@ -26,7 +26,7 @@ struct ParkControlPlane: Step {
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let found = try await facts.read(ControlPlanePods(paths: facts.cluster.paths), on: target.name)
         if let obstacle = found.obstacle(in: facts.cluster.paths) {
-            return found.kubeletRuns ? .blocked(obstacle) : .blockedUntil(kind: ControlPlanePods.mendingKind, obstacle)
+            return found.kubeletRuns ? .blocked(obstacle) : .blockedUntil(kind: ControlPlanePods.repairKind, obstacle)
         }
         if found.placed.isEmpty, found.running.isEmpty { return .noop("none of them runs") }
         return .change([

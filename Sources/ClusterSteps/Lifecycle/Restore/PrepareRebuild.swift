@@ -93,7 +93,7 @@ struct PrepareRebuild: RepeatableStep {
 
     func perform(_ context: StepContext) async throws -> StepNote {
         let plane = try await LostControlPlane(backup: backup, identity: identity, context.facts, context.target)
-        try await context.facts.traces(on: context.target.name).requireBare()
+        try await context.facts.leftovers(on: context.target.name).requireEmpty()
         try await context.output(
             of: RemoteCommand(Script.rebuildFiles, ["keep"]),
             input: RebuiltFiles.packed(try files(plane, context.target).ofRuntime)

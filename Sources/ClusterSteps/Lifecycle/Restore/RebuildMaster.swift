@@ -51,7 +51,7 @@ struct RebuildMaster: RepeatableStep {
         let plane = try await LostControlPlane(backup: backup, identity: identity, context.facts, context.target)
         let succession = try plane.succession(of: context.target.name)
         let files = try await files(for: succession, in: plane, context.facts)
-        try await context.freshFacts().traces(on: context.target.name).requireBare(besides: context.run)
+        try await context.freshFacts().leftovers(on: context.target.name).requireEmpty(besides: context.run)
 
         try await context.claim("\(context.attempt)")
         try await context.output(

@@ -36,7 +36,7 @@ struct RebuiltContainerd {
         try await context.guarded(
             RemoteCommand(Script.installPrograms, ["containerd"]),
             part: "runtime",
-            deadline: PackageManager.patience
+            deadline: PackageManager.timeout
         )
         let defaults = try await context.output(of: RemoteCommand("containerd config default"))
         guard let newest = Self.format(of: defaults), newest < format else { return StepNote() }

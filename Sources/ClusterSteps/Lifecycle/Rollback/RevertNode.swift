@@ -6,7 +6,7 @@ import RunEngine
 /// The node is not drained, because the API may be down. Undoing the step requires that `upgrade.remember` ran on the node earlier
 /// in the same run.
 struct RevertNode: RepeatableStep {
-    static let kind = ControlPlanePods.mendingKind
+    static let kind = ControlPlanePods.repairKind
     static let summary = "Put back a node's packages and kubelet files from before an upgrade"
     static let stepClass = StepClass.guarded
     static let reversal = Reversal.undoable

@@ -16,7 +16,7 @@ struct UpgradeKubeadm: Step {
     var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true) }
 
     /// kubeadm waits up to 5 min for each of four components, and may have to roll all of them back.
-    static let patience = Duration.seconds(1800)
+    static let timeout = Duration.seconds(1800)
 
     @Parameter("the version to upgrade to") var version: KubernetesVersion
     @Parameter("false: certificates stay as they are") var renewCertificates = true
@@ -211,7 +211,7 @@ struct UpgradeKubeadm: Step {
     ) async throws -> OperationOutcome {
         context.progress("kubeadm upgrade; a master takes minutes")
         let command = script(on: host, context, version)
-        let outcome = try await context.guardedOutcome(command, part: part, deadline: Self.patience) { said in
+        let outcome = try await context.guardedOutcome(command, part: part, deadline: Self.timeout) { said in
             said.isEmpty ? nil : "kubeadm: \(said)"
         }
         guard outcome.exitCode == 0 else {

@@ -15,7 +15,7 @@ struct AdoptEndpoint: RepeatableStep {
         }
         var masters: [Host] = []
         for master in target.present(cluster.hosts(in: .master))
-        where try await !facts.traces(on: master.name).files.isEmpty { masters.append(master) }
+        where try await !facts.leftovers(on: master.name).files.isEmpty { masters.append(master) }
         guard masters.count == 1, cluster.hosts(in: .master).count > 1, try await facts.isNode(host, creating: false)
         else { return .noop("no change of address is needed") }
         let known = BlockYAML(try await ConfigMapText.kubeadm(.chosen(facts)).read(facts))["controlPlaneEndpoint"] ?? ""

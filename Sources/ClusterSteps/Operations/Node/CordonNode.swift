@@ -51,6 +51,6 @@ struct CordonNode: Step {
 
     func undo(_ output: Output, _ context: StepContext) async throws {
         guard output.cordoned else { return }
-        try await NodeCordon.takeBack(context)
+        try await NodeCordon.rollBack(context)
     }
 }

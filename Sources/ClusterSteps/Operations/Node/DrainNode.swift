@@ -191,7 +191,7 @@ struct DrainNode: ConsequentialStep {
 
     func undo(_ output: Output, _ context: StepContext) async throws {
         guard output.cordoned else { return }
-        try await NodeCordon.takeBack(context)
+        try await NodeCordon.rollBack(context)
     }
 }
 

@@ -57,7 +57,7 @@ struct ForgetNode: RepeatableStep {
         if found.member != nil, let obstacle = found.obstacle { throw obstacle }
         var isGone = !found.isAlive
         if let known, !target.without.contains(known.name) {
-            isGone = try await facts.traces(on: known.name).files.isEmpty || drained
+            isGone = try await facts.leftovers(on: known.name).files.isEmpty || drained
         }
         guard isGone else {
             throw OperatorMessage.refusal(

@@ -50,7 +50,7 @@ enum NodeCordon {
     }
 
     /// Removes this run's cordon if that is still possible, as part of a rollback.
-    static func takeBack(_ context: StepContext) async throws {
+    static func rollBack(_ context: StepContext) async throws {
         guard let host = context.target.host else { return }
         let facts = context.freshFacts()
         let api = try await KubernetesAPI.chosen(facts, avoiding: host.name, orItself: true)

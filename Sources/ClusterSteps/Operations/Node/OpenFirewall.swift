@@ -35,7 +35,7 @@ struct OpenFirewall: RepeatableStep {
     private func podRanges(_ facts: any FactReader) async throws -> [CIDR] {
         if let named = facts.cluster.networks.pods { return [try CIDR(named)] }
         for master in facts.cluster.hosts(in: .master) {
-            let traces = await UnboundFacts(facts).look(at: NodeTraces(facts.cluster.paths), on: master.name)
+            let traces = await UnboundFacts(facts).look(at: ClusterLeftovers(facts.cluster.paths), on: master.name)
             if case .seen(let found) = traces, found.files.isEmpty { continue }
             let known = BlockYAML(try await ConfigMapText.kubeadm(KubernetesAPI.chosen(facts)).read(facts))
             return (known["networking", "podSubnet"] ?? "").split(separator: ",").compactMap {
@@ -67,7 +67,7 @@ struct OpenFirewall: RepeatableStep {
         try requireNoHost(in: pods, of: facts.cluster)
         let needs = NeededTraffic(host: host, cluster: facts.cluster).all(pods: pods, clients: clients)
         // A running node already forwards as its operator configured it, and a reload could remove the rules of its pods.
-        let isEmptyHost = try await facts.traces(on: host.name).files.isEmpty
+        let isEmptyHost = try await facts.leftovers(on: host.name).files.isEmpty
         return state.firewalls.map {
             FirewallRules($0, interface: state.interface, needs: needs, pods: pods, forwards: isEmptyHost)
         }

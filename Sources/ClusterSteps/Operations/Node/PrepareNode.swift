@@ -43,7 +43,7 @@ struct PrepareNode: RepeatableStep {
     }
 
     func facts(on target: StepTarget) -> [FactRequest] {
-        [FactRequest(NodeTraces(target.cluster.paths), on: target.name)]
+        [FactRequest(ClusterLeftovers(target.cluster.paths), on: target.name)]
             + NewRuntime.facts(on: target.name)
             + (Self.checks + Self.fixes + [CheckFirewall.self]).flatMap { $0.init().facts(on: target) }
     }
@@ -111,12 +111,12 @@ struct PrepareNode: RepeatableStep {
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let host = try target.requiredHost
         if !host.isNode {
-            let traces = try await facts.traces(on: host.name)
+            let traces = try await facts.leftovers(on: host.name)
             if version == nil, traces.isUnusedEtcdHost {
                 try await requireOwnAddress(of: host, facts)
                 return .noop("already prepared by an earlier run")
             }
-            try traces.requireBare(next: NodeTraces.adviceForEtcdHost)
+            try traces.requireEmpty(next: ClusterLeftovers.adviceForEtcdHost)
         } else if try await facts.isNode(host, creating: version != nil) {
             return .noop("already a node")
         }
@@ -169,11 +169,11 @@ struct PrepareNode: RepeatableStep {
         let host = try context.target.requiredHost
         let cluster = context.cluster
         let wanted = try await setup(of: host, context.facts)
-        try await context.facts.traces(on: host.name).requireBare()
+        try await context.facts.leftovers(on: host.name).requireEmpty()
         try await context.guarded(
             RemoteCommand(Script.installPrograms, ["curl", "gpg", "openssl", "ping"]),
             part: "tools",
-            deadline: PackageManager.patience
+            deadline: PackageManager.timeout
         )
         for check in Self.fixes
         where cluster.policy(of: check.name).fix && cluster.policy(of: check.name).severity != .off {
@@ -221,7 +221,7 @@ struct PrepareNode: RepeatableStep {
             try await context.guarded(
                 RemoteCommand(Script.configureRepository, arguments),
                 part: "repository",
-                deadline: PackageManager.patience
+                deadline: PackageManager.timeout
             )
         }
         _ = try await PackageManager.install(Self.packages, wanted, in: context)

@@ -12,7 +12,7 @@ struct ResetNode: RepeatableStep {
     var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true) }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        let traces = try await facts.traces(on: target.name)
+        let traces = try await facts.leftovers(on: target.name)
         guard !traces.files.isEmpty else { return .noop("the host has no cluster files") }
         let unbound = UnboundFacts(facts)
         try await requireOurs(target.name, traces, unbound)
@@ -28,7 +28,7 @@ struct ResetNode: RepeatableStep {
     }
 
     /// Only the CA shows that a node belongs to this cluster, so a host without a CA must not be able to work as a node at all.
-    private func requireOurs(_ host: HostName, _ traces: NodeTraces.Value, _ facts: any FactReader) async throws {
+    private func requireOurs(_ host: HostName, _ traces: ClusterLeftovers.Value, _ facts: any FactReader) async throws {
         let check = "check its address in the inventory"
         let authority = CertificateAuthority(pki: facts.cluster.paths.pki)
         guard let own = try await facts.read(authority, on: host).fingerprint else {

@@ -11,8 +11,8 @@ extension StepContext {
         ignoring: [String],
         prepare: (Bool) async throws -> [String: String]
     ) async throws -> String {
-        let traces = try await facts.traces(on: target.name)
-        try traces.requireBare(besides: run)
+        let traces = try await facts.leftovers(on: target.name)
+        try traces.requireEmpty(besides: run)
         let isOwn = traces.run == run.text
         if !isOwn || traces.attempt != "\(attempt)" && !traces.isDone {
             try await claim("preparing")

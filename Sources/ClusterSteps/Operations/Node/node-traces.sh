@@ -1,4 +1,4 @@
-# Read-only: the fact `node.traces`, parsed by NodeTraces; $3 is etcd's data.
+# Read-only: the fact `node.traces`, parsed by ClusterLeftovers; $3 is etcd's data.
 . Operations/Node/node-files.sh
 echo '[files]'
 {

@@ -18,7 +18,7 @@ struct ConfigureKubeProxy: RepeatableStep {
     /// Filled in when the plan is made.
     var change: ConfigurationChange?
 
-    var asksForNothing: Bool { change == nil }
+    var hasNothingToApply: Bool { change == nil }
 
     static func completed(
         _ parameters: [String: JSONValue],
@@ -39,7 +39,7 @@ struct ConfigureKubeProxy: RepeatableStep {
             )
         }
         let new = try change.applied(to: old)
-        let isUnfinished = try await !KubeProxyWayBack(api: api).before.read(facts).isEmpty
+        let isUnfinished = try await !KubeProxyBackup(api: api).before.read(facts).isEmpty
         guard new != old || isUnfinished else { return .noop("kube-proxy has these settings") }
         try await change.requireKnownKeys(on: api.master.name, facts)
         let edit =
@@ -47,7 +47,7 @@ struct ConfigureKubeProxy: RepeatableStep {
             ? PlannedChange("finish the interrupted change of kube-proxy")
             : PlannedChange("change the ConfigMap kube-proxy", diff: try change.diff(from: old))
         let restart = "restart kube-proxy on one node, then on a fifth at a time; roll all back if one does not serve"
-        let own = "create and delete, in kube-system: the Service rollbook-test, the ConfigMap \(KubeProxyWayBack.name)"
+        let own = "create and delete, in kube-system: the Service rollbook-test, the ConfigMap \(KubeProxyBackup.name)"
         return .change([edit, PlannedChange(restart), PlannedChange(own)] + (try Self.warnings(from: old, to: new)))
     }
 
@@ -90,7 +90,7 @@ struct ConfigureKubeProxy: RepeatableStep {
         }
 
         let old = try await ConfigMapText.kubeProxy(api).read(context.freshFacts())
-        try await KubeProxyWayBack(api: api).keep(old, beforeWriting: change.applied(to: old), context)
+        try await KubeProxyBackup(api: api).keep(old, beforeWriting: change.applied(to: old), context)
         try await ConfigMapText.kubeProxy(api).update(in: context) { try change.applied(to: $0) }
 
         var restarted: [String] = []
@@ -100,7 +100,7 @@ struct ConfigureKubeProxy: RepeatableStep {
                 throw try await rollBack(restarted, among: nodes, restart, after: problem)
             }
         }
-        try await KubeProxyWayBack(api: api).remove(context)
+        try await KubeProxyBackup(api: api).remove(context)
 
         var warnings: [String] = []
         if !nodes.skipped.isEmpty {
@@ -114,7 +114,7 @@ struct ConfigureKubeProxy: RepeatableStep {
 
     /// The nodes whose kube-proxy may have read the unverified configuration, even through a restart of its own.
     private func restartedSinceTheChange(_ api: KubernetesAPI, _ context: StepContext) async throws -> [String] {
-        guard let moment = try await KubeProxyWayBack(api: api).beginning(context) else { return [] }
+        guard let moment = try await KubeProxyBackup(api: api).beginning(context) else { return [] }
         return try await KubeProxyPod.all(api, context).filter { $0.mayHaveRead(changeOf: moment) }.map(\.node)
     }
 
@@ -126,12 +126,12 @@ struct ConfigureKubeProxy: RepeatableStep {
         after problem: String
     ) async throws -> OperatorMessage {
         let (api, context) = (restart.api, restart.context)
-        let savedCopy = KubeProxyWayBack(api: api)
+        let savedCopy = KubeProxyBackup(api: api)
         let old = try await savedCopy.before.read(context.freshFacts())
         guard !old.isEmpty else {
             return OperatorMessage(
                 .stepFailed,
-                "\(problem); and the rollback copy, the ConfigMap \(KubeProxyWayBack.name), is gone",
+                "\(problem); and the rollback copy, the ConfigMap \(KubeProxyBackup.name), is gone",
                 next: "rollbook abandon \(context.run), and run it again with the old values"
             )
         }

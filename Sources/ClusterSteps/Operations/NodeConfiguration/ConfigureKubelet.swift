@@ -24,7 +24,7 @@ struct ConfigureKubelet: RepeatableStep {
     /// Filled in when the plan is made.
     var change: ConfigurationChange?
 
-    var asksForNothing: Bool { change == nil }
+    var hasNothingToApply: Bool { change == nil }
 
     static func completed(
         _ parameters: [String: JSONValue],
@@ -91,7 +91,7 @@ struct ConfigureKubelet: RepeatableStep {
         let files = try await context.freshFacts().read(Self.files, on: context.target.name)
         var proof = KubeletProof(of: try context.target.requiredHost)
         // Take the baseline only before the first change, because later problems may come from the change itself.
-        if files[Self.earlier] == nil { try await proof.excuseWhatIsWrongAlready(context) }
+        if files[Self.earlier] == nil { try await proof.recordBaseline(context) }
 
         let command = RemoteCommand(
             Script.changeKubelet,

@@ -46,7 +46,7 @@ struct KubeletProof {
         return Dictionary(rows.map { ($0.first ?? "", $0.last == "True") }) { $0 && $1 }
     }
 
-    mutating func excuseWhatIsWrongAlready(_ context: StepContext) async throws {
+    mutating func recordBaseline(_ context: StepContext) async throws {
         let seen = try await look(context)
         excusedConditions = seen.node.conditions ?? []
         earlierPods = try await pods(seen, context)

@@ -11,7 +11,7 @@ struct RecordKubelet: RepeatableStep {
     /// Filled in when the plan is made.
     var change: ConfigurationChange?
 
-    var asksForNothing: Bool { change == nil }
+    var hasNothingToApply: Bool { change == nil }
 
     static func completed(
         _ parameters: [String: JSONValue],

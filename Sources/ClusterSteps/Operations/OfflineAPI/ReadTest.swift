@@ -62,7 +62,7 @@ package struct ReadTest: Sendable, Hashable {
         }
         var listings: [ServedResource: Listing] = [:]
         for resource in served.resources { listings[resource] = try await listing(of: resource, by: server) }
-        test.judge(listings)
+        test.check(listings)
         // After the lists, so that what the server itself changed meanwhile has a later revision.
         let keys = try await backup.etcd.keys(in: settings.root).filter { $0.revision <= backup.revision }
         test.compare(listings, with: keys, below: settings.root)
@@ -115,7 +115,7 @@ enum Listing: Sendable, Hashable {
 }
 
 extension ReadTest {
-    mutating func judge(_ listings: [ServedResource: Listing]) {
+    mutating func check(_ listings: [ServedResource: Listing]) {
         // Events are listed by two groups.
         objects = listings.filter { $0.key.fullName != "events.events.k8s.io" }.map { $0.value.revisions?.count ?? 0 }
             .reduce(0, +)

@@ -48,7 +48,7 @@ struct UpgradeRuntime: RepeatableStep {
 
     func perform(_ context: StepContext) async throws -> StepNote {
         let command = RemoteCommand(Script.switchRuntime, [version, String(timeout.components.seconds)])
-        let outcome = try await context.guardedOutcome(command, deadline: PackageManager.patience * 2 + timeout * 5) {
+        let outcome = try await context.guardedOutcome(command, deadline: PackageManager.timeout * 2 + timeout * 5) {
             $0.isEmpty ? nil : $0
         }
         guard outcome.exitCode == 0 else { throw failure(outcome, context) }

@@ -10,7 +10,7 @@
 . Operations/Runtime/node-pods.sh
 . Operations/Node/test-pod.sh
 wanted=$1
-patience=$2
+timeout=$2
 old=$store_of_runtime/old
 
 refuse() {
@@ -26,7 +26,7 @@ note_what_works() {
     policy=Always
     runs_test_pod "$image" "$policy" 45 || {
         policy=IfNotPresent
-        runs_test_pod "$image" "$policy" "$patience"
+        runs_test_pod "$image" "$policy" "$timeout"
     } || refuse "it cannot start a test pod as it is: $(kubelet_complaint "$since")"
     steady=$(running_containers | grep -xF "$earlier")
     printf '%s\n' "$image $policy" $(names_of $steady) | replace "$old/worked"
@@ -60,7 +60,7 @@ are_all_that_ran() {
     [ -z "$missing" ] || { sleep 1; return 1; }
 }
 # A container that crashes after each start runs too, for a moment.
-runs_what_ran() {
+containers_recovered() {
     earlier=$(running_containers)
     are_all_that_ran $earlier && sleep 15 && are_all_that_ran $(running_containers | grep -xF "$earlier")
 }
@@ -69,9 +69,9 @@ start_pods() {
     read -r image policy <"$old/worked"
     if ! systemctl start kubelet; then
         reason='the kubelet does not start'
-    elif ! runs_test_pod "$image" "$policy" "$patience"; then
+    elif ! runs_test_pod "$image" "$policy" "$timeout"; then
         reason="a test pod does not run with containerd $(installed "$package"): $(kubelet_complaint "$since")"
-    elif ! within "$patience" runs_what_ran; then
+    elif ! within "$timeout" containers_recovered; then
         reason="with containerd $(installed "$package") these containers do not stay up: $(printf '%s' "$missing" | tr '\n' ' ')"
     else
         return 0

@@ -58,7 +58,7 @@ struct ApplySettings: RepeatableStep {
 
     private var parts: [ControlPlaneSettings.Part] { settings?.parts ?? [] }
 
-    var asksForNothing: Bool { parts.isEmpty }
+    var hasNothingToApply: Bool { parts.isEmpty }
 
     private func files(_ paths: ClusterPaths) -> FileTexts {
         FileTexts(parts.flatMap { [$0.component.manifest(in: paths)] + $0.files.keys.sorted() })

@@ -85,7 +85,7 @@ struct SettingsKeptGate: Gate {
         let masters = hosts.filter { $0.has(.master) }
         var present: [Host] = []
         for master in masters where nodes.node(of: master) != nil {
-            switch await facts.look(at: NodeTraces(facts.cluster.paths), on: master.name) {
+            switch await facts.look(at: ClusterLeftovers(facts.cluster.paths), on: master.name) {
             // A reinstalled master still has its Node object.
             case .seen(let traces) where traces.files.isEmpty: continue
             case .seen, .couldNotLook: present.append(master)

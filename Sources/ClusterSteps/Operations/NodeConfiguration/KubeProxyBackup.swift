@@ -2,7 +2,7 @@ import ClusterModel
 import RunEngine
 
 /// A ConfigMap with kube-proxy's configuration from before a change, kept until the change is verified or rolled back.
-struct KubeProxyWayBack {
+struct KubeProxyBackup {
     static let name = "rollbook-kube-proxy"
 
     let api: KubernetesAPI

@@ -2,7 +2,7 @@ import ClusterModel
 import RunEngine
 
 /// The cluster files that exist on a host, and the run that created them.
-struct NodeTraces: ChangingFact {
+struct ClusterLeftovers: ChangingFact {
     static let name = "node.traces"
 
     static let adviceForEtcdHost =
@@ -32,7 +32,7 @@ struct NodeTraces: ChangingFact {
         }
 
         /// Refuses a host with cluster files that the run `own` did not create.
-        func requireBare(besides own: RunID? = nil, next: String? = nil) throws {
+        func requireEmpty(besides own: RunID? = nil, next: String? = nil) throws {
             guard !files.isEmpty, run != own?.text else { return }
             throw OperatorMessage.refusal(
                 "the host has files from an earlier cluster: \(files.prefix(3).listed)",
@@ -55,20 +55,20 @@ struct NodeTraces: ChangingFact {
 }
 
 extension FactReader {
-    func traces(on host: HostName) async throws -> NodeTraces.Value {
-        try await read(NodeTraces(cluster.paths), on: host)
+    func leftovers(on host: HostName) async throws -> ClusterLeftovers.Value {
+        try await read(ClusterLeftovers(cluster.paths), on: host)
     }
 
     /// Whether a host is already a node of the cluster; any other host must be empty.
     func isNode(_ host: Host, creating: Bool) async throws -> Bool {
-        let traces = try await traces(on: host.name)
+        let traces = try await leftovers(on: host.name)
         if !creating, traces.files.contains(where: { $0.hasSuffix("/kubelet.conf") }),
             traces.run.isEmpty || traces.isDone
         {
             let api = try await KubernetesAPI.chosen(self)
             if try await read(ClusterNodes(api), on: api.master.name).node(of: host) != nil { return true }
         }
-        try traces.requireBare()
+        try traces.requireEmpty()
         return false
     }
 }

@@ -1,7 +1,7 @@
 import Synchronization
 
 /// Stops the lanes of a stage once more hosts have failed than are allowed to.
-final class FailureBudget: Sendable {
+final class FailureLimit: Sendable {
     /// What must not continue.
     enum Hold: Int, Comparable, Sendable {
         case nothing

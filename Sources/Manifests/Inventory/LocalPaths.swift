@@ -1,7 +1,7 @@
 import ClusterModel
 
 /// Makes paths on the admin machine absolute: `~` is the home directory, the rest is relative to the inventory's folder.
-struct ControllerPaths {
+struct LocalPaths {
     private let base: String
     private let home: String
 

@@ -2,11 +2,11 @@ import ClusterModel
 import RunEngine
 
 /// Checks what the gates of a later minor version's upgrade would refuse, as far as that can be known now.
-struct LaterHopRules {
+struct LaterMinorRules {
     let hops: ArraySlice<KubernetesVersion>
 
     /// `others` are the nodes that none of the runs upgrades.
-    func judge(
+    func check(
         leaving others: [NodeEntry],
         _ api: KubernetesAPI,
         _ settings: UsedSettings,

@@ -142,7 +142,7 @@ let package = Package(
             ]
         ),
 
-        // Measurements (Docs/Performance.md)
+        // Measurements (Docs/Measurements.md)
         .executableTarget(
             name: "rollbook-bench",
             dependencies: [

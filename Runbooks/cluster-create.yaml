@@ -29,10 +29,8 @@ failures:
     cause: A Kubernetes binary refuses one of your settings. No cluster was created.
     fix: Run `rollbook abandon RUN`, fix the cause, and start again.
   - code: 5
-    cause: kubeadm failed.
-    fix: >-
-      Fix the cause, then run `rollbook resume RUN --retry STEP`. The step first cleans up its own attempt, and removes an etcd
-      learner that it added.
+    cause: kubeadm failed. If it had added an etcd learner, that learner is removed.
+    fix: Fix the cause, then run `rollbook resume RUN --retry STEP`. The step first cleans up its own attempt.
   - code: 14
     cause: A node is not Ready, or pods cannot reach each other, a Service or DNS.
     fix: Look at the pods of the CNI plugin, kube-proxy and CoreDNS, then run `rollbook resume RUN`.

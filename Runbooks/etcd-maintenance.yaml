@@ -19,7 +19,7 @@ instead:
 examples:
   - purpose: Show the size, use and quota of each member.
     flags: "--dry-run"
-  - purpose: Defragment where that frees 50 MiB or more.
+  - purpose: Defragment where that frees at least 50 MiB and a fifth of the file.
     flags: "--min-gain-mib 50"
 failures:
   - code: 4

@@ -45,8 +45,8 @@ failures:
     cause: There is no space for the new data, here or on a host. Nothing was stopped.
     fix: Free space, then run `rollbook resume RUN`.
   - code: 13
-    cause: etcd is restored, but a kubelet could not be restarted.
-    fix: Run `systemctl restart kubelet` on that node.
+    cause: etcd is restored, but a later step failed on a node, such as the restart of its kubelet.
+    fix: Do what the message says for that node.
   - code: [5, 14]
     cause: An etcd member does not stop, or does not start.
     fix: Read its log on the host, then run `rollbook resume RUN`.

@@ -20,7 +20,7 @@ failures:
     cause: The member does not answer.
     fix: Try another member. If none answers, restore the last backup with `etcd-restore`.
 rollback: Not needed.
-seeAlso: Docs/Etcd.md
+seeAlso: Docs/Emergencies.md
 
 inputs:
   host:

@@ -23,7 +23,7 @@ failures:
   - code: 5
     cause: A member did not start with the new version, and was rolled back.
     fix: Read its log on the host, then run the command that the message names.
-rollback: A member that does not start is rolled back automatically.
+rollback: A member that does not start is rolled back automatically, except the last one that gets a new minor version.
 seeAlso: Docs/Etcd.md
 
 inputs:

@@ -30,10 +30,8 @@ failures:
     cause: The reinstalled host has a new host key.
     fix: Run `rollbook hosts scan`, compare the key, and run `rollbook hosts trust`.
   - code: 5
-    cause: kubeadm failed.
-    fix: >-
-      Fix the cause, then run `rollbook resume RUN --retry STEP`. The step first cleans up its own attempt, and removes an etcd
-      learner that it added.
+    cause: kubeadm failed. If it had added an etcd learner, that learner is removed.
+    fix: Fix the cause, then run `rollbook resume RUN --retry STEP`. The step first cleans up its own attempt.
 rollback: None, once the old member is removed.
 seeAlso: Docs/Nodes.md
 

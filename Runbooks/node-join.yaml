@@ -23,10 +23,8 @@ failures:
     cause: A host has files of a cluster, or an old member or Node has its name.
     fix: Run the command that the message names.
   - code: 5
-    cause: kubeadm failed.
-    fix: >-
-      Fix the cause, then run `rollbook resume RUN --retry STEP`. The step first cleans up its own attempt, and removes an etcd
-      learner that it added.
+    cause: kubeadm failed. If it had added an etcd learner, that learner is removed.
+    fix: Fix the cause, then run `rollbook resume RUN --retry STEP`. The step first cleans up its own attempt.
   - code: 14
     cause: A new node is not Ready.
     fix: Fix the cause that the message names, then run `rollbook resume RUN`.

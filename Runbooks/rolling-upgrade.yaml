@@ -1,7 +1,8 @@
 # A kubelet must never be newer than an API server it talks to. Where the masters' kubelets go through the VIP, all API servers
 # are therefore upgraded in a pass of their own. A new minor version of the kubelet restarts every static pod of its node,
 # including etcd, so the kubelets' pass takes each master out of the load balancers as well. In each pass, the master that leads
-# etcd comes last, so that leadership moves only once.
+# etcd comes last, so that leadership moves only once. A master can be without API server and etcd for 50 s after its kubelet's
+# upgrade, so the gates must open before the next one starts.
 #
 # Source: kubernetes.io "Upgrading kubeadm clusters", "Version Skew Policy".
 format: 1

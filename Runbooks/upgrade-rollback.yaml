@@ -28,7 +28,7 @@ failures:
     fix: Add `--identity FILE`.
   - code: 9
     cause: The backup cannot be restored. Nothing was changed.
-    fix: Use the next older backup.
+    fix: Fetch another copy of the same backup with `rollbook backups fetch`. No other backup fits this rollback.
   - code: 10
     cause: A host does not answer, and could still serve the old data.
     fix: Bring it back. If it is lost, switch it off and add `--powered-off HOST`.
@@ -36,8 +36,8 @@ failures:
     cause: There is no space for the new data, here or on a host. Nothing was stopped.
     fix: Free space, then run `rollbook resume RUN`.
   - code: 13
-    cause: etcd is restored, but a kubelet could not be restarted.
-    fix: Run `systemctl restart kubelet` on that node.
+    cause: etcd is restored, but a later step failed on a node, such as the restart of its kubelet.
+    fix: Do what the message says for that node.
   - code: [5, 14]
     cause: An etcd member does not stop, or does not start.
     fix: Read its log on the host, then run `rollbook resume RUN`.

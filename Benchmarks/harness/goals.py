@@ -1,4 +1,4 @@
-"""The goals of Docs/Performance.md, each computed from the rows of one run."""
+"""The goals of the benchmarks, each computed from the rows of one run."""
 
 import statistics
 from collections.abc import Callable

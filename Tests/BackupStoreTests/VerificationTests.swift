@@ -124,7 +124,9 @@ struct VerificationTests {
         try folder.subdirectory("etcd").writeFile("master1.db", whole)
         try folder.writeFile("extra", [1])
         try folder.subdirectory("etcd").writeFile("extra.db", [1])
-        #expect(try await findings() == ["etcd/extra.db is not part of this backup", "extra is not part of this backup"])
+        #expect(
+            try await findings() == ["etcd/extra.db is not part of this backup", "extra is not part of this backup"]
+        )
     }
 
     @Test("rot found later moves the set to bad, and the last good one is an earlier one (B12)")

@@ -20,7 +20,11 @@ struct SkewRulesTests {
         Row(name: "the next minor", target: "1.32.13"),
         Row(name: "a later patch", target: "1.31.15"),
         Row(name: "the same again", target: "1.31.14"),
-        Row(name: "two minors", target: "1.33.1", refused: ["one minor release at a time: to get from master1 1.31.14"]),
+        Row(
+            name: "two minors",
+            target: "1.33.1",
+            refused: ["one minor release at a time: to get from master1 1.31.14"]
+        ),
         Row(
             name: "an earlier patch",
             target: "1.31.13",
@@ -47,7 +51,9 @@ struct SkewRulesTests {
             api: ["1.32.13", "1.31.14", "1.31.14"],
             configured: "1.32.13",
             target: "1.33.1",
-            refused: ["one minor release at a time: to get from master2 1.31.14, master3 1.31.14 to 1.33, first upgrade to 1.32"]
+            refused: [
+                "one minor release at a time: to get from master2 1.31.14, master3 1.31.14 to 1.33, first upgrade to 1.32"
+            ]
         ),
         Row(
             name: "the control plane is done, the kubelets not all",

@@ -94,7 +94,9 @@ struct EtcdQuorumTests {
         let away = try await gate("etcd.quorum", ["healthy-leader", nil, nil])
         #expect(away.closed?.event.contains("no quorum (1 of 3 voters healthy, 2 needed)") == true)
         let alone = try await gate("etcd.quorum", ["healthy-alone"])
-        #expect(alone.closed == nil && alone.remarks == ["the cluster is unavailable while its only etcd member is down"])
+        #expect(
+            alone.closed == nil && alone.remarks == ["the cluster is unavailable while its only etcd member is down"]
+        )
     }
 
     @Test("etcd.healthy is closed by a full database, and open with a remark where that is what is to be fixed")

@@ -81,7 +81,8 @@ struct NodeStepTests {
             name: "a budget that never lets go",
             prepare: { $0.deployWeb(4) },
             cordon: "no new pods",
-            drain: "blocked: demo/web-1, demo/web-2 cannot be evicted: PodDisruptionBudget demo/web allows no disruption: "
+            drain:
+                "blocked: demo/web-1, demo/web-2 cannot be evicted: PodDisruptionBudget demo/web allows no disruption: "
                 + "it needs 4 healthy pods and has 4"
         ),
         Row(

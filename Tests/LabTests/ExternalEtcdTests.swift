@@ -111,7 +111,11 @@ extension LabSuite {
         func replaced() async throws {
             let new = try await cluster()
             let controller = new.controller
-            try await controller.run(["etcd-host-replace", "host=etcd2"], code: 4, saying: "files from an earlier cluster")
+            try await controller.run(
+                ["etcd-host-replace", "host=etcd2"],
+                code: 4,
+                saying: "files from an earlier cluster"
+            )
             try await lab.run("reinstall", "--bare", "etcd1")
             try await controller.health(until: "a leader is back") { !"\($0)".contains("no leader") }
             try await Clients.undisturbed(by: "etcd-host-replace") {

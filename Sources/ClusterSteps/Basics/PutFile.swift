@@ -16,8 +16,7 @@ package struct PutFile: Step {
 
     @Parameter("the file's path on the host") package var path: String
     @Parameter("the file's content") package var content: String?
-    @Parameter("a file on the admin machine, relative to the runbook; in place of content") package var from:
-        String?
+    @Parameter("a file on the admin machine, relative to the runbook; in place of content") package var from: String?
     /// The digest of the file named by `from`, filled in when the plan is made.
     package var sha256: String?
     @Parameter("octal, in quotes: \"0644\"") package var mode: String?

@@ -9,7 +9,7 @@ enum ManualText {
         ("4", "refused before any change; for monitoring commands: a problem was found, such as no recent backup"),
         ("5", "a step failed; its outcome is known"),
         ("6", "the outcome of a step is unknown: 'rollbook resume' finds out, or asks you"),
-        ("7", "another run holds the cluster, here or from another controller"),
+        ("7", "another run holds the cluster, here or from another admin machine"),
         ("8", "the plan is out of date, or was already applied"),
         ("9", "a journal, plan, backup or manifest is damaged or was altered"),
         ("10", "could not connect or log in; nothing was sent"),

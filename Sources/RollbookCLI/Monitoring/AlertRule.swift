@@ -217,7 +217,7 @@ struct AlertRule {
                 "warning",
                 for: "1h",
                 daysLeft + " < 30",
-                "A certificate of the masters ends within 30 days.",
+                "A certificate of the masters expires within 30 days.",
                 next: renew
             ),
             AlertRule(
@@ -225,7 +225,7 @@ struct AlertRule {
                 "critical",
                 for: "5m",
                 daysLeft + " < 7",
-                "A certificate of the masters ends within 7 days.",
+                "A certificate of the masters expires within 7 days.",
                 next: renew
             ),
             AlertRule(
@@ -233,7 +233,7 @@ struct AlertRule {
                 "critical",
                 for: "5m",
                 "time() - \(latest(.backup)) > \(series.whole(series[.backupLimit]))",
-                "The last proven backup is too old.",
+                "The last verified backup is too old.",
                 next: "rollbook runs --runbook nightly-backup"
             ),
             AlertRule(
@@ -248,7 +248,7 @@ struct AlertRule {
                 "warning",
                 for: "30m",
                 series.byHost("\(series.lost(".+")) and on () \(series.isWell)"),
-                "The cluster is well, but Prometheus cannot read metrics of HOST any more.",
+                "The cluster is healthy, but Prometheus cannot read metrics of HOST any more.",
                 next: "see Status, Targets in Prometheus"
             ),
             AlertRule(
@@ -257,7 +257,7 @@ struct AlertRule {
                 for: "5m",
                 "time() - \(latest(.timestamp)) > 600 or \(never)",
                 "rollbook health has written no metrics for ten minutes, so most of these alerts are blind.",
-                next: "on the controller: systemctl status rollbook-health-\(series.cluster)"
+                next: "on the admin machine: systemctl status rollbook-health-\(series.cluster)"
             ),
         ]
     }

@@ -41,9 +41,9 @@ struct HealthMetrics {
             case .vipHolders: "How many hosts hold the VIP."
             case .nodes: "Nodes of the cluster."
             case .nodesReady: "Those that are Ready, with a fresh lease."
-            case .certificateEnd: "When the first certificate of the masters ends."
+            case .certificateEnd: "When the first certificate of the masters expires."
             case .supportEnd: "When the oldest API server's minor release loses its support."
-            case .backup: "When the last proven backup on this controller was taken; 0 if none is proven."
+            case .backup: "When the last verified backup on the admin machine was taken; 0 if there is none."
             case .backupLimit: "The age from which on a backup is missing."
             }
         }

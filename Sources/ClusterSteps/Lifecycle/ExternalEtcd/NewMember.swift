@@ -19,7 +19,10 @@ enum NewMember {
         let installed = try await UnboundFacts(facts).read(EtcdInstallation(paths: facts.cluster.paths), on: host)
         let authority = try await facts.read(FileDigests([etcd.authority, etcd.authorityKey]), on: host)
         guard let found = installed.form != .none ? installed.source : authority.keys.min() else { return }
-        throw OperatorMessage.refusal("it has files from an earlier etcd: \(found)", next: ClusterLeftovers.adviceForEtcdHost)
+        throw OperatorMessage.refusal(
+            "it has files from an earlier etcd: \(found)",
+            next: ClusterLeftovers.adviceForEtcdHost
+        )
     }
 
     /// A kubelet configuration without the settings that need an API server, and with the kubelet's own API disabled.

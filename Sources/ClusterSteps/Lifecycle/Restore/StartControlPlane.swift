@@ -56,8 +56,7 @@ struct StartControlPlane: Step {
         guard now.parked.isEmpty, let master = context.target.host else {
             return .cannotTell(detail: "some of them were started, and some were not")
         }
-        do { try await context.proveAPIServer(of: master, within: Self.timeout) } catch let message as OperatorMessage
-        {
+        do { try await context.proveAPIServer(of: master, within: Self.timeout) } catch let message as OperatorMessage {
             return .cannotTell(detail: "they were started; \(message.event)")
         }
         return .done(output: Output(started: now.all), detail: "the API server serves")

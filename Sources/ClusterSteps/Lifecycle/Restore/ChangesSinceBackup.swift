@@ -84,7 +84,7 @@ struct ChangesSinceBackup {
         lines += try await space().review()
         if try await hasOtherCAs() {
             lines.append(
-                "  the CAs have changed since: cluster-info and extension API servers get the current ones again"
+                "  the CAs have changed since: the cluster gets the current ones again; afterwards, restart your pods that use the API"
             )
         }
         return try await lines + nodes().lines

@@ -11,7 +11,7 @@ struct RepairChoiceTests {
     private static let restore = "etcd-restore --backup \(id) --confirm sample"
 
     /// A letter for each master: `L`, `v` and `!` as in `Members`; `f` fails with data, `e` has none, `s` has a stopped kubelet, `p` is
-    /// parked, `b` is bare, `a` is away, `u` could not be looked at. Members are at revision 500.
+    /// parked, `b` is reinstalled, `m` has its manifest moved away, `a` is away, `u` could not be looked at. Members are at revision 500.
     private func scene(_ masters: String, backupAt revision: Int64? = 400) throws -> HealthScene {
         var scene = HealthScene(etcd: String(masters.map { "Lv!".contains($0) ? $0 : "x" }))
         scene.api = String(masters.map { "Lv".contains($0) ? "r" : "x" })
@@ -19,17 +19,18 @@ struct RepairChoiceTests {
         for (index, kind) in masters.enumerated() {
             let name = try #require(HostName("master\(index + 1)"))
             if kind == "a" { scene.away.insert(name.text) }
-            if kind == "b" { damage.bareMasters.insert(name) }
-            if "fespb".contains(kind) { damage.installations[name] = try Self.installation(kind) }
+            if kind == "b" { damage.emptyHosts.insert(name) }
+            if "fespbm".contains(kind) { damage.installations[name] = try Self.installation(kind) }
         }
         scene.damage = damage
         scene.means.sets = try revision.map { [BackupSummary(id: try #require(BackupID(Self.id)), revision: $0)] } ?? []
+        scene.means.rebuildable = Set(scene.means.candidates.map(\.id))
         return scene
     }
 
     private static func installation(_ kind: Character) throws -> EtcdInstallation.Value {
         EtcdInstallation.Value(
-            form: kind == "b" ? .none : .staticPod,
+            form: "bm".contains(kind) ? .none : .staticPod,
             name: "",
             dataDirectory: "",
             walDirectory: "",
@@ -71,7 +72,7 @@ struct RepairChoiceTests {
 
     @Test(
         "is none where nothing is lost, or too little is known",
-        arguments: ["Lvv", "Lsv", "!se", "sss", "ppp", "Lpv", "!ue", "uuu", "Laa"]
+        arguments: ["Lvv", "Lsv", "!se", "sss", "ppp", "Lpv", "!ue", "uuu", "Laa", "see", "!mm", "Lmv"]
     )
     func none(masters: String) throws {
         let found = commands(try scene(masters))
@@ -82,7 +83,7 @@ struct RepairChoiceTests {
     func conditional() throws {
         #expect(
             try scene("!fa").health.causes.allSatisfy {
-                $0.cause.advice.contains("Starting etcd again on master2, master3 loses nothing")
+                $0.cause.advice.contains("First try to reach master2, master3")
             }
         )
         #expect(try scene("!ee").health.causes.map(\.cause.what) == ["its etcd data is gone"])
@@ -137,6 +138,47 @@ struct RepairChoiceTests {
             }
             #expect(commands(scene) == [command], "\(masters)")
         }
+    }
+
+    @Test("the member that a restore has left is not replaced with the data of an old cluster that has come back")
+    func twoClusters() throws {
+        var scene = try scene("Lvv")
+        scene.change = { statuses in
+            statuses[0].members = Array(statuses[0].members.prefix(1))
+            statuses[0].revision = 1 << 50
+        }
+        #expect(commands(scene) == [])
+    }
+
+    @Test("no restore is advised while the API answers, or while members may run on hosts that are not seen")
+    func outOfSight() throws {
+        var served = try scene("faa")
+        served.through = "ok"
+        var onWorkers = try scene("e")
+        onWorkers.means.memberCount = 3
+        #expect(commands(served) == [] && commands(onWorkers) == [])
+    }
+
+    @Test("masters are not to be reinstalled unless a backup can rebuild them")
+    func onlyCopy() throws {
+        var scene = try scene("aaa")
+        scene.means.rebuildable = []
+        #expect(commands(scene) == [] && scene.health.causes[0].cause.advice.contains("Do not reinstall them"))
+    }
+
+    @Test("a member whose certificate is missing is not taken for lost")
+    func missingCertificate() throws {
+        var scene = try scene("!ff")
+        let missing = ["/etc/kubernetes/pki/etcd/peer.crt": "etcd.yaml"]
+        scene.certificates = HostCertificates.Value(
+            hasOpenSSL: true,
+            now: UTCMoment(seconds: 0),
+            certificates: [],
+            missing: missing,
+            clients: [],
+            authorities: []
+        )
+        #expect(commands(scene) == ["preflight --only certificates --dry-run"])
     }
 
     @Test("an etcd that is behind its backup has lost data")

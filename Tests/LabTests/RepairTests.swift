@@ -55,6 +55,9 @@ extension LabSuite {
         func master() async throws {
             let controller = try await prepared("master")
             try await lab.run("fault", "power", "off", "master3")
+            try await controller.health(until: "a lost master") {
+                $0.causes.contains { $0.next.contains("master-replace") }
+            }
             let screen = try await controller.health().output
             #expect(
                 screen.contains("reinstall it") && screen.contains("run:  rollbook run master-replace --host master3"),

@@ -2,6 +2,7 @@ import ArgumentParser
 import ClusterModel
 import ClusterSteps
 import LocalFiles
+import Manifests
 import RunEngine
 import SystemPackage
 

@@ -52,8 +52,12 @@ extension LocalBackups {
         do {
             let store = try existing()
             means.sets = try store?.catalogue().sets ?? []
-            guard let newest = means.sets?.first(where: \.isGood) else { return means }
-            means.clusterUID = try store?.manifest(of: newest.id).manifest.identity.kubeSystemUID
+            for set in means.candidates {
+                guard let manifest = try store?.manifest(of: set.id).manifest else { continue }
+                if manifest.rebuildObstacle(in: cluster) == nil { means.rebuildable.insert(set.id) }
+                guard set.isGood else { continue }
+                (means.clusterUID, means.memberCount) = (manifest.identity.kubeSystemUID, manifest.etcd.members.count)
+            }
         } catch {
             // The repair then names the backup as `latest`.
             means.sets = nil

@@ -7,11 +7,11 @@ import RunEngine
 struct DamageObservation: Sendable {
     /// Of the members that do not answer.
     var installations: [HostName: EtcdInstallation.Value] = [:]
-    /// Masters without any file of a cluster.
-    var bareMasters: Set<HostName> = []
+    /// Masters and etcd hosts without any file of a cluster.
+    var emptyHosts: Set<HostName> = []
     /// Of the workers whose Node is not Ready.
     var certificates: [HostName: HostCertificates.Value] = [:]
-    /// The workers' mirror of the Kubernetes packages, if the masters are bare and have none.
+    /// The workers' mirror of the Kubernetes packages, if the masters are empty and have none.
     var mirror: String?
 
     init() {}
@@ -28,24 +28,25 @@ struct DamageObservation: Sendable {
         let masters = answering.filter { $0.host.has(.master) && $0.api?.isReady != true }.map(\.host.name)
         let workers = answering.map(\.host).filter { $0.role == .worker }
         let notReady = workers.filter { nodes?.node(of: $0)?.isReady == false }.map(\.name)
-        let (installation, traces) = (EtcdInstallation(paths: cluster.paths), ClusterLeftovers(cluster.paths))
+        let suspects = (masters + members).uniqued
+        let (installation, leftovers) = (EtcdInstallation(paths: cluster.paths), ClusterLeftovers(cluster.paths))
         let files = HostCertificates(paths: cluster.paths, address: "")
         await cache.prefetch(
-            members.map { FactRequest(installation, on: $0) } + masters.map { FactRequest(traces, on: $0) }
+            members.map { FactRequest(installation, on: $0) } + suspects.map { FactRequest(leftovers, on: $0) }
                 + notReady.map { FactRequest(files, on: $0) }
         )
         for host in members {
             if case .seen(let value) = await facts.look(at: installation, on: host) { installations[host] = value }
         }
-        for host in masters {
-            if case .seen(let value) = await facts.look(at: traces, on: host), value.files.isEmpty {
-                bareMasters.insert(host)
+        for host in suspects {
+            if case .seen(let value) = await facts.look(at: leftovers, on: host), value.files.isEmpty {
+                emptyHosts.insert(host)
             }
         }
         for host in notReady {
             if case .seen(let value) = await facts.look(at: files, on: host) { certificates[host] = value }
         }
-        if let master = masters.first, bareMasters.count == cluster.hosts(in: .master).count {
+        if let master = masters.first, emptyHosts.isSuperset(of: cluster.hosts(in: .master).map(\.name)) {
             mirror = await Self.mirror(of: workers.prefix(3).map(\.name), for: master, facts)
         }
     }

@@ -5,8 +5,12 @@ import ClusterModel
 package struct RepairMeans: Sendable {
     /// Newest first; nil where this user cannot read the backups.
     package var sets: [BackupSummary]?
+    /// Those of `candidates` from which the masters can be rebuilt.
+    package var rebuildable: Set<BackupID> = []
     /// The uid of kube-system in the newest good backup.
     package var clusterUID: String?
+    /// How many members etcd had at the newest good backup.
+    package var memberCount = 0
     /// The options that led health to its inventory and its state folder, which the repair needs too.
     package var options: [String] = []
 
@@ -14,14 +18,19 @@ package struct RepairMeans: Sendable {
 
     var newestGood: BackupSummary? { sets?.first(where: \.isGood) }
 
-    /// The backup that loses least.
-    ///
-    /// A set after the newest good one, such as a saved member, counts if it has later writes.
-    var best: BackupSummary? {
+    /// The newest good backup, and the usable ones after it, such as a saved member.
+    package var candidates: [BackupSummary] {
         let usable = (sets ?? []).filter { $0.level >= 2 && $0.unreadable == nil && $0.revision != nil }
-        let end = usable.firstIndex(where: \.isGood).map { $0 + 1 } ?? usable.count
-        // Of equal ones, `max` keeps the first, which is the newest.
-        return usable.prefix(end).max { $0.revision ?? 0 < $1.revision ?? 0 }
+        return Array(usable.prefix(usable.firstIndex(where: \.isGood).map { $0 + 1 } ?? usable.count))
+    }
+
+    /// The backup that loses least.
+    var best: BackupSummary? { Self.latest(of: candidates) }
+    var bestForRebuild: BackupSummary? { Self.latest(of: candidates.filter { rebuildable.contains($0.id) }) }
+
+    /// Of equal ones, `max` keeps the first, which is the newest.
+    private static func latest(of sets: [BackupSummary]) -> BackupSummary? {
+        sets.max { $0.revision ?? 0 < $1.revision ?? 0 }
     }
 
     func command(_ runbook: String, _ flags: [String] = []) -> String {

@@ -16,7 +16,6 @@ package enum Rollbook {
             Terminal.error("rollbook: usage: a command is missing. Nothing was done. Next: rollbook --help")
             return .usage
         }
-        var arguments = arguments
         do {
             let line = try RunbookLine(arguments)
             if let text = try HelpRequest(arguments, line).answer() {
@@ -24,8 +23,7 @@ package enum Rollbook {
                 return .done
             }
             try RootCommand.checkName(in: arguments)
-            arguments = line?.forParser ?? arguments
-            var command = try RootCommand.parseAsRoot(arguments)
+            var command = try RootCommand.parseAsRoot(line?.forParser ?? arguments)
             if var asynchronous = command as? any AsyncParsableCommand {
                 try await asynchronous.run()
             } else {

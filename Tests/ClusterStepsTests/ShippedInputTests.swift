@@ -30,7 +30,7 @@ struct ShippedInputTests {
         )
         let given = (Self.needed[words[0]] ?? [:]).merging([words[1]: words[2]]) { $1 }
         let whole = try WholeRunbook(try Self.load(words[0]), including: Self.load)
-        do { try whole.check(inputs: given, in: .sample(), files: Files()) } catch { return error }
+        do { try whole.check(inputs: given, flags: [:], in: .sample(), files: Files()) } catch { return error }
         return nil
     }
 
@@ -99,7 +99,7 @@ struct ShippedInputTests {
         let own = try RunbookLoader.load(Array(text.utf8), path: "own.yaml", catalogue: StepRegistry.shipped)
         let whole = try WholeRunbook(own, including: Self.load)
         let found = #expect(throws: OperatorMessage.self) {
-            try whole.check(inputs: ["host": "all"], in: .sample(), files: Files())
+            try whole.check(inputs: ["host": "all"], flags: [:], in: .sample(), files: Files())
         }
         #expect(found?.event == "'all' is a group; name one host")
     }

@@ -78,7 +78,7 @@ extension LabSuite {
                     "bundle, API dead, a host away",
                     seconds: Double((ContinuousClock.now - start).components.seconds)
                 )
-                #expect(answer.code == 13 && answer.output.contains("worker2: not collected whole"), "\(answer)")
+                #expect(answer.code == 13 && answer.output.contains("worker2: not fully collected"), "\(answer)")
                 let all = try files(in: folder)
                 for path in [
                     "master2/logs/etcd.pod.log", "master1/logs/kube-apiserver.pod.log", "worker1/logs/kubelet.log",

@@ -12,6 +12,7 @@ struct CommandWordsTests {
             "run node-remove -h worker1",
             "run nightly-backup --yes --help", "backups verify --level 3 --version", "journal",
             "run nightly-backup --version=1.34 --yes", "run node-remove -host m1", "run nightly-backup -yh",
+            "run node-remove -h worker1 --dead", "run nightly-backup -qy --help",
         ]
     )
     func refused(line: String) async {

@@ -1,6 +1,8 @@
+import ArgumentParser
 import ClusterModel
 @testable import ClusterSteps
 import RunEngine
+import TestSupport
 import Testing
 
 @testable import RollbookCLI

@@ -28,6 +28,9 @@ struct CommandWords {
         ["--help", "--help-hidden", "--experimental-dump-help"].contains(word)
     }
 
+    /// Also among joined short options, as in `-qy`.
+    static func isYes(_ word: String) -> Bool { word == "--yes" || word.wholeMatch(of: /-[a-z]*y[a-z]*/) != nil }
+
     /// Why the parser's own answer is an error here; nil if the operator has asked for just that answer.
     var refusalOfEarlyExit: OperatorMessage? {
         let command = (["rollbook"] + commands).joined(separator: " ")
@@ -51,7 +54,7 @@ struct CommandWords {
             return false
         }
         let hasValue = rest.dropFirst(place + 1).first?.hasPrefix("-") == false
-        return !hasValue && !rest.contains("--yes") && !rest.contains("-y")
+        return !hasValue && !rest.contains(where: Self.isYes)
     }
 
     private func refusal(at place: String, _ event: String, next: String) -> OperatorMessage {

@@ -34,6 +34,7 @@ struct RunCommand: AsyncParsableCommand {
 
     func run() async throws {
         guard !dryRun else {
+            if let requireMount { try MountPoints.require(try Surroundings.current().absolute(requireMount)) }
             var plan = try PlanCommand.parse(["--", runbook])
             (plan.cluster, plan.inputs, plan.answers) = (cluster, inputs, answers)
             (plan.scope, plan.checks) = (scope, checks)

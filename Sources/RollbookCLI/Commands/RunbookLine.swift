@@ -59,7 +59,7 @@ struct RunbookLine {
 
     /// With `--yes`, the line asks for work, and so must not end with 0 after a help text.
     var asksForHelp: Bool {
-        options.contains(where: Self.helpFlags.contains) && !options.contains { $0 == "--yes" || $0 == "-y" }
+        options.contains(where: Self.helpFlags.contains) && !options.contains(where: CommandWords.isYes)
     }
 
     /// The same line for the argument parser; nil if it can take the line as it is.

@@ -1,6 +1,7 @@
 import ArgumentParser
 import ClusterModel
 import ClusterSteps
+import Manifests
 import RunEngine
 
 /// `runbooks check FILE…`: finds an author's mistakes, and contacts no host.

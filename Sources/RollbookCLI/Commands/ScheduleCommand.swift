@@ -1,5 +1,6 @@
 import ArgumentParser
 import ClusterModel
+import ClusterSteps
 import RunEngine
 
 /// `schedule RUNBOOK --at 02:15`: prints a systemd service and timer, or a crontab line, ready to install.

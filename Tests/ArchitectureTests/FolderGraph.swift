@@ -15,17 +15,24 @@ struct FolderGraph {
     /// Members of our extensions that the standard library has too.
     private static let standardMembers: Set = ["count", "first", "last", "lines", "text", "description", "isEmpty"]
 
+    private static let kinds: Set = ["struct", "enum", "class", "actor", "protocol"]
+
     private(set) var uses: Set<Use> = []
 
     /// `files` are Swift sources and `scripts` shell texts, both by their path in the module.
     init(files: [String: [String]], scripts: [String: String]) {
+        let files = files.mapValues(Self.withoutLongStrings)
         let words = files.mapValues { $0.map(Self.words) }
         var owners = Self.declarations(in: files, words)
+        // The entry point has the product's name, which stands in many texts.
+        owners["Rollbook"] = nil
         for path in scripts.keys { owners["Script." + Self.constant(of: path)] = Self.folder(of: path) }
         for (path, lines) in words {
+            // A nested type hides a top-level one of the same name.
+            let own = Set(lines.flatMap { zip($0, $0.dropFirst()) }.filter { Self.kinds.contains($0.0) }.map(\.1))
             for line in lines {
                 let named = zip(line, line.dropFirst()).filter { $0.0 == "Script" }.map { "Script" + $0.1 }
-                for name in line + named { add(name, of: owners[name], usedIn: path) }
+                for name in line + named where !own.contains(name) { add(name, of: owners[name], usedIn: path) }
             }
         }
         for (path, text) in scripts {
@@ -85,7 +92,7 @@ struct FolderGraph {
                 guard let keyword = own.first, let name = own.dropFirst().first else { continue }
                 if !line.hasPrefix(" ") {
                     isInExtension = keyword == "extension"
-                    if ["struct", "enum", "class", "actor", "protocol"].contains(keyword) {
+                    if kinds.contains(keyword) {
                         owners[name] = folder(of: path)
                     }
                 } else if isInExtension, !line.hasPrefix("     "), ["func", "var", "let"].contains(keyword) {
@@ -107,6 +114,16 @@ struct FolderGraph {
             }
         )
     }()
+
+    /// Without the lines of string literals that have several.
+    private static func withoutLongStrings(_ lines: [String]) -> [String] {
+        var isInside = false
+        return lines.filter { line in
+            let isEdge = line.contains("\"\"\"")
+            defer { isInside = isInside != isEdge }
+            return !isInside || isEdge
+        }
+    }
 
     /// The identifiers of a line; one that follows a dot keeps it.
     private static func words(_ line: String) -> [String] {

@@ -179,7 +179,7 @@ struct EtcdMemberGateTests {
             #expect(gate.closed?.next?.contains(next) == true, "\(String(describing: gate.closed?.next))")
             #expect(gate.closed?.state == "Nothing was changed")
         }
-        check(try await replaceable("dead"), "its etcd works (revision 990); it is not dead", "reason=bad-disk")
+        check(try await replaceable("dead"), "its etcd works (revision 990); it is not dead", "--reason bad-disk")
         check(
             try await replaceable("bad-disk", masters: 1, member: "master1"),
             "this is the only etcd member",

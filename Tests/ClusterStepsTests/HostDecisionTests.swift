@@ -11,7 +11,7 @@ struct HostDecisionTests {
     @Test(
         "a wrong clock is set, unless it is synchronised or a container's",
         arguments: [
-            (30, "no", "", "agrees"), (-90000, "no", "", "behind the controller\\'s: set it"),
+            (30, "no", "", "agrees"), (-90000, "no", "", "behind this machine\\'s: set it"),
             (900, "yes", "", "is synchronised"), (900, "no", "lxc", "this container"),
         ]
     )

@@ -133,7 +133,7 @@ struct ObjectPlanTests {
             try plan([secret("canary")], live: [secret("canary")], overwrites: true).entries.map(\.action) == [.same]
         )
         let kept = try plan([secret("canary1")], live: [secret("canary2")]).entries
-        #expect(kept.map(\.line) == ["secrets/db: stays, and differs in data.url; overwrite=true would replace it"])
+        #expect(kept.map(\.line) == ["secrets/db: stays, and differs in data.url; --overwrite would replace it"])
         func pod(_ value: String, _ count: Int) throws -> ClusterObject {
             try object(
                 "deployments.apps",

@@ -65,7 +65,7 @@ struct ShippedInputTests {
             ("cluster-create registry=https://registry.example", "is not a valid registry"),
             ("cluster-create repository=mirror.example", "is not a valid URL"),
             ("cluster-create endpoint=api.example:6443", "is not a valid DNS name"),
-            ("cluster-create etcdImageTag=etcd:3.5.21-0", "is not a valid tag"),
+            ("cluster-create etcdImageTag=etcd:3.5.21-0", "is not a valid image tag"),
         ]
     )
     func wrong(line: String, says: String) throws {

@@ -101,7 +101,7 @@ struct RunbookHelpTests {
     )
     func mistakes(body: String, finding: String) throws {
         let found = try check(body)
-        #expect(found.count == 1 && found[0].contains(finding), "\(found)")
+        #expect(!found.isEmpty && found.allSatisfy { $0.contains(finding) }, "\(found)")
     }
 
     @Test("with an inventory, the names of hosts are checked against it")

@@ -10,7 +10,7 @@ struct ApplyCommand: AsyncParsableCommand {
         abstract: "Execute a saved plan; refused if it is out of date, altered or already applied."
     )
 
-    @Argument(help: "File written by `rollbook plan --out`.") var plan: String
+    @Argument(help: "File written by `rollbook plan RUNBOOK --out FILE`.") var plan: String
     @OptionGroup var cluster: ClusterOptions
     @Option(help: "Refuse unless the plan has this id (sha256:…).") var expect: String?
     @OptionGroup var ownership: OwnershipOptions

@@ -20,7 +20,7 @@ struct ScheduleCommand: ParsableCommand {
     @Option(name: .customLong("format"), help: "systemd or cron.") var kind: Kind = .systemd
     @Option(name: [.customShort("i"), .long], help: "Inventory file.") var inventory: String?
     @Option(help: "Folder of runs, locks and backups.") var stateDir: String?
-    @Option(help: "Path of the rollbook binary (else this binary).") var program: String?
+    @Option(help: "Path of the Rollbook binary (else this binary).") var program: String?
     @OptionGroup var inputs: InputOptions
     @OptionGroup var answers: AnswerOptions
 

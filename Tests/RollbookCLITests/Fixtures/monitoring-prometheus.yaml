@@ -158,21 +158,21 @@ groups:
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: 'A certificate of the masters ends within 30 days.'
+          summary: 'A certificate of the masters expires within 30 days.'
           next: 'rollbook plan certificates-renew'
       - alert: CertificateEndsThisWeek
         expr: '(max by (cluster) (rollbook_health_certificate_expiry_timestamp_seconds{cluster="sample"}) - time()) / 86400 < 7'
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: 'A certificate of the masters ends within 7 days.'
+          summary: 'A certificate of the masters expires within 7 days.'
           next: 'rollbook plan certificates-renew'
       - alert: BackupTooOld
         expr: 'time() - max by (cluster) (max_over_time(rollbook_health_backup_timestamp_seconds{cluster="sample"}[7d])) > max by (cluster) (rollbook_health_backup_max_age_seconds{cluster="sample"})'
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: 'The last proven backup is too old.'
+          summary: 'The last verified backup is too old.'
           next: 'rollbook runs --runbook nightly-backup'
       - alert: HostSilent
         expr: 'max by (cluster, host) (rollbook_health_host_answers{cluster="sample"} == 0)'
@@ -186,7 +186,7 @@ groups:
         for: 30m
         labels: { severity: warning }
         annotations:
-          summary: 'The cluster is well, but Prometheus cannot read metrics of {{ $labels.host }} any more.'
+          summary: 'The cluster is healthy, but Prometheus cannot read metrics of {{ $labels.host }} any more.'
           next: 'see Status, Targets in Prometheus'
       - alert: HealthNotWritten
         expr: 'time() - max by (cluster) (max_over_time(rollbook_health_timestamp_seconds{cluster="sample"}[7d])) > 600 or (absent(rollbook_health_timestamp_seconds{cluster="sample"}) and on () up{rollbook="sample"} == 1)'
@@ -194,9 +194,9 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'rollbook health has written no metrics for ten minutes, so most of these alerts are blind.'
-          next: 'on the controller: systemctl status rollbook-health-sample'
+          next: 'on the admin machine: systemctl status rollbook-health-sample'
 ---
-# rollbook run control-plane-settings --set file=settings.yaml
+# rollbook run control-plane-settings --settings settings.yaml
 format: 1
 # These two keep asking the API server who may read their metrics.
 scheduler:

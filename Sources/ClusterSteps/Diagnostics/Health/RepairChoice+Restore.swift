@@ -5,7 +5,7 @@ import ClusterModel
 ///
 /// They ask the operator to switch hosts off or to reinstall them before any plan can refuse, so each needs more proof than the others.
 extension RepairChoice {
-    private typealias Step = (advice: String, command: String?)
+    private typealias Remedy = (advice: String, command: String?)
 
     private static let noBackup =
         "This machine has no backup to restore. If there is a copy elsewhere: rollbook backups fetch --from PLACE"
@@ -35,7 +35,7 @@ extension RepairChoice {
         )
     }
 
-    private func rebuild(afterReinstalling: Bool) -> Step {
+    private func rebuild(afterReinstalling: Bool) -> Remedy {
         guard let backup = means.bestForRebuild else {
             let unusable =
                 "This user can read no backup from which the masters can be rebuilt; see rollbook backups list"
@@ -86,14 +86,14 @@ extension RepairChoice {
     }
 
     /// Nil unless a member has writes that no backup has.
-    private func save(_ members: MemberStates) -> Step? {
+    private func save(_ members: MemberStates) -> Remedy? {
         guard let survivor = members.newest, survivor.revision > means.best?.revision ?? 0 else { return nil }
         let advice =
             "\(survivor.host) has newer data than any backup. Save it first; rollbook health then prints the next step"
         return (advice, means.command("etcd-save-member", ["--host", survivor.host.text]))
     }
 
-    private func restore(_ members: MemberStates) -> Step {
+    private func restore(_ members: MemberStates) -> Remedy {
         guard means.sets == nil || means.best != nil else { return (Self.noBackup, nil) }
         let gone = observations.filter { isGone($0) && ($0.host.has(.master) || cluster.etcdHosts.contains($0.host)) }
             .map(\.host)

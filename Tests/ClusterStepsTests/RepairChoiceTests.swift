@@ -10,7 +10,9 @@ struct RepairChoiceTests {
     private static let id = "20261121T021500Z-9f3a12c4"
     private static let restore = "etcd-restore --backup \(id) --confirm sample"
 
-    /// A letter for each master: `L`, `v` and `!` as in `Members`; `f` fails with data, `e` has none, `s` has a stopped kubelet, `p` is
+    /// Makes a cluster from a letter for each master.
+    ///
+    /// `L`, `v` and `!` as in `Members`; `f` fails with data, `e` has none, `s` has a stopped kubelet, `p` is
     /// parked, `b` is reinstalled, `m` has its manifest moved away, `a` is away, `u` could not be looked at. Members are at revision 500.
     private func scene(_ masters: String, backupAt revision: Int64? = 400) throws -> HealthScene {
         var scene = HealthScene(etcd: String(masters.map { "Lv!".contains($0) ? $0 : "x" }))

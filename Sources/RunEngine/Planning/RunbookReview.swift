@@ -11,7 +11,9 @@ package struct RunbookReview {
     private let views: StepServices
     private let cluster: Cluster?
 
-    /// `views` has the files beside the runbook. Without `cluster`, the names of hosts cannot be checked.
+    /// `views` has the files beside the runbook.
+    ///
+    /// Without `cluster`, the names of hosts cannot be checked.
     package init(_ runbook: WholeRunbook, registry: StepRegistry, views: StepServices, cluster: Cluster?) {
         self.runbook = runbook
         self.registry = registry

@@ -51,7 +51,9 @@ struct DamageObservation: Sendable {
         }
     }
 
-    /// The address is printed, so the operator sees where the packages would come from. One with a login is left to the operator.
+    /// The address is printed, so the operator sees where the packages would come from.
+    ///
+    /// An address with a login is left to the operator.
     private static func mirror(of workers: [HostName], for master: HostName, _ facts: any FactReader) async -> String? {
         guard case .seen(let own) = await facts.look(at: KubernetesRepository(), on: master), own.entries.isEmpty else {
             return nil

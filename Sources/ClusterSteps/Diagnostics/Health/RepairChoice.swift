@@ -90,6 +90,8 @@ struct RepairChoice {
 }
 
 extension HostObservation {
-    /// The host does not answer. One that refuses Rollbook is there, and so is not silent.
+    /// The host does not answer.
+    ///
+    /// A host that refuses Rollbook is there, and so is not silent.
     var isSilent: Bool { failure != nil && !isClosed }
 }

@@ -139,6 +139,7 @@ struct RepairChoiceTests {
                 statuses[0].revision = 7
             }
             #expect(commands(scene) == [command], "\(masters)")
+            #expect(masters != "Lvv" || scene.health.etcd.voters == 3)
         }
     }
 

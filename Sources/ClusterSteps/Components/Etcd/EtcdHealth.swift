@@ -13,7 +13,9 @@ package struct EtcdHealth: Sendable, Hashable {
 
     package init(_ statuses: [(host: HostName, status: EtcdStatus.Value)]) {
         self.statuses = statuses
-        members = statuses.first { $0.status.answers && !$0.status.members.isEmpty }?.status.members ?? []
+        let lists = statuses.filter(\.status.answers).map(\.status.members)
+        // A member that has lost its data may have started a cluster of its own.
+        members = lists.first { $0.count > 1 } ?? lists.first { !$0.isEmpty } ?? []
     }
 
     package static func == (left: EtcdHealth, right: EtcdHealth) -> Bool {

@@ -43,6 +43,7 @@ struct MoveEtcdLeader: Step {
         }
         guard own.answers else { return .noop("its etcd does not answer, so it is not the leader") }
         guard own.isLeader else { return .noop("it is not the leader") }
+        guard !own.isAlone else { return .noop("its cluster has no other member") }
         guard let next = Self.successor(await .read(facts, except: [target.name]), of: target.name) else {
             return .noop("there is no other healthy voter to lead")
         }
@@ -70,7 +71,9 @@ struct MoveEtcdLeader: Step {
         let fact = EtcdStatus(pki: context.target.cluster.paths.pki)
         let own = try await context.facts.read(fact, on: context.target.name)
         let turns = atItsTurn ? context.turns : []
-        guard own.isLeader, let next = Self.successor(await .now(context), of: context.target.name, turns: turns) else {
+        guard own.isLeader, !own.isAlone,
+            let next = Self.successor(await .now(context), of: context.target.name, turns: turns)
+        else {
             return Output(leader: "")
         }
         let command = RemoteCommand(
@@ -89,9 +92,14 @@ struct MoveEtcdLeader: Step {
     func probe(_ context: StepContext) async throws -> Probe<Output> {
         let fact = EtcdStatus(pki: context.target.cluster.paths.pki)
         let own = try await context.freshFacts().read(fact, on: context.target.name)
-        guard own.answers, own.isLeader else {
+        guard own.answers, own.isLeader, !own.isAlone else {
             return .done(output: Output(leader: ""), detail: "it does not lead")
         }
         return .notDone(detail: "it still leads")
     }
+}
+
+extension EtcdStatus.Value {
+    /// kubeadm's first master starts a cluster of its own when it loses its data, and cannot hand that to the real members.
+    fileprivate var isAlone: Bool { members.count == 1 }
 }

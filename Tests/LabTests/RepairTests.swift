@@ -36,17 +36,11 @@ extension LabSuite {
             return controller
         }
 
-        private func wipe(_ hosts: String...) async throws {
-            for host in hosts {
-                try await lab.shell(host, "\(Lab.stopEtcd)\nrm -rf /var/lib/etcd/member\n\(Lab.stopEtcd)")
-            }
-        }
-
         /// The first master has only itself in `--initial-cluster`, so it starts an empty cluster.
         @Test("a member without data", arguments: ["master1", "master2"])
         func member(host: String) async throws {
             let controller = try await prepared("member-\(host)")
-            try await wipe(host)
+            try await lab.shell(host, "\(Lab.stopEtcd)\nrm -rf /var/lib/etcd/member\n\(Lab.stopEtcd)")
             try await repair(by: "etcd-member-replace", on: controller)
             try await lab.kubectl("get configmap member-\(host)")
         }
@@ -72,7 +66,10 @@ extension LabSuite {
         @Test("lost quorum with a survivor: the writes after the backup are kept")
         func quorum() async throws {
             let controller = try await prepared("quorum")
-            try await wipe("master2", "master3")
+            // Without quorum, a member that is merely empty is let in again, and quorum returns.
+            for host in ["master2", "master3"] {
+                try await lab.shell(host, EtcdDrill.destroy.replacing("@DATA@", with: "/var/lib/etcd"))
+            }
             try await repair(by: "etcd-save-member", "etcd-restore", on: controller)
             try await lab.kubectl("get configmap quorum")
         }

@@ -20,6 +20,7 @@ struct SceneDecisionTests {
         let files: [String: [String: String]]?
         let configuration: [String: String]?
         let snapshot: String?
+        let saved: [String: String]?
         let down: [String]?
         let without: [String]?
         let `is`: String
@@ -89,10 +90,12 @@ struct SceneDecisionTests {
 
     private func decision(on kind: String, _ item: Case, _ trial: EngineTrial) async throws -> (String, String) {
         var views = StepServices()
+        var contents = CannedContents(cluster: trial.cluster, summary: try .canned(item.snapshot))
+        contents.further = item.saved ?? [:]
         var backup = try CannedRestore(of: trial.cluster.id)
-        backup.archives = CannedContents(cluster: trial.cluster).archives
+        backup.archives = contents.archives
         views.add(backup as any RestoreOutlook)
-        views.add(CannedContents(cluster: trial.cluster, summary: try .canned(item.snapshot)) as any BackupContents)
+        views.add(contents as any BackupContents)
         views.add(PlanSceneFiles() as any RunbookFiles)
         views.add(PlanSceneFiles() as any SettingsFiles)
         views.add(trial.time as any TimeSource)

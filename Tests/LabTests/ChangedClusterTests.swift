@@ -126,6 +126,30 @@ extension LabSuite {
             try await drill.controller.waitUntilWell()
         }
 
+        /// The change is one that needs no rotation, which takes half an hour.
+        @Test("after a restore from before a change of a CA's file, kube-proxy and CoreDNS have new pods")
+        func addOns() async throws {
+            let drill = try await EtcdDrill()
+            func pods() async throws -> Set<Substring> {
+                let proxies = try await lab.kubectl("-n kube-system get pods -l k8s-app=kube-proxy -o name")
+                let servers = try await lab.kubectl("-n kube-system get pods -l k8s-app=kube-dns -o name")
+                return Set((proxies + "\n" + servers).split(separator: "\n"))
+            }
+            let backup = try await drill.controller.backup().id
+            let before = try await pods()
+            for master in ["master1", "master2", "master3"] {
+                try await lab.shell(master, "echo >>/etc/kubernetes/pki/front-proxy-ca.crt")
+            }
+            try await drill.controller.run(
+                ["etcd-restore", "backup=\(backup)", "confirm=lab"],
+                saying: "the CAs have changed since"
+            )
+            let new = try await pods().subtracting(before)
+            #expect(new.count { $0.contains("kube-proxy") } == 5 && new.contains { $0.contains("coredns") }, "\(new)")
+            try await drill.controller.waitUntilWell()
+            try await drill.tidy()
+        }
+
         @Test("an upgrade ends with a backup; after a restore from before it, kubeadm-config has the hosts' version")
         func beforeUpgrade() async throws {
             try await UpgradeDrill.makeOld()

@@ -18,9 +18,6 @@ struct CatchUpCluster: RepeatableStep {
     /// The labels that kubeadm gives a master's Node.
     private static let labelsOfMasters = [role, "node.kubernetes.io/exclude-from-external-load-balancers"]
 
-    private static let aboutOtherPods =
-        "pods that started during the restore may trust only the old CA: restart those that use the API, such as the network plugin and operators"
-
     private struct Work {
         let version: KubernetesVersion?
         let hasOtherCAs: Bool
@@ -51,7 +48,7 @@ struct CatchUpCluster: RepeatableStep {
         if let version = work.version { changes.append(PlannedChange("write \(version.tag) into kubeadm-config")) }
         if work.hasOtherCAs {
             changes.append(PlannedChange("update the CAs in cluster-info and extension-apiserver-authentication"))
-            changes.append(PlannedChange("restart CoreDNS and kube-proxy, which may have started with the old CA"))
+            changes.append(AddOnRestart.change)
         }
         if !work.nodes.lines.isEmpty {
             changes.append(PlannedChange("name the nodes that joined or left in the summary"))
@@ -71,37 +68,9 @@ struct CatchUpCluster: RepeatableStep {
             }
         }
         for master in work.newMasters { try await markAsMaster(master, through: api, context) }
-        if work.hasOtherCAs { try await restartAddOns(through: api, context) }
-        let notes = [work.hasOtherCAs ? Self.aboutOtherPods : nil, work.nodes.aboutJoined, work.nodes.aboutLeft]
-            .compactMap(\.self)
+        let aboutPods = work.hasOtherCAs ? try await AddOnRestart(api: api, context: context).run() : nil
+        let notes = [aboutPods, work.nodes.aboutJoined, work.nodes.aboutLeft].compactMap(\.self)
         return StepNote(notes.isEmpty ? nil : notes.joined(separator: "; "))
-    }
-
-    /// Kubelets start the restored pods before a controller manager leads, so these pods get the backup's `kube-root-ca.crt`.
-    ///
-    /// A process reads its CA only once. Without a restart, CoreDNS never becomes ready, and kube-proxy learns of no change.
-    private func restartAddOns(through api: KubernetesAPI, _ context: StepContext) async throws {
-        let path = "\(context.cluster.paths.pki)/ca.crt"
-        let current = try await context.facts.read(FileTexts([path]), on: api.master.name)[path] ?? ""
-        let forPods = ConfigMapText(api: api, map: "kube-root-ca.crt", key: "ca.crt")
-        try await context.wait(within: .minutes(3), failure: "pods do not get the current CA") { () -> Awaited<Void> in
-            let published = Set(try await forPods.read(context.freshFacts()).lines)
-            guard published.isSuperset(of: current.lines) else {
-                return .notYet("no controller manager has updated kube-root-ca.crt", next: "rollbook health")
-            }
-            return .done(())
-        }
-        try await api.kubectl(
-            [
-                "-n", "kube-system", "rollout", "restart", "deployment,daemonset", "-l",
-                "k8s-app in (kube-dns,kube-proxy)",
-            ],
-            in: context
-        )
-        try await context.wait(within: .minutes(3), failure: "cluster DNS does not work") { () -> Awaited<Void> in
-            let dns = try await context.freshFacts().read(EssentialServices(api), on: api.master.name).dns
-            return dns?.ready.isEmpty == true ? .notYet("it has no ready pod", next: "rollbook health") : .done(())
-        }
     }
 
     /// Gives a Node the label and the taint of a master.

@@ -51,10 +51,11 @@ struct FileStepShellTests {
         #expect(trial.text("/etc/app.conf") == "a\nB\nc\n" && trial.mode("/etc/app.conf") == 0o604)
         let owner = try FileManager.default.attributesOfItem(atPath: trial.root + "/etc/app.conf")[.ownerAccountID]
         #expect(owner as? Int == 65534)
-        let kept = "/var/lib/rollbook-host/previous"
-        let run = try #require(trial.names(kept).first)
-        #expect(trial.text("\(kept)/\(run)/1.worker1.file.put") == "a\nb\nc\n")
-        #expect(trial.mode("\(kept)/\(run)") == 0o700)
+        let kept = "/var/lib/rollbook-host/changes"
+        let change = try #require(trial.names(kept).first)
+        #expect(change.hasSuffix(".1.worker1.file.put"))
+        #expect(trial.text("\(kept)/\(change)/old\(trial.root)/etc/app.conf") == "a\nb\nc\n")
+        #expect(trial.mode("\(kept)/\(change)") == 0o700)
         #expect(try await trial.abandon(plan, journal).exitCode == .done)
         #expect(trial.text("/etc/app.conf") == "a\nb\nc\n" && trial.mode("/etc/app.conf") == 0o604)
     }
@@ -281,7 +282,7 @@ struct FileStepShellTests {
         let old = Array("old\n".utf8).sha256
         let command = RemoteCommand(
             Script.fileReplacement,
-            ["run", "step", trial.root + "/etc/app.conf", old, new.sha256, "", "", "", "", "0644"]
+            ["run.step", trial.root + "/etc/app.conf", new.sha256, old, "", "", "", "", "0644"]
         )
         let host = try #require(EngineTrial().cluster.hosts.first)
         func attempt() async throws -> Bool {
@@ -290,7 +291,7 @@ struct FileStepShellTests {
         let programs = ["sha256sum", "rm", "cp", "cat", "mkdir", "find", "sync", "mv"]
         for program in programs {
             try trial.tree.write("/etc/app.conf", "old\n", mode: 0o640)
-            try? FileManager.default.removeItem(atPath: trial.root + "/var/lib/rollbook-host/previous")
+            try? FileManager.default.removeItem(atPath: trial.root + "/var/lib/rollbook-host/changes")
             for number in 1...4 {
                 try? FileManager.default.removeItem(atPath: trial.root + "/count")
                 try trial.tree.program(
@@ -307,7 +308,10 @@ struct FileStepShellTests {
                 try FileManager.default.removeItem(atPath: trial.root + "/bin/\(program)")
                 #expect(try await attempt(), "\(program) \(number)")
                 #expect(trial.text("/etc/app.conf") == "new\n" && trial.mode("/etc/app.conf") == 0o640)
-                #expect(trial.text("/var/lib/rollbook-host/previous/run/step") == "old\n", "\(program) \(number)")
+                #expect(
+                    trial.text(SavedFiles("run.step").old(trial.root + "/etc/app.conf")) == "old\n",
+                    "\(program) \(number)"
+                )
                 #expect(trial.names("/etc") == ["app.conf"])
                 if isDone { break }
                 try trial.tree.write("/etc/app.conf", "old\n", mode: 0o640)

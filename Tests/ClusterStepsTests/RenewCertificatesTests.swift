@@ -132,6 +132,6 @@ struct RenewCertificatesTests {
             #expect(lines.filter { !marks.contains($0) }.joined(separator: "\n") == manifest)
         }
         let absent = try await tree.run(StaticPodRestart.command("kube-scheduler", in: tree.root + "/etc/kubernetes"))
-        #expect(absent.text == "no manifest\n")
+        #expect(absent.exitCode == 1 && String(decoding: absent.errorOutput, as: UTF8.self).hasPrefix("there is no "))
     }
 }

@@ -70,7 +70,7 @@ enum ShippedHosts {
                 text: FileTexts.packed(arguments[0] == "haproxy" ? [arguments[1]: BalancerFilesTests.haproxy] : [:])
             )
         }
-        guard script.has("put_old() {") else { return nil }
+        guard script.has("put_old() {"), !script.has("restore_repository() {") else { return nil }
         if script.has("restore_drains") { host.values["loaded"] = arguments[2] == "old" ? nil : arguments[7] + " " }
         return CommandResult(text: "")
     }
@@ -130,7 +130,7 @@ enum ShippedHosts {
         _ balancers: [String: SimulatedHAProxy],
         _ etcd: SimulatedEtcd
     ) -> CommandResult? {
-        if script.has("kubeadm certs renew \"$name\"") {
+        if script == Script.renewCertificates.description {
             host.values["certificates"] = "renewed, unfinished"
         } else if script.has("was not restarted within") {
             let sent = balancers.values.contains { proxy in

@@ -61,7 +61,7 @@ struct UpgradeOutputTests {
     func apt() {
         let ended = "\nthe package manager ended with 100\n"
         func complaint(_ output: String, _ errors: String) -> String {
-            PackageManager.complaint(output: output, errorOutput: errors + ended)
+            PackageManager.complaint(.toolFailed, output: output, errorOutput: errors + ended)
         }
         #expect(
             complaint("", Self.recorded("apt-lock-held"))
@@ -80,7 +80,7 @@ struct UpgradeOutputTests {
                 == "Held packages were changed and -y was used without --allow-change-held-packages."
         )
         #expect(
-            PackageManager.complaint(output: "", errorOutput: "kubeadm 1.32.13 is not available\n")
+            PackageManager.complaint(.failed, output: "", errorOutput: "kubeadm 1.32.13 is not available\n")
                 == "kubeadm 1.32.13 is not available"
         )
     }

@@ -294,7 +294,7 @@ struct UpgradePackagesShellTests {
         let failed = await #expect(throws: UpgradeHostTree.Failed.self) {
             try await host.do(UpgradeHostTree.install("kubeadm=1.32.13"))
         }
-        let said = PackageManager.complaint(output: "", errorOutput: failed?.text ?? "")
+        let said = PackageManager.complaint(.failed, output: "", errorOutput: failed?.text ?? "")
         #expect(said == "the package manager's lock stays taken: process 58 (python3)")
         #expect(host.names("/state/holds") == ["kubeadm", "kubelet"])
     }

@@ -114,7 +114,7 @@ extension LabSuite {
             let nodes = try await UpgradeDrill.nodes()
             let version = "rpm -q --qf '%{VERSION}' containerd.io"
             try await lab.play("runtime-faults.sh", on: ["worker1"], "no-start")
-            try await controller.run(upgrade + ["--on=worker1"], code: 5, saying: "it went back to 1.7")
+            try await controller.run(upgrade + ["--on=worker1"], code: 5, saying: "rolled back to 1.7")
             #expect(try await lab.shell("worker1", version).hasPrefix("1.7."))
             try await controller.abandonLast()
             try await lab.play("runtime-faults.sh", on: ["worker1"], "undo")

@@ -53,7 +53,7 @@ extension LabSuite {
             let before = try await state(of: "worker1")
             try await lab.play("runtime-faults.sh", on: ["worker1"], fault)
             let answer = try await controller.run(words + ["timeout=45s"], code: 5, saying: reason)
-            #expect(answer.errors.contains("it went back to \(before[0]). It has its old containerd"), "\(answer)")
+            #expect(answer.errors.contains("rolled back to \(before[0]). It has its old containerd"), "\(answer)")
             #expect(try await state(of: "worker1") == before)
             #expect(try await state(of: "worker2")[0] == before[0])
             try await controller.abandonLast()

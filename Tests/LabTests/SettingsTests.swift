@@ -49,7 +49,7 @@ extension LabSuite {
         @Test(
             "a flag that only the leader or the kubelet's probe would meet is rolled back too",
             arguments: [
-                ("controllerManager: { flags: { node-cidr-mask-size: 8 } }", "ends when it leads"),
+                ("controllerManager: { flags: { node-cidr-mask-size: 8 } }", "crashes as leader"),
                 ("scheduler: { flags: { bind-address: 127.0.0.2 } }", "the kubelet's probe"),
             ]
         )

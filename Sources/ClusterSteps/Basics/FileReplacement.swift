@@ -4,8 +4,7 @@ import RunEngine
 /// Creates or replaces a file on a host, for `file.put` and `file.edit-line`.
 ///
 /// The new file gets its content, owner and mode under another name in the same folder. It is checked there, synced, and only then renamed,
-/// so a reader sees either the whole old file or the whole new file. The old file is first copied to
-/// `/var/lib/rollbook-host/previous/<run>/<step>`, and kept for 90 days.
+/// so a reader sees either the whole old file or the whole new file. The old file is saved first, and kept for 90 days.
 struct FileReplacement {
     let path: String
     let content: [UInt8]
@@ -81,8 +80,8 @@ struct FileReplacement {
         let command = RemoteCommand(
             Script.fileReplacement,
             [
-                context.run.text, context.step.text, path, found.kind == .absent ? "absent" : found.sha256,
-                content.sha256, mode ?? "", owner ?? "", group ?? "", check ?? "", isSecret ? "0600" : "0644",
+                context.changeName, path, content.sha256, found.kind == .absent ? "absent" : found.sha256,
+                mode ?? "", owner ?? "", group ?? "", check ?? "", isSecret ? "0600" : "0644",
             ]
         )
         let result = try await context.connection.run(
@@ -101,14 +100,8 @@ struct FileReplacement {
 
     /// Restores the earlier file, unless the file was changed after the step.
     static func undo(_ path: String, _ sha256: String, _ context: StepContext) async throws {
-        let command = RemoteCommand(Script.fileReplacementUndo, [context.run.text, undoneStep(context), path, sha256])
+        let command = RemoteCommand(Script.fileReplacementUndo, [context.changeName, path, sha256])
         let result = try await context.connection.run(command)
         guard result.succeeded else { throw OperatorMessage(.stepFailed, result.errorOutput.lastLine) }
     }
-
-    /// The step id of an undo is `undo.` followed by the id of the undone step.
-    private static func undoneStep(_ context: StepContext) -> String {
-        context.step.text.hasPrefix("undo.") ? String(context.step.text.dropFirst(5)) : context.step.text
-    }
-
 }

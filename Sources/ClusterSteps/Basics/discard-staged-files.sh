@@ -1,3 +1,3 @@
 # Removes a staged change, with its copies of the old files.
 . Basics/staged-files.sh
-rm -rf "$staged"
+discard

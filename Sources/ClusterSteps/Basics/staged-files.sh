@@ -1,25 +1,80 @@
-# $1 names a change of several files, which is kept below `staged` as new/PATH and old/PATH. It is taken off the arguments.
+# Saves, changes and rolls back plain files. $1 names the change, and is taken off the arguments. RemoteShell/Format.md has the layout.
 #
-# Defines `paths`, which prints the files, `put_new`, and `put_old`, which also removes those that did not exist,
-# unless they were edited since.
+#   save_old PATH             saves the file as it is now, once for each change
+#   note_written PATH FILE    comes before the change gives PATH the content of FILE
+#   stage PATH MODE           saves the old file, and keeps standard input as the new one, without touching PATH
+#   put_staged PATH           puts a staged file in place
+#   put_back PATH             restores the old file. If there was none, it removes the new one, unless that was edited since
+#   discard                   forgets the change, with its copies
+#   is_edited PATH            whether the file is neither the old one nor one that the change wrote
+#
+# `paths` prints the staged files. `put_new` and `put_old` are `put_staged` and `put_back` for all of them.
 # shellcheck disable=SC2094 # the copy is read, and the original is written
 . Basics/file-writing.sh
-staged=/var/lib/rollbook-host/changes/$1
+changes=/var/lib/rollbook-host/changes
+staged=$changes/$1
 shift
+digest_of() { sha256sum <"$1" | cut -d' ' -f1; }
+is_saved() { [ -e "$staged/written$1" ]; }
+is_as_written() { [ -f "$1" ] && grep -qsxF "$(digest_of "$1")" "$staged/written$1"; }
+is_edited() { [ -e "$1" ] && ! is_as_written "$1" && ! cmp -s "$1" "$staged/old$1"; }
+
+# FROM TO: copies content, owner, mode and label. The time is the present, so that a program which watches the file notices.
+copy_whole() (
+    mkdir -p -- "${2%/*}/" || exit 1
+    draft=$(draft_of "$2")
+    trap 'rm -f -- "$draft"' EXIT
+    rm -f -- "$draft"
+    umask 077
+    set -C
+    cat -- "$1" >"$draft" && cp --attributes-only --preserve=all --no-preserve=timestamps -- "$1" "$draft" || exit 1
+    put_in_place "$draft" "$2"
+)
+# PATH COPY [DIGEST]: records COPY as the old file of PATH; if COPY does not exist, there was no old file.
+record_old() (
+    umask 077
+    if [ -e "$2" ]; then copy_whole "$2" "$staged/old$1"; else rm -f -- "$staged/old$1"; fi || exit 1
+    printf '%s\n' "${3:-saved}" | replace "$staged/written$1"
+)
+# Removes the changes of other runs after 90 days. The kubelet's change belongs to no run, so it never expires, and removes nothing.
+expire() (
+    name=${staged##*/}
+    case $name in *.*) ;; *) exit 0 ;; esac
+    find "$1" -mindepth 1 -maxdepth 1 -mtime +90 ! -name "${name%%.*}*" ! -name kubelet -exec rm -rf -- {} + 2>/dev/null
+)
+save_old() (
+    ! is_saved "$1" || exit 0
+    expire "$changes"
+    record_old "$1" "$1"
+)
+# The folder is renamed first: half of it would read as a change whose old files did not exist.
+discard() {
+    rm -rf -- "$staged.discarded" || return 1
+    [ ! -e "$staged" ] || { mv -T -- "$staged" "$staged.discarded" && sync "$changes" && rm -rf -- "$staged.discarded"; }
+}
+note_written() { digest_of "$2" >>"$staged/written$1" && sync "$staged/written$1"; }
+stage() (
+    umask 077
+    save_old "$1" </dev/null && replace "$staged/new$1" "$2"
+)
+put_staged() { note_written "$1" "$staged/new$1" && replace "$1" "$(stat -c %a "$staged/new$1")" <"$staged/new$1"; }
+put_back() {
+    if [ -e "$staged/old$1" ]; then
+        copy_whole "$staged/old$1" "$(readlink -m -- "$1")"
+    elif is_as_written "$1"; then
+        rm -f -- "$1" && sync "${1%/*}/"
+    fi
+}
+
 paths() { find "$staged/new" -type f ! -name '*.rollbook-new*' -printf '/%P\n' 2>/dev/null | sort; }
-put_new() {
-    paths | while IFS= read -r path; do
-        replace "$path" "$(stat -c %a "$staged/new$path")" <"$staged/new$path" || exit 1
-    done
-}
-put_old() {
-    paths | while IFS= read -r path; do
-        if [ -s "$staged/old$path" ]; then
-            replace "$path" <"$staged/old$path" || exit 1
-        elif [ -e "$staged/empty$path" ]; then
-            : >"$path" || exit 1
-        elif cmp -s "$staged/new$path" "$path"; then
-            rm -f -- "$path" || exit 1
-        fi
-    done
-}
+put_new() { paths | while IFS= read -r path; do put_staged "$path" || exit 1; done; }
+put_old() { paths | while IFS= read -r path; do put_back "$path" || exit 1; done; }
+
+# Converts a change of format 1, whose copies have no owner or mode of their own.
+paths | while IFS= read -r path; do
+    ! is_saved "$path" || continue
+    old=$staged/old$path
+    if [ -e "$staged/empty$path" ]; then mkdir -p "${old%/*}" && : >"$old" || exit 1; fi
+    if [ -e "$old" ] && [ -e "$path" ]; then cp --attributes-only --preserve=all -- "$path" "$old" || exit 1; fi
+    digest_of "$staged/new$path" | replace "$staged/written$path" || exit 1
+done || fail "$staged cannot be converted to the present format"

@@ -13,15 +13,6 @@ enum StaticPodRestart {
         RemoteCommand(Script.staticPodRestart, [kubernetes, component])
     }
 
-    enum Result {
-        case restarted
-        /// The component has no manifest on this host, like an external etcd.
-        case notHere
-
-        /// Operation records store what the script printed, so the text of its one line must not change.
-        init(printed: String) { self = printed.lines == ["no manifest"] ? .notHere : .restarted }
-    }
-
     /// How long an API server may take: it waits up to 30 s for watches that never end.
     static let timeout = Duration.seconds(240)
 

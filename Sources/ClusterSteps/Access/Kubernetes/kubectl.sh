@@ -10,7 +10,7 @@ said=$(api_server_flag advertise-address); address=${said:-$address}
 said=$(api_server_flag secure-port); port=${said:-$port}
 case $address in *:*) address="[$address]" ;; esac
 server=https://$address:$port; named=
-patience=20; [ "$limit" -ge 20 ] || patience=$limit
+request_timeout=20; [ "$limit" -ge 20 ] || request_timeout=$limit
 conf=$kubernetes/admin.conf; own=
 if [ ! -r "$conf" ]; then
     if [ -r "$kubernetes/super-admin.conf" ]; then conf=$kubernetes/super-admin.conf
@@ -19,5 +19,5 @@ fi
 K() {
     timeout "$limit" kubectl --kubeconfig "$conf" --server "$server" ${own:+"--certificate-authority=$own/ca.crt"} \
         ${own:+"--client-certificate=$own/apiserver-kubelet-client.crt"} ${own:+"--client-key=$own/apiserver-kubelet-client.key"} \
-        ${named:+"--tls-server-name=$named"} --request-timeout="${patience}s" --cache-dir=/dev/null/none "$@"
+        ${named:+"--tls-server-name=$named"} --request-timeout="${request_timeout}s" --cache-dir=/dev/null/none "$@"
 }

@@ -138,7 +138,7 @@ get_page() {
 # All pages belong to one revision. If that revision has expired, or a page is too large for the timeout, the list restarts.
 pages() {
     query=$1; case $1 in *\?*) query="$1&" ;; *) query="$1?" ;; esac
-    shift; size=500; tries=0; patience=$limit
+    shift; size=500; tries=0; request_timeout=$limit
     while :; do
         token=; page=0; if [ -n "$file" ]; then printf '{"apiVersion":"v1","kind":"List","items":[' >"$file"; else printf 'list\t%s\n' "$query"; fi
         while :; do

@@ -104,7 +104,7 @@ struct ConfigureRepository: Step {
     }
 
     private func output(of context: StepContext) -> Output {
-        Output(kept: "/var/lib/rollbook-host/repository/\(context.run.text)")
+        Output(kept: SavedFiles("\(context.run).repository").old(""))
     }
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {

@@ -37,7 +37,7 @@ enum PackageManager {
         let command = RemoteCommand(Script.packageManagerInstall, [context.run.text] + items)
         let outcome = try await context.guardedOutcome(command, part: "package", deadline: timeout, telling: news)
         guard outcome.exitCode == 0 else {
-            throw OperatorMessage(.stepFailed, complaint(output: outcome.text, errorOutput: outcome.errorText))
+            throw OperatorMessage(.stepFailed, complaint(about: outcome))
         }
         return previous(in: outcome.text)
     }
@@ -57,7 +57,7 @@ enum PackageManager {
         let command = RemoteCommand(Script.installFromMinor, [String(minor)] + items)
         let outcome = try await context.guardedOutcome(command, part: part, deadline: timeout, telling: news)
         guard outcome.exitCode == 0 else {
-            throw OperatorMessage(.stepFailed, complaint(output: outcome.text, errorOutput: outcome.errorText))
+            throw OperatorMessage(.stepFailed, complaint(about: outcome))
         }
     }
 
@@ -106,13 +106,17 @@ enum PackageManager {
     }
 
     /// Why an installation failed, in the package manager's own words.
-    static func complaint(output: String, errorOutput: String) -> String {
+    static func complaint(about outcome: OperationOutcome) -> String {
+        complaint(outcome.ending(), output: outcome.text, errorOutput: outcome.errorText)
+    }
+
+    static func complaint(_ ending: ScriptOutcome, output: String, errorOutput: String) -> String {
         let lines = (output.split(separator: "\n") + errorOutput.split(separator: "\n")).map { line in
             line.trimmingPrefix("E: ").trimmingPrefix("Error: ")
         }
         let own = errorOutput.split(separator: "\n").last.map(String.init) ?? "the installation failed"
         if let holder = lines.compactMap(lockHolder).last { return "the package manager's lock stays taken: \(holder)" }
-        guard own.hasPrefix("the package manager ended with") else { return own }
+        guard ending == .toolFailed else { return own }
         if lines.contains(where: { $0.contains("GPG check FAILED") || $0.contains("Signature verification failed") }) {
             return "rpm lacks the key of the packages, and none is fetched over plain HTTP: rpm --import FILE"
         }

@@ -26,7 +26,7 @@ else
         case $new in https:* | file:*) printf 'gpgkey=%s/repodata/repomd.xml.key\n' "${new%/}" ;; esac
         printf 'exclude=kubelet kubeadm kubectl cri-tools kubernetes-cni\n'; } | put "$file" || exit 1
 fi
-back() { put_back; refresh "$file" "$id" >/dev/null 2>&1; fail "$1"; }
+back() { restore_repository; refresh "$file" "$id" >/dev/null 2>&1; fail "$1"; }
 if ! read_lists; then
     problem="the repository $new cannot be read: $(printf '%s\n' "$said" | grep -E '^E:|[Ee]rror' | head -n 1)"
     is_key_refused "$key" || back "$problem"

@@ -11,6 +11,7 @@
 # shellcheck disable=SC2013,SC2086,SC2116 # lists are split into words on purpose
 . Access/Packages/package-queries.sh
 . Basics/file-writing.sh
+. Basics/script-outcome.sh
 
 store="/var/lib/rollbook-host/packages"; DEBIAN_FRONTEND=noninteractive; ZYPP_LOCK_TIMEOUT=300
 # After any installation, Ubuntu's needrestart restarts each service that has an old library, also on a host that is serving.
@@ -101,10 +102,10 @@ install() {
             $down install -y -q --no-remove $want ;;
         dnf) dnf -y $source "$all" install $want ;;
         zypper) zypper -n $source install --no-recommends --oldpackage $want ;;
-        esac || fail "the package manager ended with $?"
+        esac || end_as toolFailed "the package manager ended with $?"
     fi
     for item in "$@"; do
-        is_at "${item%%=*}" "${item#*=}" || fail "the package manager ended with 0, but ${item%%=*} is $(installed "${item%%=*}")"
+        is_at "${item%%=*}" "${item#*=}" || fail "the package manager reported success, but ${item%%=*} is $(installed "${item%%=*}")"
     done
     rm -f "$store/installing"; restore || exit 1
 }

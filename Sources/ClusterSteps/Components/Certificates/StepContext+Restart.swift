@@ -7,10 +7,12 @@ extension StepContext {
     /// The other static pods that mount their files are restarted afterwards.
     func restart(_ components: [String], state: String? = nil) async throws {
         for component in components {
-            progress("restarts \(component)")
+            // A component without a manifest runs elsewhere, like an external etcd.
+            let manifest = FileDigests(["\(cluster.paths.kubernetes)/manifests/\(component).yaml"])
+            guard try await !freshFacts().read(manifest, on: target.name).isEmpty else { continue }
+            progress("restarting \(component)")
             let restart = StaticPodRestart.command(component, in: cluster.paths.kubernetes)
-            let outcome = try await guarded(restart, part: component, deadline: StaticPodRestart.timeout, state: state)
-            guard StaticPodRestart.Result(printed: outcome.text) == .restarted else { continue }
+            try await guarded(restart, part: component, deadline: StaticPodRestart.timeout, state: state)
             if component == "etcd" { _ = try await StartEtcd.waitForLeader(self) }
             if component == "kube-apiserver" { try await proveAPIServer(of: target.requiredHost, within: .minutes(5)) }
         }

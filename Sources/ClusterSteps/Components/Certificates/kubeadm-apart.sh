@@ -5,6 +5,7 @@
 #   kubeadm_apart CONFIGURATION ARGUMENT…  ends the script with kubeadm's error if it fails
 #
 # The configuration ends with a ClusterConfiguration that has no `certificatesDir`.
+. Access/Kubernetes/kubeadm.sh
 . Basics/shell-basics.sh
 apart=$(mktemp -d) || exit 1
 trap 'rm -rf "$apart"' EXIT
@@ -18,7 +19,5 @@ sign_apart_with() {
 kubeadm_apart() {
     printf '%s\ncertificatesDir: "%s"\n' "$1" "$apart/pki" >"$apart/config.yaml" || exit 1
     shift
-    timeout 60 kubeadm "$@" --config "$apart/config.yaml" 2>"$apart/said" && return 0
-    said=$(grep -vE '^([IW][0-9]{4} |To see the stack trace)' "$apart/said" | tail -n 1)
-    fail "kubeadm $1 $2: ${said:-it did not end in time}"
+    run_kubeadm 60 "$@" --config "$apart/config.yaml" || exit 1
 }

@@ -19,7 +19,7 @@ extension StepContext {
             limit: .seconds(3)
         )
         let outcome = try await guardedOutcome(change, deadline: (timeout + .minutes(2)) * 5) { $0.isEmpty ? nil : $0 }
-        guard outcome.exitCode == 0 else { throw try await failure(afterRollback: outcome.reason) }
+        guard outcome.ending() == .done else { throw try await failure(afterRollback: outcome.reason) }
         try await proveAPIServer(of: master, within: .minutes(2))
     }
 
@@ -27,7 +27,7 @@ extension StepContext {
 
     /// Whether this step, in whichever attempt, has changed a component.
     func hasChanged(_ component: ControlPlaneSettings.Component) async throws -> Bool {
-        let staged = "/var/lib/rollbook-host/changes/\(changeName)/new\(component.manifest(in: cluster.paths))"
+        let staged = SavedFiles(changeName).new(component.manifest(in: cluster.paths))
         return try await !freshFacts().read(FileDigests([staged]), on: target.name).isEmpty
     }
 
@@ -40,11 +40,11 @@ extension StepContext {
     func proveControllerManager(within timeout: Duration) async throws -> String? {
         let areAllPaused = target.otherMasters.count == cluster.hosts(in: .master).count - 1
         let seconds = timeout.components.seconds
-        func tellOthers(_ arguments: [String]) async throws {
+        func runOnOthers(_ arguments: [String]) async throws {
             let command = RemoteCommand(Script.pauseControllerManager, [cluster.paths.kubernetes] + arguments)
             for other in target.otherMasters { try await output(of: command, on: other) }
         }
-        try await tellOthers(["pause", String(seconds + 30)])
+        try await runOnOthers(["pause", String(seconds + 30)])
         let proof = KubernetesAPI(on: try target.requiredHost, in: cluster).command(
             Script.leadOrRollBack,
             with: [changeName, String(seconds), areAllPaused ? "must" : "may"],
@@ -53,10 +53,11 @@ extension StepContext {
         let outcome = try await guardedOutcome(proof, part: "lead", deadline: timeout + .minutes(10)) {
             $0.isEmpty ? nil : $0
         }
-        try await tellOthers(["restart"])
-        switch outcome.exitCode {
-        case 0: return nil
-        case 3: return "\(target.name): its kube-controller-manager did not become leader, so its settings are untested"
+        try await runOnOthers(["restart"])
+        switch outcome.ending(earlier: [3: .untested]) {
+        case .done: return nil
+        case .untested:
+            return "\(target.name): its kube-controller-manager did not become leader, so its settings are untested"
         default: throw try await failure(afterRollback: outcome.reason)
         }
     }

@@ -55,6 +55,6 @@ for name in $changed; do
 done
 put_new || roll_back 'its new files cannot be written'
 for name in $changed; do
-    echo "restarts $name"
+    echo "restarting $name"
     comes_up "$name" || roll_back "$name does not serve: $(complaint "$name")"
 done

@@ -2,6 +2,7 @@
 # shellcheck disable=SC2010 # these file names have no special characters
 . Access/Kubernetes/kubectl.sh
 . Access/Kubernetes/static-pod.sh
+. Basics/script-outcome.sh
 . Basics/staged-files.sh
 start=$(date +%s)
 earlier_pods=none
@@ -33,9 +34,9 @@ roll_back() {
         replaced="$replaced $(processes "$each")"
     done
     put_old || fail "$1; its old files cannot be put back from $staged/old"
-    rm -rf "$staged"
+    discard
     took=$(($(date +%s) - start))
     # An API server that is about to be stopped must not be given clients.
     within 120 is_stopped kube-apiserver "$replaced"
-    fail "$1; rolled back after $took s"
+    end_as rolledBack "$1; rolled back after $took s"
 }

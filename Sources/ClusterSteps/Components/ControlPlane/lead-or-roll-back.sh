@@ -1,7 +1,7 @@
 # Waits until this master's changed controller manager leads, and rolls the change back if it fails as leader.
 #
 # $1 the staged change, $2 seconds for it to take the lease. $3 is `must` if all others are paused meanwhile; with `may`
-# another master may keep the lease, and the exit code is then 3.
+# another master may keep the lease, and the outcome is then `untested`.
 . Components/ControlPlane/control-plane-rollback.sh
 allowed=$1
 duty=$2
@@ -25,10 +25,10 @@ leads() {
 }
 leads_or_has_ended() { sleep 1; has_ended || leads; }
 
-echo "waits for $program to lead"
+echo "waiting for $program to lead"
 if ! within "$allowed" leads_or_has_ended; then
-    [ "$duty" = must ] || exit 3
+    [ "$duty" = must ] || end_as untested
     roll_back "$program did not take the lead within $allowed s"
 fi
 # Its controllers start one after another.
-if within 15 has_ended; then roll_back "$program ends when it leads: $(last_words $program)"; fi
+if within 15 has_ended; then roll_back "$program crashes as leader: $(last_words $program)"; fi

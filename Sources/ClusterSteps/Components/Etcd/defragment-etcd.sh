@@ -4,7 +4,7 @@
 # and the kubelet restarts kubeadm's etcd after 80 s.
 . Components/Etcd/etcd-access.sh
 
-patience=$1; others=$2
+defrag_timeout=$1; others=$2
 look() { s=$(E -w json endpoint status | tr -d '\n'); }
 number() { printf '%s' "$s" | sed -n "s/.*\"$1\":\([0-9]*\).*/\1/p"; }
 leads() { [ -n "$(number leader)" ] && [ "$(number leader)" = "$(number member_id)" ]; }
@@ -19,7 +19,7 @@ if leads && [ -n "$others" ]; then
     look; ! leads || { echo 'it leads, and no other member takes over' >&2; exit 1; }
     echo 'handed over'
 fi
-LIMIT=$patience
+LIMIT=$defrag_timeout
 if ! said=$(E defrag 2>&1); then
     case $said in
     *'deadline exceeded'* | *'timed out'*) ;;

@@ -129,12 +129,13 @@ extension BalancerStep {
         let program = try await programAndFiles(on: host.name, context.facts)
         let command = RemoteCommand(Script.reloadBalancer, arguments + program)
         let outcome = try await context.guardedOutcome(command, deadline: .minutes(3))
-        guard outcome.exitCode == 0 else {
-            if outcome.exitCode != 4, program.first == LoadBalancerState.Program.keepalived.rawValue {
+        let ending = outcome.ending(earlier: [4: .unchanged])
+        guard ending == .done else {
+            if ending != .unchanged, program.first == LoadBalancerState.Program.keepalived.rawValue {
                 await announceVIP(context)
             }
             throw OperatorMessage(
-                outcome.exitCode == 4 ? .refused : .stepFailed,
+                ending == .unchanged ? .refused : .stepFailed,
                 outcome.reason,
                 next: "rollbook abandon \(context.run), fix the cause, and run it again"
             )

@@ -1,9 +1,10 @@
 # Puts a staged configuration in place, and rolls it back if the load balancer is worse off.
 #
 # $1 `new`, or `old` for an undo; $2 the VIP; $3 the API servers' port; $4 and $5 this host and the VIP as ADDRESS:PORT;
-# $6 the program; then its files. Exits with 4 when nothing was touched.
+# $6 the service; then its files.
 # shellcheck disable=SC2034,SC2154 # shares variables with its libraries
 . Basics/packaged-file.sh
+. Basics/script-outcome.sh
 . Components/LoadBalancer/balancer-harm.sh
 version=$1
 vip=$2
@@ -19,8 +20,7 @@ is_configured() { [ -s "$1" ] && { [ "$program" != keepalived ] || ! is_packaged
 # MAIN_FILE
 undo() {
     paths | while read -r path; do
-        [ ! -e "$path" ] || cmp -s "$path" "$staged/new$path" || cmp -s "$path" "$staged/old$path" ||
-            fail "$path was changed since"
+        ! is_edited "$path" || fail "$path was changed since"
     done || exit 1
     put_old || exit 1
     if is_configured "$1"; then load; else switch_off; fi
@@ -33,8 +33,8 @@ roll_back() {
     else
         switch_off || fail "$1; $program cannot be switched off again"
     fi
-    rm -rf "$staged"
-    fail "with the new configuration $1; rolled back after $(($(date +%s) - start)) s"
+    discard
+    end_as rolledBack "with the new configuration $1; rolled back after $(($(date +%s) - start)) s"
 }
 # A keepalived that hears no holder waits for its check and its startup delay, and then for up to four advertisements.
 seconds_to_take_over() {
@@ -65,9 +65,8 @@ if [ "$version" = old ]; then
     exit
 fi
 if ! accepts_staged "$@"; then
-    rm -rf "$staged"
-    echo "$program refuses the new configuration, and was not touched: $(printf '%s\n' "$said" | head -n 1)" >&2
-    exit 4
+    discard
+    end_as unchanged "$program refuses the new configuration, and was not touched: $(printf '%s\n' "$said" | head -n 1)"
 fi
 note_state
 start=$(date +%s)

@@ -52,7 +52,7 @@ crash_pod() {
 
 [ -z "$service" ] || systemctl is-active -q "$service" || fail "$service does not run as a unit of systemd"
 [ "$is_cut_off" = no ] || command -v nft >/dev/null || fail 'nft is not installed (package nftables)'
-healing_commands | arm_way_back "$4" || fail 'the way back cannot be armed'
+healing_commands | arm_way_back "$4" || fail 'the timer that ends the fault cannot be started'
 [ "$is_cut_off" = no ] || cut_off || exit 1
 [ -z "$service" ] || systemctl stop "$service" || exit 1
 [ -z "$pod" ] || crash_pod

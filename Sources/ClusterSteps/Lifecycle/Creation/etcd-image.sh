@@ -1,2 +1,3 @@
 # Read-only: prints the etcd image that kubeadm uses with the ClusterConfiguration $1.
-printf '%s\n' "$1" | kubeadm config images list --config /dev/stdin | grep /etcd:
+. Access/Kubernetes/kubeadm.sh
+printf '%s\n' "$1" | run_kubeadm 60 config images list --config /dev/stdin | grep /etcd:

@@ -8,9 +8,6 @@ struct EtcdSwitch {
         case programs(from: String, to: String)
     }
 
-    /// The exit code of switch-etcd.sh when it has stopped nothing.
-    private static let untouched = 3
-
     /// The version that was serving; nil if none was, as after an interrupted attempt.
     private let old: ProgramVersion?
     private let new: ProgramVersion
@@ -145,12 +142,12 @@ struct EtcdSwitch {
             part: side,
             deadline: .minutes(6)
         )
-        guard outcome.exitCode != 0 else { return }
-        let isUntouched = outcome.exitCode == Self.untouched
+        let ending = outcome.ending(earlier: [3: .unchanged])
+        guard ending != .done else { return }
         throw OperatorMessage(
-            isUntouched ? .storage : .stepFailed,
+            ending == .unchanged ? .storage : .stepFailed,
             outcome.reason,
-            state: isUntouched ? "This stopped nothing" : nil
+            state: ending == .unchanged ? "This stopped nothing" : nil
         )
     }
 
@@ -160,7 +157,7 @@ struct EtcdSwitch {
         let statuses = await EtcdHealth.now(context).statuses
         let own = statuses.first { $0.host == host }?.status ?? EtcdStatus.Value()
         let others = statuses.filter { $0.host != host }.compactMap { ProgramVersion($0.status.version) }
-        guard own.couldNotLook != true, Self.mayGoBack(from: new, to: old, others: others) else {
+        guard own.couldNotLook != true, Self.mayRollBack(from: new, to: old, others: others) else {
             return OperatorMessage(
                 .stepFailed,
                 failure.event,
@@ -185,7 +182,7 @@ struct EtcdSwitch {
     }
 
     /// Once all members run the new minor version, etcd raises the version of the cluster and its data, and no older etcd can start.
-    static func mayGoBack(from new: ProgramVersion, to old: ProgramVersion?, others: [ProgramVersion]) -> Bool {
+    static func mayRollBack(from new: ProgramVersion, to old: ProgramVersion?, others: [ProgramVersion]) -> Bool {
         old?.minor == new.minor || others.contains { $0.minor < new.minor }
     }
 }

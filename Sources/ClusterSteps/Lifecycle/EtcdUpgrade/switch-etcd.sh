@@ -1,10 +1,10 @@
 # Stops etcd, switches its version, and starts it, all in one script, so that a crash of the admin machine leaves no member stopped.
 #
 # $1 names the staged change, and $2 is `new`, or `old` for a rollback. A static pod gets the staged manifest. A unit gets the
-# binaries in the folder $3, and its old binaries are kept with the change. The script exits with 3 if it fails before it stops
-# anything.
+# binaries in the folder $3, and its old binaries are kept with the change.
 # shellcheck disable=SC2154 # etcd-access.sh sets `form`, `source`, `args`, `parked` and `kubernetes`
 . Components/Etcd/installed-etcd.sh
+. Basics/script-outcome.sh
 . Basics/staged-files.sh
 
 side=$1
@@ -34,15 +34,14 @@ place_programs() {
     done
 }
 
-give_up() { echo "$1" >&2; exit 3; }
 images_in() { grep -s 'image:' "$1"; }
 
 if [ "$form" = unit ]; then
-    [ -x "$programs/etcd" ] || give_up "there is no $programs/etcd"
-    keep_old_programs || give_up "the old programs cannot be kept in $kept"
-    draft_programs || give_up "the programs cannot be written to $installed"
+    [ -x "$programs/etcd" ] || end_as unchanged "there is no $programs/etcd"
+    keep_old_programs || end_as unchanged "the old binaries cannot be saved in $kept"
+    draft_programs || end_as unchanged "the binaries cannot be written to $installed"
 else
-    [ -s "$manifest" ] || give_up "there is no $manifest"
+    [ -s "$manifest" ] || end_as unchanged "there is no $manifest"
     # If an earlier attempt already installed the new image, keep that manifest: an operator may have repaired it since.
     if [ "$side" = new ] && [ "$(images_in "$source")" != "$(images_in "$staged/old$kubernetes/manifests/etcd.yaml")" ]; then
         [ "$(images_in "$source")" != "$(images_in "$manifest")" ] || manifest=

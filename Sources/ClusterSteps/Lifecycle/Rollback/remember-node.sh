@@ -13,7 +13,7 @@ if [ ! -d "$record" ]; then
     done >"$draft/packages" || exit 1
     for component in $components; do files="$files $manifests/$component.yaml"; done
     for file in $files; do
-        [ ! -e "$file" ] || cp -pL -- "$file" "$draft/" || fail "$file cannot be kept"
+        [ ! -e "$file" ] || cp -pL -- "$file" "$draft/" || fail "$file cannot be saved"
     done
     sync "$draft"/* "$draft" && mv -T "$draft" "$record" && sync "$records" || fail "$record cannot be made"
 fi

@@ -3,6 +3,7 @@
 # Prints a line for each item that could not be downloaded. The host's own repository entry is not changed.
 # Packages are downloaded in advance only with apt.
 # shellcheck disable=SC2086 # lists are split into words on purpose
+. Access/Kubernetes/kubeadm.sh
 . Access/Packages/package-manager.sh
 . Access/Packages/use-minor.sh
 . Access/Kubernetes/runtime-client.sh
@@ -59,9 +60,10 @@ fi
 
 # Only kubeadm knows which etcd and CoreDNS it installs.
 if [ -n "$configuration" ] && [ -x "$this/kubeadm" ]; then
+    kubeadm=$this/kubeadm
     printf '%s\n' "$configuration" >"$work/configuration.yaml"
     # shellcheck disable=SC2046 # one image a line
-    set -- "$@" $(timeout 20 "$this/kubeadm" config images list --config "$work/configuration.yaml" 2>/dev/null | grep -E '/(etcd|coredns):')
+    set -- "$@" $(run_kubeadm 20 config images list --config "$work/configuration.yaml" 2>/dev/null | grep -E '/(etcd|coredns):')
 fi
 for image; do
     pull_image "$image" 2>"$work/said" || echo "$image ($(tail -n 1 "$work/said"))"

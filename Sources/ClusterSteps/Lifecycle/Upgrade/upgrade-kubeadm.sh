@@ -18,7 +18,7 @@ case $own in "v$version" | "v$version".*) ;; *) fail "kubeadm is $own, not v$ver
 conf=$kubernetes/admin.conf; [ "$role" = master ] || conf=$kubernetes/kubelet.conf
 i=0; while p=$(upgrading); do
     i=$((i + 1)); [ "$i" -lt 300 ] || fail "another kubeadm upgrade is still running after 25 min (process $p)"
-    say "waits for another kubeadm upgrade (process $p)"; sleep 5
+    say "waiting for another kubeadm upgrade (process $p)"; sleep 5
 done
 # Query the API servers without the host's proxy. The proxy stays set for kubeadm, which writes it into the manifests.
 ask() {
@@ -70,7 +70,7 @@ settled() {
 }
 if [ "$role" = master ] && [ -n "$again" ]; then
     i=0; good=0; while [ "$good" -lt 2 ]; do
-        if settled; then good=$((good + 1)); else good=0; say "waits for static pods to settle: $lacks"; fi
+        if settled; then good=$((good + 1)); else good=0; say "waiting for static pods to settle: $lacks"; fi
         i=$((i + 1)); [ "$i" -lt 60 ] || fail "the static pods have not settled within 5 min: $lacks"
         [ "$good" -ge 2 ] || sleep 5
     done
@@ -100,6 +100,7 @@ esac
 printf '%s\n' "$version" "$2 $version" | replace "$begun" || exit 1
 (umask 077; printf '%s kubeadm %s\n' "$(date -u +%FT%TZ)" "$*" >>"$log")
 [ ! -d "$ROLLBOOK_OPERATION" ] || ln -sfn -- "$log" "$ROLLBOOK_OPERATION/said"
+# This is the one call without `run_kubeadm`: a timeout could kill kubeadm between two moves of a manifest.
 KUBECONFIG=$conf kubeadm "$@" >>"$log" 2>&1; code=$?
 sync "$log"
 [ "$code" = 0 ] || { tail -n 60 "$log" >&2; exit 1; }

@@ -83,7 +83,7 @@ struct PatchHost: RepeatableStep {
         guard outcome.exitCode == 0 else {
             throw OperatorMessage(
                 .stepFailed,
-                PackageManager.complaint(output: outcome.text, errorOutput: outcome.errorText)
+                PackageManager.complaint(about: outcome)
             )
         }
         return StepNote()

@@ -13,7 +13,7 @@ unset NEEDRESTART_SUSPEND
 case $pm in
 apt-get) NEEDRESTART_MODE=a apt-get -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confold -yq --no-remove --only-upgrade install $names ;;
 dnf) dnf -y upgrade $names ;;
-esac || fail "the package manager ended with $?"
+esac || end_as toolFailed "the package manager ended with $?"
 rm -f "$store/installing"
 case $names in *containerd*) systemctl try-restart containerd ;; *cri-o*) systemctl try-restart crio ;; esac || exit 1
 # The Node stays Ready for a while without its runtime, so no gate would notice.

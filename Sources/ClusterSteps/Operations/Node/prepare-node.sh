@@ -3,6 +3,7 @@
 # $1 a ClusterConfiguration, $2 which of its images, as `pause|etcd`, $3 the cgroup driver, then more images.
 . Basics/file-writing.sh
 . Access/Packages/package-manager.sh
+. Access/Kubernetes/kubeadm.sh
 . Access/Kubernetes/runtime-client.sh
 . Operations/Node/containerd-as-packaged.sh
 is_systemd=false
@@ -29,7 +30,7 @@ set_up_containerd() {
     systemctl enable -q --now containerd || does_not_start
 }
 
-images=$(printf '%s\n' "$1" | kubeadm config images list --config /dev/stdin) || exit 1
+images=$(printf '%s\n' "$1" | run_kubeadm 60 config images list --config /dev/stdin) || exit 1
 images=$(printf '%s\n' "$images" | grep -E "/($2):")
 shift 3
 # dnf's repository file excludes them instead.

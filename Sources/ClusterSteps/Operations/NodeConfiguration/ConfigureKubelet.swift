@@ -15,9 +15,13 @@ struct ConfigureKubelet: RepeatableStep {
     var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true) }
 
     private static let configuration = "/var/lib/kubelet/config.yaml"
-    /// The saved configuration, which exists from a change until the change is verified or rolled back.
-    private static let earlier = "/var/lib/rollbook-host/kubelet-settings/before.yaml"
-    private static let files = FileTexts([configuration, earlier])
+    /// The saved configuration, which exists from a change until the change is verified or rolled back; the second path is format 1.
+    private static let saved = [
+        SavedFiles("kubelet").old(configuration), "/var/lib/rollbook-host/kubelet-settings/before.yaml",
+    ]
+    private static let files = FileTexts([configuration] + saved)
+
+    private static func hasUnverifiedChange(_ files: [String: String]) -> Bool { saved.contains { files[$0] != nil } }
 
     @Parameter("the settings file on the admin machine") var file: String
     @Parameter("how long a kubelet may take to start a pod, and to report to the API") var timeout = Duration.minutes(1)
@@ -50,7 +54,7 @@ struct ConfigureKubelet: RepeatableStep {
         let files = try await facts.read(Self.files, on: target.name)
         let old = try configuration(in: files)
         let new = try change.applied(to: old)
-        guard new != old || files[Self.earlier] != nil else { return .noop("its kubelet has these settings") }
+        guard new != old || Self.hasUnverifiedChange(files) else { return .noop("its kubelet has these settings") }
         try await change.requireKnownKeys(on: target.name, facts)
         let edit =
             new == old
@@ -67,9 +71,9 @@ struct ConfigureKubelet: RepeatableStep {
     /// Source: kubernetes.io "Node-pressure Eviction", "Hard eviction thresholds".
     private static func lostThresholds(from old: String, to new: String) throws -> [PlannedChange] {
         let (before, after) = (try JSONValue(yaml: old), try JSONValue(yaml: new))
-        guard before.value(at: "evictionHard")?.objectValue == nil,
-            after.value(at: "mergeDefaultEvictionSettings") != .string("true"),
-            let given = after.value(at: "evictionHard")?.objectValue
+        guard before["evictionHard"]?.objectValue == nil,
+            after["mergeDefaultEvictionSettings"] != .string("true"),
+            let given = after["evictionHard"]?.objectValue
         else { return [] }
         let defaults = [
             "memory.available", "nodefs.available", "nodefs.inodesFree", "imagefs.available", "imagefs.inodesFree",
@@ -82,7 +86,7 @@ struct ConfigureKubelet: RepeatableStep {
     private static func removedCheckpoints(from old: String, to new: String) throws -> [PlannedChange] {
         let (before, after) = (try JSONValue(yaml: old), try JSONValue(yaml: new))
         return ["cpu", "memory"]
-            .filter { before.value(at: "\($0)ManagerPolicy") != after.value(at: "\($0)ManagerPolicy") }
+            .filter { before["\($0)ManagerPolicy"] != after["\($0)ManagerPolicy"] }
             .map { PlannedChange("delete /var/lib/kubelet/\($0)_manager_state, the checkpoint of the old policy") }
     }
 
@@ -91,7 +95,7 @@ struct ConfigureKubelet: RepeatableStep {
         let files = try await context.freshFacts().read(Self.files, on: context.target.name)
         var proof = KubeletProof(of: try context.target.requiredHost)
         // Take the baseline only before the first change, because later problems may come from the change itself.
-        if files[Self.earlier] == nil { try await proof.recordBaseline(context) }
+        if !Self.hasUnverifiedChange(files) { try await proof.recordBaseline(context) }
 
         let command = RemoteCommand(
             Script.changeKubelet,
@@ -100,8 +104,8 @@ struct ConfigureKubelet: RepeatableStep {
         let outcome = try await context.guardedOutcome(command, deadline: timeout * 2 + .minutes(5)) {
             $0.isEmpty ? nil : $0
         }
-        let isUntested = outcome.exitCode == 4
-        guard outcome.exitCode == 0 || isUntested else { throw failure(outcome, context) }
+        let isUntested = outcome.ending(earlier: [4: .untested]) == .untested
+        guard outcome.ending() == .done || isUntested else { throw failure(outcome, context) }
         if let problem = try await proof.problem(within: timeout, context) {
             let undo = RemoteCommand(Script.changeKubeletUndo, [problem])
             throw failure(try await context.guardedOutcome(undo, part: "back", deadline: .minutes(5)), context)
@@ -113,12 +117,13 @@ struct ConfigureKubelet: RepeatableStep {
     }
 
     private func failure(_ outcome: OperationOutcome, _ context: StepContext) -> OperatorMessage {
-        let wentBack = outcome.exitCode == 3
+        let isRolledBack = outcome.ending(earlier: [3: .rolledBack]) == .rolledBack
         return OperatorMessage(
             .stepFailed,
             outcome.reason,
-            state: wentBack ? "The node has its old configuration again, still drained" : "The node is still drained",
-            next: wentBack
+            state: isRolledBack
+                ? "The node has its old configuration again, still drained" : "The node is still drained",
+            next: isRolledBack
                 ? "rollbook abandon \(context.run), fix the file, and run it again"
                 : Diagnosis.journal(of: "kubelet", on: context.target.name)
         )

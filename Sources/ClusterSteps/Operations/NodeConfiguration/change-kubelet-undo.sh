@@ -1,3 +1,3 @@
 # Restores the configuration that the kubelet had before an unverified change. $1 the reason.
 . Operations/NodeConfiguration/kubelet-configuration.sh
-go_back "$1"
+roll_back "$1"

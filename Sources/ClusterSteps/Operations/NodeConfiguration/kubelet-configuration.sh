@@ -1,31 +1,43 @@
 # The kubelet's configuration, and the saved copy that is kept until a change is verified.
 #
-#   restart_with FILE     restarts the kubelet with this configuration
-#   go_back REASON        exits with 3 once the kubelet runs with its old configuration again
+#   restart_with SIDE     restarts the kubelet with the `new` or the `old` configuration
+#   roll_back REASON      ends the script once the kubelet runs with its old configuration again
+#
+# The change is not named after its run, so that a later run can finish it.
 . Access/Kubernetes/stuck-kubelet.sh
+. Basics/script-outcome.sh
 . Operations/Node/test-pod.sh
+set -- kubelet "$@"
+. Basics/staged-files.sh
 config="/var/lib/kubelet/config.yaml"
-unproven="/var/lib/rollbook-host/kubelet-settings"
 
 # KEY FILE
 setting() { grep "^$1:" "$2"; }
 # A kubelet does not start with the checkpoint of another policy. The node is drained, so it can do without.
 # Source: kubernetes.io "Control CPU Management Policies on the Node", "Changing the CPU Manager Policy".
 restart_with() (
+    [ -s "$staged/$1$config" ] || exit 1
     for manager in cpu memory; do
-        [ "$(setting "${manager}ManagerPolicy" "$1")" != "$(setting "${manager}ManagerPolicy" "$config")" ] || continue
+        [ "$(setting "${manager}ManagerPolicy" "$staged/$1$config")" != "$(setting "${manager}ManagerPolicy" "$config")" ] || continue
         systemctl stop kubelet && rm -f "/var/lib/kubelet/${manager}_manager_state"
     done
-    replace "$config" <"$1"
+    if [ "$1" = new ]; then put_new; else put_old; fi
     is_written=$?
     restart_kubelet 2>/dev/null
     exit "$is_written"
 )
-go_back() {
+roll_back() {
     remove_test_pod
-    restart_with "$unproven/before.yaml" ||
-        fail "$1; and the kubelet does not run with its old configuration either, which is in $unproven/before.yaml"
-    rm -rf "$unproven"
-    printf '%s\n' "$1" >&2
-    exit 3
+    restart_with old || fail "$1; and the kubelet does not run with its old configuration either, which is in $staged/old$config"
+    discard
+    end_as rolledBack "$1"
 }
+
+# Converts an unverified change of format 1.
+earlier="/var/lib/rollbook-host/kubelet-settings"
+if [ -e "$earlier/before.yaml" ] && [ -e "$earlier/wanted.yaml" ]; then
+    record_old "$config" "$earlier/before.yaml" "$(digest_of "$earlier/wanted.yaml")" || exit 1
+    stage "$config" 644 <"$earlier/wanted.yaml" || exit 1
+    [ ! -e "$earlier/image" ] || copy_file "$earlier/image" "$staged/image" || exit 1
+fi
+rm -f "$earlier/before.yaml" && rm -rf "$earlier"

@@ -51,7 +51,7 @@ struct UpgradeRuntime: RepeatableStep {
         let outcome = try await context.guardedOutcome(command, deadline: PackageManager.timeout * 2 + timeout * 5) {
             $0.isEmpty ? nil : $0
         }
-        guard outcome.exitCode == 0 else { throw failure(outcome, context) }
+        guard outcome.ending() == .done else { throw failure(outcome, context) }
 
         let runtime = try await context.freshFacts().read(ContainerRuntime(), on: context.target.name)
         let running = runtime.sockets.first { $0.kind == .containerd }?.version
@@ -67,8 +67,8 @@ struct UpgradeRuntime: RepeatableStep {
 
     private func failure(_ outcome: OperationOutcome, _ context: StepContext) -> OperatorMessage {
         let log = Diagnosis.journal(of: "containerd", on: context.target.name)
-        let (unchanged, rolledBack) = (2, 3)
-        guard [unchanged, rolledBack].contains(outcome.exitCode) else {
+        let ending = outcome.ending(earlier: [2: .unchanged, 3: .rolledBack])
+        guard ending == .unchanged || ending == .rolledBack else {
             return OperatorMessage(
                 .stepFailed,
                 outcome.reason,

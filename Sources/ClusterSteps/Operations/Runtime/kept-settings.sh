@@ -2,7 +2,7 @@
 #
 #   keep_settings FOLDER        notes them
 #   put_settings_back FOLDER    after an installation
-#   forget_limit FOLDER         after going back, when the old unit has the limit itself again
+#   forget_limit FOLDER         after a rollback, when the old unit has the limit itself again
 . Basics/file-writing.sh
 . Basics/packaged-file.sh
 . Operations/Runtime/containerd-unit.sh

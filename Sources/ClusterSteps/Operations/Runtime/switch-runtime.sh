@@ -1,10 +1,11 @@
 # Upgrades a drained node along the route that `runtime.prepare` saved, and rolls back if the new containerd fails.
 #
-# $1 the wanted version, $2 seconds for the node's pods to run again. Exits with 2 if the node is unchanged, with 3 after a rollback.
+# $1 the wanted version, $2 seconds for the node's pods to run again.
 #
 # All pods are stopped first, as by a reboot. So the new containerd has started every pod that runs afterwards, and none has a shim
 # of another version.
 # shellcheck disable=SC2046,SC2086 # lists are split into words on purpose
+. Basics/script-outcome.sh
 . Operations/Runtime/kept-packages.sh
 . Operations/Runtime/kept-settings.sh
 . Operations/Runtime/node-pods.sh
@@ -13,25 +14,21 @@ wanted=$1
 timeout=$2
 old=$store_of_runtime/old
 
-refuse() {
-    printf '%s\n' "$1" >&2
-    exit 2
-}
 # Only what works now has to work afterwards: a node without a registry, or with a crashing pod, can be upgraded too.
 note_what_works() {
     since=$(date +%s)
-    runtime_answers || refuse 'its containerd does not serve the kubelet'
+    runtime_answers || end_as unchanged 'its containerd does not serve the kubelet'
     earlier=$(running_containers)
     image=$(pause_image)
     policy=Always
     runs_test_pod "$image" "$policy" 45 || {
         policy=IfNotPresent
         runs_test_pod "$image" "$policy" "$timeout"
-    } || refuse "it cannot start a test pod as it is: $(kubelet_complaint "$since")"
+    } || end_as unchanged "it cannot start a test pod as it is: $(kubelet_complaint "$since")"
     steady=$(running_containers | grep -xF "$earlier")
     printf '%s\n' "$image $policy" $(names_of $steady) | replace "$old/worked"
 }
-keep_the_way_back() {
+save_old_runtime() {
     keep_package "$package" "$old" || return 1
     if [ -n "$(installed runc)" ]; then keep_package runc "$old" || return 1; fi
     keep_settings "$old"
@@ -79,47 +76,46 @@ start_pods() {
     return 1
 }
 
-go_back() {
+roll_back() {
     failure=$1
-    echo 'going back to the old containerd'
+    echo 'rolling back to the old containerd'
     stop_node
     put_settings_back "$old"
     forget_limit "$old"
     if ! reason=$(install_kept "$old" 2>&1) || ! start_runtime; then
         systemctl start kubelet
-        fail "$failure; and going back failed: $(printf '%s\n' "$reason" | tail -n 1)"
+        fail "$failure; and the rollback failed: $(printf '%s\n' "$reason" | tail -n 1)"
     fi
     # What fails after the rollback does not depend on containerd's version, so the next attempt must not require it.
     remainder=
     start_pods || remainder=", but $reason"
     end_switch
-    printf '%s\n' "$failure; it went back to $(installed "$package")$remainder" >&2
-    exit 3
+    end_as rolledBack "$failure; rolled back to $(installed "$package")$remainder"
 }
 
 remove_test_pod
-[ "$(sed -n 1p "$store_of_runtime/route" 2>/dev/null)" = "$wanted" ] || refuse "runtime.prepare has not fetched containerd $wanted"
+[ "$(sed -n 1p "$store_of_runtime/route" 2>/dev/null)" = "$wanted" ] || end_as unchanged "runtime.prepare has not fetched containerd $wanted"
 route=$(sed 1d "$store_of_runtime/route")
 if [ ! -e "$store_of_runtime/switching" ]; then
     # An earlier attempt, whose outcome was lost, has already finished the upgrade.
     if is_at "$package" "$(tail -n 1 "$store_of_runtime/route")"; then exit 0; fi
     echo 'trying a test pod before the change'
-    rm -rf "$old" && mkdir -m 700 "$old" && note_what_works || refuse "nothing can be written to $old"
-    keep_the_way_back || refuse "the installed containerd cannot be kept in $old"
-    date -u | replace "$store_of_runtime/switching" || exit 2
+    rm -rf "$old" && mkdir -m 700 "$old" && note_what_works || end_as unchanged "nothing can be written to $old"
+    save_old_runtime || end_as unchanged "the installed containerd cannot be saved in $old"
+    date -u | replace "$store_of_runtime/switching" || end_as unchanged
 fi
 
 echo 'stopping the kubelet and all pods'
-stop_node || go_back 'its pods cannot be stopped'
-finish_interrupted || go_back 'an installation that was cut off cannot be finished'
+stop_node || roll_back 'its pods cannot be stopped'
+finish_interrupted || roll_back 'an interrupted installation cannot be finished'
 for version in $route; do
     if is_before "$(installed "$package")" "$version"; then
         echo "installing containerd $version"
         said=$( (install "$package=$version") 2>&1) ||
-            go_back "containerd $version cannot be installed: $(printf '%s\n' "$said" | grep -E '^(E|dpkg|Error): |^Failed |is not available' | tail -n 1)"
+            roll_back "containerd $version cannot be installed: $(printf '%s\n' "$said" | grep -E '^(E|dpkg|Error): |^Failed |is not available' | tail -n 1)"
     fi
-    start_runtime || go_back "$reason"
+    start_runtime || roll_back "$reason"
 done
 echo 'starting the kubelet and a test pod'
-start_pods || go_back "$reason"
+start_pods || roll_back "$reason"
 restore && end_switch

@@ -15,6 +15,8 @@ package enum CanonicalJSON {
         case .bool(let flag): out += (flag ? "true" : "false").utf8
         case .integer(let number): out += String(number).utf8
         case .unsigned(let number): out += String(number).utf8
+        // Languages print a fraction differently, so the canonical form has none.
+        case .fraction(let number): append(String(number), to: &out)
         case .string(let text): append(text, to: &out)
         case .array(let values):
             out.append(UInt8(ascii: "["))

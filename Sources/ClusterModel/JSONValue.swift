@@ -1,11 +1,12 @@
-/// Any JSON value with exact integers: what the journal and plans carry without knowing its meaning.
+/// Any JSON value: what the journal and plans carry without knowing its meaning, and Kubernetes' objects.
 ///
-/// There is no floating point on purpose: canonical text must be the same everywhere, so fractions travel as strings.
+/// Integers are exact. Only Kubernetes' objects have fractions; the canonical form writes a fraction as a string.
 package enum JSONValue: Sendable, Hashable, Codable {
     case null
     case bool(Bool)
     case integer(Int64)
     case unsigned(UInt64)
+    case fraction(Double)
     case string(String)
     case array([JSONValue])
     case object([String: JSONValue])
@@ -22,6 +23,8 @@ package enum JSONValue: Sendable, Hashable, Codable {
             self = .integer(value)
         } else if let value = try? container.decode(UInt64.self) {
             self = .unsigned(value)
+        } else if let value = try? container.decode(Double.self) {
+            self = .fraction(value)
         } else if let value = try? container.decode([JSONValue].self) {
             self = .array(value)
         } else {
@@ -36,6 +39,7 @@ package enum JSONValue: Sendable, Hashable, Codable {
         case .bool(let value): try container.encode(value)
         case .integer(let value): try container.encode(value)
         case .unsigned(let value): try container.encode(value)
+        case .fraction(let value): try container.encode(value)
         case .string(let value): try container.encode(value)
         case .array(let value): try container.encode(value)
         case .object(let value): try container.encode(value)
@@ -51,6 +55,7 @@ package enum JSONValue: Sendable, Hashable, Codable {
         case (.unsigned(let one), .unsigned(let other)): one == other
         case (.integer(let one), .unsigned(let other)), (.unsigned(let other), .integer(let one)):
             UInt64(exactly: one) == other
+        case (.fraction(let one), .fraction(let other)): one == other
         case (.string(let one), .string(let other)): one == other
         case (.array(let one), .array(let other)): one == other
         case (.object(let one), .object(let other)): one == other
@@ -65,15 +70,32 @@ package enum JSONValue: Sendable, Hashable, Codable {
         case .integer(let value): hasher.combine(value)
         case .unsigned(let value):
             if let small = Int64(exactly: value) { hasher.combine(small) } else { hasher.combine(value) }
+        case .fraction(let value): hasher.combine(value)
         case .string(let value): hasher.combine(value)
         case .array(let values): hasher.combine(values)
         case .object(let members): hasher.combine(members)
         }
     }
 
-    package subscript(key: String) -> JSONValue? {
-        guard case .object(let members) = self else { return nil }
-        return members[key]
+    /// The value below a path of keys.
+    ///
+    /// Setting nil removes it; setting a value creates the objects on the way.
+    package subscript(path: String...) -> JSONValue? {
+        get { value(at: path) }
+        set { set(path[...], to: newValue) }
+    }
+
+    package func value(at path: [String]) -> JSONValue? { path.reduce(self) { $0?.objectValue?[$1] } }
+
+    private mutating func set(_ path: ArraySlice<String>, to value: JSONValue?) {
+        guard let key = path.first else { return }
+        var members = objectValue ?? [:]
+        if path.count == 1 {
+            members[key] = value
+        } else if members[key] != nil || value != nil {
+            members[key, default: .object([:])].set(path.dropFirst(), to: value)
+        }
+        self = .object(members)
     }
 
     package var stringValue: String? {

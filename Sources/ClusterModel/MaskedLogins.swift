@@ -39,7 +39,7 @@ extension JSONValue {
         case .string(let text): .string(text.withLoginsMasked)
         case .array(let items): .array(items.map(\.withLoginsMasked))
         case .object(let members): .object(members.mapValues(\.withLoginsMasked))
-        case .null, .bool, .integer, .unsigned: self
+        case .null, .bool, .integer, .unsigned, .fraction: self
         }
     }
 }

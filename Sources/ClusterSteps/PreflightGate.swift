@@ -70,7 +70,7 @@ struct PreflightGate: Gate {
         guard let first = findings.first else {
             return .open(
                 detail:
-                    "\(checks.count) checks on \(hosts.count) host\(hosts.count == 1 ? "" : "s") find nothing to fix",
+                    "\(checks.count) checks on \(counted(hosts.count, "host")) find nothing to fix",
                 remarks: remarks
             )
         }

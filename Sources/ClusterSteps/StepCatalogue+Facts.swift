@@ -61,7 +61,7 @@ extension StepCatalogue {
             KubeadmObjection(to: "apiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\nmaxpods: 200"),
             KubeadmOutlook(command: RemoteCommand(Script.kubeadmWouldWrite, ["", "", ""])),
             KubeadmState(paths: paths),
-            KubeletFlags(paths, judgedBy: KubernetesVersion(1, 34, 3)),
+            KubeletFlags(paths, checkedBy: KubernetesVersion(1, 34, 3)),
             KubeletServer(paths),
             KubernetesClient(paths),
             KubernetesPackages(),

@@ -46,7 +46,7 @@ package enum StepCatalogue {
         InstallKubeletCertificate.self,
         JoinEtcd.self,
         JoinNode.self,
-        JudgeDrills.self,
+        CheckDrills.self,
         KeepPrograms.self,
         KeepQuorum.self,
         MakeEtcdWritable.self,

@@ -186,7 +186,7 @@ struct StageSections {
         fields["planned"] = planned.fields
         fields["evidence"] = evidence(of: step)
         fields["hasEvidence"] = !step.preconditions.isEmpty
-        fields["evidenceCount"] = step.preconditions.count == 1 ? "1 fact" : "\(step.preconditions.count) facts"
+        fields["evidenceCount"] = counted(step.preconditions.count, "fact")
         return fields
     }
 

@@ -139,7 +139,7 @@ struct TimelineGatherer {
         wait = nil
         let x = axis.x(known.from, session: known.to.session)
         let time = (known.to.elapsed - known.from).brief
-        let reads = known.reads == 1 ? "1 check" : "\(known.reads) checks"
+        let reads = counted(known.reads, "check")
         gates.append(
             Timeline.Gate(
                 stage: known.place,

@@ -37,18 +37,18 @@ package struct OperationRecord: Sendable, Hashable {
         case conflict
     }
 
-    /// Begins the operation, or attaches to it when it was started before, and waits up to `patience` seconds for its end.
-    package func start(patience: Int) -> RemoteCommand {
+    /// Begins the operation, or attaches to it when it was started before, and waits up to `timeout` seconds for its end.
+    package func start(timeout: Int) -> RemoteCommand {
         RemoteCommand(
             joined: Self.prologue + Self.claim + Self.wait,
-            [id, String(patience), commandDigest, epoch.map(String.init) ?? "-", command.script] + command.arguments,
+            [id, String(timeout), commandDigest, epoch.map(String.init) ?? "-", command.script] + command.arguments,
             as: .root
         )
     }
 
     /// Looks without beginning anything.
-    package func look(patience: Int = 0) -> RemoteCommand {
-        RemoteCommand(joined: Self.prologue + Self.mustExist + Self.wait, [id, String(patience)], as: .root)
+    package func look(timeout: Int = 0) -> RemoteCommand {
+        RemoteCommand(joined: Self.prologue + Self.mustExist + Self.wait, [id, String(timeout)], as: .root)
     }
 
     /// Removes every record whose id begins with `prefix` and a dot, but for those whose process lives; for a step whose outcome

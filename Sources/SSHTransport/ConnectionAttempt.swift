@@ -8,7 +8,7 @@ final class ConnectionAttempt {
     /// Tries after the first when sshd drops the connection unheard, as it does above its `MaxStartups`.
     private static let retries = 4
     /// An opening through a jump host that takes longer does not hold up the others any more.
-    private static let patience = TimeAmount.seconds(1)
+    private static let gracePeriod = TimeAmount.seconds(1)
 
     private let route: Route
     private let limit: Duration
@@ -105,7 +105,7 @@ final class ConnectionAttempt {
         outer.add(channel)
         guard !channel.wasOpened, let hopRoute = route.outer else { return }
         let bound = NIOLoopBound((self, channel, outer), eventLoop: pool.loop)
-        pool.loop.scheduleTask(in: Self.patience) {
+        pool.loop.scheduleTask(in: Self.gracePeriod) {
             let (attempt, channel, outer) = bound.value
             if !channel.wasOpened, !attempt.isOver { attempt.pool.relieve(hopRoute, of: outer) }
         }

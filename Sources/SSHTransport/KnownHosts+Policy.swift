@@ -22,9 +22,9 @@ extension KnownHosts: HostKeyPolicy {
     /// `@cert-authority` lines never make a host known.
     package func verdict(forHost name: String, port: Int, keyType: String, key: [UInt8]) -> HostKeyVerdict {
         let offered = HostKeyFingerprint.text(ofKey: key, fallbackType: keyType)
-        let verdict = Self.judge(key, by: lines(for: Self.listedName(name, port: port)), offered: offered)
+        let verdict = Self.check(key, by: lines(for: Self.listedName(name, port: port)), offered: offered)
         guard port != 22, case .unknown = verdict else { return verdict }
-        switch Self.judge(key, by: lines(for: name), offered: offered) {
+        switch Self.check(key, by: lines(for: name), offered: offered) {
         case .trusted: return .trusted
         case .revoked: return .revoked(offered: offered)
         // Another key under the bare name belongs to the server on port 22.
@@ -36,7 +36,7 @@ extension KnownHosts: HostKeyPolicy {
         lines(for: Self.listedName(name, port: port)).contains { $0.marker == .certificateAuthority }
     }
 
-    private static func judge(_ key: [UInt8], by lines: [KnownHostsLine], offered: String) -> HostKeyVerdict {
+    private static func check(_ key: [UInt8], by lines: [KnownHostsLine], offered: String) -> HostKeyVerdict {
         if lines.contains(where: { $0.marker == .revoked && $0.key.blob == key }) { return .revoked(offered: offered) }
         let listed = lines.filter { $0.marker == .none }
         if listed.contains(where: { $0.key.blob == key }) { return .trusted }

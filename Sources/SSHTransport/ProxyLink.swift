@@ -9,7 +9,7 @@ import RemoteShell
 final class ProxyLink {
     private static let step = TimeAmount.milliseconds(10)
     /// Steps that the process may take to exit without a signal, and then to react to the signal.
-    private static let patience = 50
+    private static let gracePeriod = 50
 
     private let process: ShellProcess
     private let loop: any EventLoop
@@ -76,8 +76,8 @@ final class ProxyLink {
 
     private func wait(steps: Int) {
         if let code = process.ending() { return reaped.succeed(code) }
-        if steps == Self.patience { process.signal(SIGTERM) }
-        if steps == 2 * Self.patience { process.signal(SIGKILL) }
+        if steps == Self.gracePeriod { process.signal(SIGTERM) }
+        if steps == 2 * Self.gracePeriod { process.signal(SIGKILL) }
         let bound = NIOLoopBound(self, eventLoop: loop)
         loop.scheduleTask(in: Self.step) { bound.value.wait(steps: steps + 1) }
     }

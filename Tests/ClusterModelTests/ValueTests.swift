@@ -38,9 +38,12 @@ struct ValueTests {
         #expect(try JSONDecoder().decode(JSONValue.self, from: encoder.encode(value)) == value)
     }
 
-    @Test("fractions are no JSON values here")
-    func fractions() {
-        #expect(throws: (any Error).self) { try JSONDecoder().decode(JSONValue.self, from: Data("1.5".utf8)) }
+    @Test("a fraction is read and written back, and its canonical form is a string")
+    func fractions() throws {
+        let value = try JSONDecoder().decode(JSONValue.self, from: Data("[1.5]".utf8))
+        #expect(value == .array([.fraction(1.5)]))
+        #expect(try JSONEncoder().encode(value) == Data("[1.5]".utf8))
+        #expect(try CanonicalJSON.value(from: CanonicalJSON.bytes(of: value)) == .array([.string("1.5")]))
     }
 
     @Test("of several exit codes the documented precedence decides")

@@ -30,7 +30,7 @@ struct CannedContents: BackupContents {
     static func object(_ resource: String, _ kind: String, _ json: String) throws -> ClusterObject {
         let name = String(resource.prefix { $0 != "." })
         let group = String(resource.dropFirst(name.count + 1))
-        let value = try ObjectValue(json: json)
+        let value = try JSONValue(json: json)
         let isNamespaced = value["metadata", "namespace"] != nil
         return ClusterObject(
             value,

@@ -51,7 +51,7 @@ struct ConfigurationEditTests {
                 #"[{"k": "v"}]"#,
             ]
         )
-        #expect(try JSONValue(yaml: wanted.applied(to: "a: b\n")).value(at: "f") == .string(#"x: "é" # y"#))
+        #expect(try JSONValue(yaml: wanted.applied(to: "a: b\n"))["f"] == .string(#"x: "é" # y"#))
     }
 
     @Test("a duration that kubeadm has spelt in its own way restarts nothing")

@@ -82,10 +82,10 @@ struct EtcdUpgradeTests {
     @Test("a member goes back only while no member can have converted its data")
     func wayBack() {
         let (old, patch, new) = (ProgramVersion(3, 5, 16), ProgramVersion(3, 5, 30), ProgramVersion(3, 6, 5))
-        #expect(EtcdSwitch.mayGoBack(from: patch, to: old, others: [patch, patch]))
-        #expect(EtcdSwitch.mayGoBack(from: new, to: nil, others: [new, patch]))
-        #expect(!EtcdSwitch.mayGoBack(from: new, to: patch, others: []))
-        #expect(!EtcdSwitch.mayGoBack(from: new, to: patch, others: [new, new]))
-        #expect(!EtcdSwitch.mayGoBack(from: new, to: nil, others: [new, new]))
+        #expect(EtcdSwitch.mayRollBack(from: patch, to: old, others: [patch, patch]))
+        #expect(EtcdSwitch.mayRollBack(from: new, to: nil, others: [new, patch]))
+        #expect(!EtcdSwitch.mayRollBack(from: new, to: patch, others: []))
+        #expect(!EtcdSwitch.mayRollBack(from: new, to: patch, others: [new, new]))
+        #expect(!EtcdSwitch.mayRollBack(from: new, to: nil, others: [new, new]))
     }
 }

@@ -129,7 +129,7 @@ struct LoadBalancerShellTests {
         #expect(!answer.text.contains("topsecret"))
         let value = try fact.parse(answer)
         #expect(value.haproxyOptions == "-f \(place)/haproxy.cfg -f \(place)/conf.d")
-        let section = try #require(APIRoute(value.backends.sections, of: .sample()).judged.first)
+        let section = try #require(APIRoute(value.backends.sections, of: .sample()).toCheck.first)
         #expect(value.backends.sections.count == 1)
         #expect(section.servers.map(\.address) == ["10.0.1.1"])
         #expect(section.servers.map(\.isChecked) == [true])

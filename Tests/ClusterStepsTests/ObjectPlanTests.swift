@@ -45,7 +45,7 @@ struct ObjectPlanTests {
         _ object: ClusterObject,
         among others: [ClusterObject] = [],
         live: [ClusterObject] = []
-    ) throws -> ObjectValue? {
+    ) throws -> JSONValue? {
         let entry = try plan([object] + others, live: live).entries.first { $0.object == object }
         guard case .create(let value) = entry?.action else { return nil }
         return value
@@ -115,7 +115,7 @@ struct ObjectPlanTests {
             )
         )
         #expect(
-            job?.json.contains("old") == false && job?["spec", "template", "metadata", "labels", "app"] == .text("a")
+            job?.json.contains("old") == false && job?["spec", "template", "metadata", "labels", "app"] == .string("a")
         )
     }
 
@@ -148,7 +148,7 @@ struct ObjectPlanTests {
         ).entries
         var shown: [String] = []
         for case .overwrite(let value, let diff) in entries.map(\.action) {
-            #expect(value.json.contains("canary1") && value["metadata", "resourceVersion"] == .text("5"))
+            #expect(value.json.contains("canary1") && value["metadata", "resourceVersion"] == .string("5"))
             shown += diff
         }
         #expect(shown.count == 6 && shown.contains("+ spec.replicas: 2") && !shown.asText.contains("canary"))
@@ -238,17 +238,17 @@ struct ObjectPlanTests {
     @Test("a claim that has outlived its volume gets it back by its UID, unless the storage was to be deleted")
     func lostClaim() throws {
         var survivor = try claim
-        survivor.value["metadata", "uid"] = .text("live")
-        func holder(_ volume: ClusterObject, live: [ClusterObject]) throws -> ObjectValue? {
+        survivor.value["metadata", "uid"] = .string("live")
+        func holder(_ volume: ClusterObject, live: [ClusterObject]) throws -> JSONValue? {
             let entry = try plan([volume], live: live).entries[0]
-            guard case .create(let value) = entry.action else { return .text(entry.line) }
+            guard case .create(let value) = entry.action else { return .string(entry.line) }
             return value["spec", "claimRef", "uid"]
         }
-        #expect(try holder(volume("Retain"), live: [survivor]) == .text("live"))
-        #expect(try holder(volume("Delete"), live: [survivor])?.text?.contains("name it in --objects") == true)
+        #expect(try holder(volume("Retain"), live: [survivor]) == .string("live"))
+        #expect(try holder(volume("Delete"), live: [survivor])?.stringValue?.contains("name it in --objects") == true)
         var named = try volume("Delete")
         (named.isNamed, named.isNeededOnly) = (true, false)
-        #expect(try holder(named, live: [survivor]) == .text("live"))
+        #expect(try holder(named, live: [survivor]) == .string("live"))
         // With the UID of a claim that is gone, it would be released and wiped.
         #expect(try holder(named, live: []) == nil)
     }
@@ -256,7 +256,7 @@ struct ObjectPlanTests {
     @Test("a claim that is filled from a source is not called empty")
     func source() throws {
         var filled = try claim
-        filled.value["spec", "dataSource"] = try ObjectValue(json: #"{"kind":"VolumeSnapshot","name":"monday"}"#)
+        filled.value["spec", "dataSource"] = try JSONValue(json: #"{"kind":"VolumeSnapshot","name":"monday"}"#)
         #expect(try plan([filled]).entries[0].line.contains("one from the VolumeSnapshot monday"))
     }
 

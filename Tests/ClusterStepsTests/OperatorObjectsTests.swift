@@ -70,10 +70,10 @@ struct OperatorObjectsTests {
         let workflow = ClusterObject(saved.value, of: resource)
         #expect(
             try line(of: workflow).hasSuffix(": create")
-                && workflow.forCreating["status", "phase"] == .text("Succeeded")
+                && workflow.forCreating["status", "phase"] == .string("Succeeded")
         )
         let live = try object("things.example.com/Workflow/a", "status: { phase: Running }").value
-        #expect(workflow.overwriting(live)["status", "phase"] == .text("Running"))
+        #expect(workflow.overwriting(live)["status", "phase"] == .string("Running"))
     }
 
     @Test("a database that would be filled again over its restored volumes is not created unless it is named")
@@ -201,7 +201,7 @@ struct OperatorObjectsTests {
         }
         let saved = try object("{ manager: helm, operation: Apply }, { manager: old, subresource: status }")
         let live = try object("{ manager: rollbook-restore }, { manager: new, subresource: status }")
-        #expect(saved.managedFields(for: live.value)?.items.map { $0["manager"]?.text } == ["helm", "new"])
+        #expect(saved.managedFields(for: live.value)?.items.map { $0["manager"]?.stringValue } == ["helm", "new"])
         #expect(try line(of: saved, live: [live]).hasSuffix("restore its managedFields"))
         #expect(saved.managedFields(for: try object("{ manager: argocd }").value) == nil)
     }

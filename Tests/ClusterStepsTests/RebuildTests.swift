@@ -265,11 +265,11 @@ struct RebuildTests {
 
     @Test("a renamed master's Node gets the old labels and taints, but not those of a machine or its condition")
     func node() throws {
-        let old = try ObjectValue(
+        let old = try JSONValue(
             json:
                 #"{"metadata":{"labels":{"zone":"a","kubernetes.io/hostname":"old"}},"spec":{"taints":[{"key":"master"},{"key":"node.kubernetes.io/unreachable"}]}}"#
         )
-        let new = try ObjectValue(
+        let new = try JSONValue(
             json: #"{"metadata":{"resourceVersion":"7"},"spec":{"taints":[{"key":"node.kubernetes.io/not-ready"}]}}"#
         )
         let expected =

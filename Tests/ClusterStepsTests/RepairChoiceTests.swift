@@ -74,11 +74,15 @@ struct RepairChoiceTests {
 
     @Test(
         "is none where nothing is lost, or too little is known",
-        arguments: ["Lvv", "Lsv", "!se", "sss", "ppp", "Lpv", "!ue", "uuu", "Laa", "see", "!mm", "Lmv"]
+        arguments: ["Lvv", "Lsv", "!se", "sss", "ppp", "Lpv", "!ue", "uuu", "see", "!mm", "Lmv"]
     )
     func none(masters: String) throws {
-        let found = commands(try scene(masters))
-        #expect(found.allSatisfy { $0.hasPrefix("master-replace") && masters == "Laa" }, "\(found)")
+        #expect(commands(try scene(masters)) == [])
+    }
+
+    @Test("is no restore while a member leads, even if the other masters are away")
+    func twoAway() throws {
+        #expect(commands(try scene("Laa")) == ["master-replace --host master2", "master-replace --host master3"])
     }
 
     @Test("a loss is advised only on a condition while members may come back")

@@ -165,11 +165,11 @@ struct UpgradeReadinessTests {
         }
         var trial = trial
         trial.library = ShippedRunbookCase.library
-        func plan(_ name: String, _ version: String) async throws -> (Plan, NextHop?) {
+        func plan(_ name: String, _ version: String) async throws -> (Plan, NextMinor?) {
             let runbook = try #require(trial.library[name])
             let inputs = ["version": version, "ignore": "a,b"]
             let plan = try await trial.plan(runbook, inputs: inputs, views: ShippedWorld.views)
-            return (plan, NextHop(after: plan, of: runbook))
+            return (plan, NextMinor(after: plan, of: runbook))
         }
         let (first, next) = try await plan("rolling-upgrade", "1.34")
         #expect(first.inputs["version"] == "1.32.13" && first.inputs["then"] == "1.33.4,1.34.3")

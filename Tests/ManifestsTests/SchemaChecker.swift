@@ -80,6 +80,7 @@ struct SchemaChecker {
         case .null: "null"
         case .bool: "boolean"
         case .integer, .unsigned: "integer"
+        case .fraction: "number"
         case .string: "string"
         case .array: "array"
         case .object: "object"

@@ -73,12 +73,12 @@ struct HostFenceTests {
             command: RemoteCommand("until [ -e \"$1\" ]; do sleep 0.02; done", [gate]),
             commandDigest: "d"
         )
-        _ = try await connection.run(operation.start(patience: 0))
+        _ = try await connection.run(operation.start(timeout: 0))
         let next = fence(2, "20261120T221302Z-00000002")
         #expect(try await claim(next, takingOver: true) == .busy(operation: operation.id))
         #expect(try await claim(fence(2)) == .owns, "a resume of the same run takes a new epoch")
         _ = FileManager.default.createFile(atPath: gate, contents: nil)
-        _ = try await connection.run(operation.start(patience: 20))
+        _ = try await connection.run(operation.start(timeout: 20))
         #expect(try await claim(fence(3, "20261120T221302Z-00000002")) == .owns)
     }
 
@@ -105,7 +105,7 @@ struct HostFenceTests {
             let lead = took * Double.random(in: -1...1, using: &random)
             async let sent = {
                 try await Task.sleep(for: max(.zero, .zero - lead))
-                return try await connection.run(operation.start(patience: 20))
+                return try await connection.run(operation.start(timeout: 20))
             }()
             try await Task.sleep(for: max(.zero, lead))
             let rival = fence(high, "20261120T221302Z-0000000b", "bbbb")

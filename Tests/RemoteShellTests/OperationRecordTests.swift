@@ -37,7 +37,7 @@ struct OperationRecordTests {
         let command = RemoteCommand("echo run >>\"$1\"; sleep 0.2; echo out; echo err >&2; exit 5", [effects])
         let operation = record("r.1.a.1", command)
         let states = try await withThrowingTaskGroup(of: OperationRecord.State?.self) { group in
-            for _ in 0..<12 { group.addTask { try await state(operation.start(patience: 20)) } }
+            for _ in 0..<12 { group.addTask { try await state(operation.start(timeout: 20)) } }
             return try await group.reduce(into: []) { $0.append($1) }
         }
         let expected = OperationRecord.State.done(
@@ -57,11 +57,11 @@ struct OperationRecordTests {
         defer { try? FileManager.default.removeItem(atPath: folder) }
         let gate = folder + "-gate"
         let operation = record("r.1.b.1", RemoteCommand("until [ -e \"$1\" ]; do sleep 0.02; done", [gate]))
-        #expect(try await state(operation.start(patience: 0)) == .running(said: ""))
+        #expect(try await state(operation.start(timeout: 0)) == .running(said: ""))
         #expect(try await state(operation.look()) == .running(said: ""))
         _ = FileManager.default.createFile(atPath: gate, contents: nil)
         defer { try? FileManager.default.removeItem(atPath: gate) }
-        #expect(try await state(operation.start(patience: 20)) == .done(exitCode: 0, output: [], errorOutput: []))
+        #expect(try await state(operation.start(timeout: 20)) == .done(exitCode: 0, output: [], errorOutput: []))
     }
 
     @Test("where logins take their processes with them, it runs apart from the login", arguments: ["yes", "no"])
@@ -80,7 +80,7 @@ struct OperationRecordTests {
             ),
             become: .no
         )
-        let answer = try await host.run(record("r.1.c.1", RemoteCommand("echo done")).start(patience: 20))
+        let answer = try await host.run(record("r.1.c.1", RemoteCommand("echo done")).start(timeout: 20))
         #expect(answer.output.text == "done 0 5 0\ndone\n")
         #expect(FileManager.default.fileExists(atPath: calls) == (kills == "yes"))
     }
@@ -98,13 +98,13 @@ struct OperationRecordTests {
             """
         let operation = record("r.1.b.2", RemoteCommand(script, gates))
         defer { for gate in gates { try? FileManager.default.removeItem(atPath: gate + ".reached") } }
-        _ = try await state(operation.start(patience: 0))
+        _ = try await state(operation.start(timeout: 0))
         for (gate, said) in zip(gates, ["second", "third", "apart"]) {
             while !FileManager.default.fileExists(atPath: gate + ".reached") { await Task.yield() }
             #expect(try await state(operation.look()) == .running(said: said))
             _ = FileManager.default.createFile(atPath: gate, contents: nil)
         }
-        let end = try await state(operation.start(patience: 20))
+        let end = try await state(operation.start(timeout: 20))
         #expect(
             end
                 == .done(exitCode: 0, output: Array("first\nsecond\nfourth\n".utf8), errorOutput: Array("third\n".utf8))
@@ -116,10 +116,10 @@ struct OperationRecordTests {
         defer { try? FileManager.default.removeItem(atPath: folder) }
         func isKept(_ id: String) -> Bool { FileManager.default.fileExists(atPath: "\(folder)/ops/\(id)") }
         let held = record("r.1.c.1", RemoteCommand("true"))
-        _ = try await state(held.start(patience: 20))
+        _ = try await state(held.start(timeout: 20))
         let long = Date(timeIntervalSinceNow: -100 * 86_400)
         try FileManager.default.setAttributes([.modificationDate: long], ofItemAtPath: "\(folder)/ops/r.1.c.1")
-        _ = try await state(record("r.2.c.1", RemoteCommand("true")).start(patience: 20))
+        _ = try await state(record("r.2.c.1", RemoteCommand("true")).start(timeout: 20))
         #expect(try await state(held.look()) == .done(exitCode: 0, output: [], errorOutput: []))
         for number in 1...200 {
             try FileManager.default.createDirectory(
@@ -127,17 +127,17 @@ struct OperationRecordTests {
                 withIntermediateDirectories: true
             )
         }
-        _ = try await state(record("r.3.c.1", RemoteCommand("true")).start(patience: 20))
+        _ = try await state(record("r.3.c.1", RemoteCommand("true")).start(timeout: 20))
         #expect(!isKept("r.1.c.1") && isKept("r.2.c.1") && isKept("new.1") && isKept("r.3.c.1"))
     }
 
     @Test("another command under the same id is a conflict and does not run")
     func conflict() async throws {
         defer { try? FileManager.default.removeItem(atPath: folder) }
-        _ = try await state(record("r.1.c.1", RemoteCommand("true")).start(patience: 20))
+        _ = try await state(record("r.1.c.1", RemoteCommand("true")).start(timeout: 20))
         let effect = folder + "-must-not-exist"
         let other = record("r.1.c.1", RemoteCommand("touch \"$1\"", [effect]), digest: "other")
-        #expect(try await state(other.start(patience: 20)) == .conflict)
+        #expect(try await state(other.start(timeout: 20)) == .conflict)
         #expect(!FileManager.default.fileExists(atPath: effect))
     }
 
@@ -147,10 +147,10 @@ struct OperationRecordTests {
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
         try "8\n".write(toFile: folder + "/epoch", atomically: true, encoding: .utf8)
         #expect(
-            try await state(record("r.1.d.1", RemoteCommand("true"), epoch: 7).start(patience: 20)) == .fenced(epoch: 8)
+            try await state(record("r.1.d.1", RemoteCommand("true"), epoch: 7).start(timeout: 20)) == .fenced(epoch: 8)
         )
         let same = record("r.1.d.1", RemoteCommand("true"), epoch: 8)
-        #expect(try await state(same.start(patience: 20)) == .done(exitCode: 0, output: [], errorOutput: []))
+        #expect(try await state(same.start(timeout: 20)) == .done(exitCode: 0, output: [], errorOutput: []))
     }
 
     @Test("a reboot and a vanished process are told apart from running")
@@ -161,10 +161,10 @@ struct OperationRecordTests {
         try FileManager.default.createDirectory(atPath: run, withIntermediateDirectories: true)
         try "d\n".write(toFile: folder + "/ops/r.1.e.1/command.sha256", atomically: true, encoding: .utf8)
         try "another boot\n".write(toFile: run + "/boot", atomically: true, encoding: .utf8)
-        #expect(try await state(operation.start(patience: 5)) == .rebooted)
+        #expect(try await state(operation.start(timeout: 5)) == .rebooted)
         let boot = try String(contentsOfFile: "/proc/sys/kernel/random/boot_id", encoding: .utf8)
         try boot.write(toFile: run + "/boot", atomically: true, encoding: .utf8)
         try "1 999999999999\n".write(toFile: run + "/pid", atomically: true, encoding: .utf8)
-        #expect(try await state(operation.start(patience: 5)) == .vanished)
+        #expect(try await state(operation.start(timeout: 5)) == .vanished)
     }
 }

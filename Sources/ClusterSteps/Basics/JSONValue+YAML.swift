@@ -21,10 +21,6 @@ extension JSONValue {
         var reader = YAMLTreeReader(events: events[...])
         self = try reader.next(depth: 0) ?? .null
     }
-
-    /// The value below a path of keys.
-    func value(at path: [String]) -> JSONValue? { path.reduce(self) { $0?.objectValue?[$1] } }
-    func value(at path: String...) -> JSONValue? { value(at: path) }
 }
 
 /// Builds values from parser events, and expands aliases and merge keys as Kubernetes does.

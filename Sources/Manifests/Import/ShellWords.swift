@@ -1,7 +1,7 @@
 /// Words as a POSIX shell splits them, and Python's `shlex` with it.
 ///
 /// - Returns: nil when a quote is not closed, or nothing follows a backslash.
-func shellWords(_ text: String, comments: Bool = false) -> [String]? {
+package func shellWords(_ text: String, comments: Bool = false) -> [String]? {
     var words: [String] = []
     var word: String?
     var quote: Unicode.Scalar?

@@ -12,7 +12,7 @@ struct TypedValue {
         case .integer(let value): String(value)
         case .string(let text): text
         case .array(let items): items.compactMap(\.stringValue).joined(separator: ",")
-        case .null, .unsigned, .object: ""
+        case .null, .unsigned, .fraction, .object: ""
         }
     }
 

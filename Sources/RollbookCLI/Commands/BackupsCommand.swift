@@ -89,7 +89,7 @@ struct BackupsListCommand: AsyncParsableCommand {
         }
         if let catalogue, !catalogue.bad.isEmpty {
             Terminal.error(
-                "rollbook: note: \(catalogue.bad.count) backups failed verification and are set aside in bad/"
+                "rollbook: note: bad/ has \(counted(catalogue.bad.count, "backup")) that failed verification"
             )
         }
     }

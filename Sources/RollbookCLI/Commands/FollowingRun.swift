@@ -16,7 +16,7 @@ struct FollowingRun: Codable, Sendable {
 
     /// Nil if no minor version is left.
     init?(after plan: Plan, of runbook: Runbook) {
-        guard let hop = NextHop(after: plan, of: runbook) else { return nil }
+        guard let hop = NextMinor(after: plan, of: runbook) else { return nil }
         let name = plan.bindings.runbookFile ?? plan.runbook
         versions = hop.versions
         let without = plan.without ?? []
@@ -71,7 +71,7 @@ struct FollowingRun: Codable, Sendable {
         if !cluster.state.quiet { announce() }
         var run = try RunCommand.parse(request)
         (run.cluster, run.progress, run.yes) = (cluster, progress, !asks)
-        guard let following = try await run.runOneHop() else { return }
+        guard let following = try await run.runOneMinor() else { return }
         // A part of the cluster fell behind in the meantime. That may happen again, so nothing is repeated unasked.
         guard following.versions.count < versions.count else {
             throw OperatorMessage(

@@ -38,7 +38,7 @@ struct InventoryCheckCommand: ParsableCommand {
                 }
                 Terminal.answer(
                     "\(path): ok, cluster \(inventory.cluster.id), \(counts.joined(separator: ", ")), "
-                        + "\(inventory.warnings.count) warnings"
+                        + "\(counted(inventory.warnings.count, "warning"))"
                 )
             } catch is CommandEnding {
                 failed = true

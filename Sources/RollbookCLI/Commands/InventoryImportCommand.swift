@@ -40,11 +40,11 @@ struct InventoryImportCommand: ParsableCommand {
         }
         for line in imported.changed { _ = Terminal.error("changed: \(line)") }
         for line in imported.leftOut { _ = Terminal.error("not carried over: \(line)") }
-        let count = imported.hostCount == 1 ? "1 host" : "\(imported.hostCount) hosts"
+        let count = counted(imported.hostCount, "host")
         let next =
             output.map { "rollbook inventory check \($0)" }
             ?? "rollbook inventory import \(file) --output inventory.yaml"
-        _ = Terminal.error("\(count), \(imported.leftOut.count) things not carried over. Next: \(next)")
+        _ = Terminal.error("\(count), \(counted(imported.leftOut.count, "thing")) not carried over. Next: \(next)")
     }
 
     /// Accepts an empty file, which ManifestFile would refuse with advice that fits only Rollbook's own files.

@@ -40,11 +40,11 @@ struct RunCommand: AsyncParsableCommand {
             (plan.scope, plan.checks) = (scope, checks)
             return try await plan.run()
         }
-        try await runOneHop()?.start(cluster, progress, asks: !yes)
+        try await runOneMinor()?.start(cluster, progress, asks: !yes)
     }
 
     /// Returns only if the run is done, and then with the lock released.
-    func runOneHop() async throws -> FollowingRun? {
+    func runOneMinor() async throws -> FollowingRun? {
         let surroundings = try Surroundings.current()
         let began = surroundings.time.uptime
         var start = RunStart(surroundings: surroundings, options: cluster, action: "run", runbook: runbook)

@@ -1,6 +1,7 @@
 import ArgumentParser
 import ClusterModel
 import ClusterSteps
+import Manifests
 import RunEngine
 
 /// All that can be wrong with a runbook that loads: its includes, its stages, its flags and its help.
@@ -57,9 +58,7 @@ struct RunbookCheck {
 
     /// Parses it as `run` would; hosts and files in it need not exist here.
     private func problem(with example: RunbookHelp.Example) -> String? {
-        let words = example.flags.matches(of: /(?:'[^']*'|"[^"]*"|\S)+/).map {
-            String($0.0.filter { $0 != "'" && $0 != "\"" })
-        }
+        guard let words = shellWords(example.flags) else { return "a quote is not closed" }
         let arguments = ["run", runbook.name] + words
         do {
             let command = try RunCommand.parse(Array((try RunbookLine(arguments)?.forParser ?? arguments).dropFirst()))

@@ -18,7 +18,7 @@ struct RunbooksCheckCommand: ParsableCommand {
 
     func run() throws {
         let surroundings = try Surroundings.current()
-        let path = try? InventoryFinder(surroundings).find(inventory)
+        let path = inventoryPath(surroundings)
         let cluster = try path.map { try ClusterContext.loadInventory($0, surroundings).cluster }
         var hasErrors = false
         for file in files {
@@ -35,5 +35,16 @@ struct RunbooksCheckCommand: ParsableCommand {
             }
         }
         if hasErrors { throw CommandEnding(code: .invalidInput) }
+    }
+
+    /// A runbook can be checked without an inventory, but then its host names are not.
+    private func inventoryPath(_ surroundings: Surroundings) -> String? {
+        let finder = InventoryFinder(surroundings)
+        do { return try finder.find(inventory) } catch {
+            if (try? finder.all(inventory)) != nil {
+                Terminal.error("rollbook: note: host names are not checked: \(error)")
+            }
+            return nil
+        }
     }
 }

@@ -27,7 +27,7 @@ struct BackupDetails {
             "  published  \(manifest.published) by \(manifest.program), run \(manifest.run)",
             "  manifest   sha256:\(sha256)",
             "  etcd       \(manifest.etcd.version), cluster \(manifest.etcd.clusterID), leader \(manifest.etcd.leader), "
-                + "\(manifest.etcd.members.count) members, revision \(manifest.etcd.revisionAtGate) before",
+                + "\(counted(manifest.etcd.members.count, "member")), revision \(manifest.etcd.revisionAtGate) before",
         ]
         if let hash = manifest.etcd.keyspaceHash {
             let members = hash.members.joined(separator: ", ")

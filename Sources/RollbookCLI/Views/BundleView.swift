@@ -77,7 +77,7 @@ struct BundleView {
         let cut = bundle.files.compactMap { file in file.cut.map { "  \(file.path): \($0)" } }
         let lines = [
             headline,
-            "\(archive): \(byteCount(bytes)), \(files.count) files, \(bundle.redactions) places redacted",
+            "\(archive): \(byteCount(bytes)), \(counted(files.count, "file")), \(bundle.redactions) places redacted",
         ]
         return (lines + missing + cut + ["Next: unpack it, and open \(page)"]).map(\.escapedOnOneLine).joined(
             separator: "\n"

@@ -73,7 +73,7 @@ struct PlanVerdict {
         if counts.unknown > 0 { words.append("\(counts.unknown) not known yet") }
         if counts.blocked > 0 { words.append("\(counts.blocked) blocked") }
         if counts.cutOff > 0 { words.append("\(counts.cutOff) on hosts that cannot be read") }
-        return "\(plan.steps.count) step\(plan.steps.count == 1 ? "" : "s"): \(words.joined(separator: ", "))"
+        return "\(counted(plan.steps.count, "step")): \(words.joined(separator: ", "))"
     }
 }
 

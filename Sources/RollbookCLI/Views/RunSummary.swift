@@ -33,7 +33,7 @@ enum RunSummary {
             (try? state[step.id]?.output?.decode(RenewCertificates.Output.self)).map { (step.host, $0) }
         }
         if let end = renewed.compactMap(\.1.firstEnd).min() {
-            let count = "\(renewed.count) master\(renewed.count == 1 ? "" : "s")"
+            let count = "\(counted(renewed.count, "master"))"
             facts.append("certificates of \(count) renewed, the first expires on \(end.description.prefix(10))")
         }
         let copies = renewed.flatMap { host, output in output.copies.map { "\($0) on \(host)" } }

@@ -8,7 +8,7 @@ struct PlannedSubjects {
     private(set) var kinds: Set<String> = []
 
     /// The step as it appears in the plan.
-    mutating func judge(_ planned: PlannedStep, _ step: some Step) -> PlannedStep {
+    mutating func check(_ planned: PlannedStep, _ step: some Step) -> PlannedStep {
         var planned = planned
         if let earlier = decider(of: planned, step.subjects) {
             planned.decision = .unknown(until: earlier)

@@ -78,7 +78,7 @@ package struct Planner: Sendable {
             var decided: [PlannedStep] = []
             for step in draft.steps {
                 decided.append(
-                    changes.judge(
+                    changes.check(
                         try await decide(step, after: changes.kinds, isDeferred: draft.source.isDeferred),
                         step.step
                     )

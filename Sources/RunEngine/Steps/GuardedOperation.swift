@@ -76,7 +76,7 @@ extension StepContext {
             let timeout = Int(max(1, min(Self.look, (end - time.uptime).components.seconds)))
             let answer: CommandResult
             do {
-                let sent = onlyLooks ? record.look(patience: timeout) : record.start(patience: timeout)
+                let sent = onlyLooks ? record.look(timeout: timeout) : record.start(timeout: timeout)
                 answer = try await connection.run(sent, limits: CommandLimits(deadline: .seconds(timeout + 30)))
                 link.isBack()
             } catch let error as TransportError {

@@ -42,10 +42,10 @@ struct ComponentSettings: Codable, Sendable, Hashable {
     /// Reads a static pod's manifest; of several containers, the one called `program` counts, or else the first.
     init(manifest text: String, program: String) throws {
         let pod = try JSONValue(yaml: text)
-        var spec = pod.value(at: "spec")?.objectValue ?? [:]
+        var spec = pod["spec"]?.objectValue ?? [:]
         var containers = spec.removeValue(forKey: "containers")?.arrayValue ?? []
         guard !containers.isEmpty else { throw OperatorMessage.refusal("it has no container") }
-        let place = containers.firstIndex { $0.value(at: "name") == .string(program) } ?? 0
+        let place = containers.firstIndex { $0["name"] == .string(program) } ?? 0
         var container = containers.remove(at: place).objectValue ?? [:]
         func take(_ key: String) -> [JSONValue] { container.removeValue(forKey: key)?.arrayValue ?? [] }
 
@@ -92,11 +92,11 @@ struct ComponentSettings: Codable, Sendable, Hashable {
         for mount in mounts {
             var volume = ControlPlaneSettings.Volume()
             volume.name = Self.name(of: mount)
-            volume.mountPath = path(mount.value(at: "mountPath")) ?? ""
-            volume.readOnly = mount.value(at: "readOnly") == .string("true")
+            volume.mountPath = path(mount["mountPath"]) ?? ""
+            volume.readOnly = mount["readOnly"] == .string("true")
             let source = sources.first { Self.name(of: $0) == volume.name } ?? .null
             let isPlain = Set((mount.objectValue ?? [:]).keys).isSubset(of: ["name", "mountPath", "readOnly"])
-            if isPlain, let hostPath = path(source.value(at: "hostPath", "path")) {
+            if isPlain, let hostPath = path(source["hostPath", "path"]) {
                 volume.hostPath = hostPath
                 volumes.append(volume)
             } else {
@@ -115,9 +115,9 @@ struct ComponentSettings: Codable, Sendable, Hashable {
     /// Records the probes without their host, path and port, which kubeadm derives from its version and from the flags.
     private mutating func readProbes(in container: inout [String: JSONValue]) {
         var ports = container.removeValue(forKey: "ports")?.arrayValue ?? []
-        if let request = container["livenessProbe"]?.value(at: "httpGet"), request.value(at: "httpHeaders") == nil {
-            func text(_ key: String) -> String? { request.value(at: key)?.stringValue }
-            let named = ports.first { Self.name(of: $0) == text("port") }?.value(at: "containerPort")?.stringValue
+        if let request = container["livenessProbe"]?["httpGet"], request["httpHeaders"] == nil {
+            func text(_ key: String) -> String? { request[key]?.stringValue }
+            let named = ports.first { Self.name(of: $0) == text("port") }?["containerPort"]?.stringValue
             if let port = Int(named ?? text("port") ?? "") {
                 let scheme = (text("scheme") ?? "http").lowercased()
                 liveness = Request(scheme: scheme, host: text("host"), port: port, path: text("path") ?? "/")
@@ -136,9 +136,9 @@ struct ComponentSettings: Codable, Sendable, Hashable {
 
     private mutating func readMetadata(of pod: JSONValue) {
         let noted = "kubeadm.kubernetes.io/kube-apiserver.advertise-address.endpoint"
-        endpoint = pod.value(at: "metadata", "annotations", noted)?.stringValue
+        endpoint = pod["metadata", "annotations", noted]?.stringValue
         for kind in ["label", "annotation"] {
-            for (key, value) in pod.value(at: "metadata", kind + "s")?.objectValue ?? [:] {
+            for (key, value) in pod["metadata", kind + "s"]?.objectValue ?? [:] {
                 let isBookkeeping = key.hasPrefix("rollbook.io/") || key.hasPrefix("kubeadm.kubernetes.io/")
                 if !isBookkeeping { note(value, as: "\(kind).\(key)") }
             }
@@ -166,9 +166,9 @@ struct ComponentSettings: Codable, Sendable, Hashable {
         case .object(let entries):
             let left = entries.compactMapValues { pruned($0, unset: unset) }
             return left.isEmpty ? nil : .object(left)
-        case .bool, .integer, .unsigned: return value
+        case .bool, .integer, .unsigned, .fraction: return value
         }
     }
 
-    private static func name(of value: JSONValue) -> String { value.value(at: "name")?.stringValue ?? "" }
+    private static func name(of value: JSONValue) -> String { value["name"]?.stringValue ?? "" }
 }

@@ -9,7 +9,8 @@ struct NodeReadyGate: Gate {
     static let summary = "Nodes are Ready, renew their leases and are not cordoned by a run; after a batch, its nodes"
 
     @Parameter("the version that the kubelets must have") var version: KubernetesVersion?
-    @Parameter("\(LaterHops.help); a kubelet that may wait for them need not have the version") var then: [String] = []
+    @Parameter("\(LaterMinors.help); a kubelet that may wait for them need not have the version") var then: [String] =
+        []
 
     func facts(in cluster: Cluster) -> [FactRequest] { KubernetesAPI.facts(in: cluster) }
 
@@ -24,7 +25,7 @@ struct NodeReadyGate: Gate {
         let hosts = facts.cluster.hosts.filter { batch.contains($0.name) && ($0.role == .master || $0.role == .worker) }
         let api = try await KubernetesAPI.chosen(facts, avoiding: batch.count == 1 ? batch.first : nil, orItself: true)
         let seen = try await facts.read(ClusterNodes(api), on: api.master.name)
-        let later = try LaterHops(then)
+        let later = try LaterMinors(then)
         var problems: [Obstacle] = []
         var remarks: [String] = []
         for host in hosts {
@@ -40,7 +41,7 @@ struct NodeReadyGate: Gate {
             return .closed(problems.refusal())
         }
         let at = then.isEmpty ? version.map { " at \($0)" } ?? "" : ""
-        return .open(detail: "\(hosts.count == 1 ? "1 node" : "\(hosts.count) nodes") Ready\(at)", remarks: remarks)
+        return .open(detail: "\(counted(hosts.count, "node")) Ready\(at)", remarks: remarks)
     }
 }
 

@@ -18,7 +18,7 @@ package struct CertificateExpiry: Codable, Sendable, Hashable {
     package var reminder: Int64? { Self.reminders.last { daysLeft <= $0 } }
 
     package var text: String {
-        let when = daysLeft > 0 ? "expires in \(daysLeft) day\(daysLeft == 1 ? "" : "s")" : "has expired"
+        let when = daysLeft > 0 ? "expires in \(counted(Int(daysLeft), "day"))" : "has expired"
         return "\(path) on \(host) \(when) (\(end.date)); renew with: \(next)"
     }
 

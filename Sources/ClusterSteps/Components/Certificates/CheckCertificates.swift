@@ -64,7 +64,7 @@ struct CheckCertificates: PreflightCheck {
         let same = told.filter { files.contains($0.path) }.compactMap(\.port).map(String.init).joined(separator: ", ")
         let count = told.count { $0.place != .served }
         return .ok(
-            "\(count) certificate\(count == 1 ? "" : "s")\(same.isEmpty ? "" : ", served as in the files on \(same)"); "
+            "\(counted(count, "certificate"))\(same.isEmpty ? "" : ", served as in the files on \(same)"); "
                 + "the first, \(told.first { $0.notAfter == first }?.path ?? ""), ends in \(Self.days(value.now, first))"
         )
     }

@@ -26,16 +26,16 @@ struct StaticPodReaders: ChangingFact {
         let texts = try FileTexts(command: command, takesAnyBytes: true).parse(answer)
         // The kubelet also ignores a file that is not valid YAML.
         let others = texts.filter { !own.contains($0.key) }.sorted { $0.key < $1.key }
-        return others.compactMap { try? JSONValue(yaml: $0.value).value(at: "spec") }.flatMap(readers)
+        return others.compactMap { try? JSONValue(yaml: $0.value)["spec"] }.flatMap(readers)
     }
 
     private func readers(in pod: JSONValue) -> [Reader] {
         // With any other policy, the kubelet would not restart the container.
-        guard (pod.value(at: "restartPolicy")?.stringValue ?? "Always") == "Always" else { return [] }
-        let volumes = pod.value(at: "volumes")?.arrayValue ?? []
-        return (pod.value(at: "containers")?.arrayValue ?? []).compactMap { container in
-            let all = (container.value(at: "volumeMounts")?.arrayValue ?? []).compactMap { mount in
-                reader(container, mount, of: volumes.first { $0.value(at: "name") == mount.value(at: "name") })
+        guard (pod["restartPolicy"]?.stringValue ?? "Always") == "Always" else { return [] }
+        let volumes = pod["volumes"]?.arrayValue ?? []
+        return (pod["containers"]?.arrayValue ?? []).compactMap { container in
+            let all = (container["volumeMounts"]?.arrayValue ?? []).compactMap { mount in
+                reader(container, mount, of: volumes.first { $0["name"] == mount["name"] })
             }
             return all.first(where: \.readsKubeconfig) ?? all.first
         }
@@ -43,11 +43,11 @@ struct StaticPodReaders: ChangingFact {
 
     private func reader(_ container: JSONValue, _ mount: JSONValue, of volume: JSONValue?) -> Reader? {
         func plain(_ path: String) -> String { "/" + path.split(separator: "/").joined(separator: "/") }
-        guard let name = container.value(at: "name")?.stringValue, isSafeName(name),
-            let place = mount.value(at: "mountPath")?.stringValue,
-            let source = volume?.value(at: "hostPath", "path")?.stringValue
+        guard let name = container["name"]?.stringValue, isSafeName(name),
+            let place = mount["mountPath"]?.stringValue,
+            let source = volume?["hostPath", "path"]?.stringValue
         else { return nil }
-        let mounted = plain(source + "/" + (mount.value(at: "subPath")?.stringValue ?? ""))
+        let mounted = plain(source + "/" + (mount["subPath"]?.stringValue ?? ""))
         let kubeconfigs = KubeadmCertificate.all(in: paths).map(\.path).filter { $0.hasSuffix(".conf") }
         let readsKubeconfig = mounted == paths.kubernetes || kubeconfigs.contains(mounted)
         guard readsKubeconfig || (mounted + "/").hasPrefix(paths.pki + "/") else { return nil }
@@ -71,7 +71,7 @@ extension StepContext {
     }
 
     func restart(_ reader: StaticPodReaders.Reader, waiting: Bool) async throws {
-        progress("restarts \(reader.container)")
+        progress("restarting \(reader.container)")
         let arguments = [reader.container, reader.hostPath, reader.mountPath, waiting ? "wait" : "no"]
         try await output(of: RemoteCommand(Script.restartReader, arguments), deadline: .minutes(7))
     }

@@ -31,7 +31,7 @@ package struct DatabaseGrowth: Sendable, Hashable {
     package static func text(of trend: DatabaseTrend) -> String {
         let evidence = "over \(trend.backups) backups in \(displayName(trend.span))"
         guard let rate = trend.bytesPerDay else {
-            return "growth is not known yet: \(trend.backups) backup\(trend.backups == 1 ? "" : "s") to compare"
+            return "growth is not known yet: \(counted(trend.backups, "backup")) to compare"
                 + (trend.backups > 1 ? " within \(displayName(trend.span))" : "")
                 + ", \(DatabaseTrend.leastBackups) over \(displayName(DatabaseTrend.leastSpan)) are needed"
         }

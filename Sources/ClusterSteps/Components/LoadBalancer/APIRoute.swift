@@ -108,22 +108,22 @@ struct APIRoute {
     }
 
     /// The pools to check: this cluster's, or else those that its clients would reach.
-    var judged: [Section] {
+    var toCheck: [Section] {
         if case .own(let pools) = ownership { return pools.map { sections[$0] } }
         return pools(behind: reached.isEmpty ? listeners : reached).map { sections[$0] }
     }
 
     /// The masters that the checked pools do not list.
     var missingMasters: [Host] {
-        let servers = judged.flatMap(\.servers)
+        let servers = toCheck.flatMap(\.servers)
         return cluster.hosts(in: .master).filter { master in !servers.contains { $0.likeness(to: master) != nil } }
     }
 
     /// The masters that certainly get no clients this way; none where a template or an unknown name may stand for them.
     var unservedMasters: [Host] {
-        guard case .own = ownership, !judged.contains(where: \.hasTemplate) else { return [] }
+        guard case .own = ownership, !toCheck.contains(where: \.hasTemplate) else { return [] }
         let masters = cluster.hosts(in: .master)
-        let hasUnknownName = judged.flatMap(\.servers).contains { server in
+        let hasUnknownName = toCheck.flatMap(\.servers).contains { server in
             IPAddress(server.address) == nil && !masters.contains { server.likeness(to: $0) != nil }
         }
         return hasUnknownName ? [] : missingMasters

@@ -50,7 +50,7 @@ extension KeepalivedConfiguration.Instance {
 extension HAProxyBackends {
     /// What slow checks cost clients; nil if they are fast enough.
     func slowness(for cluster: Cluster) -> String? {
-        let servers = APIRoute(sections, of: cluster).judged.flatMap(\.servers)
+        let servers = APIRoute(sections, of: cluster).toCheck.flatMap(\.servers)
         guard let seconds = servers.compactMap(\.seconds).max(), seconds > FailoverReview.slow else { return nil }
         return "HAProxy's checks send clients to a dead API server for up to \(seconds) s"
     }

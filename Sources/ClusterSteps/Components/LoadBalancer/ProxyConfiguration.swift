@@ -239,7 +239,7 @@ package struct ProxyConfiguration {
 
     /// Faults that pass the program's own check, but would hurt clients.
     package func faults(masters: [Host]) -> [String] {
-        let pools = wholeRoute.judged
+        let pools = wholeRoute.toCheck
         guard !pools.isEmpty else { return ["nothing passes port \(port) on to a list of servers"] }
         let servers = pools.flatMap(\.servers)
         let missing = masters.filter { master in !servers.contains { $0.isAPIServer(of: master, in: cluster) } }

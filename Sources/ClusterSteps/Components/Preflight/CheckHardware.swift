@@ -26,7 +26,7 @@ struct CheckHardware: PreflightCheck {
 
     func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
         let size = try await facts.read(HardwareSize(), on: host.name)
-        let found = "\(size.processors) processor\(size.processors == 1 ? "" : "s"), \(size.memory) MiB of memory"
+        let found = "\(counted(size.processors, "processor")), \(size.memory) MiB of memory"
         var short: [String] = []
         if size.processors < Self.leastProcessors { short.append("\(Self.leastProcessors) processors") }
         if size.memory < Self.leastMemory { short.append("\(Self.leastMemory) MiB") }

@@ -119,7 +119,7 @@ struct CheckLoadBalancer: PreflightCheck {
                 "sysctl -w net.ipv4.ip_nonlocal_bind=1, and the same in /etc/sysctl.d"
             )
         }
-        let sections = route.judged
+        let sections = route.toCheck
         let name = sections.first?.name ?? accepting[0].name
         let pool = "\(program)'s \(isNginx ? "upstream" : "backend") \(name)"
         let masters = cluster.hosts(in: .master)

@@ -60,7 +60,7 @@ struct CheckSwap: FixingCheck {
         if !state.fstab.isEmpty {
             changes.append(
                 PlannedChange(
-                    "comment out \(state.fstab.count) line\(state.fstab.count == 1 ? "" : "s") of /etc/fstab",
+                    "comment out \(counted(state.fstab.count, "line")) of /etc/fstab",
                     diff: state.fstab.flatMap { ["- \($0)", "+ # rollbook: \($0)"] },
                     commands: [
                         "cp -a /etc/fstab /etc/fstab.rollbook-before", "rewrite /etc/fstab, then rename",

@@ -7,8 +7,6 @@ struct DesignAdvice {
     private var cluster: Cluster { facts.cluster }
     private static let addHosts = "add hosts to the inventory, then: rollbook run node-join"
 
-    private static func count(_ number: Int, _ word: String) -> String { "\(number) \(word)\(number == 1 ? "" : "s")" }
-
     private static func outcome(_ read: String, isMet: Bool, next: String) -> Advice.Outcome {
         isMet ? .met(read: read) : .remark(read: read, next: next)
     }
@@ -17,7 +15,7 @@ struct DesignAdvice {
         let named = cluster.hosts(in: .master)
         // If the inventory has fewer than three masters, it does not matter whether they have joined.
         let count = named.count < 3 ? named.count : try named.compactMap(facts.nodes.get().node).count
-        return Self.outcome(Self.count(count, "master"), isMet: count >= 3, next: Self.addHosts)
+        return Self.outcome(counted(count, "master"), isMet: count >= 3, next: Self.addHosts)
     }
 
     func members() throws(OperatorMessage) -> Advice.Outcome {
@@ -26,7 +24,7 @@ struct DesignAdvice {
             throw .refusal("no etcd member lists the others")
         }
         let voters = members.count { !$0.isLearner }
-        let read = "\(Self.count(voters, "voting member")), of which \(Quorum.tolerated(voters: voters)) may fail"
+        let read = "\(counted(voters, "voting member")), of which \(Quorum.tolerated(voters: voters)) may fail"
         let next =
             cluster.topology == .external
             ? "add or remove a member by hand, and in the inventory"
@@ -36,7 +34,7 @@ struct DesignAdvice {
 
     func balancers() -> Advice.Outcome {
         let count = cluster.hosts(in: .loadBalancer).count
-        let read = "\(Self.count(count, "load balancer")) and \(cluster.vip == nil ? "no" : "a") VIP in the inventory"
+        let read = "\(counted(count, "load balancer")) and \(cluster.vip == nil ? "no" : "a") VIP in the inventory"
         // A VIP without load balancers belongs to kube-vip or to an external device.
         let isMet = cluster.hosts(in: .master).count == 1 || cluster.vip != nil && count != 1
         return Self.outcome(
@@ -48,7 +46,7 @@ struct DesignAdvice {
 
     func workers() throws(OperatorMessage) -> Advice.Outcome {
         let count = try facts.nodes.get().nodes.count { !$0.isKeptForControlPlane }
-        return Self.outcome("\(Self.count(count, "node")) for applications", isMet: count >= 2, next: Self.addHosts)
+        return Self.outcome("\(counted(count, "node")) for applications", isMet: count >= 2, next: Self.addHosts)
     }
 
     func masterSize() throws(OperatorMessage) -> Advice.Outcome {
@@ -57,13 +55,13 @@ struct DesignAdvice {
         let small = try AdviceFacts.faults(on: facts.hardware) { _, size in
             // The kernel reports less memory than the machine has.
             size.processors < cores || size.memory < gigabytes * 900
-                ? "\(Self.count(size.processors, "core")), \(size.memory) MiB" : nil
+                ? "\(counted(size.processors, "core")), \(size.memory) MiB" : nil
         }
         guard let small else {
             return .met(read: "every master has \(cores) cores and \(gigabytes) GB for \(nodes) nodes")
         }
         return .remark(
-            read: "\(Self.count(nodes, "node")); \(small)",
+            read: "\(counted(nodes, "node")); \(small)",
             next:
                 "give them \(cores) cores and \(gigabytes) GB, one at a time, and wait for rollbook health in between"
         )
@@ -71,7 +69,7 @@ struct DesignAdvice {
 
     func topology() throws(OperatorMessage) -> Advice.Outcome {
         let nodes = try facts.nodes.get().nodes.count
-        let read = "\(cluster.topology.rawValue) etcd for \(Self.count(nodes, "node"))"
+        let read = "\(cluster.topology.rawValue) etcd for \(counted(nodes, "node"))"
         return Self.outcome(
             read,
             isMet: cluster.topology == .external || nodes <= 500,
@@ -124,7 +122,7 @@ struct DesignAdvice {
         let open = masters.filter { !$0.isKeptForControlPlane }
         let pods = masters.reduce(0) { $0 + (load.nodes[$1.name]?.applications ?? 0) }
         let read =
-            "\(Self.count(pods, "pod")) of applications on masters, \(Self.count(open.count, "master")) without the taint"
+            "\(counted(pods, "pod")) of applications on masters, \(counted(open.count, "master")) without the taint"
         let next =
             open.isEmpty
             ? "find their tolerations: kubectl get pods -A -o wide --field-selector spec.nodeName=\(masters.first { load.nodes[$0.name]?.applications != 0 }?.name ?? "MASTER")"

@@ -82,7 +82,7 @@ struct SecurityAdvice {
             return nil
         }
         return open.map { .remark(read: $0, next: Self.inKubelets("readOnlyPort: 0")) }
-            ?? .met(read: "closed on \(facts.exposure.count) nodes")
+            ?? .met(read: "closed on \(counted(facts.exposure.count, "node"))")
     }
 
     func plainSecrets() throws(OperatorMessage) -> Advice.Outcome {

@@ -43,16 +43,16 @@ struct Drill {
         for host in context.cluster.hosts where host.roles != [.worker] {
             try await context.output(of: RemoteCommand(Script.drillAbsent), on: host)
         }
-        try await tellClients(
+        try await sendToClients(
             "start",
             [
                 context.cluster.vip ?? "", "\(context.cluster.loadBalancerPort)",
                 "\(duration.components.seconds + 300)", Script.drillClients.description,
             ]
         )
-        try await tellClients("note", ["before: \(await holders())"])
+        try await sendToClients("note", ["before: \(await holders())"])
         do { try await startFault() } catch let refusal as OperatorMessage {
-            try await tellClients("stop")
+            try await sendToClients("stop")
             throw refusal
         }
     }
@@ -66,12 +66,12 @@ struct Drill {
             next: Diagnosis.journal(of: "rollbook-drill", on: context.target.name)
         ) {
             guard try await isArmed() else { return nil }
-            let gap = DrillResult.Client.all(in: try await tellClients("look")).gap("new")
+            let gap = DrillResult.Client.all(in: try await sendToClients("look")).gap("new")
             if gap > limit {
                 try await context.output(of: RemoteCommand(Script.drillHeal))
             } else if !hasLooked, try await age() ?? .zero >= duration * 0.6 {
                 hasLooked = true
-                try await tellClients(
+                try await sendToClients(
                     "note",
                     ["meanwhile: \(await holders(besides: fault == .master ? [context.target.name] : []))"]
                 )
@@ -85,11 +85,11 @@ struct Drill {
         let seconds = try await age()?.components.seconds ?? 0
         // The VIP may move back, which clients also notice. The next drill must find the VIP on its final host.
         if context.target.host?.has(.loadBalancer) == true { try await context.time.sleep(for: .seconds(6)) }
-        let notes = try await tellClients("note", ["whole again within \(seconds) s: \(await holders())"]).lines
+        let notes = try await sendToClients("note", ["whole again within \(seconds) s: \(await holders())"]).lines
         return (notes + [Self.blindSpot(of: fault, on: context.target)].compactMap(\.self)).joined(separator: "; ")
     }
 
-    func finish() async throws -> [DrillResult.Client] { DrillResult.Client.all(in: try await tellClients("stop")) }
+    func finish() async throws -> [DrillResult.Client] { DrillResult.Client.all(in: try await sendToClients("stop")) }
 
     private func holders(besides silent: [HostName] = []) async -> String {
         let facts = context.freshFacts()
@@ -112,7 +112,7 @@ struct Drill {
     }
 
     @discardableResult
-    private func tellClients(_ action: String, _ arguments: [String] = []) async throws -> String {
+    private func sendToClients(_ action: String, _ arguments: [String] = []) async throws -> String {
         try await context.output(
             of: RemoteCommand(
                 Script.drillObserver,

@@ -115,8 +115,8 @@ struct InitCluster: RepeatableStep {
         for master in target.present(facts.cluster.hosts(in: .master)) {
             guard try await !facts.read(FileDigests([FirstSettings.keyFile]), on: master.name).isEmpty else { continue }
             // Reuse the key file from an earlier attempt that never finished creating a cluster.
-            let traces = try await facts.leftovers(on: master.name)
-            if !traces.run.isEmpty, !traces.isDone { continue }
+            let leftovers = try await facts.leftovers(on: master.name)
+            if !leftovers.run.isEmpty, !leftovers.isDone { continue }
             throw OperatorMessage.refusal(
                 "\(master.name) has \(FirstSettings.keyFile), which may hold the keys of an earlier cluster",
                 next: "move it away; or name it as encryption-provider-config in a settings file"

@@ -72,7 +72,7 @@ struct RecordEtcd: RepeatableStep {
 
     static func withFlags(for release: EtcdRelease, renames: Bool, in text: String) throws -> String {
         // A mapping in v1beta3, and a list since v1beta4.
-        let given = try JSONValue(yaml: text).value(at: "etcd", "local", "extraArgs")
+        let given = try JSONValue(yaml: text)["etcd", "local", "extraArgs"]
         var flags = (given?.objectValue ?? [:]).compactMapValues(\.stringValue)
         for item in given?.arrayValue ?? [] {
             flags[item["name"]?.stringValue ?? ""] = item["value"]?.stringValue ?? ""

@@ -12,9 +12,9 @@ enum NewMember {
         orUnused: Bool = false,
         _ facts: any FactReader
     ) async throws {
-        let traces = try await facts.leftovers(on: host)
-        guard traces.run != own?.text, !(orUnused && traces.isUnusedEtcdHost) else { return }
-        try traces.requireEmpty(next: ClusterLeftovers.adviceForEtcdHost)
+        let leftovers = try await facts.leftovers(on: host)
+        guard leftovers.run != own?.text, !(orUnused && leftovers.isUnusedEtcdHost) else { return }
+        try leftovers.requireEmpty(next: ClusterLeftovers.adviceForEtcdHost)
         let etcd = ExternalEtcd(facts.cluster)
         let installed = try await UnboundFacts(facts).read(EtcdInstallation(paths: facts.cluster.paths), on: host)
         let authority = try await facts.read(FileDigests([etcd.authority, etcd.authorityKey]), on: host)

@@ -9,7 +9,7 @@ struct CompatibleGate: Gate {
     static let summary = "No release on the way to a version refuses the hosts, flags, feature gates or APIs in use"
 
     @Parameter("the version to upgrade to") var version: KubernetesVersion
-    @Parameter(LaterHops.help) var then: [String] = []
+    @Parameter(LaterMinors.help) var then: [String] = []
     @Parameter("the names of findings that do not close the gate") var ignore: [String] = []
     @Parameter("the value that kubeadm.upgrade will get") var ignorePreflightErrors: [String] = []
 
@@ -20,7 +20,7 @@ struct CompatibleGate: Gate {
                 [
                     FactRequest(OperatingSystem(), on: node.name), FactRequest(ContainerRuntime(), on: node.name),
                     FactRequest(NodeSettings(cluster.paths), on: node.name),
-                    FactRequest(KubeletFlags(cluster.paths, judgedBy: destination), on: node.name),
+                    FactRequest(KubeletFlags(cluster.paths, checkedBy: destination), on: node.name),
                 ]
             }
     }
@@ -30,7 +30,7 @@ struct CompatibleGate: Gate {
     }
 
     func evaluate(_ facts: any FactReader, on occasion: GateOccasion) async throws -> GateVerdict {
-        let hops = [version] + (try LaterHops(then).versions)
+        let hops = [version] + (try LaterMinors(then).versions)
         let api = try await KubernetesAPI.chosen(facts)
         let nodes = try await facts.read(ClusterNodes(api), on: api.master.name)
         let planned = facts.cluster.nodes.filter { !occasion.spares($0) && !occasion.without.contains($0.name) }

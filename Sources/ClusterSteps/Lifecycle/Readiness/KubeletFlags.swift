@@ -6,7 +6,7 @@ struct KubeletFlags: ChangingFact {
     static let name = "kubelet.flags"
     let command: RemoteCommand
 
-    init(_ paths: ClusterPaths, judgedBy version: KubernetesVersion) {
+    init(_ paths: ClusterPaths, checkedBy version: KubernetesVersion) {
         command = RemoteCommand(Script.kubeletFlags, [paths.kubernetes, FetchedPrograms.path(of: "kubelet", version)])
     }
 

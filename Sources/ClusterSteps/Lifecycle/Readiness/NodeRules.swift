@@ -23,7 +23,7 @@ struct NodeRules {
             check(runtime, on: name, &readiness)
         }
         var gates: [UsedGate] = []
-        let question = KubeletFlags(facts.cluster.paths, judgedBy: readiness.destination)
+        let question = KubeletFlags(facts.cluster.paths, checkedBy: readiness.destination)
         if let found = await readiness.look(at: question, on: name, for: "the kubelet's flags", facts) {
             check(found, on: name, at: kubelet, &readiness)
             for flag in found.flags where flag.name == "feature-gates" {

@@ -35,7 +35,7 @@ struct LostHosts {
         var lines = ["- \(names) must be powered off: anything still running there would serve the old cluster"]
         if members.after < members.before {
             lines.append(
-                "- etcd has \(members.after) member\(members.after == 1 ? "" : "s") afterwards, not \(members.before): "
+                "- etcd has \(counted(members.after, "member")) afterwards, not \(members.before): "
                     + (spare == 0 ? "none may fail" : "\(spare) may fail") + " until the others are back"
             )
         }

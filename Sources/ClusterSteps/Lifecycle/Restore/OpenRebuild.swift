@@ -63,7 +63,7 @@ struct OpenRebuild: ConsequentialStep {
                 next: "remove it from the inventory, and name it in --powered-off"
             )
         }
-        try await requireBareMasters(plane, facts)
+        try await requireEmptyMasters(plane, facts)
         try await requireSilence(plane, facts, target)
         try await requireTrust(in: plane.manifest, facts, target)
         for succession in plane.successions { try requireEncryptionKeys(of: succession.old) }
@@ -82,7 +82,7 @@ struct OpenRebuild: ConsequentialStep {
         return plane
     }
 
-    private func requireBareMasters(_ plane: LostControlPlane, _ facts: any FactReader) async throws {
+    private func requireEmptyMasters(_ plane: LostControlPlane, _ facts: any FactReader) async throws {
         for host in plane.successions.map(\.host) {
             // Otherwise, the host that was found empty might not be the host that has the old master's address.
             if case .seen(let own) = await UnboundFacts(facts).look(

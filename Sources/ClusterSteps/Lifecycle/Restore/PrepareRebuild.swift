@@ -34,7 +34,7 @@ struct PrepareRebuild: RepeatableStep {
         step.rebuiltDriver = Self.cgroupDriver(of: old)
         step.images = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"].compactMap { pod in
             let manifest = old.files.text(of: "\(target.cluster.paths.kubernetes)/manifests/\(pod).yaml") ?? ""
-            return (try? JSONValue(yaml: manifest))?.value(at: "spec", "containers")?.arrayValue?.first?["image"]?
+            return (try? JSONValue(yaml: manifest))?["spec", "containers"]?.arrayValue?.first?["image"]?
                 .stringValue
         }
         return step

@@ -113,12 +113,12 @@ struct RebuildNeeds {
 
     private mutating func hostPaths(of manifest: String, in file: String) -> [(path: String, type: String)] {
         var volumes: [JSONValue] = []
-        do { volumes = try JSONValue(yaml: manifest).value(at: "spec", "volumes")?.arrayValue ?? [] } catch {
+        do { volumes = try JSONValue(yaml: manifest)["spec", "volumes"]?.arrayValue ?? [] } catch {
             unreadable[file] = error.event
         }
         return volumes.compactMap { volume in
-            volume.value(at: "hostPath", "path")?.stringValue.map {
-                ($0.replacing(/(.)\/+$/) { $0.1 }, volume.value(at: "hostPath", "type")?.stringValue ?? "")
+            volume["hostPath", "path"]?.stringValue.map {
+                ($0.replacing(/(.)\/+$/) { $0.1 }, volume["hostPath", "type"]?.stringValue ?? "")
             }
         }
     }

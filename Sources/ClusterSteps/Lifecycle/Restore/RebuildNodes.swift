@@ -33,7 +33,7 @@ struct RebuildNodes: RepeatableStep {
     func perform(_ context: StepContext) async throws -> StepNote {
         let plane = try await LostControlPlane(backup: backup, identity: identity, context.facts, context.target)
         let api = try await KubernetesAPI.chosen(context.freshFacts())
-        func node(_ name: String) async throws -> ObjectValue? {
+        func node(_ name: String) async throws -> JSONValue? {
             let path = "/api/v1/nodes/\(name)"
             return try await context.freshFacts().read(
                 LiveObjects(api: api, paths: [path], wanted: [path]),
@@ -71,20 +71,20 @@ struct RebuildNodes: RepeatableStep {
     }
 
     /// Taints below `node.kubernetes.io` report a Node's condition, so each Node keeps its own.
-    static func patch(of new: ObjectValue, toSucceed old: ObjectValue) -> ObjectValue {
-        func taints(_ node: ObjectValue, ofCondition: Bool) -> [ObjectValue] {
+    static func patch(of new: JSONValue, toSucceed old: JSONValue) -> JSONValue {
+        func taints(_ node: JSONValue, ofCondition: Bool) -> [JSONValue] {
             (node["spec", "taints"]?.items ?? []).filter {
-                ($0["key"]?.text ?? "").hasPrefix("node.kubernetes.io/") == ofCondition
+                ($0["key"]?.stringValue ?? "").hasPrefix("node.kubernetes.io/") == ofCondition
             }
         }
-        var patch = ObjectValue.fields([:])
+        var patch = JSONValue.object([:])
         patch["metadata", "resourceVersion"] = new["metadata", "resourceVersion"]
-        patch["metadata", "labels"] = .fields(
+        patch["metadata", "labels"] = .object(
             (old["metadata", "labels"]?.entries ?? [:]).filter { !ownLabels.contains($0.key) }
         )
         let socket = "kubeadm.alpha.kubernetes.io/cri-socket"
         patch["metadata", "annotations", socket] = old["metadata", "annotations", socket]
-        patch["spec", "taints"] = .list(taints(old, ofCondition: false) + taints(new, ofCondition: true))
+        patch["spec", "taints"] = .array(taints(old, ofCondition: false) + taints(new, ofCondition: true))
         return patch
     }
 }

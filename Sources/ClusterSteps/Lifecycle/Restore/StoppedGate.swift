@@ -46,7 +46,7 @@ struct StoppedGate: Gate {
             )
         }
         return .open(
-            detail: "stopped: etcd on \(etcd.count) hosts, the control plane on \(masters.count)",
+            detail: "stopped: etcd on \(counted(etcd.count, "host")), the control plane on \(masters.count)",
             remarks: []
         )
     }

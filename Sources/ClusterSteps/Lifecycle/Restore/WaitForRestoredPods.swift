@@ -133,18 +133,20 @@ struct WaitForRestoredPods: RepeatableStep {
     /// The warning events of the namespace, newest first.
     ///
     /// The events only add detail to a message, so it is not a failure if they cannot be read.
-    private func warningEvents(_ api: KubernetesAPI, _ context: StepContext) async -> [ObjectValue] {
+    private func warningEvents(_ api: KubernetesAPI, _ context: StepContext) async -> [JSONValue] {
         let path = "/api/v1/namespaces/\(namespace)/events?fieldSelector=type%3DWarning"
         let fact = LiveObjects(api: api, paths: [path], wanted: [], whole: [path])
         guard case .seen(let live) = await context.freshFacts().look(at: fact, on: api.master.name) else { return [] }
-        func time(_ event: ObjectValue) -> String { event["lastTimestamp"]?.text ?? event["eventTime"]?.text ?? "" }
+        func time(_ event: JSONValue) -> String {
+            event["lastTimestamp"]?.stringValue ?? event["eventTime"]?.stringValue ?? ""
+        }
         return live.objects.values.sorted { time($0) > time($1) }
     }
 
     /// The reason that Kubernetes gives for a shortfall, redacted.
     ///
     /// The reason may include the output of a probe, which can contain a password.
-    private func reason(for shortfall: Shortfall, _ events: [ObjectValue]) -> String {
+    private func reason(for shortfall: Shortfall, _ events: [JSONValue]) -> String {
         guard !shortfall.family.isEmpty else { return "it is not in the cluster" }
         let uids = shortfall.family.compactMap { $0.value["metadata", "uid"] }
         let event = events.first { $0["involvedObject", "uid"].map(uids.contains) == true }

@@ -14,11 +14,11 @@ struct FetchUpgrade: RepeatableStep {
     static let controlPlane = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"]
 
     @Parameter("the version to upgrade to") var version: KubernetesVersion
-    @Parameter("\(LaterHops.help); the binaries of the last one are fetched too") var then: [String] = []
+    @Parameter("\(LaterMinors.help); the binaries of the last one are fetched too") var then: [String] = []
 
     func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(KubernetesPackages(), on: target.name)] }
 
-    private var destination: KubernetesVersion { get throws { try LaterHops(then).versions.last ?? version } }
+    private var destination: KubernetesVersion { get throws { try LaterMinors(then).versions.last ?? version } }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let found = try await UnboundFacts(facts).read(KubernetesPackages(), on: target.name)

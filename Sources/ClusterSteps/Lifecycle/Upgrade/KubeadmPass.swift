@@ -14,11 +14,11 @@ enum KubeadmPass: String, ParameterValue, CaseIterable {
     func reasonToSkip(
         on host: Host,
         _ version: KubernetesVersion,
-        isLastHop: Bool,
+        isLastMinor: Bool,
         _ facts: any FactReader
     ) async -> String? {
         guard self != .any else { return nil }
-        var isShared = isLastHop
+        var isShared = isLastMinor
         if isShared, host.has(.master) { isShared = await Self.kubeletsStayLocal(at: version, facts) }
         if self == .own, isShared { return "it is upgraded together with its kubelet" }
         if self == .shared, !isShared { return "kubeadm runs in a separate pass" }

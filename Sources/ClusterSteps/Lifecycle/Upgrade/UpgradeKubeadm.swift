@@ -23,7 +23,7 @@ struct UpgradeKubeadm: Step {
     @Parameter("folder with patches of manifests on every host, in place of the inventory's paths.patches") var patches:
         String?
     @Parameter("kubeadm's preflight checks to ignore") var ignorePreflightErrors: [String] = []
-    @Parameter(LaterHops.help) var then: [String] = []
+    @Parameter(LaterMinors.help) var then: [String] = []
     @Parameter("own: only if kubeadm needs a pass before the kubelets; shared: only if it does not") var pass =
         KubeadmPass.any
 
@@ -49,7 +49,7 @@ struct UpgradeKubeadm: Step {
 
     func reasonToLeaveToAnother(_ facts: any FactReader, on target: StepTarget) async -> String? {
         guard let host = target.host else { return nil }
-        return await pass.reasonToSkip(on: host, version, isLastHop: then.isEmpty, facts)
+        return await pass.reasonToSkip(on: host, version, isLastMinor: then.isEmpty, facts)
     }
 
     /// kubectl supports only API servers within one minor version, so its upgrade cannot wait for the kubelet's.

@@ -15,7 +15,8 @@ struct UpgradeKubelet: Step {
     static let names = ["kubelet", "kubectl"]
 
     @Parameter("the version to upgrade to") var version: KubernetesVersion
-    @Parameter("\(LaterHops.help); a kubelet waits for them as long as the skew policy allows") var then: [String] = []
+    @Parameter("\(LaterMinors.help); a kubelet waits for them as long as the skew policy allows") var then: [String] =
+        []
 
     struct Output: Codable, Sendable {
         /// The versions that were replaced, by package.
@@ -49,7 +50,7 @@ struct UpgradeKubelet: Step {
         }
         if Self.isDone(found, version) { return .noop("the kubelet that runs is \(version)") }
         // Finish a half-replaced kubelet instead of letting it wait.
-        if found.isKubeletCurrent, let running = found.runningKubelet, try LaterHops(then).leave(kubelet: running) {
+        if found.isKubeletCurrent, let running = found.runningKubelet, try LaterMinors(then).leave(kubelet: running) {
             return .noop("the kubelet \(running) may wait for a later minor version")
         }
         if let installed = KubernetesVersion(kubelet.version), installed > version {

@@ -67,7 +67,7 @@ struct UpgradeReadyGate: Gate {
         guard !findings.refusals.isEmpty else {
             return .open(
                 detail: "from \(configured.kubernetesVersion) to \(target.tag): \(servers.count) API servers, "
-                    + "\(kubelets.count) kubelets",
+                    + "\(counted(kubelets.count, "kubelet"))",
                 remarks: findings.remarks
             )
         }

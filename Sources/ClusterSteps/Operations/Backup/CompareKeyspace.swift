@@ -48,7 +48,7 @@ package struct CompareKeyspace: Step {
     }
 
     /// The timeout for one member, allowing for a slow disk: one minute, plus one more per GiB.
-    static func patience(_ bytes: UInt64) -> Duration { .seconds(60 + Int64(clamping: bytes * 60 >> 30)) }
+    static func timeout(_ bytes: UInt64) -> Duration { .seconds(60 + Int64(clamping: bytes * 60 >> 30)) }
 
     package func perform(_ context: StepContext) async throws -> Output {
         var health = await EtcdHealth.now(context)
@@ -110,15 +110,15 @@ package struct CompareKeyspace: Step {
         let cluster = context.cluster
         let members = health.statuses.filter { $0.status.answers && $0.status.errors.isEmpty && !$0.status.isLearner }
         guard let revision = members.map(\.status.revision).min() else { return [] }
-        let patience = Self.patience(members.map(\.status.databaseInUseBytes).max() ?? 0)
+        let timeout = Self.timeout(members.map(\.status.databaseInUseBytes).max() ?? 0)
         let leaderLast = members.filter { !$0.status.isLeader } + members.filter(\.status.isLeader)
         var found: [MemberHash] = []
         for host in leaderLast.compactMap({ cluster.host(named: $0.host) }) {
             let command = RemoteCommand(
                 Script.compareKeyspace,
-                [cluster.paths.pki, String(revision), "\(patience.components.seconds)s"]
+                [cluster.paths.pki, String(revision), "\(timeout.components.seconds)s"]
             )
-            let limits = CommandLimits(deadline: patience + .seconds(60))
+            let limits = CommandLimits(deadline: timeout + .seconds(60))
             let answer = try await context.connection(to: host).run(command, limits: limits)
             guard answer.succeeded, let entry = try HashKVJSON.list(answer.output.text).first,
                 let hash = entry.HashKV.hash.flatMap({ UInt32(exactly: $0) })

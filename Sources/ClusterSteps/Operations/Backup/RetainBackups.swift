@@ -29,7 +29,7 @@ package struct RetainBackups: Step {
         let summary =
             victims.isEmpty
             ? "nothing to remove at present; \(decision.keep.count == 1 ? "1 backup stays" : "\(decision.keep.count) backups stay")"
-            : "remove \(victims.count) backups, keep \(decision.keep.count)"
+            : "remove \(counted(victims.count, "backup")), keep \(decision.keep.count)"
         return .change([PlannedChange(summary, diff: victims)])
     }
 

@@ -61,14 +61,14 @@ extension FactReader {
 
     /// Whether a host is already a node of the cluster; any other host must be empty.
     func isNode(_ host: Host, creating: Bool) async throws -> Bool {
-        let traces = try await leftovers(on: host.name)
-        if !creating, traces.files.contains(where: { $0.hasSuffix("/kubelet.conf") }),
-            traces.run.isEmpty || traces.isDone
+        let leftovers = try await self.leftovers(on: host.name)
+        if !creating, leftovers.files.contains(where: { $0.hasSuffix("/kubelet.conf") }),
+            leftovers.run.isEmpty || leftovers.isDone
         {
             let api = try await KubernetesAPI.chosen(self)
             if try await read(ClusterNodes(api), on: api.master.name).node(of: host) != nil { return true }
         }
-        try traces.requireEmpty()
+        try leftovers.requireEmpty()
         return false
     }
 }

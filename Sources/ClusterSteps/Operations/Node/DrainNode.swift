@@ -100,7 +100,7 @@ struct DrainNode: ConsequentialStep {
     /// Calls `kubectl drain` until no pod is left, the timeout expires, or kubectl reports a permanent refusal.
     private func evict(_ count: Int, from node: String, in context: StepContext, until end: Duration) async throws {
         var left = count
-        context.progress("\(left == 1 ? "1 pod" : "\(left) pods") to evict")
+        context.progress("\(counted(left, "pod")) to evict")
         var lastProblem: OperatorMessage?
         var refusals: [String] = []
         let last: Awaited<Void> = try await context.watch(within: end - context.time.uptime, every: .seconds(2)) {

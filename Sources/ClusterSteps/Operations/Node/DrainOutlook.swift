@@ -93,7 +93,7 @@ struct DrainOutlook: Sendable {
     /// What the plan says, in one line.
     var summary: String {
         guard !evicted.isEmpty else { return "no pods to evict" }
-        return "evict \(evicted.count == 1 ? "1 pod" : "\(evicted.count) pods"): \(Self.list(evicted))"
+        return "evict \(counted(evicted.count, "pod")): \(Self.list(evicted))"
     }
 
     /// Warnings about what the drain loses, and what delays it.

@@ -40,7 +40,7 @@ struct Membership {
             let voters = health.members.count { !$0.isLearner && $0 != member }
             let spare = Quorum.tolerated(voters: voters)
             return
-                "without it etcd has \(voters) voter\(voters == 1 ? "" : "s"), of which \(spare == 0 ? "NONE" : "\(spare)") may fail"
+                "without it etcd has \(counted(voters, "voter")), of which \(spare == 0 ? "NONE" : "\(spare)") may fail"
         }
     }
 

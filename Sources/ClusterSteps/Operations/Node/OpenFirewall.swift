@@ -35,8 +35,8 @@ struct OpenFirewall: RepeatableStep {
     private func podRanges(_ facts: any FactReader) async throws -> [CIDR] {
         if let named = facts.cluster.networks.pods { return [try CIDR(named)] }
         for master in facts.cluster.hosts(in: .master) {
-            let traces = await UnboundFacts(facts).look(at: ClusterLeftovers(facts.cluster.paths), on: master.name)
-            if case .seen(let found) = traces, found.files.isEmpty { continue }
+            let leftovers = await UnboundFacts(facts).look(at: ClusterLeftovers(facts.cluster.paths), on: master.name)
+            if case .seen(let found) = leftovers, found.files.isEmpty { continue }
             let known = BlockYAML(try await ConfigMapText.kubeadm(KubernetesAPI.chosen(facts)).read(facts))
             return (known["networking", "podSubnet"] ?? "").split(separator: ",").compactMap {
                 HostFirewall.range(String($0))

@@ -111,12 +111,12 @@ struct PrepareNode: RepeatableStep {
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let host = try target.requiredHost
         if !host.isNode {
-            let traces = try await facts.leftovers(on: host.name)
-            if version == nil, traces.isUnusedEtcdHost {
+            let leftovers = try await facts.leftovers(on: host.name)
+            if version == nil, leftovers.isUnusedEtcdHost {
                 try await requireOwnAddress(of: host, facts)
                 return .noop("already prepared by an earlier run")
             }
-            try traces.requireEmpty(next: ClusterLeftovers.adviceForEtcdHost)
+            try leftovers.requireEmpty(next: ClusterLeftovers.adviceForEtcdHost)
         } else if try await facts.isNode(host, creating: version != nil) {
             return .noop("already a node")
         }

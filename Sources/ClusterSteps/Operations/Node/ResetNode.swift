@@ -12,10 +12,10 @@ struct ResetNode: RepeatableStep {
     var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true) }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        let traces = try await facts.leftovers(on: target.name)
-        guard !traces.files.isEmpty else { return .noop("the host has no cluster files") }
+        let leftovers = try await facts.leftovers(on: target.name)
+        guard !leftovers.files.isEmpty else { return .noop("the host has no cluster files") }
         let unbound = UnboundFacts(facts)
-        try await requireOurs(target.name, traces, unbound)
+        try await requireOurs(target.name, leftovers, unbound)
         try await facts.requireRuntimeClient(on: target.name)
         let unit =
             try await hasMemberAsUnit(try target.requiredHost, unbound)
@@ -28,14 +28,18 @@ struct ResetNode: RepeatableStep {
     }
 
     /// Only the CA shows that a node belongs to this cluster, so a host without a CA must not be able to work as a node at all.
-    private func requireOurs(_ host: HostName, _ traces: ClusterLeftovers.Value, _ facts: any FactReader) async throws {
+    private func requireOurs(
+        _ host: HostName,
+        _ leftovers: ClusterLeftovers.Value,
+        _ facts: any FactReader
+    ) async throws {
         let check = "check its address in the inventory"
         let authority = CertificateAuthority(pki: facts.cluster.paths.pki)
         guard let own = try await facts.read(authority, on: host).fingerprint else {
-            if let folder = traces.otherDistribution {
+            if let folder = leftovers.otherDistribution {
                 throw OperatorMessage.refusal("the host has \(folder), which is not kubeadm's", next: check)
             }
-            guard let file = traces.files.first(where: { $0.hasSuffix("/kubelet.conf") }) else { return }
+            guard let file = leftovers.files.first(where: { $0.hasSuffix("/kubelet.conf") }) else { return }
             throw OperatorMessage.refusal(
                 "the host has \(file), but no readable \(facts.cluster.paths.pki)/ca.crt to show whose node it is",
                 next: "\(check); if that is right, install openssl there, or copy ca.crt from a master"

@@ -11,12 +11,12 @@ extension StepContext {
         ignoring: [String],
         prepare: (Bool) async throws -> [String: String]
     ) async throws -> String {
-        let traces = try await facts.leftovers(on: target.name)
-        try traces.requireEmpty(besides: run)
-        let isOwn = traces.run == run.text
-        if !isOwn || traces.attempt != "\(attempt)" && !traces.isDone {
+        let leftovers = try await facts.leftovers(on: target.name)
+        try leftovers.requireEmpty(besides: run)
+        let isOwn = leftovers.run == run.text
+        if !isOwn || leftovers.attempt != "\(attempt)" && !leftovers.isDone {
             try await claim("preparing")
-            let files = try await prepare(isOwn && !traces.files.isEmpty)
+            let files = try await prepare(isOwn && !leftovers.files.isEmpty)
             if let patches = try await KubeadmPatches(for: target, freshFacts()), let source = patches.source {
                 try await copy([patches.folder], from: source)
             }

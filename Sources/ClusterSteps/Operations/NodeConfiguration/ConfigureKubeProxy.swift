@@ -54,7 +54,7 @@ struct ConfigureKubeProxy: RepeatableStep {
     /// Source: `platformCleanup` of kube-proxy.
     private static func warnings(from old: String, to new: String) throws -> [PlannedChange] {
         func mode(_ text: String) throws -> String {
-            let named = try JSONValue(yaml: text).value(at: "mode")?.stringValue ?? ""
+            let named = try JSONValue(yaml: text)["mode"]?.stringValue ?? ""
             return named.isEmpty ? "iptables" : named
         }
         let modes = [try mode(old), try mode(new)]

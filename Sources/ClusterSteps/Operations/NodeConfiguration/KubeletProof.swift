@@ -88,7 +88,7 @@ struct KubeletProof {
     /// A note on the keys that a flag or a drop-in of this node overrides; nil if there are none, or if the kubelet does not answer.
     func overridden(_ change: ConfigurationChange, _ context: StepContext) async -> String? {
         guard let answer = try? await ask("configz", look(context), context),
-            let running = try? JSONValue(yaml: answer).value(at: "kubeletconfig")
+            let running = try? JSONValue(yaml: answer)["kubeletconfig"]
         else { return nil }
         let others = change.entries.compactMap { entry -> String? in
             // The kubelet puts its defaults in the place of zeros, and leaves out what is empty.

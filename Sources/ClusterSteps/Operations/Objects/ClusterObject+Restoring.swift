@@ -1,3 +1,5 @@
+import ClusterModel
+
 /// The rules for individual kinds: which parts of an object are restored, and in which order.
 extension ClusterObject {
     /// Says from which backup an object was restored.
@@ -9,11 +11,11 @@ extension ClusterObject {
     /// The object as its author would write it.
     ///
     /// Owners are added later, because the garbage collector deletes an object whose owner is missing.
-    var forCreating: ObjectValue {
+    var forCreating: JSONValue {
         var object = value
         if resource.hasStatusSubresource { object["status"] = nil }
         let kept = ["name", "namespace", "labels", "annotations", "finalizers"]
-        object["metadata"] = .fields((value["metadata"]?.entries ?? [:]).filter { kept.contains($0.key) })
+        object["metadata"] = .object((value["metadata"]?.entries ?? [:]).filter { kept.contains($0.key) })
         object["metadata", "annotations", Self.mark] = nil
         switch resource.fullName {
         case "deployments.apps":
@@ -35,7 +37,7 @@ extension ClusterObject {
                 object["metadata", "labels", label] = nil
                 object["spec", "template", "metadata", "labels", label] = nil
             }
-        case "secrets" where value["type"]?.text == "kubernetes.io/service-account-token":
+        case "secrets" where value["type"]?.stringValue == "kubernetes.io/service-account-token":
             // The token names the account's old UID; Kubernetes issues a new one.
             object["data"] = nil
             object["metadata", "annotations", "kubernetes.io/service-account.uid"] = nil
@@ -48,7 +50,7 @@ extension ClusterObject {
     }
 
     /// Why a live object is not overwritten with this one; nil where it can be.
-    func reasonToKeep(_ live: ObjectValue) -> String? {
+    func reasonToKeep(_ live: JSONValue) -> String? {
         if isStorage { return "storage is never overwritten" }
         if isOf("pods") || isOf("jobs.batch") { return "it cannot be changed; delete it first" }
         if let dataSource, ClusterObject(live, of: resource).dataSource?.value != dataSource.value {
@@ -59,7 +61,7 @@ extension ClusterObject {
         }
         guard isOf("statefulsets.apps") else { return nil }
         let deletesClaims = [value, live].contains {
-            $0["spec", "persistentVolumeClaimRetentionPolicy", "whenScaled"]?.text == "Delete"
+            $0["spec", "persistentVolumeClaimRetentionPolicy", "whenScaled"]?.stringValue == "Delete"
         }
         let hasOtherPods = ["replicas", "ordinals"].contains { value["spec", $0] != live["spec", $0] }
         return deletesClaims && hasOtherPods
@@ -69,7 +71,7 @@ extension ClusterObject {
     /// The live object with this one's content.
     ///
     /// The live object keeps its identity, its status and, for a Service, its address.
-    func overwriting(_ live: ObjectValue) -> ObjectValue {
+    func overwriting(_ live: JSONValue) -> JSONValue {
         var object = forCreating
         for key in ["uid", "resourceVersion", "ownerReferences", "finalizers"] {
             object["metadata", key] = live["metadata", key]
@@ -84,11 +86,11 @@ extension ClusterObject {
     /// The `managedFields` that the live object should have: the backup's, and those of whatever has written to it since.
     ///
     /// Without them, the next server-side apply of Helm, Flux or Argo CD fails with a conflict. Nil if there is nothing to fix.
-    func managedFields(for live: ObjectValue) -> ObjectValue? {
-        func isOurs(_ entry: ObjectValue) -> Bool { entry["manager"]?.text == Self.fieldManager }
+    func managedFields(for live: JSONValue) -> JSONValue? {
+        func isOurs(_ entry: JSONValue) -> Bool { entry["manager"]?.stringValue == Self.fieldManager }
         let present = live["metadata", "managedFields"]?.items ?? []
         let saved = (value["metadata", "managedFields"]?.items ?? []).filter {
-            $0["subresource"]?.text != "status" && !isOurs($0)
+            $0["subresource"]?.stringValue != "status" && !isOurs($0)
         }
         guard present.contains(where: isOurs), !saved.isEmpty else { return nil }
         let later = present.filter { entry in
@@ -97,18 +99,18 @@ extension ClusterObject {
                     ["manager", "operation", "subresource"].allSatisfy { entry[$0] == other[$0] }
                 }
         }
-        return .list(saved + later)
+        return .array(saved + later)
     }
 
     /// A warning about what the object does not get back when it is created.
     var warningOnCreation: String? {
         if let field = dataSource?.field { return "its operator may fill its volumes from \(field) again" }
-        guard isOf("services"), value["spec", "type"]?.text == "LoadBalancer" else { return nil }
+        guard isOf("services"), value["spec", "type"]?.stringValue == "LoadBalancer" else { return nil }
         let annotations = Array((value["metadata", "annotations"]?.entries ?? [:]).values)
-        let requests = (annotations + [value["spec", "loadBalancerIP"] ?? .null]).compactMap(\.text)
+        let requests = (annotations + [value["spec", "loadBalancerIP"] ?? .null]).compactMap(\.stringValue)
             .flatMap { text in text.split { $0 == "," || $0 == " " } }
         let addresses = (value["status", "loadBalancer", "ingress"]?.items ?? [])
-            .compactMap { ($0["ip"] ?? $0["hostname"])?.text }.filter { !requests.contains(Substring($0)) }
+            .compactMap { ($0["ip"] ?? $0["hostname"])?.stringValue }.filter { !requests.contains(Substring($0)) }
         guard !addresses.isEmpty else { return nil }
         return "its external address was \(addresses.listed), and may change: to keep it, ask the load balancer for it "
             + "(MetalLB: the annotation metallb.io/loadBalancerIPs)"
@@ -126,8 +128,8 @@ extension ClusterObject {
 
     /// For a PV, the API path of its PVC.
     var claimPath: String? {
-        guard isOf("persistentvolumes"), let namespace = value["spec", "claimRef", "namespace"]?.text,
-            let name = value["spec", "claimRef", "name"]?.text
+        guard isOf("persistentvolumes"), let namespace = value["spec", "claimRef", "namespace"]?.stringValue,
+            let name = value["spec", "claimRef", "name"]?.stringValue
         else { return nil }
         return "/api/v1/namespaces/\(namespace)/persistentvolumeclaims/\(Self.escaped(name))"
     }
@@ -148,9 +150,9 @@ extension ClusterObject {
     }
 }
 
-extension ObjectValue {
+extension JSONValue {
     /// The id of the backup that it was restored from.
-    var restoredFrom: String? { self["metadata", "annotations", ClusterObject.mark]?.text }
+    var restoredFrom: String? { self["metadata", "annotations", ClusterObject.mark]?.stringValue }
 
     var isRestored: Bool { restoredFrom != nil }
 
@@ -163,7 +165,7 @@ extension ObjectValue {
     }
 
     /// A PV that only the next PVC with the name of its old PVC can bind.
-    var reservedByNameOnly: ObjectValue {
+    var reservedByNameOnly: JSONValue {
         var volume = self
         volume["spec", "claimRef", "uid"] = nil
         volume["spec", "claimRef", "resourceVersion"] = nil
@@ -171,15 +173,15 @@ extension ObjectValue {
     }
 
     /// A Service that gets whatever address and node ports are free.
-    var withoutAllocations: ObjectValue {
+    var withoutAllocations: JSONValue {
         var service = self
-        if self["spec", "clusterIP"]?.text != "None" {
+        if self["spec", "clusterIP"]?.stringValue != "None" {
             service["spec", "clusterIP"] = nil
             service["spec", "clusterIPs"] = nil
         }
         service["spec", "healthCheckNodePort"] = nil
         service["spec", "ports"] = self["spec", "ports"].map { ports in
-            .list(ports.items.map { .fields($0.entries.filter { $0.key != "nodePort" }) })
+            .array(ports.items.map { .object($0.entries.filter { $0.key != "nodePort" }) })
         }
         return service
     }

@@ -1,7 +1,9 @@
+import ClusterModel
+
 /// One object of Kubernetes, of a backup or of the live cluster.
 package struct ClusterObject: Sendable, Hashable {
     let resource: ServedResource
-    var value: ObjectValue
+    var value: JSONValue
     /// The operator named this object, and not only its namespace.
     var isNamed = false
     /// The object is included only because others need it, like a CRD, a PV or a PriorityClass.
@@ -10,17 +12,17 @@ package struct ClusterObject: Sendable, Hashable {
     var isNeededOnly = false
 
     /// Items of a list have no type of their own.
-    init(_ value: ObjectValue, of resource: ServedResource) {
+    init(_ value: JSONValue, of resource: ServedResource) {
         self.resource = resource
         self.value = value
-        self.value["apiVersion"] = .text(resource.apiVersion)
-        self.value["kind"] = .text(resource.kind)
+        self.value["apiVersion"] = .string(resource.apiVersion)
+        self.value["kind"] = .string(resource.kind)
     }
 
-    var name: String { value["metadata", "name"]?.text ?? "" }
-    var namespace: String? { resource.isNamespaced ? value["metadata", "namespace"]?.text : nil }
-    var owners: [ObjectValue] { value["metadata", "ownerReferences"]?.items ?? [] }
-    var controller: ObjectValue? { owners.first { $0["controller"] == .bool(true) } }
+    var name: String { value["metadata", "name"]?.stringValue ?? "" }
+    var namespace: String? { resource.isNamespaced ? value["metadata", "namespace"]?.stringValue : nil }
+    var owners: [JSONValue] { value["metadata", "ownerReferences"]?.items ?? [] }
+    var controller: JSONValue? { owners.first { $0["controller"] == .bool(true) } }
 
     /// As in `deployments.apps/web`.
     var label: String { "\(resource.fullName)/\(name)" }
@@ -52,13 +54,13 @@ package struct ClusterObject: Sendable, Hashable {
     }
 }
 
-extension ObjectValue {
-    var isBeingDeleted: Bool { self["metadata", "deletionTimestamp"]?.text != nil }
+extension JSONValue {
+    var isBeingDeleted: Bool { self["metadata", "deletionTimestamp"]?.stringValue != nil }
 
-    var conditions: [ObjectValue] { self["status", "conditions"]?.items ?? [] }
+    var conditions: [JSONValue] { self["status", "conditions"]?.items ?? [] }
 
     /// Whether a condition of one of these types is true.
     func hasCondition(_ types: String...) -> Bool {
-        conditions.contains { types.contains($0["type"]?.text ?? "") && $0["status"]?.text == "True" }
+        conditions.contains { types.contains($0["type"]?.stringValue ?? "") && $0["status"]?.stringValue == "True" }
     }
 }

@@ -1,3 +1,5 @@
+import ClusterModel
+
 /// Why an object of a namespace is not restored unless it is named.
 enum LeftOut: Hashable {
     case wasBeingDeleted
@@ -70,7 +72,7 @@ extension ObjectGraph {
         {
             return "its Service"
         }
-        guard let controller = object.controller, !isCustom(controller), let kind = controller["kind"]?.text,
+        guard let controller = object.controller, !isCustom(controller), let kind = controller["kind"]?.stringValue,
             Self.products[kind]?.contains(object.resource.fullName) == true
         else { return nil }
         return "its \(kind)"
@@ -80,7 +82,7 @@ extension ObjectGraph {
         guard !object.owners.isEmpty else { return nil }
         // A Kubernetes operator would create a new PVC with an empty volume, or a new password for the old data.
         if object.isOf("persistentvolumeclaims") { return nil }
-        let isOfPods = object.owners.allSatisfy { $0["kind"]?.text == "Pod" }
+        let isOfPods = object.owners.allSatisfy { $0["kind"]?.stringValue == "Pod" }
         if object.isOf("secrets"), !isOfPods { return nil }
 
         let ofOwners = object.owners.map { reference in
@@ -91,15 +93,15 @@ extension ObjectGraph {
             return ofOwners.allSatisfy { $0 == .finished || $0 == .restoresData } ? .withItsOwner : nil
         }
         if let controller = object.controller, isCustom(controller) {
-            return .leftToOperator(of: controller["kind"]?.text ?? "controller")
+            return .leftToOperator(of: controller["kind"]?.stringValue ?? "controller")
         }
         return ofOwners.contains(nil) ? nil : .withItsOwner
     }
 
     /// For an owner that is not among the objects, only its API group shows whether it is a custom resource.
-    private func isCustom(_ reference: ObjectValue) -> Bool {
+    private func isCustom(_ reference: JSONValue) -> Bool {
         if let known = owner(reference) { return known.resource.isCustom }
-        let group = reference["apiVersion"]?.text?.split(separator: "/").dropLast().first ?? ""
+        let group = reference["apiVersion"]?.stringValue?.split(separator: "/").dropLast().first ?? ""
         return group.contains(".") && !group.hasSuffix(".k8s.io")
     }
 }
@@ -108,11 +110,11 @@ extension ObjectGraph {
 extension ClusterObject {
     /// Whether the object has finished, and would run again because it is restored without its status.
     var hasFinished: Bool {
-        if isOf("pods") { return ["Succeeded", "Failed"].contains(value["status", "phase"]?.text) }
+        if isOf("pods") { return ["Succeeded", "Failed"].contains(value["status", "phase"]?.stringValue) }
         if isOf("jobs.batch") { return value.hasCondition("Complete", "Failed") }
         guard resource.isCustom, resource.hasStatusSubresource, !keepsRunning else { return false }
         let status = value["status"]?.entries ?? [:]
-        let words = ["phase", "state", "status"].compactMap { status[$0]?.text?.lowercased() }
+        let words = ["phase", "state", "status"].compactMap { status[$0]?.stringValue?.lowercased() }
         let ends = [
             "succeeded", "successful", "success", "complete", "completed", "finished", "done", "partiallyfailed",
         ]
@@ -122,13 +124,13 @@ extension ClusterObject {
         ]
         return value.hasCondition("Complete", "Completed", "Succeeded", "Finished", "Failed")
             || words.contains { ends.contains($0) || $0 == "failed" }
-            || times.contains { status[$0]?.text != nil }
+            || times.contains { status[$0]?.stringValue != nil }
     }
 
     /// A Rollout of Argo is `Completed` after each release, and a scheduled backup after each night.
     private var keepsRunning: Bool {
         let isScaled = ["replicas", "instances"].contains { value["spec", $0] != nil }
-        let isServing = value.conditions.contains { ["Available", "Healthy"].contains($0["type"]?.text) }
+        let isServing = value.conditions.contains { ["Available", "Healthy"].contains($0["type"]?.stringValue) }
         return isScaled || isServing || value["spec", "schedule"] != nil
     }
 
@@ -146,7 +148,7 @@ extension ClusterObject {
     /// The field that tells an operator to fill volumes from a backup, such as `spec.bootstrapFrom`.
     ///
     /// Only the status, which is not restored, shows that this was already done.
-    var dataSource: (field: String, value: ObjectValue)? {
+    var dataSource: (field: String, value: JSONValue)? {
         guard resource.isCustom, resource.hasStatusSubresource else { return nil }
         var fields = [
             "bootstrapFrom", "bootstrap.recovery", "dataSource", "clone", "restore", "restoreFrom",

@@ -23,7 +23,7 @@ struct LiveObjects: ChangingFact {
 
     struct Value: Codable, Sendable, Hashable {
         /// By path.
-        var objects: [String: ObjectValue] = [:]
+        var objects: [String: JSONValue] = [:]
         /// Collections that the cluster does not serve.
         var unserved: [String] = []
 
@@ -49,13 +49,13 @@ struct LiveObjects: ChangingFact {
                 if !wanted.contains(path) { found.unserved.append(path) }
                 continue
             }
-            guard row.hasPrefix("found "), let value = try? ObjectValue(json: String(row.dropFirst(6))) else {
+            guard row.hasPrefix("found "), let value = try? JSONValue(json: String(row.dropFirst(6))) else {
                 let why = row.hasPrefix("failed ") ? String(row.dropFirst(7)) : "the answer is not JSON"
                 throw OperatorMessage(.refused, "\(path) cannot be read: \(why)", next: "rollbook health")
             }
             if wanted.contains(path) { found.objects[path] = value }
             for item in value["items"]?.items ?? [] {
-                let own = path + "/" + ClusterObject.escaped(item["metadata", "name"]?.text ?? "")
+                let own = path + "/" + ClusterObject.escaped(item["metadata", "name"]?.stringValue ?? "")
                 if wanted.contains(own) || whole.contains(path) { found.objects[own] = item }
             }
         }
@@ -108,8 +108,9 @@ struct PlannedObjects: Fact {
             // What has no generation, such as a Secret, has no status either that would change its version.
             let hasGeneration = object["metadata", "generation"] != nil || object["status"] != nil
             let version =
-                hasGeneration ? object["metadata", "generation"]?.json : object["metadata", "resourceVersion"]?.text
-            marks[entry.object.path] = .string("\(object["metadata", "uid"]?.text ?? "") \(version ?? "")")
+                hasGeneration
+                ? object["metadata", "generation"]?.json : object["metadata", "resourceVersion"]?.stringValue
+            marks[entry.object.path] = .string("\(object["metadata", "uid"]?.stringValue ?? "") \(version ?? "")")
         }
         return .object(marks)
     }

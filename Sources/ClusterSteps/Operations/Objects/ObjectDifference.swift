@@ -3,14 +3,14 @@ import RunEngine
 
 /// The fields in which two objects differ.
 struct ObjectDifference {
-    private let old: [String: ObjectValue]
-    private let new: [String: ObjectValue]
+    private let old: [String: JSONValue]
+    private let new: [String: JSONValue]
     let paths: [String]
 
     /// kubectl's copy of the whole object, which has a Secret's values too.
     private static let lastApplied = "metadata.annotations.kubectl.kubernetes.io/last-applied-configuration"
 
-    init(from old: ObjectValue, to new: ObjectValue) {
+    init(from old: JSONValue, to new: JSONValue) {
         let (before, after) = (Dictionary(old.flattened()) { $1 }, Dictionary(new.flattened()) { $1 })
         self.old = before
         self.new = after
@@ -19,7 +19,7 @@ struct ObjectDifference {
 
     /// Environment values are hidden too, because the name that would identify a password is on another line.
     func lines(hidingValues: Bool) -> [String] {
-        func text(of values: [String: ObjectValue], _ whose: String) -> [UInt8] {
+        func text(of values: [String: JSONValue], _ whose: String) -> [UInt8] {
             let lines = paths.compactMap { path in
                 let isHidden = hidingValues || path.contains(".env[")
                 return values[path].map { "\(path): \(isHidden ? "(hidden: \(whose))" : String($0.json.prefix(200)))" }

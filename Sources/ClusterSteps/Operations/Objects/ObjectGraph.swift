@@ -1,3 +1,5 @@
+import ClusterModel
+
 /// The objects of a namespace, with the way from each to its owners.
 struct ObjectGraph {
     let all: [ClusterObject]
@@ -12,8 +14,8 @@ struct ObjectGraph {
     }
 
     /// What an entry of `ownerReferences` names; nil if that is not among the objects.
-    func owner(_ reference: ObjectValue) -> ClusterObject? {
-        byKindAndName[[reference["kind"]?.text ?? "", reference["name"]?.text ?? ""]]?
+    func owner(_ reference: JSONValue) -> ClusterObject? {
+        byKindAndName[[reference["kind"]?.stringValue ?? "", reference["name"]?.stringValue ?? ""]]?
             .first { $0.value["metadata", "uid"] == reference["uid"] }
     }
 

@@ -1,3 +1,5 @@
+import ClusterModel
+
 /// An object that another object needs in order to work, inside or outside its namespace.
 struct ObjectNeed: Hashable {
     /// Only its name and its place.
@@ -46,7 +48,10 @@ extension ClusterObject {
             return optionalNeed(.ingressClass, spec?["ingressClassName"])
                 + each(spec?["tls"]) { optionalNeed(.secret, $0["secretName"]) }
         case "rolebindings.rbac.authorization.k8s.io", "clusterrolebindings.rbac.authorization.k8s.io":
-            return need(value["roleRef", "kind"]?.text == "Role" ? .role : .clusterRole, value["roleRef", "name"])
+            return need(
+                value["roleRef", "kind"]?.stringValue == "Role" ? .role : .clusterRole,
+                value["roleRef", "name"]
+            )
         default:
             return []
         }
@@ -55,8 +60,8 @@ extension ClusterObject {
     /// Of a ClusterRoleBinding: the paths of the service accounts that it gives rights to.
     var boundAccounts: [String] {
         guard isOf("clusterrolebindings.rbac.authorization.k8s.io") else { return [] }
-        return (value["subjects"]?.items ?? []).filter { $0["kind"]?.text == "ServiceAccount" }.map {
-            "/api/v1/namespaces/\($0["namespace"]?.text ?? "")/serviceaccounts/\(Self.escaped($0["name"]?.text ?? ""))"
+        return (value["subjects"]?.items ?? []).filter { $0["kind"]?.stringValue == "ServiceAccount" }.map {
+            "/api/v1/namespaces/\($0["namespace"]?.stringValue ?? "")/serviceaccounts/\(Self.escaped($0["name"]?.stringValue ?? ""))"
         }
     }
 
@@ -70,18 +75,18 @@ extension ClusterObject {
             return "it gives rights in the whole cluster: \(command)"
         }
         let isDefault = (value["metadata", "annotations"]?.entries ?? [:]).contains {
-            $0.key.hasSuffix("/is-default-class") && $0.value == .text("true")
+            $0.key.hasSuffix("/is-default-class") && $0.value == .string("true")
         }
         return isDefault || value["globalDefault"] == .bool(true)
             ? "it was the default of the whole cluster: \(command)" : nil
     }
 
-    private func needs(ofPod spec: ObjectValue?) -> [ObjectNeed] {
+    private func needs(ofPod spec: JSONValue?) -> [ObjectNeed] {
         guard let spec else { return [] }
         var found = need(.priorityClass, spec["priorityClassName"]) + need(.runtimeClass, spec["runtimeClassName"])
         // Kubernetes makes the account `default`.
-        let account = spec["serviceAccountName"] ?? .text("default")
-        found += need(.serviceAccount, account, isRequired: account.text != "default")
+        let account = spec["serviceAccountName"] ?? .string("default")
+        found += need(.serviceAccount, account, isRequired: account.stringValue != "default")
         found += each(spec["imagePullSecrets"]) { optionalNeed(.secret, $0["name"]) }
         found += each(spec["volumes"]) { volume in
             reference(.configMap, volume["configMap"]) + reference(.secret, volume["secret"], by: "secretName")
@@ -113,7 +118,10 @@ extension ClusterObject {
             + each(value["spec", "volumeClaimTemplates"]) { template in
                 optionalNeed(.storageClass, template["spec", "storageClassName"])
                     + ordinals.flatMap {
-                        optionalNeed(.claim, .text("\(template["metadata", "name"]?.text ?? "")-\(name)-\($0)"))
+                        optionalNeed(
+                            .claim,
+                            .string("\(template["metadata", "name"]?.stringValue ?? "")-\(name)-\($0)")
+                        )
                     }
             }
     }
@@ -121,10 +129,10 @@ extension ClusterObject {
     private static let hostnameLabel = "kubernetes.io/hostname"
 
     /// The one node that a node selector allows.
-    private func nodes(in selector: ObjectValue?) -> [ObjectNeed] {
+    private func nodes(in selector: JSONValue?) -> [ObjectNeed] {
         guard let terms = selector?["nodeSelectorTerms"]?.items, terms.count == 1 else { return [] }
         return each(terms[0]["matchExpressions"]) { rule in
-            guard rule["key"]?.text == Self.hostnameLabel, rule["operator"]?.text == "In",
+            guard rule["key"]?.stringValue == Self.hostnameLabel, rule["operator"]?.stringValue == "In",
                 let names = rule["values"]?.items,
                 names.count == 1
             else { return [] }
@@ -132,25 +140,25 @@ extension ClusterObject {
         }
     }
 
-    private func each(_ list: ObjectValue?, _ needs: (ObjectValue) -> [ObjectNeed]) -> [ObjectNeed] {
+    private func each(_ list: JSONValue?, _ needs: (JSONValue) -> [ObjectNeed]) -> [ObjectNeed] {
         (list?.items ?? []).flatMap(needs)
     }
 
-    private func reference(_ kind: ObjectNeed.Kind, _ source: ObjectValue?, by key: String = "name") -> [ObjectNeed] {
+    private func reference(_ kind: ObjectNeed.Kind, _ source: JSONValue?, by key: String = "name") -> [ObjectNeed] {
         need(kind, source?[key], isRequired: source?["optional"] != .bool(true))
     }
 
-    private func optionalNeed(_ kind: ObjectNeed.Kind, _ name: ObjectValue?) -> [ObjectNeed] {
+    private func optionalNeed(_ kind: ObjectNeed.Kind, _ name: JSONValue?) -> [ObjectNeed] {
         need(kind, name, isRequired: false)
     }
 
-    private func need(_ kind: ObjectNeed.Kind, _ name: ObjectValue?, isRequired: Bool = true) -> [ObjectNeed] {
-        guard let name, name.text?.isEmpty == false else { return [] }
+    private func need(_ kind: ObjectNeed.Kind, _ name: JSONValue?, isRequired: Bool = true) -> [ObjectNeed] {
+        guard let name, name.stringValue?.isEmpty == false else { return [] }
         var metadata = ["name": name]
-        if kind.resource.isNamespaced { metadata["namespace"] = namespace.map(ObjectValue.text) }
+        if kind.resource.isNamespaced { metadata["namespace"] = namespace.map(JSONValue.string) }
         return [
             ObjectNeed(
-                object: ClusterObject(.fields(["metadata": .fields(metadata)]), of: kind.resource),
+                object: ClusterObject(.object(["metadata": .object(metadata)]), of: kind.resource),
                 isRequired: isRequired
             )
         ]

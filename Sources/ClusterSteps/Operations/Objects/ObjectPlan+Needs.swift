@@ -68,7 +68,7 @@ extension ClusterObject {
 
 extension [ClusterObject] {
     fileprivate func volume(of claim: ClusterObject) -> ClusterObject? {
-        guard claim.isOf("persistentvolumeclaims"), let name = claim.value["spec", "volumeName"]?.text else {
+        guard claim.isOf("persistentvolumeclaims"), let name = claim.value["spec", "volumeName"]?.stringValue else {
             return nil
         }
         return first { $0.isOf("persistentvolumes") && $0.name == name }

@@ -9,11 +9,12 @@ extension ObjectPlan {
         let wanted = Set(candidates.filter { $0.isOf("persistentvolumeclaims") }.map(\.path))
         let namespaces = Set(candidates.compactMap(\.namespace))
         let atRisk = live.volumes.filter { volume in
-            guard volume.value["spec", "persistentVolumeReclaimPolicy"]?.text != "Retain", let path = volume.claimPath,
+            guard volume.value["spec", "persistentVolumeReclaimPolicy"]?.stringValue != "Retain",
+                let path = volume.claimPath,
                 volume.value["spec", "claimRef", "uid"] != nil
             else { return false }
             if going.contains(where: { $0.isNamed && $0.path == volume.path }) { return true }
-            let namespace = volume.value["spec", "claimRef", "namespace"]?.text ?? ""
+            let namespace = volume.value["spec", "claimRef", "namespace"]?.stringValue ?? ""
             guard let claim = live.objects[path] else { return wanted.contains(path) }
             if going.contains(where: { $0.isOf("namespaces") && $0.name == namespace }) { return true }
             if claim.isBeingDeleted { return namespaces.contains(namespace) && !going.isEmpty }
@@ -23,7 +24,7 @@ extension ObjectPlan {
         }
         guard !atRisk.isEmpty else { return }
         let names = atRisk.map(\.name)
-        let claims = atRisk.map { $0.value["spec", "claimRef", "name"]?.text ?? "" }
+        let claims = atRisk.map { $0.value["spec", "claimRef", "name"]?.stringValue ?? "" }
         throw .refusal(
             "the data of the PVC \(claims.listed) is about to be wiped by the reclaim policy of its volume",
             next:
@@ -42,7 +43,8 @@ extension ObjectPlan {
                 live.objects[entries[volume].object.path] == nil ? .leaveOut(.notNeeded) : .same
         }
         for claim in entries.indices where entries[claim].object.isOf("persistentvolumeclaims") {
-            guard case .create(var wanted) = entries[claim].action, let name = wanted["spec", "volumeName"]?.text else {
+            guard case .create(var wanted) = entries[claim].action, let name = wanted["spec", "volumeName"]?.stringValue
+            else {
                 continue
             }
             let volume = entries.firstIndex { $0.object.isOf("persistentvolumes") && $0.object.name == name }
@@ -54,7 +56,7 @@ extension ObjectPlan {
                 wanted["metadata", "annotations", "volume.kubernetes.io/selected-node"] = nil
                 entries[claim].action = .create(wanted)
                 let source = (wanted["spec", "dataSourceRef"] ?? wanted["spec", "dataSource"]).map {
-                    "one from the \($0["kind"]?.text ?? "source") \($0["name"]?.text ?? ""), and waits until that exists"
+                    "one from the \($0["kind"]?.stringValue ?? "source") \($0["name"]?.stringValue ?? ""), and waits until that exists"
                 }
                 entries[claim].warning =
                     "its volume \(name) is gone (if its storage was kept, first restore it with --objects pv/\(name)): it gets "
@@ -68,7 +70,7 @@ extension ObjectPlan {
         for index in entries.indices {
             let volume = entries[index].object
             guard live.objects[volume.path] == nil, let claim = volume.claimPath.flatMap({ live.objects[$0] }),
-                claim["spec", "volumeName"]?.text == volume.name, !claim.isBeingDeleted
+                claim["spec", "volumeName"]?.stringValue == volume.name, !claim.isBeingDeleted
             else { continue }
             guard Self.mayStillHaveStorage(volume) else {
                 entries[index].action = .missing(
@@ -85,7 +87,7 @@ extension ObjectPlan {
     }
 
     private static func mayStillHaveStorage(_ volume: ClusterObject) -> Bool {
-        volume.isNamed || volume.value["spec", "persistentVolumeReclaimPolicy"]?.text == "Retain"
+        volume.isNamed || volume.value["spec", "persistentVolumeReclaimPolicy"]?.stringValue == "Retain"
     }
 
     /// Nil if the storage is gone or is being deleted.
@@ -98,7 +100,7 @@ extension ObjectPlan {
             return mayStillHaveStorage(volume) ? .create(volume.forCreating) : nil
         }
         guard let holder = present["spec", "claimRef"] else { return .same }
-        let (namespace, name) = (holder["namespace"]?.text, holder["name"]?.text ?? "")
+        let (namespace, name) = (holder["namespace"]?.stringValue, holder["name"]?.stringValue ?? "")
         guard namespace == claim.namespace, name == claim.name else {
             throw .refusal(
                 "the volume \(volume.name) of \(claim.label) belongs to the PVC \(namespace ?? "")/\(name) now",

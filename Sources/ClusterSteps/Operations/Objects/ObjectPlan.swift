@@ -3,11 +3,11 @@ import ClusterModel
 /// The difference between some objects of a backup and the live cluster, as one action for each, in an order that works.
 struct ObjectPlan {
     enum Action: Hashable {
-        case create(ObjectValue)
+        case create(JSONValue)
         /// With the live object's version in it, so that a later change is not lost.
-        case overwrite(ObjectValue, diff: [String])
+        case overwrite(JSONValue, diff: [String])
         /// Reserves a PV whose PVC was deleted for the restored PVC.
-        case reserve(ObjectValue)
+        case reserve(JSONValue)
         /// An earlier run restored it before its owner.
         case repairOwners
         /// An earlier run was stopped before it gave the fields back to their managers.
@@ -84,7 +84,7 @@ struct ObjectPlan {
     }
 
     private static func action(
-        on live: ObjectValue,
+        on live: JSONValue,
         toBe object: ClusterObject,
         overwrites: Bool
     ) throws(OperatorMessage) -> Action {

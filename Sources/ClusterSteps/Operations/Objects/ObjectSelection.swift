@@ -76,7 +76,7 @@ package struct ObjectSelection: Sendable, Hashable {
             var objects: [ClusterObject] = []
             for resource in resources where isWanted(resource) {
                 do {
-                    objects += try await server.all(resource.path(in: namespace), as: ObjectValue.self).map {
+                    objects += try await server.all(resource.path(in: namespace), as: JSONValue.self).map {
                         ClusterObject($0, of: resource)
                     }
                 } catch let problem as OperatorMessage {
@@ -129,7 +129,7 @@ package struct ObjectSelection: Sendable, Hashable {
                         Name(type: "customresourcedefinitions.apiextensions.k8s.io", name: user.resource.fullName)
                     )
                 }
-                if user.isOf("persistentvolumeclaims"), let volume = user.value["spec", "volumeName"]?.text {
+                if user.isOf("persistentvolumeclaims"), let volume = user.value["spec", "volumeName"]?.stringValue {
                     names.append(Name(type: "persistentvolumes", name: volume))
                 }
                 for name in names where asked.insert(name).inserted {
@@ -182,7 +182,7 @@ package struct ObjectSelection: Sendable, Hashable {
             let collection = resource.path(in: resource.isNamespaced ? namespace : nil)
             let response = try await server.get(collection + "/" + ClusterObject.escaped(name.name))
             if response.status == 404 { return nil }
-            do { return ClusterObject(try response.decoded(as: ObjectValue.self), of: resource) } catch let problem
+            do { return ClusterObject(try response.decoded(as: JSONValue.self), of: resource) } catch let problem
                 as OperatorMessage
             {
                 throw unreadable("\(resource.fullName)/\(name.name)", problem.event)

@@ -52,7 +52,7 @@ struct ObjectWriter {
     /// If another Service has taken the address or node port, the Service gets free ones, or keeps those that it has now.
     private func put(
         _ verb: String,
-        _ value: ObjectValue,
+        _ value: JSONValue,
         at path: String,
         _ object: ClusterObject
     ) async throws -> Outcome {
@@ -91,16 +91,16 @@ struct ObjectWriter {
         guard live.isRestoredWithoutOwners else {
             return .done(remark: nil)
         }
-        var owners: [ObjectValue] = []
+        var owners: [JSONValue] = []
         var gone: [String] = []
         for var owner in object.owners {
-            let (kind, name) = (owner["kind"]?.text ?? "", owner["name"]?.text ?? "")
-            owner["uid"] = try await uid(of: kind, name, in: owner["apiVersion"]?.text ?? "", beside: object)
+            let (kind, name) = (owner["kind"]?.stringValue ?? "", owner["name"]?.stringValue ?? "")
+            owner["uid"] = try await uid(of: kind, name, in: owner["apiVersion"]?.stringValue ?? "", beside: object)
             if owner["uid"] == nil { gone.append("\(kind) \(name)") } else { owners.append(owner) }
         }
         let remark = gone.isEmpty ? nil : "its owner \(gone.listed) does not exist, and no longer owns it"
         guard !owners.isEmpty else { return .done(remark: remark) }
-        live["metadata", "ownerReferences"] = .list(owners)
+        live["metadata", "ownerReferences"] = .array(owners)
         return try await write("replace", live, to: object.path, object).map { .notYet($1) } ?? .done(remark: remark)
     }
 
@@ -122,32 +122,34 @@ struct ObjectWriter {
         _ name: String,
         in apiVersion: String,
         beside object: ClusterObject
-    ) async throws -> ObjectValue? {
+    ) async throws -> JSONValue? {
         let root = apiVersion.contains("/") ? "/apis/\(apiVersion)" : "/api/\(apiVersion)"
         let resources = try await live(at: root)?["resources"]?.items ?? []
         // Subresources, such as `deployments/status`, have the same kind.
-        let resource = resources.first { $0["kind"]?.text == kind && $0["name"]?.text?.contains("/") == false }
-        guard let resource, let plural = resource["name"]?.text else { return nil }
+        let resource = resources.first {
+            $0["kind"]?.stringValue == kind && $0["name"]?.stringValue?.contains("/") == false
+        }
+        guard let resource, let plural = resource["name"]?.stringValue else { return nil }
         let namespace = resource["namespaced"] == .bool(true) ? "/namespaces/\(object.namespace ?? "")" : ""
         let owner = try await live(at: "\(root)\(namespace)/\(plural)/\(ClusterObject.escaped(name))")
         return owner?["metadata", "deletionTimestamp"] == nil ? owner?["metadata", "uid"] : nil
     }
 
-    private func read(_ object: ClusterObject) async throws -> ObjectValue {
+    private func read(_ object: ClusterObject) async throws -> JSONValue {
         guard let found = try await live(at: object.path) else {
             throw OperatorMessage(.stepFailed, at: object.label, Self.goneAgain)
         }
         return found
     }
 
-    func live(at path: String) async throws -> ObjectValue? {
+    func live(at path: String) async throws -> JSONValue? {
         let fact = LiveObjects(api: api, paths: [path], wanted: [path])
         return try await UnboundFacts(context.freshFacts()).read(fact, on: api.master.name).objects[path]
     }
 
-    private func marked(_ value: ObjectValue) -> ObjectValue {
+    private func marked(_ value: JSONValue) -> JSONValue {
         var marked = value
-        marked["metadata", "annotations", ClusterObject.mark] = .text(mark)
+        marked["metadata", "annotations", ClusterObject.mark] = .string(mark)
         return marked
     }
 
@@ -162,7 +164,7 @@ struct ObjectWriter {
     /// Returns why the API server refused, or nil.
     private func write(
         _ verb: String,
-        _ value: ObjectValue,
+        _ value: JSONValue,
         to path: String,
         _ object: ClusterObject
     ) async throws -> (Reason, String)? {

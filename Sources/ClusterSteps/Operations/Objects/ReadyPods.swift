@@ -1,3 +1,5 @@
+import ClusterModel
+
 /// How many ready pods the workloads of a namespace have, in a backup or in the live cluster.
 ///
 /// Pods count for their root: a Deployment, a bare pod, or the custom resource whose operator has made their StatefulSet.
@@ -13,8 +15,9 @@ struct ReadyPods {
             guard object.resource.keepsPodsRunning, !object.value.isBeingDeleted else { return false }
             // Do not wait for a pod that is meant to finish. The pods of KubeVirt's VMs only look like such pods.
             let mayEnd =
-                object.isOf("pods") && ["Never", "OnFailure"].contains(object.value["spec", "restartPolicy"]?.text)
-            if mayEnd, object.controller?["kind"]?.text != "VirtualMachineInstance" { return false }
+                object.isOf("pods")
+                && ["Never", "OnFailure"].contains(object.value["spec", "restartPolicy"]?.stringValue)
+            if mayEnd, object.controller?["kind"]?.stringValue != "VirtualMachineInstance" { return false }
             return object.controller.flatMap(graph.owner)?.resource.keepsPodsRunning != true
         }
         self.graph = graph
@@ -60,7 +63,7 @@ extension ClusterObject {
     /// Pods that a rolling update is going to replace.
     fileprivate var outdatedPods: Int {
         let strategy = value["spec", "updateStrategy"]
-        let isHeld = value["spec", "paused"] == .bool(true) || strategy?["type"]?.text == "OnDelete"
+        let isHeld = value["spec", "paused"] == .bool(true) || strategy?["type"]?.stringValue == "OnDelete"
         if isHeld || strategy?["rollingUpdate", "partition"]?.number ?? 0 > 0 { return 0 }
         if isOf("daemonsets.apps") { return status("currentNumberScheduled") - status("updatedNumberScheduled") }
         return isOf("deployments.apps") || isOf("statefulsets.apps")
@@ -77,9 +80,9 @@ extension ClusterObject {
     var complaints: [String] {
         let containers = ["initContainerStatuses", "containerStatuses"].flatMap { value["status", $0]?.items ?? [] }
         let waiting = containers.compactMap { $0["state", "waiting"] }
-            .filter { !["ContainerCreating", "PodInitializing"].contains($0["reason"]?.text) }
+            .filter { !["ContainerCreating", "PodInitializing"].contains($0["reason"]?.stringValue) }
         let failed = value.conditions.filter { condition in
-            switch (condition["type"]?.text, condition["status"]?.text) {
+            switch (condition["type"]?.stringValue, condition["status"]?.stringValue) {
             case ("ReplicaFailure", "True"), ("PodScheduled", "False"): true
             case ("Ready", "False"): resource.isCustom
             default: false
@@ -89,7 +92,7 @@ extension ClusterObject {
     }
 }
 
-extension ObjectValue {
+extension JSONValue {
     /// Of an event, a condition or a container's state.
-    var reasonAndMessage: String { ["reason", "message"].compactMap { self[$0]?.text }.joined(separator: ": ") }
+    var reasonAndMessage: String { ["reason", "message"].compactMap { self[$0]?.stringValue }.joined(separator: ": ") }
 }

@@ -154,7 +154,7 @@ extension ReadTest {
         let byFolder = Dictionary(grouping: unlisted.map(\.name)) { Self.folder(of: $0.dropFirst(root.count)) }
         for (folder, names) in byFolder.sorted(by: { $0.key < $1.key })
         where !RegistryLayout.internalFolders.contains(folder) {
-            let count = names.count == 1 ? "1 key" : "\(names.count) keys"
+            let count = counted(names.count, "key")
             switch owners[folder] {
             case .listed: findings.append("\(count) in \(root)\(folder) not listed, such as \(names[0])")
             case .needsKMS, .failed: break

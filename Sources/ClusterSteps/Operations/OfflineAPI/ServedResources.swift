@@ -171,7 +171,7 @@ private struct Definition: Decodable {
         let name: String
         let served: Bool
         let storage: Bool
-        let subresources: ObjectValue?
+        let subresources: JSONValue?
     }
     struct Spec: Decodable {
         let group: String

@@ -46,7 +46,7 @@ struct MastersAlikeGate: Gate {
         guard missing.isEmpty || repairing else {
             return .closed(missing.refusal(state: "Nothing was changed"), isFinal: true)
         }
-        let detail = "the flags and files of \(masters.count) master\(masters.count == 1 ? "" : "s") were compared"
+        let detail = "the flags and files of \(counted(masters.count, "master")) were compared"
         return .open(detail: detail, remarks: missing.map(\.text) + remarks)
     }
 

@@ -55,7 +55,7 @@ struct SettingsKeptGate: Gate {
         guard !refused.isEmpty else {
             let count = found.compared.count
             return .open(
-                detail: "compared with what kubeadm would write on \(count) node\(count == 1 ? "" : "s")",
+                detail: "compared with what kubeadm would write on \(counted(count, "node"))",
                 remarks: remarks
             )
         }
@@ -87,7 +87,7 @@ struct SettingsKeptGate: Gate {
         for master in masters where nodes.node(of: master) != nil {
             switch await facts.look(at: ClusterLeftovers(facts.cluster.paths), on: master.name) {
             // A reinstalled master still has its Node object.
-            case .seen(let traces) where traces.files.isEmpty: continue
+            case .seen(let leftovers) where leftovers.files.isEmpty: continue
             case .seen, .couldNotLook: present.append(master)
             }
         }

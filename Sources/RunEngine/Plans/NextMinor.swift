@@ -1,7 +1,7 @@
 import ClusterModel
 
 /// What is left to do after one plan of an upgrade across several minor versions.
-package struct NextHop: Sendable, Hashable {
+package struct NextMinor: Sendable, Hashable {
     /// The versions that are still to come.
     package let versions: [String]
     /// The inputs of the next plan: this plan's non-default inputs, advanced by one minor version.

@@ -2,7 +2,7 @@ import ClusterModel
 import RunEngine
 
 /// The target versions of later runs, from the parameter `then` of a step or gate.
-struct LaterHops: Sendable, Hashable {
+struct LaterMinors: Sendable, Hashable {
     static let help = "the target versions of later runs"
 
     let versions: [KubernetesVersion]

@@ -2,7 +2,7 @@ import ClusterModel
 import RunEngine
 
 /// `drill.judge`: fails if a drill of this run failed, so that the exit code and notifications report it.
-struct JudgeDrills: RepeatableStep {
+struct CheckDrills: RepeatableStep {
     static let kind = "drill.judge"
     static let summary = "Fail if a drill of this run had a gap that was too long"
     static let stepClass = StepClass.read

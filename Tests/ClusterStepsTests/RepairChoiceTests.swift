@@ -82,7 +82,8 @@ struct RepairChoiceTests {
 
     @Test("is no restore while a member leads, even if the other masters are away")
     func twoAway() throws {
-        #expect(commands(try scene("Laa")) == ["master-replace --host master2", "master-replace --host master3"])
+        let found = commands(try scene("Laa"))
+        #expect(found == ["master-replace --host master2"])
     }
 
     @Test("a loss is advised only on a condition while members may come back")

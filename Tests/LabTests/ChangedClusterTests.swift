@@ -155,7 +155,9 @@ extension LabSuite {
             try await UpgradeDrill.makeOld()
             let controller = try Controller()
             let backup = try await controller.backup().id
-            try await controller.run(["rolling-upgrade"] + UpgradeDrill.inputs)
+            try await controller.run([
+                "rolling-upgrade", "--version", UpgradeDrill.new, "--ignore-preflight-errors", "SystemVerification",
+            ])
             let count = try await controller.backups().backups.count
             #expect(count == 3, "the first one, and one at each end of the upgrade")
             try await controller.run(

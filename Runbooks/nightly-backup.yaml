@@ -94,7 +94,7 @@ stages:
         with: { set: load-balancer }
 
   # With them, restores and their tests need no etcd on the controller, and no host.
-  - name: The cluster's own programs
+  - name: The cluster's binaries
     on: controller
     onFailure: continue
     steps:

@@ -106,7 +106,7 @@ struct WorkroomWalls: Sendable {
             "the cluster's own binaries run here only in isolation, and this machine does not allow it (\(output))",
             next:
                 "let this user create namespaces with bubblewrap 0.5 or later; on Ubuntu, load the AppArmor profile "
-                + "bwrap-userns-restrict (Docs/Backups.md, \"The cluster's own programs\")"
+                + "bwrap-userns-restrict (Docs/Backups.md, \"The cluster's binaries\")"
         )
     }
 }

@@ -65,7 +65,7 @@ struct EnsureService: Step {
         if let obstacle = obstacle(found) { return .blocked(obstacle) }
         let words = commands(found)
         if words.all.isEmpty { return .noop("\(name) is \(Self.displayName(found))") }
-        let what = words.all.map { $0 == "enable" ? "enable" : $0 }.joined(separator: " and ")
+        let what = words.all.joined(separator: " and ")
         return .change([
             PlannedChange(
                 "\(what) \(name), which is \(Self.displayName(found))",

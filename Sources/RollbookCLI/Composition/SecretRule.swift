@@ -30,7 +30,7 @@ struct SecretRule {
             at: key,
             "this is a Secret, and values of Secrets are never printed or stored as plain files",
             state: "Nothing was printed",
-            next: "restore the backup into a scratch etcd and read it there"
+            next: "rollbook backups kubectl ID --secrets -- -n NAMESPACE get secret NAME -o yaml"
         )
     }
 }

@@ -35,6 +35,7 @@ extension RunbookInput {
         case (_, .boolean): "true|false"
         case (_, .choice(let words)): words.joined(separator: "|")
         case _ where isList: "LIST"
+        case (nil, .string) where name == "confirm": "CLUSTER"
         case (nil, .string): flag.split(separator: "-").last?.uppercased() ?? "TEXT"
         default: typeWord.uppercased()
         }

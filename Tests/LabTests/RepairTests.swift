@@ -47,6 +47,8 @@ extension LabSuite {
 
         @Test("a dead master, which is then reinstalled")
         func master() async throws {
+            // A reinstalled host gets its pod network from this DaemonSet.
+            try await lab.apply("network.yaml")
             let controller = try await prepared("master")
             try await lab.run("fault", "power", "off", "master3")
             try await controller.health(until: "a lost master") {
@@ -99,6 +101,7 @@ extension LabSuite {
 
         @Test("all masters reinstalled")
         func allMasters() async throws {
+            try await lab.apply("network.yaml")
             let controller = try await prepared("all-masters")
             try await lab.run("reinstall", "master1", "master2", "master3")
             try await repair(by: "control-plane-rebuild", on: controller)

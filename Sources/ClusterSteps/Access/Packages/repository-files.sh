@@ -22,7 +22,6 @@ restore_repository() {
 }
 
 # Converts format 1, which has a digest in place of the new file.
-expire "${earlier%/*}"
 if [ -e "$earlier/files" ]; then
     while IFS= read -r path; do
         copy=$earlier/$(printf '%s' "$path" | tr / _)

@@ -43,6 +43,7 @@ stages:
   - name: API servers serve new certificates
     on: masters
     serial: 1
+    compareHealth: true
     steps:
       - { uses: ca.rotate, with: { phase: serve } }
 
@@ -55,6 +56,7 @@ stages:
   - name: Workers drop them
     on: workers
     serial: [1, 25%]
+    compareHealth: true
     steps:
       - { uses: ca.rotate, with: { phase: drop } }
     gate: [node.ready]

@@ -65,6 +65,7 @@ stages:
   - name: Workers accept them
     on: workers
     serial: [1, 25%]
+    compareHealth: true
     steps:
       - { uses: ca.rotate, with: { phase: accept } }
     gate: [node.ready]
@@ -80,6 +81,7 @@ stages:
   - name: Workers use them
     on: workers
     serial: [1, 25%]
+    compareHealth: true
     steps:
       - { uses: ca.rotate, with: { phase: issue } }
     gate: [node.ready]

@@ -48,6 +48,7 @@ stages:
   - name: Kubelets of workers
     on: workers
     serial: [1, 25%]
+    compareHealth: true
     steps:
       - { uses: kubelet.install-certificate, with: { folder: "${inputs.folder}" } }
     gate: [node.ready]

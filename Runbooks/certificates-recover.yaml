@@ -34,6 +34,8 @@ failures:
 rollback: Not needed. The old files are in `/var/lib/rollbook-host/certificates/RUN`.
 seeAlso: Docs/Certificates.md
 
+compareHealth: true
+
 inputs:
   names:
     shared: true

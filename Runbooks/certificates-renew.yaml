@@ -70,6 +70,7 @@ stages:
   - name: Certificates of an external etcd
     on: etcd:!masters
     serial: 1
+    compareHealth: true
     steps:
       - { uses: certificates.renew-etcd, with: { within: "${inputs.within}", names: "${inputs.names}" } }
     gate: [etcd.quorum]

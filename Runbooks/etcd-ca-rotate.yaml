@@ -55,6 +55,7 @@ stages:
   - name: Members use it
     on: etcd
     serial: 1
+    compareHealth: true
     steps:
       - { uses: ca.rotate-etcd, with: { phase: issue } }
     gate: [etcd.healthy]

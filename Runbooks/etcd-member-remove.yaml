@@ -23,11 +23,14 @@ failures:
 rollback: None. When the host is back, add it again with `etcd-member-replace`. Until then, its old etcd cannot join.
 seeAlso: Docs/Etcd.md
 
+compareHealth: true
+
 inputs:
   host:
     type: host
     among: masters:workers:etcd
     formerly: member
+    removesHost: true
     required: true
     summary: The host that is lost.
 

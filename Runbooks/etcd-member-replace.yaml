@@ -45,6 +45,8 @@ rollback: >-
   whose name ends with `.before-RUN`; delete it after a day.
 seeAlso: Docs/Etcd.md
 
+compareHealth: true
+
 inputs:
   host:
     type: host

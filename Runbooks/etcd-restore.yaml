@@ -55,6 +55,8 @@ rollback: >-
   stopped. Encryption keys that were added for reading stay.
 seeAlso: Docs/Recovery.md
 
+compareHealth: true
+
 inputs:
   backup:
     shared: true

@@ -24,6 +24,8 @@ failures:
 rollback: Not needed. Each host ends its fault with a timer, even if Rollbook is stopped.
 seeAlso: Docs/Drills.md
 
+compareHealth: true
+
 inputs:
   faults:
     type: strings

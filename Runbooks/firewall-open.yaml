@@ -22,6 +22,8 @@ failures:
 rollback: Remove the rules by hand.
 seeAlso: Docs/Hosts.md
 
+compareHealth: true
+
 inputs:
   clients:
     type: strings

@@ -71,12 +71,14 @@ stages:
   - name: Proxy
     on: loadBalancers
     serial: 1
+    compareHealth: true
     steps:
       - { uses: loadBalancer.configure-proxy, with: { template: "${inputs.proxy}", overwrite: "${inputs.overwrite}" } }
 
   - name: VIP
     on: loadBalancers
     serial: 1
+    compareHealth: true
     steps:
       - { uses: loadBalancer.configure-vip, with: { template: "${inputs.keepalived}", overwrite: "${inputs.overwrite}" } }
     gate: [loadBalancer.vip-held]
@@ -84,6 +86,7 @@ stages:
   - name: Ingress
     on: loadBalancers
     serial: 1
+    compareHealth: true
     steps:
       - { uses: loadBalancer.configure-ingress, with: { overwrite: "${inputs.overwrite}" } }
 
@@ -91,6 +94,7 @@ stages:
     when: "${inputs.metrics}"
     on: loadBalancers
     serial: 1
+    compareHealth: true
     steps:
       - { uses: loadBalancer.configure-metrics, with: { metrics: "${inputs.metrics}", port: "${inputs.metricsPort}" } }
 

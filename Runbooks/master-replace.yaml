@@ -74,6 +74,7 @@ stages:
   - name: Join
     on: masters
     serial: 1
+    compareHealth: true
     steps:
       - { uses: node.join, with: { ignorePreflightErrors: "${inputs.ignorePreflightErrors}" } }
 
@@ -84,6 +85,7 @@ stages:
   - name: Load balancers
     on: loadBalancers
     serial: 1
+    compareHealth: true
     steps:
       - { uses: loadBalancer.configure-proxy, with: { serversOnly: true, replaced: "${inputs.host}" } }
       - { uses: loadBalancer.configure-ingress, with: { serversOnly: true } }

@@ -53,6 +53,7 @@ stages:
   - name: Workers use that address
     on: workers
     serial: [1, 25%]
+    compareHealth: true
     steps:
       - uses: cluster.adopt-endpoint
 
@@ -70,6 +71,7 @@ stages:
   - name: Masters
     on: masters
     serial: 1
+    compareHealth: true
     steps:
       - { uses: node.join, with: { ignorePreflightErrors: "${inputs.ignorePreflightErrors}" } }
 
@@ -86,6 +88,7 @@ stages:
   - name: Load balancers
     on: loadBalancers
     serial: 1
+    compareHealth: true
     steps:
       - { uses: loadBalancer.configure-proxy, with: { serversOnly: true } }
       - { uses: loadBalancer.configure-ingress, with: { serversOnly: true } }

@@ -36,6 +36,7 @@ inputs:
   host:
     type: host
     among: masters:workers
+    removesHost: true
     required: true
     summary: The master or worker.
   dead:
@@ -99,6 +100,7 @@ stages:
   - name: Out of the load balancers
     on: loadBalancers
     serial: 1
+    compareHealth: true
     steps:
       - { uses: loadBalancer.configure-proxy, with: { serversOnly: true, leaving: "${inputs.host}" } }
       - { uses: loadBalancer.configure-ingress, with: { serversOnly: true, leaving: "${inputs.host}" } }

@@ -37,6 +37,8 @@ failures:
 rollback: None, because deleting the objects again could delete their volumes. Take a backup before you use `--overwrite`.
 seeAlso: Docs/Recovery.md
 
+compareHealth: true
+
 inputs:
   backup:
     shared: true

@@ -28,6 +28,8 @@ rollback: >-
   check or its fix off, use `preflight:` in the inventory.
 seeAlso: Docs/Preflight.md
 
+compareHealth: true
+
 inputs:
   fix:
     type: boolean

@@ -46,6 +46,8 @@ rollback: >-
   stopped. Encryption keys that were added for reading stay.
 seeAlso: Docs/Upgrade.md
 
+compareHealth: true
+
 inputs:
   backup:
     shared: true

@@ -83,7 +83,7 @@ package struct Cluster: Sendable, Hashable, Codable {
     private enum CodingKeys: String, CodingKey {
         case id, topology, vip, apiPort
         case balancerPort = "loadBalancerPort"
-        case networks, paths, backup, preflight, drills, timeZone, ingress, hosts
+        case networks, paths, backup, preflight, drills, timeZone, settleTimeoutMs, ingress, hosts
     }
 
     package let id: ClusterID
@@ -102,6 +102,8 @@ package struct Cluster: Sendable, Hashable, Codable {
     package var drills: DrillPolicy?
     /// The time zone of maintenance windows, such as `Asia/Seoul`; nil for UTC.
     package var timeZone: String?
+    /// Nil for the default of `settleTimeout`.
+    package var settleTimeoutMs: Int64?
     /// Nil for none.
     package var ingress: [IngressPort]?
     package private(set) var hosts: [Host]
@@ -132,6 +134,9 @@ package struct Cluster: Sendable, Hashable, Codable {
 
     /// The port at which clients come to the API: that of the VIP and of the load balancers.
     package var loadBalancerPort: Int { balancerPort ?? apiPort }
+
+    /// How long a run waits for parts that worked before it to work again.
+    package var settleTimeout: Duration { .milliseconds(settleTimeoutMs ?? 300_000) }
 
     /// The hosts that have a role, whatever else they do.
     package func hosts(in role: Role) -> [Host] { hosts.filter { $0.has(role) } }

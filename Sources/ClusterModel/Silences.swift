@@ -1,7 +1,7 @@
 /// What a finding of `health` is about.
 ///
 /// These names are in its JSON and its metrics.
-package enum HealthPart: String, Sendable, Hashable, CaseIterable {
+package enum HealthPart: String, Sendable, Hashable, Codable, CaseIterable {
     case host, unseen, clock, certificates, vip, runtime, kubelet, unit, node, cordon, capacity, scheduler, version,
         restarts
     case reinstalled

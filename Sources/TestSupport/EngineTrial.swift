@@ -134,6 +134,7 @@ package struct EngineTrial: Sendable {
         for plan: Plan,
         on journal: any RunJournal,
         services: StepServices = StepServices(),
+        earlier: [JournalRecord] = [],
         events: @escaping @Sendable (RunEvent) -> Void = { _ in }
     ) -> Executor {
         Executor(
@@ -148,6 +149,7 @@ package struct EngineTrial: Sendable {
             time: time,
             stop: stop,
             parallel: parallel,
+            earlier: earlier,
             events: events
         )
     }

@@ -9,6 +9,7 @@ struct ClusterShape {
     private(set) var apiPort = 6443
     private(set) var loadBalancerPort: Int?
     private(set) var timeZone: String?
+    private(set) var settleTimeout: Duration?
     private(set) var networks = ClusterNetworks()
     private var ranges: [(name: String, range: Located<CIDR>)] = []
     private let log: ProblemLog
@@ -33,6 +34,7 @@ struct ClusterShape {
         apiPort = section.integer("apiPort", in: 1...65535)?.value ?? 6443
         loadBalancerPort = section.integer("loadBalancerPort", in: 1...65535)?.value
         timeZone = section.string("timeZone")?.value
+        settleTimeout = section.duration("settleTimeout", in: .seconds(10) ... .minutes(120))?.value
         if let nets = section.section("networks") {
             networks.nodes = range(nets, "nodes")
             networks.pods = range(nets, "pods")

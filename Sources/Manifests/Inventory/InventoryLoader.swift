@@ -66,6 +66,7 @@ package enum InventoryLoader {
             hosts: hosts
         )
         (cluster.drills, cluster.timeZone, cluster.ingress) = (drills, shape.timeZone, ingress)
+        cluster.settleTimeoutMs = shape.settleTimeout?.milliseconds
         return (cluster, notify, silences)
     }
 

@@ -90,6 +90,7 @@ struct InputReader {
         let formerName = section.string("formerly")?.value
         let leavesOut = section.string("leavesOut")?.value
         let laterHops = section.string("laterHops")?.value
+        let removesHost = section.boolean("removesHost")?.value ?? false
         let flag = section.string("flag")
         if let flag, flag.value.wholeMatch(of: /[a-z][a-z0-9]*(-[a-z0-9]+)*/) == nil {
             log.error(
@@ -112,6 +113,7 @@ struct InputReader {
         input.formerName = formerName
         input.leavesOut = leavesOut
         input.laterHops = laterHops
+        input.removesHost = removesHost
         input.form = form
         input.declaredFlag = flag?.value
         return input
@@ -186,8 +188,10 @@ struct InputReader {
         let mayBeGone = section.boolean("mayBeGone")?.value ?? false
         let minimum = section.integer("minimum", in: Int.min...Int.max)?.value
         guard let type else { return nil }
-        for (key, types) in [("among", ["host", "hosts"]), ("mayBeGone", ["host"]), ("minimum", ["integer"])]
-        where section.has(key) && !types.contains(type) {
+        let typesOfKeys = [
+            ("among", ["host", "hosts"]), ("mayBeGone", ["host"]), ("removesHost", ["host"]), ("minimum", ["integer"]),
+        ]
+        for (key, types) in typesOfKeys where section.has(key) && !types.contains(type) {
             section.log.error(
                 "'\(section.name(key))' belongs to \(types.map { "'type: \($0)'" }.joined(separator: " or ")) only",
                 at: section.keyMark(key)

@@ -26,6 +26,7 @@ package enum RunbookLoader {
         refuseReference(in: summary?.value, "summary", at: summary?.mark ?? top.mark, log: top.log)
         let report = top.choice("report", Runbook.Report.self)?.value ?? Runbook.Report.none
         let hops = top.choice("hops", Runbook.Hops.self)?.value ?? .all
+        let comparesHealth = top.boolean("compareHealth")?.value
         let inputs = InputReader(top)
         let references = References(inputs: inputs.inputs, log: top.log)
         let calls = CallReader(catalogue: catalogue, references: references, log: top.log)
@@ -71,6 +72,7 @@ package enum RunbookLoader {
         )
         runbook.report = report
         runbook.hops = hops
+        runbook.comparesHealth = comparesHealth
         runbook.help = help
         return runbook
     }

@@ -1,3 +1,4 @@
+import ClusterModel
 import RunEngine
 
 /// The inputs that several runbooks have, so that one name means one thing; a runbook takes one with `shared: true`.
@@ -45,12 +46,7 @@ enum SharedInputs {
             "",
             "The versions to upgrade to afterwards, if you want to choose each patch release yourself."
         ),
-        input(
-            "ignore",
-            .strings,
-            "",
-            "Compatibility findings that must not stop the upgrade. The plan shows their names in brackets."
-        ),
+        input(IgnoredNames.input, .strings, "", RunbookInput.ignoreSummary),
         input(
             "etcdPatch",
             .imageTag,

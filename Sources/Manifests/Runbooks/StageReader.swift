@@ -30,6 +30,7 @@ struct StageReader {
             log.error("'\(section.name("per"))' needs 'serial'", at: groupLabel.mark)
         }
         let isDeferred = section.boolean("deferred")?.value ?? false
+        let comparesHealth = section.boolean("compareHealth")?.value
         let condition = section.string("when").flatMap(inputName)
         let onFailure = section.choice("onFailure", RunbookStage.FailurePolicy.self)?.value ?? .hold
         let maxFailures = readBudget(onFailure)
@@ -67,6 +68,7 @@ struct StageReader {
             location: log.source.location(section.mark)
         )
         stage.isDeferred = isDeferred
+        stage.comparesHealth = comparesHealth ?? (takeOut != nil)
         stage.conditions = condition.map { [$0] } ?? []
         stage.groupLabel = groupLabel?.value
         return (stage, takeOut)
@@ -116,8 +118,10 @@ struct StageReader {
 
     private func checkInclude(_ include: Located<String>) {
         _ = runbookName(include, section.name("include"), log: log)
-        for key in ["on", "serial", "parallel", "maxFailures", "require", "gate", "steps", "takeOut", "before"]
-        where section.has(key) {
+        let keys = [
+            "on", "serial", "parallel", "maxFailures", "require", "gate", "steps", "takeOut", "before", "compareHealth",
+        ]
+        for key in keys where section.has(key) {
             log.error(
                 "'\(section.name(key))' and 'include' exclude each other",
                 at: section.keyMark(key),

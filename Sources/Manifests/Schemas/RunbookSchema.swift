@@ -18,6 +18,7 @@ enum RunbookSchema {
                 .words(Runbook.Hops.allCases.map(\.rawValue)),
                 "first: run only the first minor version, and start no run for the later ones."
             ),
+            SchemaField("compareHealth", .boolean, "Whether a run fails if it leaves the cluster worse than before."),
             SchemaField(
                 "inputs",
                 .entries(.either([.mapping(input), .mapping(sharedInput)])),
@@ -73,6 +74,7 @@ enum RunbookSchema {
         SchemaField("choices", .list(.text), "The values of a choice, or of the items of strings."),
         SchemaField("among", .text, "A selector: the hosts that a host or hosts may name."),
         SchemaField("mayBeGone", .boolean, "Whether a host may also be one that the inventory no longer has."),
+        SchemaField("removesHost", .boolean, "Whether the run is meant to remove this host from the cluster."),
         SchemaField("minimum", .raw(["type": .string("integer")]), "The least value of an integer."),
         SchemaField("summary", .text, "One sentence for the runbook's help."),
         SchemaField(
@@ -126,6 +128,7 @@ enum RunbookSchema {
             SchemaField("gate", gates, "Conditions to wait for after each batch."),
             SchemaField("steps", steps, "Run in order on each host."),
             SchemaField("takeOut", .list(duties(catalogue)), "What each host stops doing for the time of the steps."),
+            SchemaField("compareHealth", .boolean, "Compares the cluster's health before and after each batch."),
             SchemaField("before", steps, "With takeOut: run on each host while it is still in service."),
         ]
     }

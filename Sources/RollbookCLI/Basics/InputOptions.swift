@@ -48,20 +48,20 @@ struct InputOptions: ParsableArguments {
         _ value: String?,
         of runbook: Runbook
     ) throws(OperatorMessage) -> (RunbookInput, String) {
-        if let input = runbook.inputs.first(where: { $0.flags.contains(flag) }) {
+        if let input = runbook.acceptedInputs.first(where: { $0.flags.contains(flag) }) {
             guard let value = value ?? (input.type == .boolean ? "true" : nil) else {
                 throw OperatorMessage(.usage, at: "--\(flag)", "this flag needs a value", next: "write \(input.usage)")
             }
             return (input, value)
         }
-        let negated = runbook.inputs.first { $0.type == .boolean && $0.flags.contains { "no-\($0)" == flag } }
+        let negated = runbook.acceptedInputs.first { $0.type == .boolean && $0.flags.contains { "no-\($0)" == flag } }
         guard let negated else { throw unknown(flag, in: runbook) }
         guard value == nil else { throw OperatorMessage(.usage, at: "--\(flag)", "this flag takes no value") }
         return (negated, "false")
     }
 
     private static func unknown(_ flag: String, in runbook: Runbook) -> OperatorMessage {
-        let known = runbook.inputs.map(\.flag) + RunbookInput.reservedFlags.sorted()
+        let known = runbook.acceptedInputs.map(\.flag) + RunbookInput.reservedFlags.sorted()
         let event =
             RunbookInput.reservedFlags.contains(flag)
             ? "this command has no such option"

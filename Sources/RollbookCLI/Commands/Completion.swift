@@ -35,7 +35,7 @@ struct Completion {
             return (values(of: flag, String(current[equals...].dropFirst())) ?? []).map { "\(flag)=\($0)" }
         }
         if !current.hasPrefix("-"), let flag = before.last, let values = values(of: flag, current) { return values }
-        let ofInputs = (runbook?.inputs ?? []).map { String($0.usage.prefix { $0 != " " }) }
+        let ofInputs = (runbook?.acceptedInputs ?? []).map { String($0.usage.prefix { $0 != " " }) }
         if current.hasPrefix("-") {
             return ofInputs + command.shownArguments.compactMap(\.preferredName?.spelled) + ["--help"]
         }
@@ -57,7 +57,7 @@ struct Completion {
     /// Nil if `flag` takes no value; empty where the value is a file, or is free text.
     private func values(of flag: String, _ typed: String) -> [String]? {
         guard let option = command.option(spelled: flag) else {
-            let input = runbook?.inputs.first { $0.type != .boolean && $0.flags.contains { "--\($0)" == flag } }
+            let input = runbook?.acceptedInputs.first { $0.type != .boolean && $0.flags.contains { "--\($0)" == flag } }
             return input.map { values(of: $0, typed) }
         }
         guard option.takesValue else { return nil }

@@ -19,6 +19,7 @@ struct ResumeCommand: AsyncParsableCommand {
         )
     )
     var retry: [String] = []
+    @Option(help: ArgumentHelp(RunbookInput.ignoreSummary, valueName: "list")) var ignore: [String] = []
     @Option(help: "Continue the newest run of this runbook, and do nothing if it is over; for timers.") var runbook:
         String?
     @OptionGroup var cluster: ClusterOptions
@@ -34,6 +35,10 @@ struct ResumeCommand: AsyncParsableCommand {
             }
             steps.insert(step)
         }
+        let ignored = ignore.flatMap(IgnoredNames.names)
+        if let flaw = ignored.lazy.compactMap(IgnoredNames.flaw).first {
+            throw OperatorMessage(.usage, at: "--ignore", flaw, state: "Nothing was contacted")
+        }
         try await ReopenedRun(
             cluster: cluster,
             progress: progress,
@@ -41,7 +46,7 @@ struct ResumeCommand: AsyncParsableCommand {
             takesOver: ownership.takeOver,
             mayAsk: !yes,
             runbook: runbook
-        ).work(.resume, retry: steps)?.start(cluster, progress, asks: !yes)
+        ).work(.resume, retry: steps, ignoring: ignored)?.start(cluster, progress, asks: !yes)
     }
 }
 
@@ -80,7 +85,11 @@ struct ReopenedRun {
 
     /// Returns the run that follows one that was resumed to its end, if there is one.
     @discardableResult
-    func work(_ purpose: RunResumed.Purpose, retry: Set<StepID> = []) async throws -> FollowingRun? {
+    func work(
+        _ purpose: RunResumed.Purpose,
+        retry: Set<StepID> = [],
+        ignoring ignored: [String] = []
+    ) async throws -> FollowingRun? {
         let surroundings = try Surroundings.current()
         let began = surroundings.time.uptime
         // Without a runbook's name, an early failure cannot be reported for any runbook. Timers always pass the name.
@@ -93,7 +102,12 @@ struct ReopenedRun {
             return nil
         }
         if purpose == .abandon, mayAsk { try confirm(folder, surroundings) }
-        let options = Reopening(cluster: session.context.cluster.id, takesOver: takesOver, retry: retry)
+        let options = Reopening(
+            cluster: session.context.cluster.id,
+            takesOver: takesOver,
+            retry: retry,
+            ignored: ignored
+        )
         let plan = try session.plan(of: folder)
         let report = session.notifier(for: folder.run, plan.runbook, plan.report, action: purpose.rawValue)
         try await report.follow(since: began, asks: false) {

@@ -124,7 +124,7 @@ struct RunFlow: Sendable {
 
     func finish(_ ending: Executor.Ending, plan: Plan, run: RunID, since began: Duration) throws -> RunOutcome {
         let recorded = try JournalReader.verify(session.state.folder(of: run))
-        let facts = RunSummary.facts(of: plan, recorded.state)
+        let facts = RunSummary.facts(of: plan, recorded.state) + RunSummary.health(of: plan, recorded)
         let sessions = recorded.state.sessions
         let own = session.surroundings.time.uptime - began
         let time = RunTime(took: sessions > 1 ? recorded.duration ?? own : own, sessions: sessions)

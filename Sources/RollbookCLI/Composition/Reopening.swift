@@ -8,6 +8,8 @@ struct Reopening: Sendable {
     var takesOver = false
     /// Failed steps to retry, although they are not retried automatically.
     var retry: Set<StepID> = []
+    /// More names of guesses and findings that must not stop the run.
+    var ignored: [String] = []
 
     /// Refuses a run that cannot continue, before the journal is changed.
     func check(_ plan: Plan, _ recorded: RecordedRun, _ purpose: RunResumed.Purpose) throws(OperatorMessage) {

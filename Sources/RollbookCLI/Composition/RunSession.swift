@@ -43,78 +43,6 @@ struct RunSession: Sendable {
         try state.takeLock(of: context.cluster.id, for: run, runbook: runbook, surroundings)
     }
 
-    /// Plans an unattended run: a closed gate is checked again before it refuses the run.
-    func planWithRetries(
-        _ entry: RunbookSource.Entry,
-        inputs: GivenInputs,
-        scope: ScopeOptions,
-        checks: CheckOptions
-    ) async throws -> Plan {
-        func report(_ stage: PlannedStage, _ gate: PlannedGate) {
-            let why = gate.closed?.event ?? ""
-            _ = view.progress.show(.gate(stage: stage.name, kind: gate.kind, passed: false, detail: why))
-        }
-        return try await Planner.patiently(time: surroundings.time, tell: report) {
-            try await plan(entry, inputs: inputs, scope: scope, checks: checks)
-        }
-    }
-
-    /// Makes the plan; hosts are only read.
-    func plan(
-        _ entry: RunbookSource.Entry,
-        inputs: GivenInputs,
-        scope: ScopeOptions,
-        checks: CheckOptions
-    ) async throws -> Plan {
-        let selector: HostSelector?
-        do { selector = try scope.on.map { try HostSelector($0) } } catch {
-            throw OperatorMessage(.usage, at: "--on", "\(error)")
-        }
-        let facts = FactCache(
-            cluster: context.cluster,
-            connections: context.connections,
-            parallel: context.parallel,
-            time: surroundings.time
-        )
-        let find: @Sendable (String) throws -> Runbook = { [source] in try source.find($0).runbook }
-        let skipped = try checks.skipped(of: try WholeRunbook(entry.runbook, including: find).kinds)
-        let views = try self.views(inputs: inputs.values)
-        var request = Planner.Request(
-            runbook: entry.runbook,
-            inputs: inputs.values,
-            bindings: bindings(of: entry),
-            program: Version.build,
-            moment: surroundings.time.now,
-            limit: selector,
-            without: try scope.left(of: context.cluster),
-            skipped: skipped,
-            files: RunbookFolder(surroundings: surroundings),
-            findBackup: { [localBackups, context] alias, without in
-                try await localBackups.find(alias, without: without, facts.reader(of: context.cluster))
-            }
-        )
-        request.flags = inputs.flags
-        func made(of cluster: Cluster) async throws -> Plan {
-            let planner = Planner(cluster: cluster, registry: registry, facts: facts, views: views, includes: find)
-            return try await planner.plan(request)
-        }
-        var plan = try await made(of: context.cluster)
-        // The facts may show etcd members on hosts that have no etcd role in the inventory.
-        let placed = await context.cluster.placingEtcd(by: facts)
-        if placed != context.cluster { plan = try await made(of: placed) }
-        try person.check(answersAreAskedIn: plan)
-        return plan
-    }
-
-    func bindings(of entry: RunbookSource.Entry) -> PlanBindings {
-        PlanBindings(
-            inventory: context.inventory.digest,
-            runbook: entry.runbook.digest,
-            knownHosts: context.hostKeys.digest,
-            runbookFile: entry.isNamedFile ? entry.path.map(surroundings.absolute) : nil
-        )
-    }
-
     /// Executes a plan under a lock that is held already.
     func execute(_ plan: Plan, as run: RunID, takingOver: Bool, noting note: Note?) async throws -> Executor.Ending {
         try person.check(plan)
@@ -192,12 +120,17 @@ struct RunSession: Sendable {
             witnesses: try state.witnesses(of: folder.run)
         )
         try journal.append(.lockTaken(LockTaken(epoch: epoch)))
+        var earlier = known.records
+        if !options.ignored.isEmpty {
+            earlier.append(try journal.append(.note(HealthHistory.note(ignoring: options.ignored))))
+        }
         var executor = try executor(
             for: plan,
             id: ContentHash(of: bytes),
             run: folder.run,
             journal: journal,
-            fence: fence
+            fence: fence,
+            earlier: earlier
         )
         executor.retry = options.retry
         await report.started()
@@ -228,7 +161,8 @@ struct RunSession: Sendable {
         id: ContentHash,
         run: RunID,
         journal: JournalWriter,
-        fence: ClusterFence
+        fence: ClusterFence,
+        earlier: [JournalRecord] = []
     ) throws -> Executor {
         var executor = Executor(
             plan: plan,
@@ -242,12 +176,18 @@ struct RunSession: Sendable {
             time: surroundings.time,
             stop: StopRequest(),
             parallel: context.parallel,
+            earlier: earlier,
             events: { event in
                 guard view.progress.show(event) else { return }
                 try? journal.note(Note(kind: "ui.lost", detail: .string("the progress output was closed")))
             }
         )
         executor.fence = fence
+        executor.health = HealthSnapshots(
+            connections: context.connections,
+            parallel: context.parallel,
+            silences: context.inventory.silences
+        )
         executor.isPlanOfAnotherBuild = plan.program != Version.build
         return executor
     }

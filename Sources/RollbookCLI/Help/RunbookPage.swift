@@ -51,7 +51,7 @@ struct RunbookPage {
             paragraph("Impact", help.impact),
             Section(title: "Use instead", style: .definitions, items: alternatives),
             Section(title: "Examples", style: .commands, items: examples),
-            Section(title: "Flags", style: .definitions, items: runbook.inputs.map(Self.item)),
+            Section(title: "Flags", style: .definitions, items: runbook.acceptedInputs.map(Self.item)),
             paragraph("What it does", help.description),
             Section(title: "Before you start", style: .list, items: help.prerequisites.map { Item(text: $0) }),
             Section(title: "Gates", style: .list, items: gates),

@@ -51,6 +51,12 @@ struct PlanView {
         lines += unreadableHosts
         if let without = plan.without { lines.append("  without   \(without.map(\.text).joined(separator: ", "))") }
         if let skipped = plan.skipped { lines.append("  left out  \(skipped.joined(separator: ", "))") }
+        if let health = plan.health, detail == .verbose {
+            let turns = plan.stages.indices.filter { plan.stages[$0].comparesHealth == true }.map { "\($0 + 1)" }
+            let inTurns = turns.isEmpty ? "" : "after each turn of stage \(turns.joined(separator: ", ")), and "
+            let except = health.except.isEmpty ? "" : ", except on \(hostList(health.except))"
+            lines.append("  health    compared \(inTurns)at the end\(except)")
+        }
         return lines
     }
 

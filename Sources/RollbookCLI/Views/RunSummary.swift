@@ -40,4 +40,11 @@ enum RunSummary {
         if !copies.isEmpty { facts.append("old copies of admin.conf: \(copies.joined(separator: ", "))") }
         return facts + state.notes(of: plan)
     }
+
+    /// What is new since the start of a run that is done: warnings, and findings that the operator has ignored.
+    static func health(of plan: Plan, _ recorded: RecordedRun) -> [String] {
+        let findings = HealthHistory(recorded.records).newFindings(in: plan)
+        guard recorded.state.status == .done, !findings.isEmpty else { return [] }
+        return ["new in health: \(findings.summary)"]
+    }
 }

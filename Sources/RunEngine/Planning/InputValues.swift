@@ -63,6 +63,13 @@ struct InputValues: Sendable {
         }
     }
 
+    /// The hosts of the inventory that the run is meant to remove.
+    func removedHosts(of runbook: WholeRunbook, in cluster: Cluster) -> [HostName] {
+        let inputs = (runbook.inputs + runbook.includedInputs).filter(\.removesHost)
+        let names = inputs.compactMap { $0.formerName.flatMap { asGiven[$0] } ?? values[$0.name] }
+        return cluster.hosts.filter { names.contains(where: $0.isCalled) }.map(\.name)
+    }
+
     /// An input as the operator typed it.
     func place(of name: String) -> String { flags[name] ?? "--set \(name)" }
 

@@ -5,10 +5,10 @@ import Journal
 ///
 /// The planner only reads, and cannot change a host.
 package struct Planner: Sendable {
-    private let cluster: Cluster
+    let cluster: Cluster
     private let registry: StepRegistry
-    private let facts: FactCache
-    private let views: StepServices
+    let facts: FactCache
+    private(set) var views: StepServices
     private let includes: @Sendable (String) throws -> Runbook
 
     /// `views` are read-only views of the admin machine for `decide`; `includes` finds a runbook that another one includes.
@@ -32,13 +32,20 @@ package struct Planner: Sendable {
     ///   what hosts say or fail to say never throws but becomes part of the plan.
     package func plan(_ request: Request) async throws -> Plan {
         let whole = try WholeRunbook(request.runbook, including: includes)
-        var inputs = try InputValues(
+        let inputs = try InputValues(
             whole,
             given: request.inputs,
             flags: request.flags,
             in: cluster,
             files: request.files
         )
+        var planner = self
+        planner.views.add(IgnoredNames(among: inputs.values))
+        return try await planner.plan(request, of: whole, with: inputs)
+    }
+
+    private func plan(_ request: Request, of whole: WholeRunbook, with given: InputValues) async throws -> Plan {
+        var inputs = given
         let without = try request.without + hostsLeftOut(by: inputs)
         try await inputs.pinBackups(of: whole) { try await request.findBackup($0, without) }
         for input in whole.inputs { try await findHops(of: input, in: &inputs, without: without) }
@@ -72,7 +79,8 @@ package struct Planner: Sendable {
                     parallel: draft.cap,
                     maxFailures: draft.maxFailures,
                     require: try await gates(draft.require, evaluate: draft.source.isDeferred ? nil : occasion),
-                    gates: try await gates(draft.gates, evaluate: nil)
+                    gates: try await gates(draft.gates, evaluate: nil),
+                    comparesHealth: whole.comparesHealth && draft.source.comparesHealth ? true : nil
                 )
             )
             var decided: [PlannedStep] = []
@@ -100,6 +108,7 @@ package struct Planner: Sendable {
             hosts: touched,
             without: without.isEmpty ? nil : cluster.hosts.map(\.name).filter(without.contains),
             skipped: request.skipped.isEmpty ? nil : request.skipped.sorted(),
+            health: whole.comparesHealth ? PlannedComparison(except: inputs.removedHosts(of: whole, in: cluster)) : nil,
             stages: stages,
             steps: steps
         )
@@ -198,58 +207,6 @@ package struct Planner: Sendable {
             return .blocked(failure.operatorMessage)
         } catch {
             return .blocked(OperatorMessage(.fault, "\(error)"))
-        }
-    }
-
-    /// Gates that are only waited for are not evaluated: they have no occasion yet.
-    ///
-    /// A gate with several findings is in the plan once for each, so that each keeps its own next step.
-    private func gates(_ calls: [ResolvedGate], evaluate occasion: GateOccasion?) async throws -> [PlannedGate] {
-        var planned: [PlannedGate] = []
-        for call in calls {
-            func add(detail: String? = nil, closed: OperatorMessage? = nil, isFinal: Bool = false, _ remarks: [String])
-            {
-                planned.append(
-                    PlannedGate(
-                        kind: call.kind,
-                        parameters: call.parameters,
-                        detail: detail,
-                        remarks: remarks,
-                        closed: closed?.completed(place: call.kind),
-                        isFinal: isFinal ? true : nil
-                    )
-                )
-            }
-            guard let occasion else {
-                add([])
-                continue
-            }
-            let reader = RecordingFactReader(cluster: cluster, cache: facts, views: views)
-            switch await Self.verdict(of: call.gate, reader, on: occasion) {
-            case .open(let text, let remarks): add(detail: text, remarks)
-            case .closed(let message): add(closed: message, [])
-            case .refused(let message): add(closed: message, isFinal: true, [])
-            case .findings(let messages, let isFinal, let remarks):
-                for (index, message) in messages.enumerated() {
-                    add(closed: message, isFinal: isFinal, index == messages.count - 1 ? remarks : [])
-                }
-            }
-        }
-        return planned
-    }
-
-    /// A gate's verdict; a fact it cannot read closes it.
-    static func verdict(
-        of gate: any Gate,
-        _ reader: any FactReader,
-        on occasion: GateOccasion
-    ) async -> GateVerdict {
-        do { return try await gate.evaluate(reader, on: occasion).withLoginsMasked } catch let failure as FactFailure {
-            return .closed(failure.message)
-        } catch let failure as any OperatorMessageConvertible {
-            return .closed(failure.operatorMessage)
-        } catch {
-            return .closed(OperatorMessage(.fault, "\(error)"))
         }
     }
 

@@ -22,6 +22,8 @@ package struct Plan: Sendable, Hashable, Codable {
     package let without: [HostName]?
     /// Kinds of the runbook whose steps an operator left out, sorted; nil when none.
     package let skipped: [String]?
+    /// Nil if a run does not compare the cluster's health with that before it.
+    package let health: PlannedComparison?
     package let stages: [PlannedStage]
     package let steps: [PlannedStep]
 
@@ -42,6 +44,7 @@ package struct Plan: Sendable, Hashable, Codable {
             hosts: hosts,
             without: without,
             skipped: skipped,
+            health: health,
             stages: stages,
             steps: []
         )
@@ -198,6 +201,14 @@ package struct PlannedStage: Sendable, Hashable, Codable {
     package let maxFailures: Int?
     package let require: [PlannedGate]
     package let gates: [PlannedGate]
+    /// Whether the cluster's health is compared before and after each batch; nil for no.
+    package let comparesHealth: Bool?
+}
+
+/// How a run compares the cluster's health with that before it.
+package struct PlannedComparison: Sendable, Hashable, Codable {
+    /// The hosts that the run is meant to remove.
+    package let except: [HostName]
 }
 
 /// A gate, and its state when the plan was made.

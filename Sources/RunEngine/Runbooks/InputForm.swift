@@ -34,6 +34,8 @@ package enum InputForm: Sendable, Hashable {
     case atLeast(Int)
     /// Of a list: every item is one of these.
     case items([String])
+    /// Of a list: every item names a guess or a finding of `health`.
+    case ignoredNames
 
     /// The forms that need no other key than `type`.
     package static let plain: [InputForm] = [
@@ -55,7 +57,7 @@ package enum InputForm: Sendable, Hashable {
         case .folder: "folder"
         case .percentage: "percentage"
         case .atLeast: "integer"
-        case .items: "strings"
+        case .items, .ignoredNames: "strings"
         }
     }
 
@@ -63,7 +65,7 @@ package enum InputForm: Sendable, Hashable {
     package var type: ParameterType {
         switch self {
         case .percentage, .atLeast: .integer
-        case .items: .strings
+        case .items, .ignoredNames: .strings
         default: .string
         }
     }
@@ -94,6 +96,7 @@ package enum InputForm: Sendable, Hashable {
         case .items(let words):
             let stranger = text.split(separator: ",").first { !words.contains(String($0)) }
             return stranger.map { "'\($0)' is not one of \(words.joined(separator: ", "))" }
+        case .ignoredNames: return IgnoredNames.names(in: text).lazy.compactMap(IgnoredNames.flaw).first
         }
     }
 

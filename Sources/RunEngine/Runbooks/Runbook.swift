@@ -13,6 +13,8 @@ package struct Runbook: Sendable, Hashable {
     package var report = Report.none
     package var hops = Hops.all
     package var help = RunbookHelp()
+    /// Whether its runs compare the cluster's health with that before them; nil leaves that to its stages and includes.
+    package var comparesHealth: Bool?
 
     /// Whether all minor versions are run or only the first, if an input has `laterHops`.
     package enum Hops: String, Sendable, Hashable, CaseIterable { case all, first }
@@ -48,6 +50,8 @@ package struct RunbookInput: Sendable, Hashable {
     package var leavesOut: String?
     /// For a version that may be several minor versions ahead: the input that gets the versions after the first.
     package var laterHops: String?
+    /// Whether the run is meant to remove the host that this input names, so that its health is not compared.
+    package var removesHost = false
     /// What a value must be beyond its type.
     package var form: InputForm?
     /// Its flag without the dashes, where that does not follow from the name.
@@ -119,6 +123,8 @@ package struct RunbookStage: Sendable, Hashable {
     package private(set) var isPreparation: Bool
     /// Whether the stage works on something that earlier stages create, so that its steps are only decided at their turn.
     package var isDeferred = false
+    /// Whether the cluster's health is compared before and after each batch.
+    package var comparesHealth = false
     /// Names of inputs; the stage is left out of a plan in which one of them is empty or false.
     package var conditions: [String] = []
     /// A label of hosts: batches count for each of its values, as well as for the whole stage.

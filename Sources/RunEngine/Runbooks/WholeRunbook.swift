@@ -10,13 +10,16 @@ package struct WholeRunbook: Sendable {
     package let inputs: [RunbookInput]
     /// The inputs of the included runbooks, which get the values of the inputs with the same names.
     private(set) var includedInputs: [RunbookInput] = []
+    /// Whether a run compares the cluster's health with that before it.
+    package private(set) var comparesHealth = false
 
     /// Finds the runbooks that are included with `find`.
     ///
     /// - Throws: what `find` throws, and `OperatorMessage` with code `invalidInput` when runbooks include each other.
     package init(_ runbook: Runbook, including find: (String) throws -> Runbook) throws {
-        inputs = runbook.inputs
+        inputs = runbook.acceptedInputs
         stages = try expand(runbook, within: [], find)
+        comparesHealth = runbook.comparesHealth ?? (comparesHealth || stages.contains(where: \.comparesHealth))
     }
 
     /// Kinds of all steps.
@@ -35,6 +38,7 @@ package struct WholeRunbook: Sendable {
             let included = try find(name)
             digests[name] = included.digest
             includedInputs += included.inputs
+            if included.comparesHealth == true { comparesHealth = true }
             return try expand(included, within: outer + [runbook.name], find).map {
                 $0.standing(for: stage, from: included)
             }

@@ -28,29 +28,61 @@ extension Executor {
         }
     }
 
-    /// Waits for the gates after a batch; nil when all of them were open three times in a row.
+    /// Waits for the gates after a batch, and then for the comparison of health; nil when the run may continue.
+    func obstacle(
+        after batch: [HostName],
+        of stage: PlannedStage,
+        _ watch: inout HealthWatch
+    ) async throws -> OperatorMessage? {
+        var wait = GateWait(batch: batch, stage: stage, deadline: time.uptime + Self.gateDeadline)
+        guard watch.isDue(in: stage) else { return try await closedGate(&wait, untilOpen: Self.goodReads) }
+        if let closed = try await closedGate(&wait, untilOpen: 1) { return closed }
+        // Reading health during the remaining checks of the gates adds almost no time to the turn.
+        let closings = wait.closings
+        let reader = watch
+        async let early = reader.snapshot()
+        if let closed = try await closedGate(&wait, untilOpen: Self.goodReads) { return closed }
+        let snapshot = await early
+        return try await watch.compare(in: stage, startingWith: wait.closings == closings ? snapshot : nil)
+    }
+
+    /// How far the wait for the gates after one batch has come.
+    private struct GateWait {
+        let batch: [HostName]
+        let stage: PlannedStage
+        let deadline: Duration
+        /// How many checks in a row found all gates open.
+        var goodReads = 0
+        /// How many checks found a gate closed.
+        var closings = 0
+        var reported: [String: GateLook] = [:]
+        /// The time to wait before the next check.
+        var pause: Duration?
+    }
+
+    /// Checks the gates until all of them were open `reads` times in a row, and then returns nil.
     ///
     /// The gates of one check see the same facts. Returns the message of a gate that is still closed after ten minutes, or when the run is
     /// asked to stop. A gate that waiting cannot open is returned at once.
-    func closedGate(after batch: [HostName], of stage: PlannedStage) async throws -> OperatorMessage? {
+    private func closedGate(_ wait: inout GateWait, untilOpen reads: Int) async throws -> OperatorMessage? {
+        let stage = wait.stage
         guard !stage.gates.isEmpty else { return nil }
-        let deadline = time.uptime + Self.gateDeadline
-        var good = 0
-        var told: [String: GateLook] = [:]
-        while true {
+        while wait.goodReads < reads {
+            if let pause = wait.pause { try await time.sleep(for: pause) }
             let started = time.uptime
             let facts = await freshFacts(for: stage.gates)
             var closed: OperatorMessage?
             for gate in stage.gates where closed == nil {
-                let look = try await look(at: gate, of: stage, after: batch, facts)
-                if told.updateValue(look, forKey: gate.kind)?.text != look.text { report(look, of: stage) }
+                let look = try await look(at: gate, of: stage, after: wait.batch, facts)
+                if wait.reported.updateValue(look, forKey: gate.kind)?.text != look.text { report(look, of: stage) }
                 closed = look.closed
                 if look.isFinal { return closed }
             }
             if let closed {
-                good = 0
+                wait.goodReads = 0
+                wait.closings += 1
                 if closed.code == .security { return closed }
-                if time.uptime >= deadline || stop.requested != nil {
+                if time.uptime >= wait.deadline || stop.requested != nil {
                     return OperatorMessage(
                         .deadline,
                         at: closed.place,
@@ -60,13 +92,13 @@ extension Executor {
                     )
                 }
             } else {
-                good += 1
-                if good == Self.goodReads { return nil }
+                wait.goodReads += 1
             }
             // A good read counts towards the pause; hosts that are not ready get all of it.
             let spent = closed == nil ? time.uptime - started : .zero
-            try await time.sleep(for: max(.zero, Self.timeBetweenReads - spent))
+            wait.pause = max(.zero, Self.timeBetweenReads - spent)
         }
+        return nil
     }
 
     private struct GateLook {

@@ -27,10 +27,16 @@ package struct Executor: Sendable {
     package var retry: Set<StepID> = []
     /// Another build made the plan: its steps may have read other facts, and sent other scripts, than they do now.
     package var isPlanOfAnotherBuild = false
+    /// Without a source, the run does not compare the cluster's health.
+    package var health: (any HealthSource)?
+    /// What earlier sessions have recorded about the cluster's health.
+    let history: HealthHistory
+    /// The guesses and findings that the plan or a `resume` has named.
+    let ignored: IgnoredNames
     /// Whether the session only rolls back, and starts no new step.
     var isAbandoning = false
     /// The steps of each stage by host, in plan order.
-    private let lanes: [[HostName: [PlannedStep]]]
+    let lanes: [[HostName: [PlannedStep]]]
 
     package init(
         plan: Plan,
@@ -44,6 +50,7 @@ package struct Executor: Sendable {
         time: any TimeSource,
         stop: StopRequest,
         parallel: Int,
+        earlier records: [JournalRecord] = [],
         events: @escaping @Sendable (RunEvent) -> Void
     ) {
         self.plan = plan
@@ -53,6 +60,10 @@ package struct Executor: Sendable {
         self.connections = connections
         self.journal = journal
         self.outputs = outputs
+        history = HealthHistory(records)
+        ignored = IgnoredNames(IgnoredNames(among: plan.inputs).names + history.ignored)
+        var services = services
+        services.add(ignored)
         self.services = services
         self.time = time
         self.stop = stop
@@ -102,149 +113,16 @@ package struct Executor: Sendable {
         let state = journal.state
         return plan.steps.contains { step in
             guard let known = state[step.id], known.intent != nil, known.phase != .refused else { return false }
-            return (try? registry.step(step.kind, step.parameters).traits.changesHost) ?? true
+            return changesHost(step)
         }
     }
 
-    private func continueRun() async throws -> Ending {
-        var problems: [OperatorMessage] = []
-        /// A stage that an earlier session finished, but perhaps without having seen its gates open.
-        var unproven: PlannedStage?
-        for (index, stage) in plan.stages.enumerated() {
-            guard hasWork(stage: index) else {
-                if !lanes[index].isEmpty { unproven = stage }
-                continue
-            }
-            if stop.requested != nil { return try await end(problems, isHeld: true) }
-            if let finished = unproven,
-                let closed = try await closedGate(after: finished.batches.flatMap(\.self), of: finished)
-            {
-                return try await end(problems + [closed], isHeld: true)
-            }
-            unproven = nil
-            let (found, isHeld) = try await run(stage, index)
-            problems += found
-            if isHeld { return try await end(problems, isHeld: true) }
-        }
-        if let finished = unproven,
-            let closed = try await closedGate(after: finished.batches.flatMap(\.self), of: finished)
-        {
-            return try await end(problems + [closed], isHeld: true)
-        }
-        return try await end(problems, isHeld: false)
-    }
+    func traits(of step: PlannedStep) -> StepTraits? { (try? registry.step(step.kind, step.parameters))?.traits }
+
+    func changesHost(_ step: PlannedStep) -> Bool { traits(of: step)?.changesHost ?? true }
 
     /// The steps of one host in a stage, in plan order.
     func steps(ofStage index: Int, on host: HostName) -> [PlannedStep] { lanes[index][host] ?? [] }
-
-    /// Whether something of a stage is left to do.
-    ///
-    /// A stage without steps exists for its gates, which are checked before any later stage starts.
-    private func hasWork(stage index: Int) -> Bool {
-        let state = journal.state
-        guard lanes[index].isEmpty else {
-            return lanes[index].values.contains { $0.contains { !(state[$0.id]?.isSatisfied ?? false) } }
-        }
-        let stage = plan.stages[index]
-        guard !stage.batches.isEmpty, !(stage.require + stage.gates).isEmpty else { return false }
-        return !plan.steps.contains { $0.stage > index && state[$0.id] != nil }
-    }
-
-    private func run(_ stage: PlannedStage, _ index: Int) async throws -> (problems: [OperatorMessage], isHeld: Bool) {
-        events(.stageBegan(index: index, name: stage.name, hosts: stage.batches.reduce(0) { $0 + $1.count }))
-        if let closed = try await closedRequirement(of: stage) { return ([closed], true) }
-        var problems: [OperatorMessage] = []
-        let budget = FailureLimit(budget: stage.maxFailures)
-        /// Hosts of batches that had nothing left to do: one check of the gates covers all of them.
-        var unproven: [HostName] = []
-        for batch in stage.batches {
-            if stop.requested != nil { return (problems, true) }
-            let isChanging = isChanging(batch, ofStage: index)
-            if isChanging, !unproven.isEmpty {
-                if let closed = try await closedGate(after: unproven, of: stage) { return (problems + [closed], true) }
-                unproven = []
-            }
-            let failures = try await run(batch, ofStage: index, stage, budget)
-            problems += failures.map { tolerated($0, stage) }
-            if stop.requested != nil || budget.isExhausted { return (problems, true) }
-            guard isChanging else {
-                unproven += batch
-                continue
-            }
-            if let closed = try await closedGate(after: batch, of: stage) { return (problems + [closed], true) }
-        }
-        if !unproven.isEmpty, let closed = try await closedGate(after: unproven, of: stage) {
-            return (problems + [closed], true)
-        }
-        return (problems, false)
-    }
-
-    /// Whether a batch has a step that is not satisfied yet and that may change something.
-    private func isChanging(_ batch: [HostName], ofStage index: Int) -> Bool {
-        let state = journal.state
-        return batch.contains { host in
-            steps(ofStage: index, on: host).contains {
-                !$0.decision.isNothingToDo && !(state[$0.id]?.isSatisfied ?? false)
-            }
-        }
-    }
-
-    private func run(
-        _ batch: [HostName],
-        ofStage index: Int,
-        _ stage: PlannedStage,
-        _ budget: FailureLimit
-    ) async throws -> [OperatorMessage] {
-        let limit = stage.parallel > 0 ? min(stage.parallel, parallel) : parallel
-        var byHost: [HostName: OperatorMessage] = [:]
-        try await withThrowingTaskGroup(of: (HostName, OperatorMessage?).self) { group in
-            var waiting = batch.makeIterator()
-            func startNext() {
-                guard let host = waiting.next() else { return }
-                group.addTask {
-                    let failure = try await StepLane(executor: self, host: host, stage: index, budget: budget).run()
-                    if let failure, holds(failure, stage) { budget.countFailure(leastHold(after: failure)) }
-                    return (host, failure)
-                }
-            }
-            for _ in 0..<limit { startNext() }
-            while let (host, failure) = try await group.next() {
-                byHost[host] = failure
-                startNext()
-            }
-        }
-        return batch.compactMap { byHost[$0] }
-    }
-
-    /// Whether nothing new may begin after this failure, or too many like it.
-    private func holds(_ failure: OperatorMessage, _ stage: PlannedStage) -> Bool {
-        stage.onFailure == .hold || leastHold(after: failure) > .nothing
-    }
-
-    /// What must stop after this failure, whatever `onFailure` and `maxFailures` say.
-    private func leastHold(after failure: OperatorMessage) -> FailureLimit.Hold {
-        switch failure.code {
-        case .security, .locked: .everything
-        case .outcomeUnknown: .newHosts
-        default: .nothing
-        }
-    }
-
-    /// In a stage that continues after failures, ordinary failures count as "partial"; those that need an operator keep their code.
-    private func tolerated(_ message: OperatorMessage, _ stage: PlannedStage) -> OperatorMessage {
-        guard stage.onFailure == .continue || stage.maxFailures != nil else { return message }
-        switch message.code {
-        case .outcomeUnknown, .integrity, .security, .storage, .locked, .fault: return message
-        default:
-            return OperatorMessage(
-                .partial,
-                at: message.place,
-                message.event,
-                state: message.state,
-                next: message.next
-            )
-        }
-    }
 
     /// Records how the session ends: `done` only if every step is done, `held` while an outcome is not known.
     func end(_ problems: [OperatorMessage], isHeld: Bool) async throws -> Ending {

@@ -53,15 +53,11 @@ struct StepLane {
         guard budget.hold < .everything else { return false }
         let state = executor.journal.state
         let isPrepared = done.contains { step in
-            guard state[step.id]?.phase == .ok, let traits = traits(of: step) else { return false }
+            guard state[step.id]?.phase == .ok, let traits = executor.traits(of: step) else { return false }
             return traits.purpose == .preparation && traits.changesHost
         }
-        let left = rest.filter { !(state[$0.id]?.isSatisfied ?? false) }.map { traits(of: $0)?.purpose }
+        let left = rest.filter { !(state[$0.id]?.isSatisfied ?? false) }.map { executor.traits(of: $0)?.purpose }
         return isPrepared && (isStopping ? left.allSatisfy { $0 == .restoration } : left.contains(.restoration))
-    }
-
-    private func traits(of step: PlannedStep) -> StepTraits? {
-        (try? executor.registry.step(step.kind, step.parameters))?.traits
     }
 }
 

@@ -50,12 +50,12 @@ package struct ClusterHealth: Sendable {
         return ClusterHealth(facts.cluster, observations, isServedFromAfar: await VIPFromAfar.isServed(facts))
     }
 
-    /// Checks the whole cluster.
+    /// Checks the whole cluster; without `means`, the findings name no repair.
     package static func read(
         _ named: Cluster,
         _ cache: FactCache,
         backup: BackupAge?,
-        means: RepairMeans,
+        means: RepairMeans?,
         silences: Silences
     ) async -> ClusterHealth {
         await HealthQuestions.readAhead(named, cache)
@@ -68,14 +68,17 @@ package struct ClusterHealth: Sendable {
             cache,
             in: cluster
         )
+        let damage =
+            means == nil
+            ? nil : await DamageObservation(after: below.observations, nodes: above.nodes, cache, in: cluster)
         return ClusterHealth(
             cluster,
             below.observations,
             isServedFromAfar: below.isServedFromAfar,
             above: above,
-            damage: await DamageObservation(after: below.observations, nodes: above.nodes, cache, in: cluster),
+            damage: damage,
             backup: backup,
-            means: means,
+            means: means ?? RepairMeans(),
             silences: silences
         )
     }

@@ -40,6 +40,8 @@ package struct HealthFinding: Sendable, Hashable {
     package private(set) var command: String?
     /// Which instance of the part the finding is about, such as a workload's name.
     var subject: String?
+    /// Whether the same fault shows on another host after pods have moved, as that of a Deployment does.
+    var movesWithPods = false
     /// The possible causes, most likely first.
     var suspects: [Suspect] = []
     /// The text for the headline, if this finding keeps the cluster from working.
@@ -64,6 +66,12 @@ package struct HealthFinding: Sendable, Hashable {
     func about(_ subject: String) -> Self {
         var finding = self
         finding.subject = subject
+        return finding
+    }
+
+    func movingWithPods(_ moves: Bool = true) -> Self {
+        var finding = self
+        finding.movesWithPods = moves
         return finding
     }
 

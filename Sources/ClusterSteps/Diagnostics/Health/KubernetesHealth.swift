@@ -38,6 +38,9 @@ package struct KubernetesHealth: Sendable {
     package let kubeletVersions: [KubernetesVersion]
     let reliances: [Reliance]
     let findings: [HealthFinding]
+    /// The findings that starting pods will have if they do not become ready.
+    let starting: [HealthFinding]
+    let unchecked: [FindingName]
     /// Whether everything that affects the number of spare hosts could be checked.
     let isWhole: Bool
 
@@ -66,6 +69,8 @@ package struct KubernetesHealth: Sendable {
         isWhole = seen.unseen.isEmpty
 
         let names = NodeNames(seen.nodes, of: cluster)
+        starting = seen.pods.map { PodFindings(pods: $0, names: names).starting } ?? []
+        unchecked = seen.unchecked(in: cluster)
         let servers = observations.compactMap(\.api).filter(\.isReady)
         var found = NodeFindings(cluster: cluster, seen: seen).all
         found += etcdWork?.findings ?? []

@@ -76,7 +76,7 @@ struct NodeFindings {
     private func findings(of node: NodeEntry, on host: HostName?, at clock: UTCMoment) -> [HealthFinding] {
         let describe = "kubectl describe node \(node.name)"
         var found = (node.conditions ?? []).filter(Self.troubles.contains).map {
-            HealthFinding(.wrong, .nodeCondition, on: host, "its Node has \($0)", next: describe)
+            HealthFinding(.wrong, .nodeCondition, on: host, "its Node has \($0)", next: describe).about($0)
         }
         if let problem = node.silence(at: clock) {
             // A kubelet that cannot reach the API looks the same as one that has stopped.

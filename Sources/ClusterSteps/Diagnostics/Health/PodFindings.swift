@@ -14,7 +14,18 @@ struct PodFindings {
         "kube-controller-manager": .controllerManager,
     ]
 
-    var all: [HealthFinding] { pods.endings.compactMap(finding) + pods.unready.compactMap(finding) + pending }
+    var all: [HealthFinding] {
+        pods.endings.compactMap(finding) + pods.unready.filter { !Self.isStarting($0) }.map(finding) + pending
+    }
+
+    /// The pods that are within their grace period; the control plane's are left out, because their hosts report on them directly.
+    var starting: [HealthFinding] {
+        pods.unready.filter { Self.isStarting($0) && Self.staticPods[$0.pod.workload] == nil }.map(finding)
+    }
+
+    private static func isStarting(_ unready: TroubledPods.Unready) -> Bool {
+        unready.seconds < gracePeriod && starting.contains(unready.reason)
+    }
 
     /// A single restart is not a finding: runbooks restart components, and a leader exits when it loses its lease.
     private func finding(_ ending: TroubledPods.Ending) -> HealthFinding? {
@@ -33,14 +44,14 @@ struct PodFindings {
         return HealthFinding(.wrong, .restarts, on: host, what, next: next).about(pod.workload).explained(by: own(pod))
     }
 
-    private func finding(_ unready: TroubledPods.Unready) -> HealthFinding? {
-        guard unready.seconds >= Self.gracePeriod || !Self.starting.contains(unready.reason) else { return nil }
+    private func finding(_ unready: TroubledPods.Unready) -> HealthFinding {
         let pod = unready.pod
         let host = names[pod.node]
         let what = "pod \(pod.workload) is not ready" + (unready.reason.isEmpty ? "" : " (\(unready.reason))")
         return HealthFinding(.down, .systemPods, on: host, what, next: Self.describe(pod)).about(pod.workload)
             .explained(by: own(pod) + [.init(.restarts, on: host, subject: pod.workload)])
             .explained(by: .host, .runtime, .kubelet, .node, .nodeCondition)
+            .movingWithPods(pod.canMove)
     }
 
     /// The host's own finding about a static pod of the control plane, as a possible cause.

@@ -41,6 +41,7 @@ struct ServiceFindings {
             let finding = HealthFinding(.down, .dns, on: host, problem, next: Self.dnsPods)
                 .explained(by: .service, .node)
                 .explained(by: places.map { .init(.host, on: $0) })
+                .movingWithPods()
             // Pods may get answers although no host does: some networks lose UDP between a host and a Service.
             let isRefused = asked.allSatisfy { $0.probe.answerCode ?? 0 != 0 }
             return isRefused ? finding.asOutage("cluster DNS does not answer") : finding
@@ -50,9 +51,8 @@ struct ServiceFindings {
     private var webhooks: [HealthFinding] {
         (seen.services?.webhooks ?? []).filter(\.ready.isEmpty).map { service in
             let what = "webhook \(service.user) rejects every request it matches: \(Self.emptiness(of: service))"
-            return HealthFinding(.down, .webhook, what, next: Self.pods(of: service)).explained(
-                by: suspects(of: service)
-            )
+            return HealthFinding(.down, .webhook, what, next: Self.pods(of: service)).about(service.user)
+                .explained(by: suspects(of: service))
         }
     }
 
@@ -63,7 +63,7 @@ struct ServiceFindings {
             guard let reason = reasons.first, reasons.count == servers.count else { return nil }
             let why = service.ready.isEmpty ? Self.emptiness(of: service) : reason
             let what = "aggregated API \(service.user) does not answer: \(why)"
-            return HealthFinding(.down, .aggregatedAPI, what, next: Self.pods(of: service))
+            return HealthFinding(.down, .aggregatedAPI, what, next: Self.pods(of: service)).about(service.user)
                 .explained(by: service.ready.isEmpty ? suspects(of: service) : [])
         }
     }

@@ -18,6 +18,8 @@ struct TroubledPods: ChangingFact {
         let node: String
         /// The workload that the pod belongs to, such as `coredns` or `kube-scheduler`.
         let workload: String
+        /// Whether its replacement may run on another node.
+        let canMove: Bool
 
         /// From the columns `NAMESPACE/NAME`, node and `KIND/NAME` of its owner.
         init(_ row: [String]) {
@@ -25,6 +27,7 @@ struct TroubledPods: ChangingFact {
             name = String(row[0].dropFirst(namespace.count + 1))
             node = row[1]
             let owner = row[2].split(separator: "/").map(String.init)
+            canMove = ["ReplicaSet", "StatefulSet"].contains(owner.first)
             workload =
                 switch owner.first {
                 case "ReplicaSet": owner[owner.count - 1].split(separator: "-").dropLast().joined(separator: "-")

@@ -73,7 +73,8 @@ struct Readiness {
             }
         }
         let names = findings.map(\.finding.name)
-        remarks += ignored.filter { !names.contains($0) }.map { "ignore names \($0), which is not a finding" }
+        let unknown = ignored.filter { !names.contains($0) && IgnoredNames.flaw(of: $0) != nil }
+        remarks += unknown.map { "ignore names \($0), which is not a finding" }
         return refusals.isEmpty
             ? .open(detail: detail, remarks: remarks) : .findings(refusals, isFinal: true, remarks: remarks)
     }

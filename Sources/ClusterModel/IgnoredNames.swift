@@ -1,0 +1,27 @@
+/// The guesses and findings that the operator has named with `--ignore`.
+package struct IgnoredNames: Sendable, Hashable {
+    /// The name of the input, which every runbook accepts.
+    package static let input = "ignore"
+
+    package let names: [String]
+
+    package init(_ names: [String] = []) { self.names = names.uniqued }
+
+    /// The names among the values of a runbook's inputs.
+    package init(among inputs: [String: String]) { self.init(Self.names(in: inputs[Self.input] ?? "")) }
+
+    package static func names(in list: String) -> [String] { list.split(separator: ",").map(String.init) }
+
+    package func contains(_ guess: Guess) -> Bool { names.contains(guess.rawValue) }
+
+    package var findings: Set<FindingName> { Set(names.compactMap(FindingName.init(parsing:))) }
+
+    /// Why a text names neither a guess nor a finding of `health`; nil if it names one.
+    package static func flaw(of name: String) -> String? {
+        guard Guess(rawValue: name) == nil, FindingName(parsing: name) == nil else { return nil }
+        let known = Guess.allCases.map(\.rawValue) + HealthPart.allCases.map(\.rawValue)
+        let hint = nearest(to: String(name.prefix { $0 != "/" && $0 != "@" }), among: known.filter { $0 != name })
+        let advice = hint.map { "did you mean '\($0)'?" } ?? "copy the name from the message that stopped the run"
+        return "'\(name)' is not the name of a check or finding; \(advice)"
+    }
+}

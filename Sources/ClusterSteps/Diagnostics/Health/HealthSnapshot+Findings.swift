@@ -1,0 +1,65 @@
+import ClusterModel
+
+extension HealthSnapshot {
+    /// If one of these parts is down, nothing else on its host can be expected to work.
+    private static let foundations: Set<HealthPart> = [.host, .runtime, .kubelet, .node]
+
+    init(_ health: ClusterHealth, asked: Set<HostName>, silences: Silences) {
+        let found = health.findings.filter { finding in
+            let isOfUnaskedHost = finding.part == .host && finding.host.map(asked.contains) == false
+            return finding.severity != .slow && !isOfUnaskedHost
+        }
+        let starting = (health.kubernetes?.starting ?? []).filter { silences[$0.part] == nil }
+        let causes = HealthCause.all(of: found)
+        let ordered = causes.flatMap(\.cause.findings) + causes.flatMap { $0.effects.flatMap(\.findings) }
+
+        let failedHosts = found.filter { Self.foundations.contains($0.part) }.compactMap(\.host)
+        // A broken Deployment stays broken when a drain moves its pod to another node.
+        let moving = (causes.flatMap(\.cause.findings) + starting).filter(\.movesWithPods).map(\.name.onAnyHost)
+        let unchecked = health.observations.flatMap(\.unchecked) + (health.kubernetes?.unchecked ?? [])
+        self.init(
+            findings: ordered.map { Finding($0.name, $0.state, $0.what) }
+                + starting.map { Finding($0.name, .starting, $0.what) },
+            unverified: (failedHosts.map { FindingName(nil, on: $0) } + moving + unchecked).uniqued
+        )
+    }
+}
+
+extension HealthFinding {
+    fileprivate var name: FindingName { FindingName(part, subject: subject, on: host) }
+
+    fileprivate var state: HealthSnapshot.Finding.State {
+        if part == .unseen { return .unknown }
+        // `health` rates these as wrong because all processes run, but clients, writes or pods already fail.
+        let isAlarm = part == .etcdMembers && subject == Suspect.alarmSubject
+        return severity == .down || isAlarm || part == .vip || part == .nodeCondition ? .down : .warning
+    }
+}
+
+extension HostObservation {
+    /// The parts of this host that could not be checked.
+    fileprivate var unchecked: [FindingName] {
+        guard failure == nil else { return [FindingName(nil, on: host.name)] }
+        var parts: [HealthPart] = etcd?.couldNotLook == true ? [.etcd, .etcdLeader] : []
+        if isUnseen(.api) { parts.append(.apiServer) }
+        if isUnseen(.balancer) { parts.append(.balancer) }
+        return parts.map { FindingName($0, on: host.name) }
+    }
+}
+
+extension KubernetesObservation {
+    /// The parts that could not be checked, because the API or a host did not answer.
+    func unchecked(in cluster: Cluster) -> [FindingName] {
+        var parts: [HealthPart] = []
+        if nodes == nil { parts += [.node, .nodeCondition, .capacity, .scheduler, .controllerManager] }
+        if pods == nil { parts += [.systemPods, .restarts, .pendingPods] }
+        if services == nil { parts += [.dns, .service, .webhook, .aggregatedAPI] }
+        let ofHosts = cluster.nodes.flatMap { host in
+            let ofUnits: [HealthPart] = [.runtime, .kubelet, .scheduler, .controllerManager]
+            let ofProbe: [HealthPart] = [.dns, .service]
+            let parts = (hosts[host.name] == nil ? ofUnits : []) + (probes[host.name] == nil ? ofProbe : [])
+            return parts.map { FindingName($0, on: host.name) }
+        }
+        return parts.map { FindingName($0) } + ofHosts
+    }
+}

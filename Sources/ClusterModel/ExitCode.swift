@@ -58,6 +58,10 @@ package enum ExitCode: Int32, Sendable, Codable, CaseIterable {
 /// A message in the three parts every refusal and failure has: what happened, the state it left, the next command.
 package struct OperatorMessage: Error, Sendable, Hashable, Codable, CustomStringConvertible {
     package let code: ExitCode
+    /// Whether the cause usually ends within seconds, so that it is checked again before it stops anything.
+    ///
+    /// Only the process that has seen the cause can use this, so it is neither stored nor compared.
+    package private(set) var isPassing = false
     /// `master2/kubelet.upgrade`, a host, a file, or nil when there is no narrower place.
     package let place: String?
     /// What happened, as one sentence without its full stop.
@@ -66,6 +70,8 @@ package struct OperatorMessage: Error, Sendable, Hashable, Codable, CustomString
     package let state: String?
     /// The literal next command or action.
     package let next: String?
+
+    private enum CodingKeys: String, CodingKey { case code, place, event, state, next }
 
     package init(_ code: ExitCode, at place: String? = nil, _ event: String, state: String? = nil, next: String? = nil)
     {
@@ -98,6 +104,23 @@ package struct OperatorMessage: Error, Sendable, Hashable, Codable, CustomString
             state: self.state ?? state,
             next: self.next ?? next
         )
+        .passing(if: isPassing)
+    }
+
+    /// The same message, marked as passing or as lasting.
+    package func passing(if isPassing: Bool) -> OperatorMessage {
+        var message = self
+        message.isPassing = isPassing
+        return message
+    }
+
+    private var texts: [String?] { [place, event, state, next] }
+
+    package static func == (left: Self, right: Self) -> Bool { left.code == right.code && left.texts == right.texts }
+
+    package func hash(into hasher: inout Hasher) {
+        hasher.combine(code)
+        hasher.combine(texts)
     }
 }
 

@@ -36,7 +36,7 @@ struct PlanCommand: AsyncParsableCommand {
         // Another operator may execute the plan, on a terminal, so `apply` checks later whether questions can be answered.
         let person = PersonAtTerminal(planningOnly: surroundings, answers: try answers.answers())
         let session = try RunSession(context, stateOption: cluster.state.stateDir, view: view, person: person)
-        let plan = try await session.plan(entry, inputs: given, scope: scope, checks: checks)
+        let plan = try await session.plan(entry, inputs: given, scope: scope, checks: checks, isUnattended: false)
         await context.connections.close()
         let bytes = try plan.bytes()
         let id = ContentHash(of: bytes).text

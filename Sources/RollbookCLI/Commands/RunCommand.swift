@@ -60,10 +60,7 @@ struct RunCommand: AsyncParsableCommand {
         try await report.follow(since: began, asks: !yes) {
             try session.lock(for: run, runbook: entry.runbook.name)
         } work: {
-            let plan =
-                try await yes
-                ? session.planWithRetries(entry, inputs: given, scope: scope, checks: checks)
-                : session.plan(entry, inputs: given, scope: scope, checks: checks)
+            let plan = try await session.plan(entry, inputs: given, scope: scope, checks: checks, isUnattended: yes)
             // If a signal interrupted planning, the plan has false obstacles.
             try Task.checkCancellation()
             let next = FollowingRun(after: plan, of: entry.runbook)

@@ -5,24 +5,34 @@ import RunEngine
 import SSHTransport
 
 extension RunSession {
-    /// Plans an unattended run: a closed gate is checked again before it refuses the run.
-    func planWithRetries(
+    /// Makes the plan, and makes it again while a passing condition would refuse it; hosts are only read.
+    func plan(
         _ entry: RunbookSource.Entry,
         inputs: GivenInputs,
         scope: ScopeOptions,
-        checks: CheckOptions
+        checks: CheckOptions,
+        isUnattended: Bool
     ) async throws -> Plan {
         func report(_ stage: PlannedStage, _ gate: PlannedGate) {
             let why = gate.closed?.event ?? ""
             _ = view.progress.show(.gate(stage: stage.name, kind: gate.kind, passed: false, detail: why))
         }
-        return try await Planner.patiently(time: surroundings.time, tell: report) {
-            try await plan(entry, inputs: inputs, scope: scope, checks: checks)
+        func announce(_ conditions: [OperatorMessage]) {
+            guard !view.isQuiet, let first = conditions.first else { return }
+            let place = first.place.map { "\($0): " } ?? ""
+            Terminal.error("rollbook: checking again: \(place)\(first.event)".escapedOnOneLine)
+        }
+        return try await Planner.patiently(
+            time: surroundings.time,
+            isUnattended: isUnattended,
+            tell: report,
+            announce: announce
+        ) {
+            try await planOnce(entry, inputs: inputs, scope: scope, checks: checks)
         }
     }
 
-    /// Makes the plan; hosts are only read.
-    func plan(
+    private func planOnce(
         _ entry: RunbookSource.Entry,
         inputs: GivenInputs,
         scope: ScopeOptions,

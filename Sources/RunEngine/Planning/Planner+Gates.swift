@@ -44,10 +44,13 @@ extension Planner {
         _ reader: any FactReader,
         on occasion: GateOccasion
     ) async -> GateVerdict {
-        do { return try await gate.evaluate(reader, on: occasion).withLoginsMasked } catch let failure as FactFailure {
-            return .closed(failure.message)
+        let watch = TroubleWatch(reader)
+        do {
+            return watch.marking(try await gate.evaluate(watch, on: occasion).withLoginsMasked)
+        } catch let failure as FactFailure {
+            return .closed(watch.marking(failure.message))
         } catch let failure as any OperatorMessageConvertible {
-            return .closed(failure.operatorMessage)
+            return .closed(watch.marking(failure.operatorMessage))
         } catch {
             return .closed(OperatorMessage(.fault, "\(error)"))
         }

@@ -59,6 +59,12 @@ package struct EtcdHealth: Sendable, Hashable {
             + "\(Quorum.needed(voters: voters)) are needed\(lacking)"
     }
 
+    /// Whether all that is wrong is a change of leader, or a member that is catching up; no single member's status shows these.
+    var isSettling: Bool {
+        let problems = refusals + degradations
+        return !problems.isEmpty && problems.allSatisfy(\.isPassing)
+    }
+
     /// A member's file has reached its quota: etcd takes no writes, on any member.
     package var isOutOfSpace: Bool { alarms.contains { $0.isOutOfSpace } }
 

@@ -40,6 +40,7 @@ struct EtcdHealthyGate: Gate {
                 found.joined(separator: "; "),
                 next: "rollbook facts --only etcd.status"
             )
+            .passing(if: health.isSettling)
         )
     }
 }

@@ -27,6 +27,14 @@ package enum EtcdProblem: Sendable, Hashable, CustomStringConvertible {
         }
     }
 
+    /// Whether it usually ends within seconds, although every member answers and knows a leader.
+    var isPassing: Bool {
+        switch self {
+        case .differentLeaders, .behind: true
+        default: false
+        }
+    }
+
     var alarm: EtcdAlarm? { if case .alarm(let alarm) = self { alarm } else { nil } }
     var unhealthyHost: HostName? { if case .unhealthy(let host, _) = self { host } else { nil } }
 

@@ -16,7 +16,8 @@ struct EtcdQuorumGate: Gate {
     func evaluate(_ facts: any FactReader) async throws -> GateVerdict {
         let health = await EtcdHealth.read(facts)
         if let obstacle = health.obstacleToLosingOne {
-            return .closed(OperatorMessage(.refused, obstacle, next: "rollbook facts --only etcd.status"))
+            let message = OperatorMessage(.refused, obstacle, next: "rollbook facts --only etcd.status")
+            return .closed(message.passing(if: health.isSettling))
         }
         guard health.voters > 1 else {
             return .open(

@@ -144,6 +144,15 @@ package struct EtcdMemberEntry: Codable, Sendable, Hashable {
     package var hexID: String { String(id, radix: 16) }
 }
 
+extension EtcdStatus.Value: TroubleReporting {
+    /// A member that runs may have missed one request, or may be in an election.
+    package var trouble: Trouble? {
+        if answers, leader != 0 { return nil }
+        let runs = !via.isEmpty
+        return runs ? .passing : .lasting
+    }
+}
+
 extension EtcdStatus.Value {
     /// What was seen, or a status that says why the member could not be asked.
     init(_ look: Look<Self>) {

@@ -25,6 +25,7 @@ struct SnapshotReadyGate: Gate {
                     state: "Nothing was changed and nothing published",
                     next: "look at the members: rollbook facts --only etcd.status"
                 )
+                .passing(if: health.isSettling)
             )
         }
         if !health.degradations.isEmpty, facts.cluster.backup.whenDegraded == .refuse {
@@ -35,6 +36,7 @@ struct SnapshotReadyGate: Gate {
                     state: "Nothing was changed and nothing published",
                     next: "fix it, or set backup.whenDegraded: store in the inventory"
                 )
+                .passing(if: health.isSettling)
             )
         }
         let leader = health.leaderName

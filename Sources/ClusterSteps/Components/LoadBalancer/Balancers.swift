@@ -155,6 +155,12 @@ struct Balancers: Sendable {
         return nil
     }
 
+    /// Whether too few others serve now, and enough would if those between UP and DOWN passed their next checks.
+    func isShortOnlyForNow(_ needed: Int) -> Bool {
+        obstacle(toLeaving: needed) != nil
+            && members.allSatisfy { $0.others.count + $0.missing.count(where: \.isBetweenStates) >= needed }
+    }
+
     /// Whether enough others would serve on every load balancer if the servers that runs left drained were enabled again.
     func isShortOnlyOfWhatRunsLeft(_ needed: Int) -> Bool {
         members.allSatisfy { $0.others.count + $0.missing.count { $0.isAway && $0.heldBy != nil } >= needed }

@@ -93,7 +93,8 @@ struct DrainBackend: ConsequentialStep {
         try await KubeVIP.move(context)
         var before = try await look(context)
         let needed = needed(in: target.cluster)
-        // A load balancer may be in the middle of a reload, and a busy API server may have failed a single check.
+        try await waitForNextChecks(after: &before, context)
+        // A load balancer may be in the middle of a reload.
         for _ in 1...2 where !before.passed.isEmpty || before.obstacle(toLeaving: needed) != nil {
             try await context.time.sleep(for: .seconds(3))
             before = try await look(context)
@@ -120,7 +121,8 @@ struct DrainBackend: ConsequentialStep {
             }
         }
         // Another admin machine may have drained another master at the same moment; then neither run continues.
-        let drained = try await lookWhetherAway(context)
+        var drained = try await lookWhetherAway(context)
+        try await waitForNextChecks(after: &drained, context)
         if let obstacle = drained.obstacle(toLeaving: needed) { throw obstacle }
         // An API server that is already dead has no sessions to wait for.
         if drained.members.contains(where: { $0.own.contains { $0.sessions > 0 } }) {
@@ -136,6 +138,17 @@ struct DrainBackend: ConsequentialStep {
         _ = try await lookWhetherAway(context)
         let cut = settled.members.flatMap { member in member.own.filter { Self.isOurs($0, member, records) } }
         return Output(servers: records, sessionsCut: cut.reduce(0) { $0 + $1.sessions }, served: served)
+    }
+
+    /// Reads the load balancers again while the master may not leave only because a busy API server has failed a single check.
+    private func waitForNextChecks(after found: inout Balancers, _ context: StepContext) async throws {
+        let needed = needed(in: context.cluster)
+        guard found.isShortOnlyForNow(needed) else { return }
+        try await context.linger(upTo: .minutes(1)) {
+            let now = try await look(context)
+            return now.isShortOnlyForNow(needed) ? now.obstacle(toLeaving: needed)?.event : nil
+        }
+        found = try await look(context)
     }
 
     private static func isOurs(

@@ -40,13 +40,17 @@ struct HAProxyServers: Fact {
         var isServing: Bool { !isAway && (status == "UP" || status == "no check") }
         /// Its check passes and it gets its whole share of connections.
         var isInFullService: Bool { isServing && operation == 2 }
+        /// Its last checks contradict its state, as in `UP 1/2` and `DOWN 1/2`; the next checks decide.
+        var isBetweenStates: Bool {
+            !isAway && status.contains("/") && ["UP ", "DOWN "].contains(where: status.hasPrefix)
+        }
         /// `UP`, or `DOWN, L4CON Connection refused`.
         var displayName: String {
             check.isEmpty || ["UP", "DRAIN"].contains(status) ? status : "\(status), \(check)"
         }
     }
 
-    struct Value: Codable, Sendable, Hashable {
+    struct Value: Codable, Sendable, Hashable, TroubleReporting {
         /// Why HAProxy cannot be asked, and how to fix that; nil if it answered.
         let problem: String?
         let remedy: String?
@@ -56,6 +60,8 @@ struct HAProxyServers: Fact {
         let olderWorkers: Int
         /// Nil where HAProxy is the host's own, and not in a container.
         var isContained: Bool?
+
+        var trouble: Trouble? { servers.contains(where: \.isBetweenStates) ? .passing : nil }
 
         /// Whether the proxy cannot be drained, whatever an operator does on the host now.
         var isBeyondReach: Bool {

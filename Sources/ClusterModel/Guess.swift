@@ -1,7 +1,50 @@
 /// A refusal that rests on a guess about software that Rollbook does not control.
 ///
-/// The operator may know better, so `--ignore` with the name turns the refusal into a warning. The names are permanent.
+/// The operator may know better, so `--ignore` with the name turns the refusal into a warning. The names are permanent, and
+/// Docs/ExitCodes.md lists them. A refusal that protects etcd's quorum or data is never a guess.
 package enum Guess: String, Sendable, Hashable, CaseIterable {
-    /// A PodDisruptionBudget allows no eviction now, and no operator seems to manage it.
+    /// PodDisruptionBudgets allow no eviction of a pod, and no operator seems to manage them.
     case disruptionBudget = "pod-disruption-budget"
+    /// Every eviction has to pass a webhook whose Service has no ready endpoint.
+    case evictionWebhook = "eviction-webhook"
+    /// kubeadm's `controlPlaneEndpoint` leads to the master that is being removed.
+    case apiEndpoint = "control-plane-endpoint"
+    /// A new node seems to be meant for another container runtime than containerd.
+    case containerRuntime = "container-runtime"
+    /// keepalived's checks do not seem to move the VIP away from a dead proxy.
+    case vipFailover = "keepalived-failover"
+    /// A reload of firewalld deletes the iptables rules of other programs.
+    case firewalldReload = "firewalld-reload"
+
+    /// What the operator must know in order to ignore the refusal.
+    var exception: String {
+        switch self {
+        case .disruptionBudget: "a Kubernetes operator moves these pods when their node is cordoned"
+        case .evictionWebhook: "the API servers can reach that webhook"
+        case .apiEndpoint: "all nodes reach the API in another way"
+        case .containerRuntime: "this host should use containerd"
+        case .vipFailover: "something else moves the VIP when the proxy dies"
+        case .firewalldReload: "their programs restore them after a reload"
+        }
+    }
+}
+
+extension IgnoredNames {
+    /// Refuses because of a guess, unless the operator has named it; then returns the warning that the plan must show.
+    ///
+    /// - Throws: a refusal that has the name of the guess, and the flag that ignores it.
+    package func warning(
+        orRefusal guess: Guess,
+        _ event: String,
+        next: String
+    ) throws(OperatorMessage) -> String {
+        let named = "\(event) [\(guess.rawValue)]"
+        if contains(guess) { return "ignored: \(named)" }
+        throw OperatorMessage(
+            .refused,
+            named,
+            state: "Nothing was changed",
+            next: "\(next). If \(guess.exception), add --\(Self.input) \(guess.rawValue)"
+        )
+    }
 }

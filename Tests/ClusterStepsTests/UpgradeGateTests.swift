@@ -290,7 +290,8 @@ struct UpgradeGateTests {
             name: "a budget that never lets go",
             prepare: { $0.deployWeb(4) },
             closed: "worker1: demo/web-1, demo/web-2 cannot be evicted: PodDisruptionBudget demo/web",
-            next: "add replicas, or relax the PodDisruptionBudget: kubectl -n demo edit pdb web"
+            next: "add replicas, or relax the PodDisruptionBudget: kubectl -n demo edit pdb web. "
+                + "If a Kubernetes operator moves these pods when their node is cordoned, add --ignore pod-disruption-budget"
         ),
         ReadyRow(
             name: "a budget whose operator lets go",

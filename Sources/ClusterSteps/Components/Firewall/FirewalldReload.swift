@@ -20,8 +20,11 @@ struct FirewalldReload: ChangingFact {
         let foreignRules: Int?
 
         /// Refuses a reload that would change any rule: one of them may decide whether SSH gets in.
-        func requireHarmless() throws {
-            guard !hasPolicy else { return }
+        ///
+        /// - Returns: the warning, if the operator has ignored a guess.
+        @discardableResult
+        func requireHarmless(_ ignored: IgnoredNames = IgnoredNames()) throws -> String? {
+            guard !hasPolicy else { return nil }
             guard isListed else {
                 throw OperatorMessage.refusal(
                     "firewalld does not list its rules",
@@ -37,12 +40,12 @@ struct FirewalldReload: ChangingFact {
                     next: "add or remove each with firewall-cmd, with or without --permanent, until both agree"
                 )
             }
-            if emptiesIptables, let foreignRules, foreignRules > 0 {
-                throw OperatorMessage.refusal(
-                    "firewalld needs a reload, which would delete rules of iptables that are not its own",
-                    next: "iptables-save shows them; if unneeded, create the policy yourself, as Docs/Hosts.md says"
-                )
-            }
+            guard emptiesIptables, let foreignRules, foreignRules > 0 else { return nil }
+            return try ignored.warning(
+                orRefusal: .firewalldReload,
+                "firewalld needs a reload, which would delete rules of iptables that are not its own",
+                next: "iptables-save shows them; if unneeded, create the policy yourself, as Docs/Hosts.md says"
+            )
         }
 
         var changes: [PlannedChange] {

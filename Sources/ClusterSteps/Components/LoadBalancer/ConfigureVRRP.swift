@@ -56,10 +56,10 @@ struct ConfigureVRRP: BalancerStep {
                     next: "--overwrite"
                 )
             }
-            if let fault = review().faults.first { throw OperatorMessage.refusal(fault, next: FailoverReview.remedy) }
+            let ignored = try review().requireNoFault(next: FailoverReview.remedy, facts.ignored)
             return try BalancerEdit(
                 old,
-                otherwise: own.instance?.slowness.map { .warning($0, next: FailoverReview.remedy) }
+                otherwise: (ignored ?? own.instance?.slowness).map { .warning($0, next: FailoverReview.remedy) }
                     ?? .noop("its configuration is correct; left unchanged")
             )
         }
@@ -76,13 +76,17 @@ struct ConfigureVRRP: BalancerStep {
             peer: peers.map(\.configuration).first { $0.instance != nil }
         )
         if !overwrite { try old.requireUnchanged(toward: own.files) }
-        if let fault = review().faults.first {
-            throw OperatorMessage.refusal(
-                "in the new configuration \(fault)",
-                next: "fix it in a template: --keepalived-template FILE"
-            )
-        }
-        return try BalancerEdit(own.files, saying: meaning, otherwise: .noop("its configuration is up to date"))
+        let ignored = try review().requireNoFault(
+            "in the new configuration ",
+            next: "fix it in a template: --keepalived-template FILE",
+            facts.ignored
+        )
+        if let ignored { meaning.append(ignored) }
+        return try BalancerEdit(
+            own.files,
+            saying: meaning,
+            otherwise: ignored.map { .warning($0) } ?? .noop("its configuration is up to date")
+        )
     }
 
     /// Refuses a VIP at which an API server answers although no load balancer has it, as with a copied inventory.

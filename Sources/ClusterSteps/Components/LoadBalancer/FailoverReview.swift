@@ -7,7 +7,12 @@ struct FailoverReview {
     /// Seconds from which a check counts as slow; clients commonly time out then.
     static let slow = 10
 
-    let faults: [String]
+    /// What the configuration proves to be wrong.
+    private let errors: [String]
+    /// Why keepalived's checks would not move the VIP; a notify script or a systemd unit may still do so.
+    private let doubts: [String]
+
+    var faults: [String] { errors + doubts }
 
     init(
         _ host: Host,
@@ -18,7 +23,7 @@ struct FailoverReview {
             instance.map { VIPFailover.Member(name: host.name, address: host.clusterAddress, instance: $0) }
         }
         guard let own = member(host, instance) else {
-            faults = ["no vrrp_instance has the VIP"]
+            (errors, doubts) = (["no vrrp_instance has the VIP"], [])
             return
         }
         let failover = VIPFailover(own: own, others: peers.compactMap(member))
@@ -26,9 +31,15 @@ struct FailoverReview {
         let stays =
             failover.outcome.flatMap { $0.moves ? nil : $0.stays }
             ?? (isBlind ? ["\(own.instance.name) has no check"] : [])
-        faults =
-            failover.disagreements.map { "keepalived's \($0): each would hold the VIP" }
-            + stays.map { "the VIP would stay on a dead proxy: \($0)" }
+        errors = failover.disagreements.map { "keepalived's \($0): each would hold the VIP" }
+        doubts = stays.map { "the VIP would stay on a dead proxy: \($0)" }
+    }
+
+    /// Refuses the first fault, with `preface` before it; returns the warning if the operator has ignored it.
+    func requireNoFault(_ preface: String = "", next: String, _ ignored: IgnoredNames) throws -> String? {
+        if let error = errors.first { throw OperatorMessage.refusal(preface + error, next: next) }
+        guard let doubt = doubts.first else { return nil }
+        return try ignored.warning(orRefusal: .vipFailover, preface + doubt, next: next)
     }
 }
 

@@ -109,29 +109,27 @@ struct UpgradeReadyGate: Gate {
         if !short.isEmpty { findings.remark("short of replicas already: \(WorkloadsGate.list(short))") }
         for host in hosts {
             guard let node = nodes.node(of: host), node.version != target else { continue }
-            let outlook = DrainOutlook(pods.pods(on: node.name), workloads)
-            if let obstacle = outlook.obstacle(
-                deleteLocalData: deleteLocalData,
-                allowUnmanaged: allowUnmanaged
-            ) {
-                findings.refuse(
-                    "\(host.name): \(obstacle.event)",
-                    next: obstacle.next ?? "kubectl describe node \(node.name)",
-                    isFinal: true
+            let outlook = DrainOutlook(pods.pods(on: node.name), workloads, among: pods.pods)
+            var warnings: [String]
+            do {
+                warnings = try outlook.requirePossible(
+                    deleteLocalData: deleteLocalData,
+                    allowUnmanaged: allowUnmanaged,
+                    facts.ignored
                 )
-            } else {
-                for (budget, pods) in outlook.held {
-                    findings.remark(
-                        "\(host.name): \(DrainOutlook.list(pods)) would wait: the PodDisruptionBudget \(budget.words)"
-                    )
-                }
-                if !outlook.unmanaged.isEmpty {
-                    findings.remark("\(host.name): not recreated: \(DrainOutlook.list(outlook.unmanaged))")
-                }
-                if !outlook.local.isEmpty {
-                    findings.remark("\(host.name): local data will be lost in: \(DrainOutlook.list(outlook.local))")
-                }
+            } catch {
+                let next = error.next ?? "kubectl describe node \(node.name)"
+                findings.refuse("\(host.name): \(error.event)", next: next, isFinal: true)
+                continue
             }
+            warnings += outlook.heldForNow.map { budget, pods in
+                "\(DrainOutlook.list(pods)) would wait: the PodDisruptionBudget \(budget.words)"
+            }
+            if !outlook.unmanaged.isEmpty { warnings.append("not recreated: \(DrainOutlook.list(outlook.unmanaged))") }
+            if !outlook.local.isEmpty {
+                warnings.append("local data will be lost in: \(DrainOutlook.list(outlook.local))")
+            }
+            for warning in warnings { findings.remark("\(host.name): \(warning)") }
         }
     }
 
@@ -226,16 +224,21 @@ struct UpgradeReadyGate: Gate {
             }
         }
 
+        /// A Service of the type ExternalName has no endpoints and still answers, so this is a guess.
+        private mutating func checkEvictions(through webhook: ClusterWebhooks.Webhook, _ ignored: IgnoredNames) {
+            let event = "no pod can be evicted: nothing answers the webhook \(webhook.name) (\(webhook.service))"
+            let next = "bring \(webhook.service) back, or delete the webhook configuration \(webhook.configuration)"
+            do { remark(try ignored.warning(orRefusal: .evictionWebhook, event, next: next)) } catch {
+                refuse(error.event, next: error.next ?? next)
+            }
+        }
+
         mutating func checkWebhooks(_ facts: any FactReader, _ api: KubernetesAPI) async {
             do {
                 for webhook in try await facts.read(ClusterWebhooks(api), on: api.master.name).failing
                 where webhook.endpoints < 2 {
                     if webhook.endpoints == 0, webhook.judgesEvictions == true {
-                        refuse(
-                            "no pod can be evicted: nothing answers the webhook \(webhook.name) (\(webhook.service))",
-                            next:
-                                "bring \(webhook.service) back, or delete the webhook configuration \(webhook.configuration)"
-                        )
+                        checkEvictions(through: webhook, facts.ignored)
                         continue
                     }
                     let count = webhook.endpoints == 0 ? "nothing" : "one pod"

@@ -8,20 +8,25 @@ struct Departure {
     let facts: any FactReader
 
     /// Refuses to remove the host through which kubelets and kube-proxy reach the API, because they would never find the API again.
-    func requireOtherEndpoint() async throws {
+    ///
+    /// Each node may have a proxy or a line in /etc/hosts of its own, so this is a guess.
+    ///
+    /// - Returns: the warning, if the operator has ignored it.
+    func requireOtherEndpoint() async throws -> String? {
         let api = membership.api
         let configured = BlockYAML(try await ConfigMapText.kubeadm(api).read(facts))["controlPlaneEndpoint"] ?? ""
         let endpoint = configured.hostOfURL
-        guard host.has(.master), !endpoint.isEmpty else { return }
+        guard host.has(.master), !endpoint.isEmpty else { return nil }
         // A load balancer on the same host stays, and so does a VIP's address.
         let cluster = facts.cluster
         let isOfProxy =
             cluster.loadBalancerPort != cluster.apiPort && configured.hasSuffix(":\(cluster.loadBalancerPort)")
-        if host.has(.loadBalancer), isOfProxy { return }
+        if host.has(.loadBalancer), isOfProxy { return nil }
         let lookup = EndpointAddress(command: RemoteCommand(Script.endpointAddress, [endpoint]))
         let addresses = try await IPAddress(endpoint) == nil ? facts.read(lookup, on: api.master.name) : [endpoint]
-        guard host.isCalled(endpoint) || addresses.contains(where: host.hasAddress) else { return }
-        throw OperatorMessage.refusal(
+        guard host.isCalled(endpoint) || addresses.contains(where: host.hasAddress) else { return nil }
+        return try facts.ignored.warning(
+            orRefusal: .apiEndpoint,
             "the cluster's endpoint \(configured) leads to \(host.name), so other nodes would lose the API",
             next: IPAddress(endpoint) == nil
                 ? "first make \(endpoint) resolve to a load balancer or another master, on every node"

@@ -47,16 +47,15 @@ struct DrainNode: ConsequentialStep {
             }
         }
         let (api, node) = try await NodeFacts.node(facts, target)
-        let pods = try await facts.read(ClusterPods(api), on: api.master.name).pods(on: node.name)
+        let all = try await facts.read(ClusterPods(api), on: api.master.name)
         let workloads = try await facts.read(ClusterWorkloads(api), on: api.master.name)
-        let outlook = DrainOutlook(pods, workloads)
+        let outlook = DrainOutlook(all.pods(on: node.name), workloads, among: all.pods)
         if node.isCordoned, outlook.evicted.isEmpty { return .noop("already cordoned, with no pods to evict") }
-        if let obstacle = outlook.obstacle(
+        let ignored = try outlook.requirePossible(
             deleteLocalData: deleteLocalData,
-            allowUnmanaged: allowUnmanaged
-        ) {
-            return .blocked(obstacle)
-        }
+            allowUnmanaged: allowUnmanaged,
+            facts.ignored
+        )
         let cordon: [String] =
             switch (node.isCordoned, node.cordonedBy) {
             case (false, _): []
@@ -67,7 +66,7 @@ struct DrainNode: ConsequentialStep {
             outlook.summary,
             commands: ["kubectl drain \(node.name) " + flags.joined(separator: " ")]
         )
-        return .change([drain] + (cordon + outlook.remarks).map { PlannedChange($0) })
+        return .change([drain] + (cordon + ignored + outlook.remarks).map { PlannedChange($0) })
     }
 
     private var flags: [String] {

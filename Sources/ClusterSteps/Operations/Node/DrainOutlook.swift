@@ -16,9 +16,12 @@ struct DrainOutlook: Sendable {
     let held: [(budget: DisruptionBudget, pods: [PodEntry])]
     /// The pods that several PodDisruptionBudgets cover, so that their eviction is never allowed.
     let contested: [(pod: PodEntry, budgets: [DisruptionBudget])]
+    /// The pods of all nodes.
+    private let all: [PodEntry]
 
     /// `workloads` has the PodDisruptionBudgets and DaemonSets; without it, the prediction uses only the pods.
-    init(_ pods: [PodEntry], _ workloads: ClusterWorkloads.Value? = nil) {
+    init(_ pods: [PodEntry], _ workloads: ClusterWorkloads.Value? = nil, among all: [PodEntry] = []) {
+        self.all = all
         let daemonSets = workloads?.daemonSets.map(Set.init)
         func isOrphan(_ pod: PodEntry) -> Bool {
             guard let owner = pod.owner, owner.kind == "DaemonSet", let daemonSets else { return false }
@@ -43,51 +46,76 @@ struct DrainOutlook: Sendable {
         }
     }
 
-    /// PodDisruptionBudgets that will never allow the eviction, however long the drain waits.
+    /// PodDisruptionBudgets that do not seem to allow the eviction, however long the drain waits.
     ///
     /// This excludes those of Kubernetes operators, which allow the eviction once they have moved the data. Longhorn deletes its
     /// PodDisruptionBudget once no volume is attached; Strimzi and KubeVirt deny the eviction and move the broker or VM themselves.
-    var heldForGood: [(budget: DisruptionBudget, pods: [PodEntry])] {
-        held.filter {
-            $0.budget.isExhaustedForGood && $0.budget.owner == nil && !$0.pods.contains(where: \.isOfOperator)
+    private var heldForGood: [(budget: DisruptionBudget, pods: [PodEntry])] {
+        held.filter { budget, pods in
+            guard budget.isExhaustedForGood, budget.owner == nil else { return false }
+            return !pods.contains { $0.isOfOperator || isSelectedByRole($0, budget) }
         }
     }
 
-    /// Why a drain is bound to fail, or nil.
-    func obstacle(deleteLocalData: Bool, allowUnmanaged: Bool) -> OperatorMessage? {
+    /// Kubernetes gives these labels to each pod of a StatefulSet, and no operator moves them to another pod.
+    private static let ownLabels = [
+        "statefulset.kubernetes.io/pod-name", "apps.kubernetes.io/pod-index", "controller-revision-hash",
+    ]
+
+    /// Whether a PodDisruptionBudget covers only some pods of a StatefulSet, by a label that a program must have added.
+    ///
+    /// Zalando's Postgres operator covers only the primary, and moves that role when its node is cordoned (pkg/controller/node.go).
+    private func isSelectedByRole(_ pod: PodEntry, _ budget: DisruptionBudget) -> Bool {
+        guard pod.owner?.kind == "StatefulSet", let selector = budget.selector else { return false }
+        let keys = Array(selector.labels.keys) + selector.expressions.map(\.key)
+        guard !keys.contains(where: Self.ownLabels.contains) else { return false }
+        return all.contains { $0.owner == pod.owner && !budget.covers($0) }
+    }
+
+    /// Refuses a drain that is bound to fail, and returns a warning for each guess that the operator has ignored.
+    func requirePossible(
+        deleteLocalData: Bool,
+        allowUnmanaged: Bool,
+        _ ignored: IgnoredNames
+    ) throws(OperatorMessage) -> [String] {
         if !local.isEmpty, !deleteLocalData {
-            return OperatorMessage(
-                .refused,
+            throw .refusal(
                 "pods would lose the data in their emptyDir volumes: \(Self.list(local))",
-                state: "Nothing was changed",
                 next: "if that data may be lost, add --delete-emptydir-data (in a step: deleteLocalData: true)"
             )
         }
         if !unmanaged.isEmpty, !allowUnmanaged {
-            return OperatorMessage(
-                .refused,
+            throw .refusal(
                 "these pods have no controller and would not be recreated: \(Self.list(unmanaged))",
-                state: "Nothing was changed",
                 next: "delete them, or if they may be lost, add --allow-unmanaged (in a step: allowUnmanaged: true)"
             )
         }
+        var warnings: [String] = []
         if let (pod, budgets) = contested.first {
-            return OperatorMessage(
-                .refused,
+            let warning = try ignored.warning(
+                orRefusal: .disruptionBudget,
                 "\(Self.list(contested.map(\.pod))) cannot be evicted: several PodDisruptionBudgets cover \(pod.id), "
                     + budgets.map(\.id).joined(separator: " and "),
-                state: "Nothing was changed",
                 next: "keep only one of them: kubectl -n \(pod.namespace) delete pdb \(budgets.last?.name ?? "")"
             )
+            warnings.append(warning)
         }
-        guard let first = heldForGood.first else { return nil }
-        return OperatorMessage(
-            .refused,
-            "\(Self.list(first.pods)) cannot be evicted: PodDisruptionBudget \(first.budget.words)",
-            state: "Nothing was changed",
-            next: "add replicas, or relax the PodDisruptionBudget: kubectl -n \(first.budget.namespace) "
-                + "edit pdb \(first.budget.name)"
-        )
+        for (budget, pods) in heldForGood {
+            let warning = try ignored.warning(
+                orRefusal: .disruptionBudget,
+                "\(Self.list(pods)) cannot be evicted: PodDisruptionBudget \(budget.words)",
+                next: "add replicas, or relax the PodDisruptionBudget: kubectl -n \(budget.namespace) "
+                    + "edit pdb \(budget.name)"
+            )
+            warnings.append(warning)
+        }
+        return warnings
+    }
+
+    /// The PodDisruptionBudgets that block evictions now, and are expected to allow them later.
+    var heldForNow: [(budget: DisruptionBudget, pods: [PodEntry])] {
+        let lasting = heldForGood.map(\.budget)
+        return held.filter { !lasting.contains($0.budget) }
     }
 
     /// What the plan says, in one line.
@@ -101,7 +129,7 @@ struct DrainOutlook: Sendable {
         var remarks: [String] = []
         if !unmanaged.isEmpty { remarks.append("not recreated: \(Self.list(unmanaged))") }
         if !local.isEmpty { remarks.append("local data is lost in: \(Self.list(local))") }
-        return remarks + held.map { budget, _ in "waits for PodDisruptionBudget \(budget.words)" }
+        return remarks + heldForNow.map { budget, _ in "waits for PodDisruptionBudget \(budget.words)" }
     }
 
     /// `a/b, c/d and 3 more`: ten at most.

@@ -19,8 +19,8 @@ struct ForgetNode: RepeatableStep {
         }
     }
 
-    /// Refuses a removal that would break the cluster or strand data, and returns the PVCs that the operator agreed to abandon.
-    private func abandonedClaims(
+    /// Refuses a removal that would break the cluster or strand data, and returns warnings about what the operator has accepted.
+    private func acceptedRisks(
         _ found: Membership,
         _ facts: any FactReader,
         _ target: StepTarget
@@ -28,10 +28,12 @@ struct ForgetNode: RepeatableStep {
         guard drained, let known = facts.cluster.hosts.first(where: { $0.isCalled(host) }) else { return [] }
         let departure = Departure(host: known, membership: found, facts: UnboundFacts(facts))
         let claims = try await departure.strandedClaims()
+        let loss =
+            claims.isEmpty ? nil : "the cluster loses the volumes of \(Self.list(claims)); their files stay on \(host)"
         // What was on a dead host is lost already.
-        guard !target.without.contains(known.name) else { return claims }
+        guard !target.without.contains(known.name) else { return [loss].compactMap(\.self) }
         try facts.cluster.requireNoExternalMember(on: known)
-        try await departure.requireOtherEndpoint()
+        let ignored = try await departure.requireOtherEndpoint()
         guard claims.isEmpty || abandonVolumes else {
             throw OperatorMessage.refusal(
                 "the volumes of \(Self.list(claims)) are only on \(host), so their pods could run nowhere else",
@@ -39,7 +41,7 @@ struct ForgetNode: RepeatableStep {
                     "move their data first; or if it may be left behind: --abandon-volumes --no-wait-for-pods"
             )
         }
-        return claims
+        return [loss, ignored].compactMap(\.self)
     }
 
     private static func list(_ claims: [String]) -> String {
@@ -70,7 +72,7 @@ struct ForgetNode: RepeatableStep {
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let found = try await membership(facts, target)
-        let claims = try await abandonedClaims(found, facts, target)
+        let risks = try await acceptedRisks(found, facts, target)
         let hasExternalMember =
             facts.cluster.topology == .external && facts.cluster.etcdHosts.contains { $0.isCalled(host) }
         let changes = [
@@ -86,19 +88,17 @@ struct ForgetNode: RepeatableStep {
                     commands: ["kubectl delete node \($0.name)"]
                 )
             },
-            claims.isEmpty
-                ? nil
-                : PlannedChange("the cluster loses the volumes of \(Self.list(claims)); their files stay on \(host)"),
             hasExternalMember && found.node != nil
                 ? PlannedChange("its member of the external etcd stays listed, until: rollbook run etcd-member-remove")
                 : nil,
         ].compactMap(\.self)
-        return changes.isEmpty ? .warning("neither etcd nor the API knows \(host)") : .change(changes)
+        guard !changes.isEmpty else { return .warning("neither etcd nor the API knows \(host)") }
+        return .change(changes + risks.map { PlannedChange($0) })
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
         let found = try await membership(context.facts, context.target)
-        _ = try await abandonedClaims(found, context.facts, context.target)
+        _ = try await acceptedRisks(found, context.facts, context.target)
         if drained, found.isAlive, found.node?.isCordoned == false {
             throw OperatorMessage.refusal("\(host) was not drained")
         }

@@ -57,16 +57,10 @@ struct NewRuntime {
     /// The cgroup driver that suits the runtime, for a kubelet that need not match other kubelets.
     var driver: String { kept?.driver ?? Self.usualDriver }
 
-    /// Refuses if the choice of runtime is ambiguous, or if that runtime cannot serve a kubelet.
+    /// Refuses if several runtimes run, or if that runtime cannot serve a kubelet.
     func requireOneThatServes() throws {
         guard chosen.count <= 1 else {
             throw OperatorMessage.refusal("both CRI-O and cri-dockerd run", next: "stop and disable one of them")
-        }
-        if chosen.isEmpty, state.unitStates[ContainerRuntime.Kind.crio.unit] != nil {
-            throw OperatorMessage.refusal(
-                "CRI-O is installed, but does not run",
-                next: "systemctl enable --now crio; or remove it, and the host gets containerd"
-            )
         }
         let running = state.sockets.first { $0.kind == kept?.kind }
         guard let problem = running.flatMap(CheckRuntime.problem) else { return }
@@ -94,10 +88,20 @@ struct NewRuntime {
         )
     }
 
-    /// Refuses to install containerd on an empty host by default if the cluster uses another runtime.
-    func requireOne(like master: Self) throws {
-        guard let theirs = master.chosen.first?.kind, state.sockets.isEmpty else { return }
-        throw OperatorMessage.refusal(
+    /// Refuses containerd for a host that seems to be meant for another runtime; `master` has the runtime of the cluster that it joins.
+    ///
+    /// - Returns: the warning, if the operator has ignored this guess.
+    func requireIntended(like master: Self?, _ ignored: IgnoredNames) throws -> String? {
+        if chosen.isEmpty, state.unitStates[ContainerRuntime.Kind.crio.unit] != nil {
+            return try ignored.warning(
+                orRefusal: .containerRuntime,
+                "CRI-O is installed, but does not run",
+                next: "systemctl enable --now crio"
+            )
+        }
+        guard let theirs = master?.chosen.first?.kind, state.sockets.isEmpty else { return nil }
+        return try ignored.warning(
+            orRefusal: .containerRuntime,
             "the cluster runs \(theirs.displayName), and Rollbook would install containerd",
             next: "install and start the runtime that this host should use"
         )

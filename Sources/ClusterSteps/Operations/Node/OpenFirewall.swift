@@ -83,8 +83,8 @@ struct OpenFirewall: RepeatableStep {
         for firewall in firewalls { try firewall.requireNoDenial() }
         guard firewalls.contains(where: \.mayReload) else { return [] }
         let reload = try await facts.read(FirewalldReload(), on: host.name)
-        try reload.requireHarmless()
-        return reload.changes
+        guard let ignored = try reload.requireHarmless(facts.ignored) else { return reload.changes }
+        return reload.changes + [PlannedChange(ignored)]
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {

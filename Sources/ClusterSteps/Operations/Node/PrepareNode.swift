@@ -142,11 +142,15 @@ struct PrepareNode: RepeatableStep {
         let setup = try await setup(of: host, facts)
         let wanted = setup.images
         let runtime = try await NewRuntime(on: host.name, facts)
+        let api = version == nil && host.isNode ? try await KubernetesAPI.chosen(facts) : nil
+        var ofMaster: NewRuntime?
+        if let api { ofMaster = try await NewRuntime(on: api.master.name, facts) }
+        if let ignored = try runtime.requireIntended(like: ofMaster, facts.ignored) {
+            changes.append(PlannedChange(ignored))
+        }
         try runtime.requireOneThatServes()
         try runtime.requireFit(for: wanted.version, driver: setup.cgroupDriver)
-        if version == nil, host.isNode {
-            let api = try await KubernetesAPI.chosen(facts)
-            try await runtime.requireOne(like: NewRuntime(on: api.master.name, facts))
+        if let api {
             try await KubeletResolver(joining: target, through: api, facts).require(on: host.name, facts)
         }
         let address = RepositoryURL(repository).ofMinor(wanted.version.minor)

@@ -73,6 +73,14 @@ loadBalancers:
 #   - { name: etcd2, address: 10.1.1.32 }
 #   - { name: etcd3, address: 10.1.1.33 }
 
+# Your own commands around each host that leaves service (Docs/Hooks.md).
+# hooks:
+#   - name: database
+#     hosts: workers
+#     duties: [pods]
+#     waitFor: { run: /usr/local/bin/replicas-in-sync, timeout: 1h }
+#     before: { run: /usr/local/bin/hand-over }
+
 # Where files are on the hosts, if not where kubeadm and Debian put them.
 # paths:
 #   etcdData: /var/lib/etcd

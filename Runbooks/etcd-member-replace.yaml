@@ -91,6 +91,8 @@ stages:
   - name: Take it out of the load balancers
     on: "${inputs.host}"
     steps:
+      # Not the conditions of hooks: they may need the member that this run repairs.
+      - { uses: hook.before, with: { duties: [api, etcd] } }
       - { uses: loadBalancer.drain-backend, with: { others: 1, required: false } }
 
   - name: Stop it
@@ -135,6 +137,7 @@ stages:
     on: "${inputs.host}"
     steps:
       - { uses: loadBalancer.enable-backend, with: { timeout: 10m, required: false } }
+      - { uses: hook.after, with: { duties: [api, etcd] } }
 
   - name: What clients noticed
     purpose: preparation

@@ -69,6 +69,8 @@ stages:
   - name: Move its pods
     on: "${inputs.host}"
     steps:
+      # Only the conditions of hooks: the host never comes back, so nothing would undo their `before` commands.
+      - uses: hook.wait
       - uses: loadBalancer.drain-ingress
       - uses: node.drain
         with: { timeout: "${inputs.drainTimeout}", deleteLocalData: "${inputs.deleteLocalData}", allowUnmanaged: "${inputs.allowUnmanaged}", required: false }

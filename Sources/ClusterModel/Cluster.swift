@@ -83,7 +83,7 @@ package struct Cluster: Sendable, Hashable, Codable {
     private enum CodingKeys: String, CodingKey {
         case id, topology, vip, apiPort
         case balancerPort = "loadBalancerPort"
-        case networks, paths, backup, preflight, drills, timeZone, settleTimeoutMs, ingress, hosts
+        case networks, paths, backup, preflight, drills, timeZone, settleTimeoutMs, ingress, hooks, hosts
     }
 
     package let id: ClusterID
@@ -106,6 +106,8 @@ package struct Cluster: Sendable, Hashable, Codable {
     package var settleTimeoutMs: Int64?
     /// Nil for none.
     package var ingress: [IngressPort]?
+    /// In the order of the inventory; nil for none.
+    package var hooks: [HostHook]?
     package private(set) var hosts: [Host]
 
     package init(

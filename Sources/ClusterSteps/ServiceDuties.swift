@@ -10,7 +10,8 @@ extension TakeOutRules {
             MeasureAvailability.kind,
             with: ["except": .string("${host.name}"), "limit": .string("1h")]
         ),
-        report: Duty.OwnStage("What clients noticed", Duty.Call(ReportAvailability.kind))
+        report: Duty.OwnStage("What clients noticed", Duty.Call(ReportAvailability.kind)),
+        hooks: (wait: WaitForHook.kind, before: RunBeforeHook.kind, after: RunAfterHook.kind)
     )
 }
 

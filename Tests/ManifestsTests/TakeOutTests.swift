@@ -28,10 +28,11 @@ struct TakeOutTests {
         #expect(stages[2].pace == .serial([.count(1)]))
         #expect(
             stages[2].steps.map(\.kind) == [
-                "window.open", "etcd.keep-quorum", "availability.measure", "loadBalancer.drain-backend",
-                "etcd.move-leader",
+                "hook.wait", "window.open", "etcd.keep-quorum", "availability.measure", "hook.before",
+                "loadBalancer.drain-backend", "etcd.move-leader",
                 "loadBalancer.drain-ingress", "node.cordon", "node.drain", "loadBalancer.release-vip", "reboot",
                 "loadBalancer.offer-vip", "node.uncordon", "loadBalancer.enable-ingress", "loadBalancer.enable-backend",
+                "hook.after",
             ]
         )
         #expect(

@@ -70,7 +70,7 @@ struct RunShell: Step {
         if isReading { return try await read(context) }
         let outcome = try await context.guardedOutcome(operation(script, context), deadline: timeout)
         guard outcome.exitCode == 0 else {
-            throw OperatorMessage(.stepFailed, "the script ended with \(outcome.exitCode): \(lastLine(of: outcome))")
+            throw OperatorMessage(.stepFailed, "the script ended with \(outcome.exitCode): \(outcome.lastLine)")
         }
         let finding = try await ask(context)
         guard finding == .done else {
@@ -95,7 +95,7 @@ struct RunShell: Step {
         guard let undo else { throw StepFault("a script without undo is never undone") }
         let outcome = try await context.guardedOutcome(operation(undo, context), deadline: timeout)
         guard outcome.exitCode == 0 else {
-            throw OperatorMessage(.stepFailed, "the undo ended with \(outcome.exitCode): \(lastLine(of: outcome))")
+            throw OperatorMessage(.stepFailed, "the undo ended with \(outcome.exitCode): \(outcome.lastLine)")
         }
     }
 
@@ -128,10 +128,14 @@ struct RunShell: Step {
         guard self.as == .login, let user = context.target.host?.ssh.user else { return command(text) }
         return RemoteCommand(Script.runShellLoginRunner, [user, text, "rollbook"] + arguments)
     }
+}
 
-    private func lastLine(of outcome: OperationOutcome) -> String {
-        (outcome.errorText.isEmpty ? outcome.text : outcome.errorText).split(separator: "\n").last.map(String.init)
-            ?? "it printed nothing"
+extension OperationOutcome {
+    /// Where an operator's script most likely says why it failed.
+    var lastLine: String {
+        let line = (errorText.isEmpty ? text : errorText).split(separator: "\n").last
+        // The message must fit into a record of the journal.
+        return line.map { String($0.prefix(1000)) } ?? "it printed nothing"
     }
 }
 

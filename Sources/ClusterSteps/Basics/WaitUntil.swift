@@ -51,7 +51,9 @@ struct WaitUntil: Step {
                 if result.succeeded, equals == nil || equals == answer {
                     return .done(Output(answer: String(answer.prefix(1000)), questions: questions))
                 }
-                problem = result.succeeded ? "it printed '\(Self.brief(answer))'" : "it ended with \(result.exitCode)"
+                let reason = Self.brief(result.errorOutput.text)
+                let failure = "it ended with \(result.exitCode)" + (reason.isEmpty ? "" : ": \(reason)")
+                problem = result.succeeded ? "it printed '\(Self.brief(answer))'" : failure
             } catch let error as TransportError
                 where error.exitCode == .unreachable || error.exitCode == .outcomeUnknown
             {

@@ -140,7 +140,7 @@ private func foreignLetter(in text: String) -> String? {
     return "'\(scalar)' is U+\(String(repeating: "0", count: max(0, 4 - code.count)))\(code), no ASCII letter"
 }
 
-private func readLabels(_ section: Section) -> [String: String] {
+func readLabels(_ section: Section) -> [String: String] {
     var labels: [String: String] = [:]
     for entry in section.allEntries() {
         guard isLabelKey(entry.key) else {

@@ -43,6 +43,7 @@ package enum InventoryLoader {
         let drills = top.section("drills").map(readDrills)
         let ingress = IngressReader(shape: shape, groups: groups).read(top)
         let silences = top.section("silence").map(readSilences) ?? Silences()
+        let hooks = top.list("hooks")
         top.finish()
 
         checkHosts(groups.drafts, log: log)
@@ -52,7 +53,10 @@ package enum InventoryLoader {
         let all = HostResolution(drafts: drafts, defaults: defaults, context: context, log: log).resolve()
         let hosts = Array(all.prefix(groups.drafts.count))
         backup.copies = copies.map { $0.resolved(among: all.dropFirst(hosts.count)) }
-        guard let id = shape.id else { return nil }
+        guard let id = shape.id else {
+            _ = HookReader(cluster: nil).read(hooks, log: log)
+            return nil
+        }
         var cluster = Cluster(
             id: id,
             topology: shape.topology,
@@ -67,6 +71,7 @@ package enum InventoryLoader {
         )
         (cluster.drills, cluster.timeZone, cluster.ingress) = (drills, shape.timeZone, ingress)
         cluster.settleTimeoutMs = shape.settleTimeout?.milliseconds
+        cluster.hooks = HookReader(cluster: log.hasErrors ? nil : cluster).read(hooks, log: log)
         return (cluster, notify, silences)
     }
 

@@ -29,9 +29,11 @@ package struct PortableInventory: Sendable, Hashable {
             else { return nil }
             return hostKeys.contains(path) ? Self.knownHosts : names[path]
         }
-        var lines = String(decoding: bytes, as: UTF8.self).split(separator: "\n", omittingEmptySubsequences: false)
-            .map { Self.replacing($0, replaced) }
-        let written = lines.joined(separator: "\n")
+        let original = String(decoding: bytes, as: UTF8.self).split(separator: "\n", omittingEmptySubsequences: false)
+        // The commands of hooks are the operator's text, even where they name a key file.
+        let hooks = Self.linesOfHooks(in: original)
+        var lines = original.enumerated().map { hooks.contains($0) ? String($1) : Self.replacing($1, replaced) }
+        let written = (lines[..<hooks.lowerBound] + lines[hooks.upperBound...]).joined(separator: "\n")
         var settings: [String] = []
         if !written.contains("knownHosts:") { settings.append("knownHosts: \(Self.knownHosts)") }
         if !written.contains("identityFile"), !names.isEmpty {
@@ -45,8 +47,16 @@ package struct PortableInventory: Sendable, Hashable {
         (bare.workingDirectory, bare.defaultIdentityFiles, bare.sshDefaults) = ("/new", [], NoSSHDefaults())
         guard let moved = try? InventoryLoader.load(Array(text.utf8), path: "/new/inventory.yaml", context: bare),
             moved.cluster.hosts.map(\.ssh.login) == hosts.map(\.ssh.login),
+            moved.cluster.hooks == inventory.cluster.hooks,
             moved.cluster.hosts.flatMap(\.ssh.knownHosts).allSatisfy({ $0 == "/new/" + Self.knownHosts })
         else { return nil }
+    }
+
+    /// The lines of the top-level key `hooks`; empty if there is none.
+    private static func linesOfHooks(in lines: [Substring]) -> Range<Int> {
+        guard let start = lines.firstIndex(where: { $0.hasPrefix("hooks:") }) else { return 0..<0 }
+        let nextKey = lines[(start + 1)...].firstIndex { $0.first?.isLetter == true }
+        return start..<(nextKey ?? lines.endIndex)
     }
 
     /// Replaces the words of a line that are whole YAML scalars, quoted or in a list as they may be.

@@ -62,7 +62,7 @@ struct StageReader {
             maxFailures: maxFailures,
             require: require,
             gates: takeOut?.gates(besides: gates) ?? gates,
-            steps: before + (takeOut?.steps(around: steps) ?? steps),
+            steps: takeOut?.steps(before, around: steps) ?? before + steps,
             include: include?.value,
             isPreparation: purpose == .preparation,
             location: log.source.location(section.mark)

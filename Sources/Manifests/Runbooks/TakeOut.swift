@@ -23,12 +23,20 @@ struct TakeOut {
     let entries: [Entry]
     let location: SourceLocation
 
-    func steps(around own: [StepCall]) -> [StepCall] {
+    /// The steps of a host's turn; `first` run while it is still in service.
+    ///
+    /// The wait of hooks may be long, so it comes before all checks, such as that of a maintenance window.
+    func steps(_ first: [StepCall], around own: [StepCall]) -> [StepCall] {
         let checks = entries.flatMap { $0.duty.checks.map($0.step) }
         let measure = StepCall(kind: rules.measure.kind, parameters: rules.measure.parameters, location: location)
         let leave = entries.flatMap { $0.duty.leave.map($0.step) }
         let comeBack = entries.reversed().flatMap { $0.duty.comeBack.map($0.step) }
-        return checks + [measure] + leave + own + comeBack
+        let inService = [hook(rules.hooks.wait)] + first + checks + [measure, hook(rules.hooks.before)]
+        return inService + leave + own + comeBack + [hook(rules.hooks.after)]
+    }
+
+    private func hook(_ kind: String) -> StepCall {
+        StepCall(kind: kind, parameters: ["duties": .array(entries.map { .string($0.duty.name) })], location: location)
     }
 
     /// A gate that the stage names itself takes the place of a duty's gate of the same kind.

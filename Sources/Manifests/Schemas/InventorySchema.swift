@@ -13,6 +13,7 @@ enum InventorySchema {
             SchemaField("loadBalancers", .list(listedHost), "Hosts in front of the API servers, which hold the VIP."),
             SchemaField("etcd", .list(listedHost), "All etcd members, if etcd does not run on exactly the masters."),
             SchemaField("ingress", .list(.mapping(ingress)), "Ports of the load balancers that lead to the workers."),
+            SchemaField("hooks", .list(.mapping(hook)), "Your own commands around hosts that leave service."),
             SchemaField("paths", .mapping(paths), "Where files are on the hosts."),
             SchemaField("backup", .mapping(backup), "What the nightly backup saves and keeps."),
             SchemaField("notify", .mapping(notify), "Where to send notifications about runs."),
@@ -34,6 +35,27 @@ enum InventorySchema {
         SchemaField("check", .text, "The path that the health check asks for over HTTP; without it, it only connects."),
         SchemaField("checkPort", port, "Where the health check goes, by default nodePort."),
         SchemaField("proxyProtocol", .boolean, "Whether to tell the client's address by the PROXY protocol."),
+    ]
+
+    static let hook = [
+        SchemaField("name", .hostName, required: true, "Unique among the hooks; plans and messages show it."),
+        SchemaField("hosts", .text, required: true, "A selector, such as workers."),
+        SchemaField("labels", .entries(.word), "Only the hosts that have all of these labels."),
+        SchemaField("duties", .list(words(HostDuty.self)), "Only when a host stops one of these, by default any."),
+        SchemaField("together", .boolean, "Whether several of its hosts may be in one batch, by default false."),
+        SchemaField("waitFor", .mapping(hookCommand), "Repeated until it exits with 0, before a host leaves service."),
+        SchemaField("before", .mapping(hookCommand), "Runs once before a host leaves service."),
+        SchemaField("after", .mapping(hookCommand), "Runs once after the host is back in service."),
+    ]
+
+    static let hookCommand = [
+        SchemaField("run", .text, required: true, "What /bin/sh -e runs. Plans contain it, so write no secrets here."),
+        SchemaField(
+            "on",
+            words(HostHook.Place.self),
+            "Where it runs, by default host; controller is the admin machine."
+        ),
+        SchemaField("timeout", .duration, "By default 30m for waitFor, and 5m for before and after."),
     ]
 
     static let drills = [

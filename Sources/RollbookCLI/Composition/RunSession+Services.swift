@@ -33,6 +33,7 @@ extension RunSession {
         services.add(RunOutputs(folder: folder) as any FetchedFiles)
         services.add(RunbookFolder(surroundings: surroundings) as any OperatorFiles)
         services.add(RunFinder(state) as any EarlierOutputs)
+        services.add(LocalShell(folder: folder, environment: surroundings.environment) as any AdminMachine)
         let newID = surroundings.time.newBackupID
         services.add(BackupPlaces(connections: context.connections, surroundings: surroundings) as any CopyPlaces)
         services.add(

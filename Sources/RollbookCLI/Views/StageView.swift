@@ -62,12 +62,16 @@ struct StageView {
             !isVerbose && leaving.contains(step.host) ? view.outlines[step.id]?.part : nil
         }
         var entries = table(of: steps.map { ($0, part(of: $0)) })
-        let back = steps.filter { part(of: $0) == .comingBack }.map(\.kind).uniqued.joined(separator: ", ")
+        let back = titles(of: steps.filter { part(of: $0) == .comingBack })
         let gates = stage.gates.map(\.kind).joined(separator: ", ")
         let ending =
             (back.isEmpty ? [] : ["back in service: \(back)"]) + (gates.isEmpty ? [] : ["then wait for \(gates)"])
         if !ending.isEmpty { entries.append("   " + ending.joined(separator: "; ")) }
         return lines + entries
+    }
+
+    private func titles(of steps: [PlannedStep]) -> String {
+        steps.map { view.outlines[$0.id]?.title ?? $0.kind }.uniqued.joined(separator: ", ")
     }
 
     private var pace: String {
@@ -110,7 +114,7 @@ struct StageView {
         let leaving = steps.filter { $0.part == .leaving }.map(\.step)
         let positions = Dictionary(uniqueKeysWithValues: steps.enumerated().map { ($1.step.id, $0) })
         var wayOut = leaving.first.flatMap { positions[$0.id] }.map {
-            (position: $0, line: "   out of service: \(leaving.map(\.kind).uniqued.joined(separator: ", "))")
+            (position: $0, line: "   out of service: \(titles(of: leaving))")
         }
 
         var lines: [String] = []

@@ -92,7 +92,7 @@ package struct Planner: Sendable {
                     )
                 )
             }
-            steps += Self.pruningUnneededPreparations(decided, draft.steps.map(\.step.traits.purpose))
+            steps += Self.pruningUnneededPreparations(decided, draft.steps.map(\.step.traits))
         }
         steps = Self.withoutVainStages(steps, drafts.map(\.source.isPreparation))
         let touched = try await hosts(of: drafts)

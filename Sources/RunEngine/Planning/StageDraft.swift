@@ -16,6 +16,8 @@ struct StageDraft {
     let require: [ResolvedGate]
     let gates: [ResolvedGate]
     let requireFacts: [FactRequest]
+    /// What each host's steps cannot share with another host of its batch.
+    private let exclusiveUses: [HostName: Set<String>]
 
     init(
         _ stage: RunbookStage,
@@ -38,7 +40,6 @@ struct StageDraft {
             }
             + (selected.controller ? [StepTarget(host: nil, cluster: cluster, without: without)] : [])
         maxFailures = stage.maxFailures?.hosts(of: targets.count)
-        (batches, cap) = Self.batches(of: targets.map(\.name), in: stage, hosts)
 
         var narrowed: [String: Set<HostName>] = [:]
         for selector in Set((stage.steps + stage.gates).compactMap(\.onlyOn)) {
@@ -52,25 +53,32 @@ struct StageDraft {
         var used: [String: Int] = [:]
         for target in targets {
             for call in stage.steps where !skipped.contains(call.kind) && isFor(target.name, call) {
-                let parameters = try registry.stepType(call.kind).completed(
+                let type = try registry.stepType(call.kind)
+                let written = try type.completed(
                     try inputs.substitute(call, for: target, registry.stepSignatures[call.kind]),
                     at: call.location,
                     views
                 )
-                let base = "\(index + 1).\(target.name).\(call.kind)"
-                let count = used[base, default: 0] + 1
-                used[base] = count
-                let text = count == 1 ? base : "\(base)-\(count)"
-                guard let id = StepID(text) else {
-                    throw OperatorMessage(.invalidInput, at: call.kind, "'\(text)' cannot name a step")
+                for parameters in try type.instances(of: written, on: target) {
+                    let base = "\(index + 1).\(target.name).\(call.kind)"
+                    let count = used[base, default: 0] + 1
+                    used[base] = count
+                    let text = count == 1 ? base : "\(base)-\(count)"
+                    guard let id = StepID(text) else {
+                        throw OperatorMessage(.invalidInput, at: call.kind, "'\(text)' cannot name a step")
+                    }
+                    let step = try registry.step(call.kind, parameters)
+                    drafts.append(
+                        StepDraft(id: id, stage: index, target: target, call: call, parameters: parameters, step: step)
+                    )
                 }
-                let step = try registry.step(call.kind, parameters)
-                drafts.append(
-                    StepDraft(id: id, stage: index, target: target, call: call, parameters: parameters, step: step)
-                )
             }
         }
         steps = drafts
+        exclusiveUses = Dictionary(grouping: drafts, by: \.target.name).mapValues { own in
+            Set(own.compactMap { $0.step.exclusiveUse(in: cluster) })
+        }
+        (batches, cap) = Self.batches(of: targets.map(\.name), in: stage, hosts, exclusiveUses)
         func resolve(_ calls: [StepCall]) throws -> [ResolvedGate] {
             try calls.map { call in
                 let target = StepTarget(host: nil, cluster: cluster)
@@ -107,7 +115,7 @@ struct StageDraft {
         let turns = names.filter { reasons[$0] == nil } + last
         guard turns != names else { return }
         order = last.map { "\($0) last: \(reasons[$0] ?? "")" }.joined(separator: ", ")
-        (batches, _) = Self.batches(of: turns, in: source, hosts)
+        (batches, _) = Self.batches(of: turns, in: source, hosts, exclusiveUses)
         let own = Dictionary(grouping: steps, by: \.target.name)
         steps = turns.flatMap { own[$0] ?? [] }
         for index in steps.indices { steps[index].target.isFirst = steps[index].target.name == turns.first }
@@ -128,7 +136,12 @@ struct StageDraft {
         }
     }
 
-    private static func batches(of names: [HostName], in stage: RunbookStage, _ hosts: [Host]) -> ([[HostName]], Int) {
+    private static func batches(
+        of names: [HostName],
+        in stage: RunbookStage,
+        _ hosts: [Host],
+        _ exclusiveUses: [HostName: Set<String>]
+    ) -> ([[HostName]], Int) {
         switch stage.pace {
         case .parallel(let cap):
             return (names.isEmpty ? [] : [names], cap ?? 0)
@@ -142,7 +155,9 @@ struct StageDraft {
                 let share = remaining.popFirst() ?? sizes.last ?? .count(1)
                 var room = totals.mapValues { max(1, share.hosts(of: $0)) }
                 var batch: [HostName] = []
-                for name in rest where room[groups[name]] != 0 {
+                var inUse: Set<String> = []
+                for name in rest where room[groups[name]] != 0 && inUse.isDisjoint(with: exclusiveUses[name] ?? []) {
+                    inUse.formUnion(exclusiveUses[name] ?? [])
                     room[groups[name], default: 0] -= 1
                     batch.append(name)
                     if batch.count >= share.hosts(of: names.count) { break }

@@ -6,14 +6,17 @@ extension Planner {
     /// A stage that has only preparations is kept: it prepares for other stages, or for manual work.
     static func pruningUnneededPreparations(
         _ steps: [PlannedStep],
-        _ purposes: [StepPurpose?]
+        _ traits: [StepTraits]
     ) -> [PlannedStep] {
-        let pairs = zip(steps, purposes)
-        let served = pairs.filter { $1 == nil }.map(\.0)
+        let pairs = zip(steps, traits)
+        let served = pairs.filter { $1.purpose == nil }.map(\.0)
         let idle = Set(served.map(\.host)).subtracting(served.filter { !$0.decision.isNothingToDo }.map(\.host))
-        return pairs.map { step, purpose in
-            guard let purpose, idle.contains(step.host), !step.decision.isNothingToDo else { return step }
-            guard purpose == .preparation || step.decision.isDecidedLater else { return step }
+        return pairs.map { step, traits in
+            guard let purpose = traits.purpose, idle.contains(step.host), !step.decision.isNothingToDo else {
+                return step
+            }
+            // Other restorations stay, because they have found something that an earlier run left.
+            guard purpose == .preparation || traits.pairing != nil || step.decision.isDecidedLater else { return step }
             return step.withNothingToDo(because: "there is nothing to prepare it for")
         }
     }

@@ -10,8 +10,16 @@ package struct TakeOutRules: Sendable {
     package let measure: Duty.Call
     /// Ends the measuring, after the runbook's last stage.
     package let report: Duty.OwnStage
+    /// The kinds of the steps that stand for the inventory's hooks; each gets the stage's duties as `duties`.
+    package let hooks: (wait: String, before: String, after: String)
 
-    package init(duties: [Duty], measure: Duty.Call, report: Duty.OwnStage) {
+    package init(
+        duties: [Duty],
+        measure: Duty.Call,
+        report: Duty.OwnStage,
+        hooks: (wait: String, before: String, after: String)
+    ) {
+        self.hooks = hooks
         self.duties = duties
         self.measure = measure
         self.report = report

@@ -11,6 +11,8 @@ extension Executor {
     ///
     /// Each undo is recorded like any step, so the rollback may be interrupted and started again. An undo that fails stops the run. An undo
     /// that ends `partial` left something on purpose: that is reported, and the rollback continues.
+    ///
+    /// In the place of a step that opened a pair, the step that closes it runs: see `StepPairing`.
     package func abandon() async throws -> Ending {
         var executor = self
         executor.isAbandoning = true
@@ -26,6 +28,10 @@ extension Executor {
         for step in plan.steps.reversed() {
             if stop.requested != nil { return try await end([], isHeld: true) }
             guard let known = journal.state[step.id] else { continue }
+            if let closing = unfinishedClosing(of: step), let failure = try await close(step, with: closing) {
+                guard failure.code == .partial else { return try await end([failure], isHeld: true) }
+                kept.append(failure)
+            }
             switch step.reversal {
             case .nothingToUndo: continue
             case .irreversible(let reason):
@@ -58,6 +64,45 @@ extension Executor {
     private func isGround(_ step: PlannedStep) throws -> Bool {
         let traits = try registry.step(step.kind, step.parameters).traits
         return traits.changesHost && traits.purpose != .preparation
+    }
+
+    /// The step that still has to close what this step has opened, or may have.
+    private func unfinishedClosing(of step: PlannedStep) -> PlannedStep? {
+        guard mayHaveActed(step), case .opens(let name) = traits(of: step)?.pairing else { return nil }
+        let later = lanes[step.stage...].flatMap { $0[step.host] ?? [] }.drop { $0.id != step.id }
+        guard let closing = later.first(where: { traits(of: $0)?.pairing == .closes(name) }) else { return nil }
+        return journal.state[closing.id]?.isSatisfied == true ? nil : closing
+    }
+
+    /// Runs the closing step under its own id, so that its operation record keeps it from running twice.
+    private func close(_ opening: PlannedStep, with closing: PlannedStep) async throws -> OperatorMessage? {
+        // A recorded undo forbids `resume`, which would take the host out of service with the closing step already done.
+        let undoing = try opening.undoing
+        if journal.state[undoing.id] == nil {
+            try turn(for: undoing).record(.skipped, "\(closing.id) runs instead", attempt: 1)
+        }
+        var executor = self
+        executor.retry = [closing.id]
+        guard let failure = try await executor.turn(for: closing).take(from: journal.state[closing.id]) else {
+            return nil
+        }
+        guard journal.state[closing.id]?.phase == .failed else {
+            return OperatorMessage(
+                failure.code == .security ? .security : .outcomeUnknown,
+                at: failure.place,
+                failure.event,
+                state: "The rollback stopped here; the run's earlier changes are still in place",
+                next: "fix the cause, then rollbook abandon \(run)"
+            )
+        }
+        // The plan's command cannot be edited. If a failure stopped the rollback, a wrong command would stop it forever.
+        return OperatorMessage(
+            .partial,
+            at: failure.place,
+            failure.event,
+            state: failure.state,
+            next: "fix the cause, then run that command by hand"
+        )
     }
 
     /// Asks hosts and steps for the outcome of every started step, and returns the outcomes that stay unknown.

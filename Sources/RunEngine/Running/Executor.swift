@@ -33,6 +33,8 @@ package struct Executor: Sendable {
     let history: HealthHistory
     /// The guesses and findings that the plan or a `resume` has named.
     let ignored: IgnoredNames
+    /// Steps with an attempt that failed, or that an operator had to resolve; the journal's state knows only the newest attempt.
+    private let partlyDone: Set<StepID>
     /// Whether the session only rolls back, and starts no new step.
     var isAbandoning = false
     /// The steps of each stage by host, in plan order.
@@ -62,6 +64,15 @@ package struct Executor: Sendable {
         self.outputs = outputs
         history = HealthHistory(records)
         ignored = IgnoredNames(IgnoredNames(among: plan.inputs).names + history.ignored)
+        partlyDone = Set(
+            records.compactMap { record in
+                switch record.event {
+                case .stepOutcome(let outcome) where outcome.result == .failed: outcome.step
+                case .stepResolved(let resolved): resolved.step
+                default: nil
+                }
+            }
+        )
         var services = services
         services.add(ignored)
         self.services = services
@@ -120,6 +131,12 @@ package struct Executor: Sendable {
     func traits(of step: PlannedStep) -> StepTraits? { (try? registry.step(step.kind, step.parameters))?.traits }
 
     func changesHost(_ step: PlannedStep) -> Bool { traits(of: step)?.changesHost ?? true }
+
+    /// Whether any attempt of a step may have done all or a part of its work.
+    func mayHaveActed(_ step: PlannedStep) -> Bool {
+        guard let known = journal.state[step.id] else { return false }
+        return known.needsProbe || known.phase == .ok || known.phase == .failed || partlyDone.contains(step.id)
+    }
 
     /// The steps of one host in a stage, in plan order.
     func steps(ofStage index: Int, on host: HostName) -> [PlannedStep] { lanes[index][host] ?? [] }

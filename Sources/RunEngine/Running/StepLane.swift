@@ -25,6 +25,7 @@ struct StepLane {
     /// - Throws: only when the journal cannot be written.
     func run() async throws -> OperatorMessage? {
         let steps = executor.steps(ofStage: stage, on: host)
+        try forgetExpiredResults(among: steps)
         for (index, step) in steps.enumerated() {
             let state = executor.journal.state[step.id]
             if let state, state.isSatisfied { continue }
@@ -44,6 +45,23 @@ struct StepLane {
             if let failure = try await turn.take(from: state) { return failure }
         }
         return nil
+    }
+
+    /// What an earlier session found may be a day old, so it does not let a host leave service now.
+    private func forgetExpiredResults(among steps: [PlannedStep]) throws {
+        let state = executor.journal.state
+        let isFinished = steps.allSatisfy { state[$0.id]?.isSatisfied ?? false }
+        guard !isFinished else { return }
+        for step in steps.reversed() {
+            if executor.mayHaveActed(step), executor.changesHost(step) { return }
+            guard let known = state[step.id], known.phase == .ok, executor.traits(of: step)?.expires == true else {
+                continue
+            }
+            let detail = "the host has not changed since, so it is checked again"
+            try executor.journal.append(
+                .stepProbe(StepProbe(step: step.id, attempt: known.attempt, finding: .notDone, detail: detail))
+            )
+        }
     }
 
     /// Whether the next step may begin, by the table above.

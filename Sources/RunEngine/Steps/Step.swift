@@ -26,6 +26,10 @@ package protocol Step: RunbookKind {
         at location: SourceLocation,
         _ views: StepServices
     ) throws -> [String: JSONValue]
+    /// The parameters of the steps that one step of a runbook stands for on a host; for nearly every kind, just its own.
+    static func instances(of parameters: [String: JSONValue], on target: StepTarget) throws -> [[String: JSONValue]]
+    /// The name of something that only one host may use at a time, so that a batch of a serial stage has only one such host.
+    func exclusiveUse(in cluster: Cluster) -> String?
 
     /// The facts `decide` will ask for; read ahead, all of a host in one round trip.
     func facts(on target: StepTarget) -> [FactRequest]
@@ -57,6 +61,11 @@ extension Step {
         at location: SourceLocation,
         _ views: StepServices
     ) throws -> [String: JSONValue] { parameters }
+    package static func instances(
+        of parameters: [String: JSONValue],
+        on target: StepTarget
+    ) throws -> [[String: JSONValue]] { [parameters] }
+    package func exclusiveUse(in cluster: Cluster) -> String? { nil }
     package func facts(on target: StepTarget) -> [FactRequest] { [] }
     package func sharedFacts(in cluster: Cluster) -> [FactRequest] { [] }
     package func reasonToBeLast(_ facts: any FactReader, on target: StepTarget) async -> String? { nil }
@@ -71,6 +80,15 @@ package enum StepPurpose: Sendable, Hashable {
     case preparation
     /// Reverses a preparation, as an uncordon does; if nothing was prepared, it only fixes what was left from before.
     case restoration
+}
+
+/// Ties a step to the next one on its host that has the same name.
+///
+/// Once the opening step has started, `abandon` runs the closing step itself. Unlike an undo, that also follows a failure, and never
+/// runs twice after an interruption.
+package enum StepPairing: Sendable, Hashable {
+    case opens(String)
+    case closes(String)
 }
 
 /// A part of a host that several steps of a plan may work on.
@@ -96,6 +114,9 @@ package struct StepTraits: Sendable, Hashable {
     package var isOutage: Bool
     /// Nil for a step that does not just support other steps.
     package var purpose: StepPurpose?
+    package var pairing: StepPairing?
+    /// Whether a resumed run repeats the step, unless a later step of its stage has changed the host; for steps that only read.
+    package var expires: Bool
 
     package init(
         _ stepClass: StepClass,
@@ -103,7 +124,9 @@ package struct StepTraits: Sendable, Hashable {
         changesHost: Bool? = nil,
         isDisruptive: Bool = false,
         isOutage: Bool = false,
-        purpose: StepPurpose? = nil
+        purpose: StepPurpose? = nil,
+        pairing: StepPairing? = nil,
+        expires: Bool = false
     ) {
         self.stepClass = stepClass
         self.reversal = reversal
@@ -111,6 +134,8 @@ package struct StepTraits: Sendable, Hashable {
         self.isDisruptive = isDisruptive
         self.isOutage = isOutage
         self.purpose = purpose
+        self.pairing = pairing
+        self.expires = expires
     }
 }
 

@@ -19,10 +19,13 @@ package struct StepContext: Sendable {
     package let epoch: Int?
     let connections: VerifiedConnections
     let operations: OperationLedger
+    /// Takes the place of the connection to the step's host.
+    var adminMachine: (any AdminMachine)?
 
     /// The connection to the step's host; the same for all steps of a run.
     package var connection: any HostConnection {
         get async throws {
+            if let adminMachine { return adminMachine }
             guard let host = target.host else { throw StepFault("a step on the admin machine has no connection") }
             return try await connections.connection(to: host)
         }

@@ -45,6 +45,25 @@ struct UpgradeKubeadmShellTests {
         #expect(again.contains("command kubeadm upgrade node\n"))
     }
 
+    @Test("kubeadm gets the proxy variables that all manifests have, and none of the host's")
+    func proxies() async throws {
+        let host = try UpgradeHostTree()
+        defer { host.remove() }
+        // Each file stands for what kubectl finds in it.
+        try host.program("kubectl", #"while [ "$1" != -f ]; do shift; done; cat "$2""#)
+        let own = "HTTPS_PROXY=http://proxy:3128\nGOGC=50\n"
+        for (pod, more) in [
+            ("kube-apiserver", ""), ("kube-controller-manager", "no_proxy=a\n"), ("kube-scheduler", ""),
+        ] {
+            try host.tree.write("/etc/kubernetes/manifests/\(pod).yaml", own + more)
+        }
+        try host.program("kubeadm", "env | grep -i '_proxy=' >@/state/proxies")
+        let script = "export ftp_proxy=http://host\n\(Script.kubeadmWouldWrite)"
+        let shell = RemoteCommand(#"exec sh -c "$@""#, [script, "-", "{}", "", "", "", host.root + "/etc/kubernetes"])
+        _ = try await host.ask(shell)
+        #expect(host.text("/state/proxies") == "HTTPS_PROXY=http://proxy:3128\n")
+    }
+
     @Test("a worker waits for the masters, and takes over their configuration with its own rights")
     func worker() async throws {
         let host = try await prepared(master: false)

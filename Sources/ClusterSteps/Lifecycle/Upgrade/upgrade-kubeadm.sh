@@ -7,6 +7,7 @@
 . Lifecycle/Upgrade/kubeadm-files.sh
 . Components/Etcd/etcd-data-folder.sh
 . Access/Kubernetes/static-pod.sh
+. Access/Kubernetes/manifest-proxies.sh
 
 version=$2; role=$3; data=$4; servers=$5; run=$6; shift 6
 [ -z "$data" ] || data=$(etcd_data "$kubernetes" "$data")
@@ -20,7 +21,7 @@ i=0; while p=$(upgrading); do
     i=$((i + 1)); [ "$i" -lt 300 ] || fail "another kubeadm upgrade is still running after 25 min (process $p)"
     say "waiting for another kubeadm upgrade (process $p)"; sleep 5
 done
-# Query the API servers without the host's proxy. The proxy stays set for kubeadm, which writes it into the manifests.
+# Query the API servers without the host's proxy.
 ask() {
     NO_PROXY='*' timeout 20 kubectl --kubeconfig "$conf" --request-timeout=10s --cache-dir=/dev/null/none -n kube-system get "$@" \
         2>"$log.api"
@@ -97,6 +98,10 @@ worker)
     [ -z "$known" ] || [ "$older" = "$own" ] || fail "the cluster is at $known by ConfigMap kubeadm-config; its masters come first"
     set -- upgrade node "$@" ;;
 esac
+if [ "$role" = master ]; then
+    proxies=$(manifest_proxies "$kubernetes") || fail "kubectl cannot read the proxy variables in $manifests"
+    use_proxies "$proxies"
+fi
 printf '%s\n' "$version" "$2 $version" | replace "$begun" || exit 1
 (umask 077; printf '%s kubeadm %s\n' "$(date -u +%FT%TZ)" "$*" >>"$log")
 [ ! -d "$ROLLBOOK_OPERATION" ] || ln -sfn -- "$log" "$ROLLBOOK_OPERATION/said"

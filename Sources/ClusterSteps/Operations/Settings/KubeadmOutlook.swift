@@ -72,7 +72,8 @@ extension KubeadmOutlook {
                 [
                     live.pods.isEmpty ? "" : forPods, live[.etcd] == nil ? "" : forPods,
                     live.kubelet == nil || kubelet.isEmpty ? "" : forKubelet,
-                ] + (fetched.map { [FetchedPrograms.path(of: "kubeadm", $0)] } ?? [])
+                    fetched.map { FetchedPrograms.path(of: "kubeadm", $0) } ?? "", cluster.paths.kubernetes,
+                ]
             ),
             externalCA: isExternal ? certificates : nil
         )

@@ -15,8 +15,8 @@ impact: >-
   the first master is upgraded, a rollback needs an outage and loses later writes.
 description: >-
   For each minor version on the way, in a run of its own: checks compatibility, takes a backup, downloads, tests the new API
-  server on the backup, and prepares etcd. Then upgrades the masters one by one, and the workers: one first, then a fifth at a
-  time. Ends with a backup. Skips what is already done.
+  server on the backup, and prepares etcd. Then upgrades the masters one by one, kube-proxy and CoreDNS with your edits, and the
+  workers: one first, then a fifth at a time. Ends with a backup. Skips what is already done.
 prerequisites:
   - All nodes, API servers and etcd members are healthy.
   - HAProxy has an admin socket.
@@ -76,7 +76,7 @@ inputs:
     shared: true
   ignorePreflightErrors:
     shared: true
-    summary: kubeadm's preflight checks that may fail. Without CoreDNS, name CoreDNSUnsupportedPlugins,CoreDNSMigration.
+    summary: kubeadm's preflight checks that may fail.
   acceptLoss:
     shared: true
   etcdPatch:
@@ -156,7 +156,7 @@ stages:
     before:
       - { uses: window.open, with: { between: "${inputs.between}", needs: "${inputs.needs}" } }
     steps:
-      - { uses: kubeadm.upgrade, with: { version: "${inputs.version}", then: "${inputs.then}", pass: own, ignorePreflightErrors: "${inputs.ignorePreflightErrors}" } }
+      - { uses: kubeadm.upgrade, with: { version: "${inputs.version}", then: "${inputs.then}", pass: own, ignorePreflightErrors: "${inputs.ignorePreflightErrors}", acceptLoss: "${inputs.acceptLoss}" } }
     gate:
       - { uses: controlplane.ready, with: { version: "${inputs.version}", onlyAfter: kubeadm.upgrade } }
 
@@ -173,11 +173,17 @@ stages:
     before:
       - { uses: window.open, with: { between: "${inputs.between}", needs: "${inputs.needs}" } }
     steps:
-      - { uses: kubeadm.upgrade, with: { version: "${inputs.version}", then: "${inputs.then}", pass: shared, ignorePreflightErrors: "${inputs.ignorePreflightErrors}" } }
+      - { uses: kubeadm.upgrade, with: { version: "${inputs.version}", then: "${inputs.then}", pass: shared, ignorePreflightErrors: "${inputs.ignorePreflightErrors}", acceptLoss: "${inputs.acceptLoss}" } }
       - { uses: kubelet.upgrade, with: { version: "${inputs.version}", then: "${inputs.then}" } }
     gate:
       - { uses: node.ready, with: { version: "${inputs.version}", then: "${inputs.then}" } }
       - { uses: controlplane.ready, with: { version: "${inputs.version}" } }
+
+  # The last master's kubeadm.upgrade has upgraded them. A broken kube-proxy shows only when a drain moves pods.
+  - name: kube-proxy and CoreDNS
+    on: controller
+    steps:
+      - { uses: kubeadm.add-ons, with: { version: "${inputs.version}" } }
 
   # Only before the last hop. It writes files, and restarts nothing, so it needs no drain.
   - name: kubeadm on the workers

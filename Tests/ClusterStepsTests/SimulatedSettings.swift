@@ -21,7 +21,8 @@ enum SimulatedSettings {
     private static let ofWorker = FileTexts.packed(usual.filter { $0.key.hasSuffix("config.yaml") })
 
     static func answer(_ script: String, _ arguments: [String], isMaster: Bool) -> String? {
-        switch script {
+        if let ofAddOns = SimulatedAddOns.answer(script, arguments) { return ofAddOns }
+        return switch script {
         case "\(Script.nodeSettings)", "\(Script.kubeadmWouldWrite)": isMaster ? ofMaster : ofWorker
         case "\(Script.fileDigests)": "[digests]\n" + arguments.map { "1234567 \($0)" }.asText + "[end]\n"
         case "\(Script.configMapText)" where arguments.contains("kubelet-config"):

@@ -1,6 +1,7 @@
 import ClusterModel
 import Foundation
 import Journal
+import RemoteShell
 import RunEngine
 import Synchronization
 import TestSupport
@@ -17,10 +18,16 @@ struct UpgradeRunTests {
         init() {
             trial = EngineTrial(.sample(workers: 1, loadBalancers: 0), registry: .shipped)
             nodes = SimulatedUpgrade(trial.cluster)
-            for host in trial.cluster.hosts {
-                trial.hosts[host.name.text].values["name"] = host.name.text
-                trial.hosts[host.name.text].responder = { [nodes] host, script, arguments in
-                    nodes.answer(&host, script, arguments)
+            let kubernetes = SimulatedKubernetes(trial.cluster, time: trial.time)
+            for name in trial.cluster.hosts.map(\.name.text) {
+                trial.hosts[name].values["name"] = name
+                trial.hosts[name].responder = { [nodes] host, script, arguments in
+                    if let text = SimulatedSettings.answer(script, arguments, isMaster: true) {
+                        return CommandResult(text: text)
+                    }
+                    let answer = nodes.answer(&host, script, arguments)
+                    if let pods = host.values["pods"] { kubernetes.master(name) { $0.reported = "v\(pods)" } }
+                    return answer ?? kubernetes.answer(&host, name, script, arguments)
                 }
             }
         }

@@ -126,7 +126,7 @@ struct UpgradeRunbookCrashTests {
         let turn = [
             "kubeadm.upgrade", "availability.measure", "node.cordon", "node.drain", "kubelet.upgrade", "node.uncordon",
         ]
-        return names.flatMap { name in turn.map { "\($0) \(name)" } }
+        return ["kubeadm.add-ons controller"] + names.flatMap { name in turn.map { "\($0) \(name)" } }
     }
 
     private static let masters = ["master1", "master2", "master3"]

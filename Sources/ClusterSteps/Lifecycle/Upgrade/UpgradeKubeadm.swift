@@ -6,6 +6,8 @@ import RunEngine
 /// A master runs `kubeadm upgrade apply` until the ConfigMap kubeadm-config has the new version, and `kubeadm upgrade node` from
 /// then on. A worker always runs `node`. The step does not trust the exit code alone, but also compares the images in the
 /// manifests. Later gates check whether the pods run. The step can be run again after an interruption at any point.
+///
+/// From 1.32, kubeadm skips kube-proxy and CoreDNS, and the step upgrades them after the last master; `AddOnUpgrade` says why.
 struct UpgradeKubeadm: Step {
     static let kind = "kubeadm.upgrade"
     static let summary = "Bring a host's control plane and kubelet configuration to a version with kubeadm"
@@ -26,6 +28,9 @@ struct UpgradeKubeadm: Step {
     @Parameter(LaterMinors.help) var then: [String] = []
     @Parameter("own: only if kubeadm needs a pass before the kubelets; shared: only if it does not") var pass =
         KubeadmPass.any
+    @Parameter("up to 1.31: the add-ons that kubeadm may replace, kube-proxy or coredns") var acceptLoss: [String] = []
+
+    private var addOns: AddOnUpgrade { AddOnUpgrade(version: version, patches: patches) }
 
     struct Output: Codable, Sendable {
         /// The previous version of kubeadm; empty if it was not known.
@@ -112,30 +117,34 @@ struct UpgradeKubeadm: Step {
         try await facts.require(images: images.sorted().map { "\($0):\(version.tag)" }, on: target.name)
         try await seen.skipped?.requireRepositories(on: target.name, facts)
         var changes = seen.skipped?.changes ?? []
+        var actions = [seen.situation.remark].compactMap(\.self)
+        var commands: [String] = []
         if seen.packages.version(of: "kubeadm") != version {
             let old = seen.packages.packages.first { $0.name == "kubeadm" }
-            changes.append(
-                PlannedChange(
-                    "install kubeadm \(version)\(old.map { " in place of \($0.version)" } ?? "")"
-                        + (old?.isHeld == true ? ", and hold it again" : ""),
-                    commands: PackageManager.preview(["kubeadm"], version: version.description, manager: manager)
-                )
+            actions.append(
+                "install kubeadm \(version)\(old.map { " in place of \($0.version)" } ?? "")"
+                    + (old?.isHeld == true ? ", and hold it again" : "")
             )
+            commands = PackageManager.preview(["kubeadm"], version: version.description, manager: manager)
         }
         if !then.isEmpty, seen.packages.version(of: "kubectl").map({ $0 != version }) == true {
-            changes.append(PlannedChange("install kubectl \(version)"))
+            actions.append("install kubectl \(version)")
         }
-        let remark = seen.situation.remark.map { "\($0); " } ?? ""
+        actions.append(
+            host.role == .master
+                ? "upgrade the control plane and the kubelet's configuration to \(version)"
+                : "write the kubelet's configuration of \(version)"
+        )
         changes.append(
             PlannedChange(
-                remark
-                    + (host.role == .master
-                        ? "upgrade the control plane and the kubelet's configuration to \(version)"
-                        : "write the kubelet's configuration of \(version)"),
+                actions.joined(separator: "; "),
                 diff: host.role == .master ? Self.diff(seen.state, to: version) : [],
-                commands: [(["kubeadm"] + command(on: host, target)).joined(separator: " ")]
+                commands: commands + [(["kubeadm"] + command(on: host, target)).joined(separator: " ")]
             )
         )
+        if host.role == .master {
+            changes += try await addOns.remarks(on: host, accepting: acceptLoss, UnboundFacts(facts))
+        }
         if host.role == .master, renewCertificates {
             changes += try await StaticPodReaders.changes(on: host.name, facts)
         }
@@ -152,7 +161,14 @@ struct UpgradeKubeadm: Step {
         var flags: [String] = []
         if host.role == .master { flags.append("--certificate-renewal=\(renewCertificates)") }
         if let patches = patches ?? paths.patches, !patches.isEmpty { flags.append("--patches=\(patches)") }
-        let ignored = ignorePreflightErrors.filter { !$0.isEmpty }
+        var ignored = ignorePreflightErrors.filter { !$0.isEmpty }
+        if host.role == .master, addOns.replacesKubeadm {
+            flags.append("--skip-phases=addon/coredns,addon/kube-proxy")
+            // kubeadm runs these checks even for a skipped phase, and they fail for a CoreDNS that it does not know.
+            // It refuses single names beside `all`.
+            let namesAll = ignored.contains { $0.lowercased() == "all" }
+            if !namesAll { ignored = (ignored + ["CoreDNSUnsupportedPlugins", "CoreDNSMigration"]).uniqued }
+        }
         if !ignored.isEmpty { flags.append("--ignore-preflight-errors=\(ignored.joined(separator: ","))") }
         return flags
     }
@@ -182,9 +198,11 @@ struct UpgradeKubeadm: Step {
     func perform(_ context: StepContext) async throws -> Output {
         guard let host = context.target.host else { throw StepFault("a step on this machine upgrades nothing") }
         if host.role == .worker { try await catchUp(host, context) }
+        if upgradesAddOns(context), addOns.replacesKubeadm { try await addOns.remember(on: host, context) }
         let before = try await PackageManager.install(packages, version, in: context)
         let outcome = try await runKubeadm(on: host, version.description, part: "main", context)
         if host.role == .master, renewCertificates { try await context.restartReaders() }
+        if upgradesAddOns(context) { try await addOns.run(context) }
         let removed = outcome.text.lines.compactMap { $0.wholeMatch(of: /removed (.+)/).map { String($0.1) } }
         let command = outcome.text.split(separator: "\n").last { $0.hasPrefix("command ") }
         return Output(
@@ -193,6 +211,10 @@ struct UpgradeKubeadm: Step {
             log: Self.log(of: context),
             removed: removed.isEmpty ? nil : removed
         )
+    }
+
+    private func upgradesAddOns(_ context: StepContext) -> Bool {
+        context.target.host?.role == .master && !context.facts.ignored.contains(.addOns)
     }
 
     private func catchUp(_ host: Host, _ context: StepContext) async throws {
@@ -253,6 +275,9 @@ struct UpgradeKubeadm: Step {
         try await PackageManager.restoreHolds(seen.packages, context)
         switch seen.situation {
         case .done:
+            if upgradesAddOns(context), try await addOns.isUnfinished(context.freshFacts()) {
+                return .notDone(detail: "kube-proxy and CoreDNS are not upgraded yet")
+            }
             let output = Output(
                 previous: "",
                 command: "",

@@ -30,7 +30,18 @@ struct KubeProxyRestart {
         return "\(node) is not seen to reach a new Service\(reason.map { ": \($0)" } ?? "")"
     }
 
-    private func problem(ofSuccessorsOf old: [String], on nodes: [String]) async throws -> String? {
+    /// Nil if the pods on these nodes stay up; earlier restarts do not count, because a pod may be old.
+    func problem(ofPodsOn nodes: [String]) async throws -> String? {
+        guard !nodes.isEmpty else { return nil }
+        let restarts = try await KubeProxyPod.all(api, context).map { ($0.name, $0.restarts) }
+        return try await problem(ofSuccessorsOf: [], on: nodes, earlierRestarts: Dictionary(restarts) { $1 })
+    }
+
+    private func problem(
+        ofSuccessorsOf old: [String],
+        on nodes: [String],
+        earlierRestarts: [String: Int] = [:]
+    ) async throws -> String? {
         var steady: (pods: Set<KubeProxyPod>, since: Duration)?
         let found: Awaited<KubeProxyPod?> = try await context.watch(within: timeout + Self.watched, every: .seconds(2))
         {
@@ -38,7 +49,8 @@ struct KubeProxyRestart {
                 nodes.contains($0.node) && !old.contains($0.name) && !$0.isLeaving
             }
             // One restart is tolerated, because the previous container may still have held the port.
-            if let crashed = pods.first(where: { $0.restarts > 1 }) { return .done(crashed) }
+            let crashed = pods.first { $0.restarts - earlierRestarts[$0.name, default: 0] > 1 }
+            if let crashed { return .done(crashed) }
             if let node = nodes.first(where: { node in !pods.contains { $0.node == node && !$0.started.isEmpty } }) {
                 steady = nil
                 return .notYet("kube-proxy does not run on \(node)", next: "")

@@ -8,6 +8,8 @@ struct RecordEtcd: RepeatableStep {
     static let kind = "etcd.record"
     static let summary = "Update etcd's flags and pinned tag in kubeadm-config for its new version"
     static let stepClass = StepClass.idempotent
+    /// Before an upgrade of Kubernetes, the step writes flags for an etcd that does not run yet.
+    var traits: StepTraits { StepTraits(Self.stepClass, kubernetes == nil ? .nothingToUndo : .undoable) }
 
     private static let local = ["etcd", "local"]
 
@@ -137,5 +139,64 @@ struct RecordEtcd: RepeatableStep {
             return new
         }
         return StepNote()
+    }
+
+    /// `abandon` rolls back only what is done, so an interrupted edit must be recognized.
+    func probe(_ context: StepContext) async throws -> Probe<StepNote> {
+        guard kubernetes != nil else { return .notDone(detail: "it is safe to repeat") }
+        let facts = context.freshFacts()
+        let text = try await ConfigMapText.kubeadm(.chosen(facts)).read(facts)
+        guard try await edited(text, facts) == text else { return .notDone(detail: "kubeadm-config has the old flags") }
+        return .done(output: StepNote(), detail: "kubeadm-config has the new flags")
+    }
+
+    /// A failure does not stop `abandon`, which may be needed because a master or the API is down.
+    func undo(_ output: StepNote, _ context: StepContext) async throws {
+        do { try await restoreFlags(context) } catch {
+            try Task.checkCancellation()
+            throw OperatorMessage(
+                .partial,
+                "kubeadm-config may still have the flags of the next etcd: \(AddOnUpgrade.reason(of: error))",
+                next: "before a master joins, finish the upgrade: rollbook run rolling-upgrade"
+            )
+        }
+    }
+
+    /// Puts back the flags that the members run with, unless a master has the new etcd, which needs the new flags.
+    private func restoreFlags(_ context: StepContext) async throws {
+        let facts = context.freshFacts()
+        guard let next = try await EtcdDestination(etcd: etcd, kubernetes: kubernetes, facts) else { return }
+        var members: [ComponentSettings] = []
+        for master in context.target.present(context.cluster.etcdHosts) {
+            if let member = try await facts.read(NodeSettings(context.cluster.paths), on: master.name)[.etcd] {
+                members.append(member)
+            }
+        }
+        let areAllOld = members.allSatisfy { ProgramVersion($0.imageTag).map(next.follows) == true }
+        guard areAllOld, let member = members.first else { return }
+
+        let renames = EtcdFlags.areRenamed(for: next.release, beside: kubernetes)
+        try await ConfigMapText.kubeadm(.chosen(facts)).update(in: context) {
+            try Self.withFlags(of: member, before: next.release, renames: renames, in: $0)
+        }
+    }
+
+    /// The reverse of `withFlags(for:renames:in:)`, for a member that still has the old flags.
+    static func withFlags(
+        of member: ComponentSettings,
+        before release: EtcdRelease,
+        renames: Bool,
+        in text: String
+    ) throws -> String {
+        let forward = try EtcdFlags.change(of: member.flags.compactMapValues(\.last), for: release, renames: renames)
+        // These leave out kubeadm's own defaults, which kubeadm-config never had.
+        let own = Setting.all(of: .etcd, in: member).values
+        var back = ControlPlaneSettings.Part(.etcd)
+        back.removedFlags = forward.flags.keys.filter { member.flags[$0] == nil }
+        for setting in own {
+            guard case .flag(let name, let values) = setting.content else { continue }
+            if forward.removedFlags.contains(name) || forward.flags[name] != nil { back.set(name, to: values) }
+        }
+        return try back.applied(toConfiguration: text)
     }
 }

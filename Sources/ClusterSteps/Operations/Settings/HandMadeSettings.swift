@@ -7,6 +7,8 @@ struct HandMadeSettings {
     struct Loss: Hashable, Sendable {
         let setting: Setting
         let replacement: Setting?
+        /// Whether it is a flag of etcd that kubeadm would write under the name that it has from etcd 3.6 on.
+        var isRenamed = false
 
         var text: String {
             replacement.map { "\(setting.program) would get \($0.text) in place of \(setting.text)" }
@@ -48,7 +50,8 @@ struct HandMadeSettings {
             let old = Setting.all(of: component, in: live)
             let new = Setting.all(of: component, in: written)
             for (name, setting) in old.sorted(by: { $0.key < $1.key }) where new[name]?.text != setting.text {
-                losses.append(Loss(setting: setting, replacement: new[name]))
+                let isRenamed = Self.isRenamed(setting, in: written)
+                losses.append(Loss(setting: setting, replacement: new[name], isRenamed: isRenamed))
             }
             for (name, setting) in new.sorted(by: { $0.key < $1.key }) where old[name] == nil {
                 if case .flag = setting.content {
@@ -57,6 +60,16 @@ struct HandMadeSettings {
                     gains.append(setting)
                 }
             }
+        }
+
+        /// `etcd.record` renames the flags in kubeadm-config before the first master is upgraded.
+        private static func isRenamed(_ setting: Setting, in written: ComponentSettings) -> Bool {
+            guard setting.component == .etcd, case .flag(let name, let values) = setting.content,
+                let change = try? EtcdFlags.change(of: [name: values.last ?? ""], for: .v36, renames: true),
+                let (newName, newValue) = change.flags.first
+            else { return false }
+            let found = written.flags[newName]?.last ?? ""
+            return found == newValue || found.split(separator: ",").contains(newValue[...])
         }
     }
 
@@ -130,7 +143,7 @@ struct HandMadeSettings {
 
     /// The settings that would keep this one from being lost; nil where kubeadm-config cannot do that.
     func adoption(of loss: Loss) -> ControlPlaneSettings.Part? {
-        guard let component = loss.setting.component else { return nil }
+        guard let component = loss.setting.component, !loss.isRenamed else { return nil }
         // kubeadm-config has one value for all masters.
         let masters = seen.filter { $0.live[component] != nil }
         let values = masters.compactMap { $0.live[component] }.map {

@@ -37,7 +37,8 @@ struct SettingsKeptGate: Gate {
                 refused.append((name, place, text, next))
             }
         }
-        for (loss, hosts) in found.losses {
+        let keepsRenamedFlags = bringsNewFlagNames(found.configuration)
+        for (loss, hosts) in found.losses where !(loss.isRenamed && keepsRenamedFlags) {
             check(loss.setting.name, on: place(hosts), loss.text, next: Self.remedy(for: loss, in: found))
         }
         for reason in found.unchecked.map(\.reason).uniqued {
@@ -50,7 +51,8 @@ struct SettingsKeptGate: Gate {
                 check(Self.unchecked, on: hosts.inBrief, text, next: "fix that, or compare these nodes by hand")
             }
         }
-        let known = found.losses.map(\.loss.setting.name) + [Self.unchecked]
+        // `kubeadm.upgrade` takes the names of add-ons from the same input.
+        let known = found.losses.map(\.loss.setting.name) + [Self.unchecked] + AddOn.Name.allCases.map(\.rawValue)
         remarks += acceptLoss.filter { !known.contains($0) }.map { "acceptLoss names \($0), which nothing would lose" }
         guard !refused.isEmpty else {
             let count = found.compared.count
@@ -72,6 +74,13 @@ struct SettingsKeptGate: Gate {
             )
         )
         return .closed(message, isFinal: found.unchecked.isEmpty)
+    }
+
+    /// Whether the upgrade installs an etcd that knows the new names of its flags.
+    private func bringsNewFlagNames(_ configuration: String) -> Bool {
+        guard let version else { return false }
+        let pinned = BlockYAML(configuration)["etcd", "local", "imageTag"].flatMap { ProgramVersion($0) }
+        return EtcdFlags.areRenamed(for: .brought(by: version, pinned: pinned), beside: version)
     }
 
     /// For an upgrade, the nodes that are not at its version.
@@ -108,6 +117,10 @@ struct SettingsKeptGate: Gate {
     }
 
     private static func remedy(for loss: HandMadeSettings.Loss, in found: HandMadeSettings) -> String {
+        if loss.isRenamed {
+            return "kubeadm-config has the flags of etcd 3.6: finish that upgrade with rolling-upgrade, "
+                + "or put back the old flags with control-plane-settings"
+        }
         if found.adoption(of: loss) != nil { return "rollbook run control-plane-settings --adopt" }
         let place = loss.setting.component == nil ? "the ConfigMap kubelet-config" : "a settings file for all masters"
         let patch = "a kubeadm patch, whose folder paths.patches of the inventory names"

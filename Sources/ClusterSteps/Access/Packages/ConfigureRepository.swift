@@ -13,7 +13,8 @@ struct ConfigureRepository: Step {
     static let reversal = Reversal.undoable
 
     @Parameter("the version that must be available afterwards") var version: KubernetesVersion
-    @Parameter("repository URL; its v1.N is replaced with the target (default: the host's own)") var url: String?
+    @Parameter("repository URL; the 1.NN in its path is replaced with the target (default: the host's own)") var url:
+        String?
 
     struct Output: Codable, Sendable {
         /// The folder on the host that holds the original files.
@@ -23,7 +24,10 @@ struct ConfigureRepository: Step {
     private func fact() throws -> KubernetesRepository { KubernetesRepository(for: version) }
 
     func facts(on target: StepTarget) -> [FactRequest] {
-        [FactRequest(KubernetesRepository(for: version), on: target.name)]
+        [
+            FactRequest(KubernetesRepository(for: version), on: target.name),
+            FactRequest(RepositoryOffer(ofMinor: version.minor, at: given), on: target.name),
+        ]
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
@@ -36,8 +40,8 @@ struct ConfigureRepository: Step {
         }
         if isDone(found, version) { return .noop("kubeadm \(version) is available already") }
         let entry = found.entry(toward: version.minor)
-        let new = address(of: entry, manager, version)
-        if manager != .apt, let key = entry?.key ?? (entry == nil ? new.description : nil), key.hasPrefix("http:") {
+        let new = found.place(ofMinor: version.minor, at: given)
+        if manager != .apt, let key = entry?.key ?? (entry == nil ? new : nil), key.hasPrefix("http:") {
             return .blocked(
                 OperatorMessage(
                     .refused,
@@ -47,7 +51,12 @@ struct ConfigureRepository: Step {
                 )
             )
         }
-        if new.isFolder(of: version) { try await facts.require(version, in: new, on: target.name) }
+        let warnings =
+            if let given {
+                try await facts.require(version, in: given, on: target.name)
+            } else {
+                try await facts.require(version, from: found, on: target.name)
+            }
         let update =
             switch manager {
             case .apt: "apt-get update, of this repository only"
@@ -55,24 +64,28 @@ struct ConfigureRepository: Step {
             case .zypper: "zypper refresh, of this repository only"
             }
         guard let entry else {
-            return .change([
+            return .change(
+                warnings + [
+                    PlannedChange(
+                        "configure the package repository of \(version.release): the host has none",
+                        diff: ["+ \(new)"],
+                        commands: [update]
+                    )
+                ]
+            )
+        }
+        let isSame = entry.place == new
+        return .change(
+            warnings + [
                 PlannedChange(
-                    "configure the package repository of \(version.release): the host has none",
-                    diff: ["+ \(new)"],
+                    isSame
+                        ? "refresh the package lists: the host's lists lack kubeadm \(version)"
+                        : "take packages from the repository of \(version.release)",
+                    diff: isSame ? [] : ["  \(entry.file)", "- \(entry.place)", "+ \(new)"],
                     commands: [update]
                 )
-            ])
-        }
-        let isSame = entry.url == new
-        return .change([
-            PlannedChange(
-                isSame
-                    ? "refresh the package lists: the host's lists lack kubeadm \(version)"
-                    : "take packages from the repository of \(version.release)",
-                diff: isSame ? [] : ["  \(entry.file)", "- \(entry.url)", "+ \(new)"],
-                commands: [update]
-            )
-        ])
+            ]
+        )
     }
 
     private var given: RepositoryURL? { url.flatMap { $0.isEmpty ? nil : RepositoryURL($0) } }
@@ -81,14 +94,6 @@ struct ConfigureRepository: Step {
         guard found.offered.contains(version) else { return false }
         return given.map { given in found.entries.contains { $0.url == given.ofMinor(version.minor) } }
             ?? true
-    }
-
-    private func address(
-        of entry: KubernetesRepository.Entry?,
-        _ manager: PackageTool,
-        _ version: KubernetesVersion
-    ) -> RepositoryURL {
-        (given ?? entry?.url ?? .official(manager)).ofMinor(version.minor)
     }
 
     func perform(_ context: StepContext) async throws -> Output {

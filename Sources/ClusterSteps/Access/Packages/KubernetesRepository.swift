@@ -12,12 +12,17 @@ struct KubernetesRepository: Fact {
     struct Entry: Codable, Sendable, Hashable {
         let file: String
         let url: RepositoryURL
-        /// 32 of `v1.32`; nil for an address that names no minor.
+        /// 32 of `v1.32`; nil for an entry that names no minor.
         let minor: Int?
         /// The file of the key for apt, its address for others; nil for none.
         let key: String?
         /// Name of the repository within a `.repo` file.
         let id: String?
+        /// The suite or component of apt, if it names the minor.
+        var suite: String?
+
+        /// As a plan shows it.
+        var place: String { url.description + (suite.map { " \($0)" } ?? "") }
     }
 
     struct Value: Codable, Sendable, Hashable {
@@ -33,6 +38,13 @@ struct KubernetesRepository: Fact {
             return below.max { ($0.minor ?? 0) < ($1.minor ?? 0) } ?? named.min { ($0.minor ?? 0) < ($1.minor ?? 0) }
                 ?? entries.first
         }
+
+        /// Where the host would get the packages of a minor; `given` takes the place of its own address.
+        func place(ofMinor minor: Int, at given: RepositoryURL? = nil) -> String {
+            let entry = entry(toward: minor)
+            let address = (given ?? entry?.url ?? .official(manager ?? .apt)).ofMinor(minor)
+            return address.description + (entry?.suite.map { " " + RepositoryURL.word($0, ofMinor: minor) } ?? "")
+        }
     }
 
     var command: RemoteCommand {
@@ -44,13 +56,14 @@ struct KubernetesRepository: Fact {
         func given(_ word: String) -> String? { word == "-" ? nil : word }
         return Value(
             manager: PackageTool(rawValue: try output.line("manager")),
-            entries: try output.rows("entries").filter { $0.count == 5 }.map { row in
+            entries: try output.rows("entries").filter { $0.count >= 5 }.map { row in
                 Entry(
                     file: row[0],
                     url: RepositoryURL(row[1]),
                     minor: Int(row[2]),
                     key: given(row[3].withLoginsMasked),
-                    id: given(row[4])
+                    id: given(row[4]),
+                    suite: row.dropFirst(5).first.flatMap(given)
                 )
             },
             offered: Set(try output.lines("offered").compactMap { KubernetesVersion($0) }).sorted()

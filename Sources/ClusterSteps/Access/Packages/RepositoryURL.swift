@@ -17,7 +17,7 @@ struct RepositoryURL: Sendable, Hashable, Codable, CustomStringConvertible, Cust
     }
 
     static func official(_ manager: PackageTool) -> Self {
-        Self("https://pkgs.k8s.io/core:/stable:/v1.0/\(manager == .apt ? "deb" : "rpm")/")
+        Self("https://pkgs.k8s.io/core:/stable:/v1.00/\(manager == .apt ? "deb" : "rpm")/")
     }
 
     var description: String { withLogin.withLoginsMasked }
@@ -26,15 +26,14 @@ struct RepositoryURL: Sendable, Hashable, Codable, CustomStringConvertible, Cust
     /// For the arguments of a command, which sudo logs.
     var withoutLogin: String { description.replacing("://***@", with: "://") }
 
-    /// The URL with another minor in the place of its `v1.N`.
+    /// The URL with another minor in the place of each `1.NN` in its path.
     func ofMinor(_ minor: Int) -> Self {
-        let parts = withLogin.split(separator: "/", omittingEmptySubsequences: false).map { part in
-            part.hasPrefix("v1.") && part.count > 3 && part.dropFirst(3).allSatisfy(\.isNumber)
-                ? "v1.\(minor)" : String(part)
-        }
-        return Self(parts.joined(separator: "/"))
+        let server = withLogin.prefixMatch(of: /[a-z+]*:\/\/[^\/]*/)?.output ?? ""
+        return Self(server + Self.word(String(withLogin.dropFirst(server.count)), ofMinor: minor))
     }
 
-    /// Flat repositories, such as the official ones, have a folder for each minor.
-    func isFolder(of version: KubernetesVersion) -> Bool { description.contains("/v\(version.release)/") }
+    /// The same for a path or a suite; `repository-entries.sh` has this rule too.
+    static func word(_ text: String, ofMinor minor: Int) -> String {
+        text.replacing(/(^|[^0-9.])1\.[0-9]{2}(?![0-9]|\.[0-9])/) { "\($0.1)1.\(minor)" }
+    }
 }

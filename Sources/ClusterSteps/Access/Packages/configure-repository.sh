@@ -4,7 +4,8 @@
 . Access/Packages/repository-key.sh
 
 minor=$1; version=$2; given=$3; kind=deb; [ "$pm" = apt-get ] || kind=rpm
-set -- $(choose "$minor"); file=$1; old=$2; key=$4; id=$5
+set -- $(choose "$minor"); file=$1; old=$2; key=$4; id=$5; suite=$6
+new_suite=$(of_minor "$suite" "$minor")
 if [ -n "$file" ]; then new=${given:-$(of_minor "$old" "$minor")}
 else new=${given:-https://pkgs.k8s.io/core:/stable:/v1.$minor/$kind/}; id=kubernetes; fi
 work=$(mktemp -d) || exit 1
@@ -15,7 +16,10 @@ if [ "$pm" = apt-get ]; then
     [ "$key" = - ] || [ -s "$key" ] || add_key "$key" "$new" || fail "$why; put it at $key by hand"
 fi
 if [ -n "$file" ]; then
-    if [ "$old" != "$new" ]; then text=$(rewritten "$file" "$old" "$new"; echo .) && printf '%s' "${text%.}" | put "$file" || exit 1; fi
+    if [ "$old $suite" != "$new $new_suite" ]; then
+        text=$(rewritten "$file" "$old" "$new" "$suite" "$new_suite"; echo .)
+        printf '%s' "${text%.}" | put "$file" || exit 1
+    fi
 elif [ "$pm" = apt-get ]; then
     file="/etc/apt/sources.list.d/kubernetes.list"
     printf 'deb [signed-by=%s] %s /\n' "$key" "$new" | put "$file" || exit 1
@@ -26,9 +30,15 @@ else
         case $new in https:* | file:*) printf 'gpgkey=%s/repodata/repomd.xml.key\n' "${new%/}" ;; esac
         printf 'exclude=kubelet kubeadm kubectl cri-tools kubernetes-cni\n'; } | put "$file" || exit 1
 fi
-back() { restore_repository; refresh "$file" "$id" >/dev/null 2>&1; fail "$1"; }
+whole=$file
+back() { restore_repository; refresh "$whole" "$id" >/dev/null 2>&1; fail "$1"; }
+# Another repository in the same file may be unreadable, which is no obstacle.
+if [ "$pm" = apt-get ]; then
+    file=$work/${whole##*/}
+    alone "$whole" "$new" "$new" "$new_suite" "$new_suite" >"$file"
+fi
 if ! read_lists; then
-    problem="the repository $new cannot be read: $(printf '%s\n' "$said" | grep -E '^E:|[Ee]rror' | head -n 1)"
+    problem="the repository $new cannot be read: $(why_unread)"
     is_key_refused "$key" || back "$problem"
     renew_key "$key" "$new" "$minor" || back "$problem; no key that it offers is valid${why:+ ($why)}; put a valid one at $key by hand"
 fi

@@ -58,7 +58,7 @@ restore() {
 offered() {
     case $pm in
     apt-get) apt-cache $source madison "$1" | awk -F'|' '{ gsub(/[ \t]/, "", $2); print $2 }' ;;
-    dnf) dnf_versions "$1" $source --cacheonly 2>/dev/null ;;
+    dnf) dnf_versions "$1" $source --cacheonly "$lenient" ;;
     zypper) zypper -n --no-refresh $source se -s --match-exact "$1" 2>/dev/null | awk -F'|' '{ gsub(/ /, "") } $3 == "package" { print $4 }' ;;
     esac
 }

@@ -1,9 +1,11 @@
 # Read-only: sets `pm` to the host's package manager, or to nothing. Defines `installed NAME`, which prints its version, and the tests
 # `is_known NAME`, `is_at NAME VERSION` and `is_held NAME`. For dnf: `is_dnf5`, and `all`, the option that lifts excludes.
-# shellcheck disable=SC2034 # the including script uses `all`
+# With `--cacheonly`, dnf needs the option `lenient`: else one repository without a cache hides what all others have.
+# shellcheck disable=SC2034 # the including script uses `all` and `lenient`
 pm=; for p in apt-get dnf zypper; do if command -v "$p" >/dev/null 2>&1; then pm=$p; break; fi; done
 is_dnf5() { case $(readlink -f "$(command -v dnf)") in */dnf5) ;; *) return 1 ;; esac; }
 all=--disableexcludes=all
+lenient='--setopt=*.skip_if_unavailable=true'
 if [ "$pm" = dnf ] && is_dnf5; then all='--setopt=disable_excludes=*'; fi
 # NAME OPTION…: what dnf's repositories have of a package, whatever excludes and version locks say.
 dnf_versions() (

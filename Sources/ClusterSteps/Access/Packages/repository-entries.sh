@@ -2,81 +2,126 @@
 #
 # Formats: sources.list(5) in both styles, `.repo` files of dnf.conf(5) and zypper.
 #
-# Defines `entries`, which prints `FILE URL MINOR KEY ID` for every enabled entry of Kubernetes (`-` for what there is not), and
-# `rewritten FILE URL NEW`, which prints the file with that entry's address replaced.
+# Defines `entries`, which prints `FILE URL MINOR KEY ID SUITE` for every enabled entry of Kubernetes (`-` for what there is not),
+# `rewritten FILE URL NEW [SUITE NEW]`, which prints the file with that entry changed, and `alone`, which prints only that entry.
+# SUITE is the suite or component of apt that names the minor version.
 #
-# An entry counts if its address or file name mentions Kubernetes. A mirror's address is kept; only its `v1.31` part changes. Add-on
-# repositories are ignored (CRI-O's has the same host and its own `v1.31`), and so are the repositories that were frozen in 2023.
+# An entry counts if its address or file name mentions Kubernetes, or else if the package manager has kubeadm from it. A mirror's
+# address is kept; only the `1.31` in its path changes. Add-on repositories are ignored (CRI-O's has the same host and its own
+# `v1.31`), and so are the repositories that were frozen in 2023.
 # shellcheck disable=SC2013,SC2086 # lists are split into words on purpose
 # shellcheck disable=SC2154 # uses variables of the script that includes it
 . Access/Packages/package-queries.sh
 
-entry_awk='
-    function minor(u) { return match(u, /\/v1\.[0-9]+(\/|$)/) ? substr(u, RSTART + 4) + 0 : "-" }
-    function ours(u) {
+time_limit=
+# RepositoryURL has the same rule. The name of the server is left out, since an IP address or a password can look like a version.
+minor_awk='
+    function server(u) { return match(u, /^[a-z+]*:\/\/[^\/]*/) ? RLENGTH : 0 }
+    function minor_at(t) { return match(" " t " ", /[^0-9.]1\.[0-9][0-9]([^0-9.]|\.[^0-9])/) ? RSTART + 2 : 0 }
+    function minor(u,   i) { u = substr(u, server(u) + 1); i = minor_at(u); return i ? substr(u, i, 2) + 0 : "-" }
+    function moved(u, to,   i, done) {
+        done = substr(u, 1, server(u)); u = substr(u, length(done) + 1)
+        while ((i = minor_at(u))) { done = done substr(u, 1, i - 1) to; u = substr(u, i + 2) }
+        return done u
+    }
+'
+entry_awk=$minor_awk'
+    function bare(u) { sub(/^[a-z+]*:\/*([^\/]*@)?/, "", u); sub(/\/*$/, "", u); return u }
+    function ours(u, m,   i, count, source) {
         if (u ~ /addons:|cri-o|apt\.kubernetes\.io|packages\.cloud\.google\.com/) return 0
-        return u ~ /pkgs\.k8s\.io|core:\/(stable|prerelease):|kubernetes|k8s/ || ((f " " id) ~ /kube|k8s/ && minor(u) != "-")
+        count = split(sources, source, " ")
+        for (i = 1; i <= count; i++) if (source[i] == id || bare(source[i]) == bare(u)) return 1
+        return u ~ /pkgs\.k8s\.io|core:\/(stable|prerelease):|kubernetes|k8s/ || ((f " " id " " suite) ~ /kube|k8s/ && m != "-")
     }
-    function tell(u, key, id) { if (ours(u)) print f, u, minor(u), (key == "" ? "-" : key), (id == "" ? "-" : id) }
-    function swap(text,   i) {
-        i = index(text, old); return i ? substr(text, 1, i - 1) new substr(text, i + length(old)) : text
+    function tell(u,   m) {
+        m = minor(u); if (m == "-") m = minor(suite)
+        if (ours(u, m)) print f, u, m, key, id, suite
     }
-    function lines(   i) { for (i = 1; i <= n; i++) print line[i] }
-    function flush(   i, l) {
-        if (mode == "tell") { if (on) for (i = 1; i <= urls; i++) tell(url[i], key, id) }
-        else for (i = 1; i <= n; i++) { l = line[i]; if (on && l ~ fields) l = swap(l); print l }
-        n = urls = 0; on = 1; key = id = ""
+    function note_suite(first,   i) { for (i = first; i <= NF && $i !~ /^#/; i++) if (minor($i) != "-") suite = $i }
+    function swap(text, from, to,   i) {
+        i = index(text, from); return i ? substr(text, 1, i - 1) to substr(text, i + length(from)) : text
     }
-    BEGIN { on = 1 }
-    kind == "list" {
-        l = $0; i = 2; key = ""
-        if ($1 == "deb") {
-            if ($2 ~ /^\[/) { while (i < NF && $i !~ /\]$/) i++; i++ }
-            if (match(l, /signed-by=[^] ,]*/)) key = substr(l, RSTART + 10, RLENGTH - 10)
-            if (mode == "tell") tell($i, key, ""); else if ($i == old) l = swap(l)
+    function changed(l,   i) {
+        if (kind == "list") { i = index(l, old); return substr(l, 1, i - 1) new swap(substr(l, i + length(old)), old_suite, new_suite) }
+        if (tolower(l) ~ /^[ \t]*(baseurl|gpgkey|uris)[ \t]*[=:]/) return swap(l, old, new)
+        return tolower(l) ~ /^(suites|components):/ ? swap(l, old_suite, new_suite) : l
+    }
+    function flush(   i, is_meant) {
+        for (i = 1; on && i <= urls; i++) {
+            if (mode == "tell") tell(url[i])
+            if (url[i] == old && suite == old_suite) is_meant = 1
         }
-        if (mode != "tell") print l
-        next
+        for (i = 1; mode != "tell" && i <= n; i++) {
+            if (is_meant) print changed(line[i]); else if (mode == "rewrite") print line[i]
+        }
+        n = urls = 0; on = 1; key = id = suite = "-"
     }
+    BEGIN { flush() }
     kind == "repo" && /^[ \t]*\[/ { flush(); id = $0; gsub(/[][ \t]/, "", id) }
     { line[++n] = $0; l = $0 }
+    kind == "list" {
+        if ($1 == "deb") {
+            i = 2
+            if ($2 ~ /^\[/) { while (i < NF && $i !~ /\]$/) i++; i++ }
+            if (match(l, /signed-by=[^] ,]+/)) key = substr(l, RSTART + 10, RLENGTH - 10)
+            url[++urls] = $i
+            note_suite(i + 1)
+        }
+        flush()
+    }
     kind == "repo" {
         sub(/[ \t]*=[ \t]*/, "=", l)
         if (l ~ /^enabled=(0|false|no)/) on = 0
-        if (l ~ /^baseurl=/) { sub(/^baseurl=/, "", l); url[++urls] = l }
-        if (l ~ /^gpgkey=/) { sub(/^gpgkey=/, "", l); key = l }
+        sub(/[ \t,].*/, "", l)
+        if (l ~ /^baseurl=./) url[++urls] = substr(l, 9)
+        if (l ~ /^gpgkey=./) key = substr(l, 8)
     }
     kind == "sources" {
         if (tolower($1) == "enabled:" && tolower($2) == "no") on = 0
         if (tolower($1) == "uris:") for (i = 2; i <= NF; i++) url[++urls] = $i
+        if (tolower($1) ~ /^(suites|components):$/) note_suite(2)
         if (tolower($1) == "signed-by:" && $2 ~ /^\//) key = $2
         if ($0 ~ /^[ \t]*$/) flush()
     }
-    END { if (kind != "list") flush() }
+    END { flush() }
 '
 entry_kind() { case $1 in *.repo) kind=repo ;; *.sources) kind=sources ;; *) kind=list ;; esac; }
-entries() {
+# SOURCES: addresses or ids that count whatever they are called.
+entries_among() {
+    sources=$1
     case $pm in
     apt-get) set -- "/etc/apt/sources.list" "/etc/apt/sources.list.d/"*.list "/etc/apt/sources.list.d/"*.sources ;;
     dnf) set -- "/etc/yum.repos.d/"*.repo ;;
     *) set -- "/etc/zypp/repos.d/"*.repo ;;
     esac
     for f in "$@"; do
-        [ -r "$f" ] || continue; entry_kind "$f"; awk -v f="$f" -v kind="$kind" -v mode=tell "$entry_awk" "$f"
+        [ -r "$f" ] || continue; entry_kind "$f"
+        awk -v f="$f" -v kind="$kind" -v mode=tell -v sources="$sources" "$entry_awk" "$f"
     done
 }
-rewritten() {
-    entry_kind "$1"
-    awk -v f="$1" -v kind="$kind" -v mode=rewrite -v old="$2" -v new="$3" -v fields='^[ \t]*(baseurl|gpgkey|[Uu][Rr][Ii][Ss])[ \t]*[=:]' \
-        "$entry_awk" "$1"
+sources_of_kubeadm() {
+    case $pm in
+    apt-get) timeout 4 apt-cache madison kubeadm | awk -F'|' '{ split($3, word, " "); print word[1] }' ;;
+    dnf) timeout 5 dnf -q --cacheonly "$all" repoquery --installed --qf '%{from_repo}\n' kubeadm ;;
+    esac 2>/dev/null | sort -u | tr '\n' ' '
 }
-of_minor() { printf '%s\n' "$1" | sed "s#/v1\.[0-9][0-9]*\(/\|\$\)#/v1.$2\1#"; }
+entries() { entries_among '' | grep . || entries_among "$(sources_of_kubeadm)"; }
+edited_entry() {
+    entry_kind "$2"
+    awk -v kind="$kind" -v mode="$1" -v old="$3" -v new="$4" -v old_suite="${5:--}" -v new_suite="${6:--}" "$entry_awk" "$2"
+}
+rewritten() { edited_entry rewrite "$@"; }
+alone() { edited_entry alone "$@"; }
+of_minor() { printf '%s\n' "$1" | awk -v to="$2" "$minor_awk"'{ print moved($0, to) }'; }
+# FILE ID OPTIONS
 refresh() {
     case $pm in
-    apt-get) apt-get -q update -o Dir::Etc::sourcelist="$1" -o Dir::Etc::sourceparts=- -o APT::Get::List-Cleanup=0 \
+    apt-get) $time_limit apt-get $3 -q update -o Dir::Etc::sourcelist="$1" -o Dir::Etc::sourceparts=- -o APT::Get::List-Cleanup=0 \
         -o APT::Update::Error-Mode=any -o DPkg::Lock::Timeout=120 ;;
-    dnf) dnf -q -y $3 --disablerepo='*' --enablerepo="$2" makecache --refresh ;;
+    dnf) $time_limit dnf -y $3 --disablerepo='*' --enablerepo="$2" '--setopt=*.skip_if_unavailable=false' makecache --refresh ;;
     zypper)
+        # A key that zypper accepts goes into rpm's database, so a caller that only looks does without keys.
+        case $3 in *--no-gpg-checks*) $time_limit zypper -n $3 refresh "$2"; return ;; esac
         # Over plain HTTP, an attacker on the network could supply the key, so only a key from a file on the host is imported.
         if grep -Eq '^[ \t]*baseurl[ \t]*=[ \t]*http:' "$1"; then
             for k in $(sed -n 's#^[ \t]*gpgkey[ \t]*=[ \t]*file://##p' "$1"); do rpm --import "$k"; done

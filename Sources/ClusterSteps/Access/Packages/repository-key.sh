@@ -44,6 +44,10 @@ add_key() {
 
 # Refreshes the lists of the entry in `$file`. Leaves the package manager's output in `said`.
 read_lists() { is_read=; said=$(refresh "$file" "$id" "$source" 2>&1) && is_read=yes; }
+why_unread() {
+    printf '%s\n' "$said" | grep -m 1 -E '^E:|^Error:|Status code|Curl error|metadata not found' ||
+        printf '%s\n' "$said" | grep -m 1 -E '[Ee]rror|^Failed'
+}
 
 is_key_refused() { [ "$pm" = apt-get ] && [ "$1" != - ] && printf '%s\n' "$said" | grep -Eqi 'KEYSIG|PUBKEY|signature|signed'; }
 

@@ -1,45 +1,49 @@
-# Read-only: the fact `kubernetes.repository-offer`, parsed by RepositoryOffer. $1 is the address of a repository with one minor.
+# Read-only: the fact `kubernetes.repository-offer`, parsed by RepositoryOffer. $1 a minor, $2 an address in place of the host's own.
 #
-# Only a definite answer counts, because the package manager may have a proxy or credentials that curl lacks.
-. Access/Packages/repository-entries.sh
+# The package manager reads the entry that `package.repository` would write, with its own proxy, credentials and variables. The entry,
+# its keyring and the lists are in a private folder.
+# shellcheck disable=SC2034,SC2086 # lists are split into words on purpose; the libraries read `time_limit`
+. Access/Packages/package-manager.sh
+. Access/Packages/use-minor.sh
 
-base=${1%/}
-scheme=${base%%://*}
-place=${base#*://}
-# The address comes without a login, since sudo logs it. The host's own entry for that server may have one.
-login=$(entries | cut -d' ' -f2 | while read -r own; do
-    server=${own#"$scheme"://}
-    server=${server%%/*}
-    case $server in *@"${place%%/*}") printf '%s@\n' "${server%@*}" ;; esac
-done | head -n 1)
-# FILE OPTION…: a login goes to curl on standard input, where other users cannot see it.
-ask() {
-    file=$1
-    shift
-    if [ -z "$login" ]; then
-        curl "$@" "$base/$file"
+minor=$1; given=$2
+private=$(mktemp -d -p /var/tmp) && chmod 755 "$private" || exit 1
+trap 'rm -rf "$private"' EXIT
+(umask 022; mkdir -p "$private/entry" "$private/lists/partial") || exit 1
+export LC_ALL=C
+# A fact that is silent for a minute counts as failed.
+time_limit='timeout 40'
+case $pm in
+apt-get)
+    # The hooks of an update write to the host.
+    printf '%s\n' '#clear APT::Update;' "Dir::State::lists \"$private/lists\";" 'Dir::Cache::pkgcache "";' \
+        'Dir::Cache::srcpkgcache "";' 'Acquire::Retries "1";' 'Acquire::http::Timeout "8";' >"$private/apt.conf"
+    source="-c $private/apt.conf" ;;
+dnf) source="--setopt=cachedir=$private/lists --setopt=timeout=8" ;;
+zypper) source="--cache-dir $private/lists --no-gpg-checks" ;;
+esac
+
+# The host has no key for it yet, and nothing is installed from these lists.
+use_new_entry() {
+    if [ "$pm" = apt-get ]; then
+        copy=$private/entry/new.list
+        printf 'deb [trusted=yes] %s /\n' "${given:-https://pkgs.k8s.io/core:/stable:/v1.$minor/deb/}" >"$copy"
     else
-        printf 'url = "%s"\n' "$scheme://$login$place/$file" | curl "$@" --config -
-    fi 2>/dev/null
-}
-get() { ask "$1" -fsL --max-time 8; }
-is_missing() { [ "$(ask "$1" -sL --max-time 4 -o /dev/null -w '%{http_code}')" = 404 ]; }
-absent=
-echo '[versions]'
-if command -v apt-get >/dev/null 2>&1; then
-    if packages=$(get Packages); then
-        printf '%s\n' "$packages" | awk '$1 == "Package:" { name = $2 } name == "kubeadm" && $1 == "Version:" { print $2 }' |
-            sed 's/^[0-9]*://'
-    elif is_missing InRelease && is_missing Release; then
-        absent=yes
+        copy=$private/entry/new.repo
+        printf '[kubernetes]\nname=Kubernetes\nbaseurl=%s\n' "${given:-https://pkgs.k8s.io/core:/stable:/v1.$minor/rpm/}" >"$copy"
     fi
-elif index=$(get repodata/repomd.xml); then
-    primary=$(printf '%s\n' "$index" | grep -o 'repodata/[A-Za-z0-9-]*primary\.xml\.gz' | head -n 1)
-    [ -z "$primary" ] || get "$primary" | gzip -dc 2>/dev/null | tr '<' '\n' |
-        awk -F'"' '/^name>/ { name = $0 } name == "name>kubeadm" && /^version / { for (i = 1; i < NF; i++) if ($i ~ / ver=$/) print $(i + 1) }'
-elif is_missing repodata/repomd.xml; then
-    absent=yes
-fi
+    use_copy "$private/entry"
+    refresh "$copy" kubernetes "$source" >&2
+}
+
+best=$(choose "$minor")
+if [ -n "$best" ]; then use_entry "$private/entry" "$minor" "$given" $best; else use_new_entry; fi 2>"$private/said"
+code=$?
+said=$(cat "$private/said")
+echo '[versions]'
+[ "$code" != 0 ] || offered kubeadm 2>/dev/null | sed 's/^[0-9]*://'
 echo '[absent]'
-echo "$absent"
+[ "$code" = 0 ] || ! printf '%s\n' "$said" | grep -Eq " 404 |File not found|Couldn't (open|read a) file" || echo yes
+echo '[problem]'
+[ "$code" = 0 ] || why_unread
 echo '[end]'

@@ -44,7 +44,7 @@ echo '[offered]'
 if command -v apt-cache >/dev/null; then
     timeout 3 apt-cache madison kubeadm 2>/dev/null | awk -F'|' '{ print $2 }'
 elif command -v dnf >/dev/null; then
-    timeout 4 dnf -q --cacheonly "$all" list --showduplicates kubeadm 2>/dev/null | awk '$1 ~ /^kubeadm\./ { print $2 }'
+    timeout 4 dnf -q --cacheonly "$lenient" "$all" list --showduplicates kubeadm 2>/dev/null | awk '$1 ~ /^kubeadm\./ { print $2 }'
 elif command -v zypper >/dev/null; then
     timeout 4 zypper --non-interactive --no-refresh se -s --match-exact kubeadm 2>/dev/null |
         awk -F'|' '$2 ~ /kubeadm/ && $3 ~ /package/ { print $4 }'

@@ -56,9 +56,9 @@ struct RevertNode: RepeatableStep {
         }
         let repository = try await facts.read(KubernetesRepository(), on: target.name)
         for version in Self.differing(record, now).map(\.version).uniqued {
-            try await facts.require(version, from: repository, on: target.name)
+            changes += try await facts.require(version, from: repository, on: target.name)
         }
-        try await facts.require(images: record.manifests.map(\.image), on: target.name)
+        changes += try await facts.require(images: record.manifests.map(\.image), on: target.name)
         if let version = Self.repositoryVersion(record, repository) {
             changes.append(PlannedChange("take packages from the repository of \(version.release)"))
         }
@@ -74,7 +74,7 @@ struct RevertNode: RepeatableStep {
         }
     }
 
-    /// The version whose repository the host must switch back to; nil if the host has that repository, or one for all minor versions.
+    /// The version whose repository the host must switch back to; nil if the host has that repository, or another that offers it.
     private static func repositoryVersion(
         _ record: RememberedNode.Value,
         _ now: KubernetesRepository.Value
@@ -82,7 +82,7 @@ struct RevertNode: RepeatableStep {
         guard let kubeadm = record.packages["kubeadm"], let minor = now.entry(toward: kubeadm.minor)?.minor else {
             return nil
         }
-        return minor == kubeadm.minor ? nil : kubeadm
+        return minor == kubeadm.minor || now.offered.contains(kubeadm) ? nil : kubeadm
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {

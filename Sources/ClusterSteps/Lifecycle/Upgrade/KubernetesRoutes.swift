@@ -54,29 +54,19 @@ struct KubernetesRoutes: RouteFinder {
     ) async throws -> KubernetesVersion {
         let repository: KubernetesRepository.Value
         do { repository = try await facts.read(KubernetesRepository(), on: master) } catch { throw error.message }
-        let address = repository.address(ofMinor: minor)
-        let known: [KubernetesVersion]
-        switch await facts.offer(at: address, on: master) {
-        case .versions(let versions): known = versions
-        case .notListed: known = repository.offered
-        case .noRepository:
-            throw OperatorMessage(
-                .refused,
-                at: master.text,
-                "there is no repository at \(address), so Kubernetes 1.\(minor) is not available",
-                state: "Nothing was changed",
-                next: "check the version, or add that minor version to your mirror"
-            )
+        let offer = await facts.offer(ofMinor: minor, on: master)
+        // The host's own lists may be older, and may come from another entry.
+        for known in [offer.listed, repository.offered] {
+            if let newest = known.filter({ $0.minor == minor }).max() { return newest }
         }
-        guard let newest = known.filter({ $0.minor == minor }).max() else {
-            throw OperatorMessage(
-                .refused,
-                at: master.text,
-                "the newest patch of 1.\(minor) is not known: curl there finds no kubeadm in \(address)",
-                state: "Nothing was changed",
-                next: "name every version: --version FIRST --then SECOND,THIRD"
-            )
-        }
-        return newest
+        let place = repository.place(ofMinor: minor)
+        let reason = offer.lack(of: "1.\(minor)", at: place) { $0.minor == minor }
+        throw OperatorMessage(
+            .refused,
+            at: master.text,
+            "the newest patch of 1.\(minor) is not known: \(reason ?? "the package manager lists no kubeadm in \(place)")",
+            state: "Nothing was changed",
+            next: "check the version and your mirror, or name every version: --version FIRST --then SECOND,THIRD"
+        )
     }
 }

@@ -17,16 +17,22 @@ struct SkippedMinors {
         minors = Array(stride(from: hasNotRun ? kubeadm.minor : kubeadm.minor + 1, to: wanted.minor, by: 1))
     }
 
-    /// Refuses if the host's mirror is known to lack one of these minor versions.
-    func requireRepositories(on host: HostName, _ facts: any FactReader) async throws {
+    /// Refuses if the host cannot get one of these minor versions; returns the warnings if the operator has ignored that.
+    func requireRepositories(on host: HostName, _ facts: any FactReader) async throws -> [PlannedChange] {
+        var warnings: [PlannedChange] = []
         for minor in minors {
-            let address = try await UnboundFacts(facts).read(KubernetesRepository(), on: host).address(ofMinor: minor)
-            guard await facts.offer(at: address, on: host) == .noRepository else { continue }
-            throw OperatorMessage.refusal(
-                "it has missed kubeadm 1.\(minor), and there is no repository at \(address)",
+            let repository = try await UnboundFacts(facts).read(KubernetesRepository(), on: host)
+            guard !repository.offered.contains(where: { $0.minor == minor }) else { continue }
+            let offer = await facts.offer(ofMinor: minor, on: host)
+            let place = repository.place(ofMinor: minor)
+            guard let reason = offer.lack(of: "1.\(minor)", at: place, { $0.minor == minor }) else { continue }
+            let lack = Obstacle(
+                "it has missed kubeadm 1.\(minor), and \(reason)",
                 next: "add that minor version to your mirror, or remove the node and join it again"
             )
+            warnings += try facts.warnings(orRefusal: .packageRepository, lack)
         }
+        return warnings
     }
 
     var changes: [PlannedChange] {

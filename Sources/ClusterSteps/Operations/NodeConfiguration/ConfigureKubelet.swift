@@ -60,10 +60,11 @@ struct ConfigureKubelet: RepeatableStep {
             new == old
             ? PlannedChange("verify the interrupted change of \(Self.configuration)")
             : PlannedChange("change \(Self.configuration)", diff: try change.diff(from: old))
-        return .change(
-            [edit] + (try Self.lostThresholds(from: old, to: new)) + (try Self.removedCheckpoints(from: old, to: new))
-                + [PlannedChange("restart the kubelet, and start a test pod; roll back if that fails")]
-        )
+        var changes = [edit]
+        changes += try Self.lostThresholds(from: old, to: new)
+        changes += try Self.removedCheckpoints(from: old, to: new)
+        changes.append(PlannedChange("restart the kubelet, and start a test pod; roll back if that fails"))
+        return .change(changes + (try awaitedApproval(from: old, to: new)))
     }
 
     /// A kubelet that is given one threshold has none of its defaults.
@@ -85,9 +86,34 @@ struct ConfigureKubelet: RepeatableStep {
     /// What `restart_with` of the script removes.
     private static func removedCheckpoints(from old: String, to new: String) throws -> [PlannedChange] {
         let (before, after) = (try JSONValue(yaml: old), try JSONValue(yaml: new))
-        return ["cpu", "memory"]
-            .filter { before["\($0)ManagerPolicy"] != after["\($0)ManagerPolicy"] }
-            .map { PlannedChange("delete /var/lib/kubelet/\($0)_manager_state, the checkpoint of the old policy") }
+        let reservations = [
+            ("cpu", ["reservedSystemCPUs", "cpuManagerPolicyOptions"]), ("memory", ["reservedMemory"]),
+        ]
+        return reservations.compactMap { manager, ownKeys in
+            let policy = "\(manager)ManagerPolicy"
+            let deleting = "delete /var/lib/kubelet/\(manager)_manager_state, the checkpoint of the old"
+            if before[policy] != after[policy] { return PlannedChange("\(deleting) policy") }
+            let isStatic = before[policy]?.stringValue?.lowercased() == "static"
+            let isChanged = (ownKeys + ["kubeReserved", "systemReserved"]).contains { before[$0] != after[$0] }
+            return isStatic && isChanged ? PlannedChange("\(deleting) reservations") : nil
+        }
+    }
+
+    /// Kubernetes itself approves no request for a kubelet's serving certificate.
+    ///
+    /// Source: kubernetes.io "TLS bootstrapping", "Certificate rotation".
+    private func awaitedApproval(from old: String, to new: String) throws -> [PlannedChange] {
+        func bootstraps(_ text: String) throws -> Bool {
+            try JSONValue(yaml: text)["serverTLSBootstrap"] == .string("true")
+        }
+        guard try bootstraps(new), try !bootstraps(old) else { return [] }
+        return [
+            PlannedChange(
+                "the kubelet requests a serving certificate: you or an approver must approve it within \(timeout.brief), "
+                    + "or the change is rolled back",
+                commands: ["kubectl certificate approve NAME"]
+            )
+        ]
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {

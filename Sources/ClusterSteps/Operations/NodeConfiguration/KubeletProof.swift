@@ -46,6 +46,21 @@ struct KubeletProof {
         return Dictionary(rows.map { ($0.first ?? "", $0.last == "True") }) { $0 && $1 }
     }
 
+    /// The newest request of this kubelet for a serving certificate, if it is neither approved nor denied.
+    private func pendingRequest(_ seen: (node: NodeEntry, api: KubernetesAPI), _ context: StepContext) async -> String?
+    {
+        let question = [
+            "get", "csr", "--field-selector=spec.signerName=kubernetes.io/kubelet-serving",
+            "--sort-by=.metadata.creationTimestamp", "-o",
+            #"jsonpath={range .items[*]}{.spec.username} {.metadata.name} {.status.conditions[*].type}{"\n"}{end}"#,
+        ]
+        let rows = (try? await seen.api.kubectl(question, in: context))?.lines.map(\.words) ?? []
+        guard let newest = rows.last(where: { $0.first == "system:node:\(seen.node.name)" }), newest.count == 2 else {
+            return nil
+        }
+        return String(newest[1])
+    }
+
     mutating func recordBaseline(_ context: StepContext) async throws {
         let seen = try await look(context)
         excusedConditions = seen.node.conditions ?? []
@@ -75,7 +90,12 @@ struct KubeletProof {
                 guard unready.isEmpty else {
                     return .notYet("the pods of \(unready.listed) are not ready on the node", next: "")
                 }
-                if mustAnswer { _ = try await ask("healthz", seen, context) }
+                guard mustAnswer else { return .done(()) }
+                do { _ = try await ask("healthz", seen, context) } catch {
+                    guard let request = await pendingRequest(seen, context) else { throw error }
+                    let text = "the kubelet's request for a serving certificate is not approved"
+                    return .notYet("\(text): kubectl certificate approve \(request)", next: "")
+                }
                 return .done(())
             } catch let error as any OperatorMessageConvertible {
                 return .notYet("the kubelet cannot be seen through the API: \(error.operatorMessage.event)", next: "")

@@ -11,14 +11,26 @@ set -- kubelet "$@"
 . Basics/staged-files.sh
 config="/var/lib/kubelet/config.yaml"
 
-# KEY FILE
-setting() { grep "^$1:" "$2"; }
-# A kubelet does not start with the checkpoint of another policy. The node is drained, so it can do without.
-# Source: kubernetes.io "Control CPU Management Policies on the Node", "Changing the CPU Manager Policy".
+# KEYS FILE: these top-level keys, as `a|b`, with the lines below them.
+settings() { awk -v keys="^($1):" '/^[A-Za-z]/ { is_wanted = $0 ~ keys } is_wanted' "$2"; }
+# KEYS FILE
+differs() { [ "$(settings "$1" "$2")" != "$(settings "$1" "$config")" ]; }
+# MANAGER FILE. A kubelet does not start with the checkpoint of another policy, nor with a static policy's checkpoint of other
+# reservations. ConfigureKubelet has the same keys.
+# Source: kubernetes.io "Changing the CPU Manager Policy"; `validateState` of both static policies.
+is_checkpoint_outdated() {
+    ! differs "${1}ManagerPolicy" "$2" || return 0
+    grep -qsi '"policyName": *"static"' "/var/lib/kubelet/${1}_manager_state" || return 1
+    case $1 in
+    cpu) differs 'kubeReserved|systemReserved|reservedSystemCPUs|cpuManagerPolicyOptions' "$2" ;;
+    memory) differs 'kubeReserved|systemReserved|reservedMemory' "$2" ;;
+    esac
+}
+# The node is drained, so it can do without its checkpoints.
 restart_with() (
     [ -s "$staged/$1$config" ] || exit 1
     for manager in cpu memory; do
-        [ "$(setting "${manager}ManagerPolicy" "$staged/$1$config")" != "$(setting "${manager}ManagerPolicy" "$config")" ] || continue
+        is_checkpoint_outdated "$manager" "$staged/$1$config" || continue
         systemctl stop kubelet && rm -f "/var/lib/kubelet/${manager}_manager_state"
     done
     if [ "$1" = new ]; then put_new; else put_old; fi

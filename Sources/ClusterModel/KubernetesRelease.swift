@@ -17,6 +17,8 @@ package struct KubernetesRelease: Sendable, CustomStringConvertible {
 
     /// In these minors kubeadm refuses kernels older than 4.19 (system-validators 1.9); later ones only warn (#131919).
     package static let refusingOldKernels = 32...33
+    /// `kubeadm upgrade` checks the kernel only from 1.33 on (#129401).
+    package static let refusingOldKernelsInUpgrades = 33
     /// From this minor on, the kubelet refuses a static pod that names a Secret, a ConfigMap or a service account (#131837).
     package static let firstWithSelfContainedStaticPods = 34
     /// From this minor on, kubeadm and the kubelet refuse cgroup v1: `failCgroupV1` is true by default.

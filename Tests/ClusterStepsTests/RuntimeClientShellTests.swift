@@ -20,14 +20,23 @@ struct RuntimeClientShellTests {
         """
 
     /// Calls a function of the library; returns its exit code and the calls of ctr that change something.
-    private func call(_ line: String, configured: String = configuration, ctr: String = "") async throws -> String {
+    private func call(
+        _ line: String,
+        configured: String = configuration,
+        ctr: String = "",
+        version: String = "v1.7.24"
+    ) async throws -> String {
         let tree = try HostTree(try #require(HostName("worker1")))
         defer { tree.remove() }
         try tree.write("/configuration", configured)
         try tree.write("/library", "\(Script.runtimeClient)".replacing("/proc/", with: "@/proc/"))
         try tree.program("systemctl", "echo 77")
         try tree.write("/proc/77/environ", "HTTPS_PROXY=http://proxy:3128\0no_proxy=a, b\0")
-        try tree.program("containerd", "cat @/configuration")
+        try tree.write("/proc/77/cmdline", "containerd\0--config\0/opt/own.toml\0")
+        try tree.program(
+            "containerd",
+            "case $1 in --version) echo containerd x \(version) ;; --config=/opt/own.toml) cat @/configuration ;; esac"
+        )
         try tree.program("ctr", "case \"$*\" in \(ctr) *--help | *--quiet) ;; *) echo \"$*\" >>@/calls ;; esac")
         let script: StaticString = #". "$1/library"; eval "$2"; echo $?; cat "$1/calls" 2>/dev/null"#
         return try await tree.run(RemoteCommand(script, [tree.root, line])).text
@@ -43,6 +52,17 @@ struct RuntimeClientShellTests {
     func pulled(image: String, name: String) async throws {
         let options = "--snapshotter=zfs --hosts-dir=/etc/containerd/certs.d"
         #expect(try await call("pull_image \(image)") == "0\n--namespace k8s.io images pull \(options) \(name)\n")
+    }
+
+    @Test(
+        "without a folder of registries, ctr gets the default of containerd 2.2 and later",
+        arguments: [("v2.1.9", false), ("v2.2.2", true), ("2.3.4~ds1", true)]
+    )
+    func defaultFolder(version: String, hasDefault: Bool) async throws {
+        let configured = "[plugins.'io.containerd.cri.v1.images'.registry]\n  config_path = ''\n"
+        let option = hasDefault ? "--hosts-dir=/etc/containerd/certs.d " : ""
+        let calls = try await call("pull_image a.io/b:1", configured: configured, version: version)
+        #expect(calls == "0\n--namespace k8s.io images pull \(option)a.io/b:1\n")
     }
 
     @Test("ctr goes through the daemon's proxy")

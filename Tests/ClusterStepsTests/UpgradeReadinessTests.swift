@@ -157,11 +157,103 @@ struct UpgradeReadinessTests {
         #expect(try await judged(to: "1.32.13").remarks.contains("not checked on worker1: the kubelet's flags"))
     }
 
+    @Test("a removed feature gate is found in a drop-in of the kubelet, unless a later one takes it out")
+    func dropIn() async throws {
+        func give(_ values: String...) {
+            let files = values.enumerated().map { number, value in
+                let text = "featureGates:\n  UserNamespacesPodSecurityStandards: \(value)\n"
+                return FileTexts.packed(["/etc/kubernetes/kubelet.conf.d/5\(number).conf": text]).dropFirst(4)
+            }
+            let text = "[flags]\n[unknown]\n[dependent]\n[configurations]\n\(files.joined())[end]\n"
+            answer(Script.kubeletFlags, text, on: "worker1")
+        }
+        let ignoring = ["ignore": JSONValue.array([.string("cgroup")])]
+        give("true")
+        let findings = try await judged(to: "1.34.3", "1.35.5", with: ignoring).findings
+        try #require(findings.count == 1, "\(findings)")
+        #expect(findings[0].contains("[UserNamespacesPodSecurityStandards]") && findings[0].hasSuffix("50.conf"))
+        give("true", "null")
+        #expect(try await judged(to: "1.34.3", "1.35.5", with: ignoring).findings == [])
+    }
+
+    @Test("an old kernel stops only 1.33; CRI-O gets a warning; a binary outside of the packages is refused")
+    func hosts() async throws {
+        answer(Script.operatingSystem, Fixtures.answer(OperatingSystem.name, "rhel-8-kernel").text, on: "worker1")
+        let runtime = Fixtures.answer(ContainerRuntime.name, "crio-without-crictl").text
+        answer(Script.containerRuntime, runtime.replacing("[crio]\n", with: "[crio]\ncrio version 1.31.5\n"))
+        let (findings, remarks) = try await judged(to: "1.32.13")
+        #expect(findings == [] && remarks.contains("install CRI-O 1.32"))
+        #expect(try await judged(to: "1.32.13", "1.33.4").findings.asText.contains("[kernel]"))
+        answer(Script.kubeletFlags, "[flags]\n[unknown]\n[dependent]\n[unpackaged]\n/usr/local/bin/kubelet\n[end]\n")
+        #expect(try await judged(to: "1.32.13").findings.asText.contains("runs /usr/local/bin/kubelet"))
+    }
+
+    @Test("a worker's own mirror is asked for each minor, and what its lists offer is never refused")
+    func repositories() async throws {
+        func give(offered: String) {
+            let entry = "/k.list http://nexus/repository/kubernetes-v1.31/ 31 - - -"
+            let text = "[manager]\napt-get\n[entries]\n\(entry)\n[offered]\n\(offered)\n[end]\n"
+            answer(Script.kubernetesRepository, text, on: "worker2")
+        }
+        give(offered: "1.31.14-1.1")
+        let unreadable = Fixtures.answer(RepositoryOffer.name, "unreadable").text
+        answer(Script.repositoryOffer, unreadable, on: "worker2", when: "33")
+        let findings = try await judged(to: "1.32.13", "1.33.4").findings
+        try #require(findings.count == 1, "\(findings)")
+        #expect(findings[0].contains("kubernetes-v1.33/ cannot be read") && !findings[0].contains("secret"))
+        for name in ["package-repository", "1.33.4"] {
+            let ignoring = ["ignore": JSONValue.array([.string(name)])]
+            #expect(try await judged(to: "1.32.13", "1.33.4", with: ignoring).findings == [])
+        }
+        give(offered: "1.33.4-1.1")
+        #expect(try await judged(to: "1.32.13", "1.33.4").findings == [])
+    }
+
+    /// The registry lacks the images whose names contain the text.
+    private func hideImages(_ text: String) {
+        for name in trial.cluster.nodes.map(\.name.text) {
+            let others = trial.hosts[name].responder
+            trial.hosts[name].responder = { host, script, arguments in
+                guard script == "\(Script.missingImages)" else { return others?(&host, script, arguments) }
+                return CommandResult(text: "[missing]\n\(arguments.filter { $0.contains(text) }.asText)[end]\n")
+            }
+        }
+    }
+
+    @Test(
+        "the images of a later minor are looked for, and those of a removed add-on only while kubeadm pulls them",
+        arguments: [("kube-proxy:v1.34.3", "kube-proxy"), ("coredns:v1.12.1", "coredns")]
+    )
+    func images(image: String, addOn: String) async throws {
+        let list = Fixtures.answer(KubeadmImageList.name, "debian-12-worker").text
+        answer(Script.kubeadmImageList, list, when: FetchedPrograms.path(of: "kubeadm", KubernetesVersion(1, 34, 3)))
+        hideImages(image)
+        let findings = try await judged(to: "1.32.13", "1.33.4", "1.34.3").findings
+        try #require(findings.count == 1, "\(findings)")
+        #expect(findings[0].contains("\(image) [missing-image]"))
+        let objects = SimulatedAddOns.objects(live: "v1.31.14").lines
+        answer(Script.addOnObjects, objects.filter { !($0.hasPrefix("live") && $0.contains(addOn)) }.asText)
+        let pulled = try await judged(to: "1.32.13", "1.33.4", "1.34.3").findings
+        #expect(pulled.count == 1 && pulled.asText.contains("--ignore-preflight-errors ImagePull"), "\(pulled)")
+        let unchecked = ["ignorePreflightErrors": JSONValue.array([.string("ImagePull")])]
+        #expect(try await judged(to: "1.32.13", "1.33.4", "1.34.3", with: unchecked).findings == [])
+    }
+
+    @Test("the patch that etcd needs before 1.34 is looked for in the first plan")
+    func etcdPatch() async throws {
+        let manifest = "spec: { containers: [{ image: \"k/etcd:3.5.16-0\", command: [etcd] }] }"
+        answer(Script.nodeSettings, FileTexts.packed(["/etc/kubernetes/manifests/etcd.yaml": manifest]))
+        hideImages("-0")
+        #expect(try await judged(to: "1.32.13", "1.33.4").findings == [])
+        #expect(try await judged(to: "1.32.13", "1.33.4", "1.34.3").findings.asText.contains("etcd needs 3.5.26"))
+        let named = ["etcdPatch": JSONValue.string("v3.5.30")]
+        #expect(try await judged(to: "1.32.13", "1.33.4", "1.34.3", with: named).findings == [])
+    }
+
     @Test("a minor stands for its newest patch, and each plan leads to the next")
     func route() async throws {
         for (minor, patches) in [32: "1.32.9-1.1\n1.32.13-1.1", 33: "1.33.4-1.1", 34: "1.34.3-1.1"] {
-            let address = "https://pkgs.k8s.io/core:/stable:/v1.\(minor)/deb/"
-            answer(Script.repositoryOffer, "[versions]\n\(patches)\n[absent]\n[end]\n", when: address)
+            answer(Script.repositoryOffer, "[versions]\n\(patches)\n[absent]\n[end]\n", when: "\(minor)")
         }
         var trial = trial
         trial.library = ShippedRunbookCase.library

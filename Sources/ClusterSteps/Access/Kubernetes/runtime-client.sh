@@ -44,13 +44,35 @@ full_image_name() (
 )
 
 containerd_setting() { sed -n "s/^ *$1 = [\"']\([^\"':]\{1,\}\).*/\1/p" | head -n 1; }
-# These two read `configured`, the output of `containerd config dump`.
+# FILE: the lines of the daemon's `cmdline` or `environ`.
+of_daemon() {
+    { tr '\0' '\n' <"/proc/$(systemctl show --property=MainPID --value containerd | grep . || echo 0)/$1"; } 2>/dev/null
+}
+# The unit may name another file than the default one.
+containerd_configuration() (
+    file=$(of_daemon cmdline | sed -En '/^(-c|--?config)$/{n;p;}; s/^(-c|--?config)=//p' | tail -n 1)
+    containerd ${file:+"--config=$file"} config dump 2>/dev/null
+)
+# These two read `configured`, the output of `containerd_configuration`.
 has_inline_registries() { printf '%s\n' "$configured" | grep -Eq 'registry\.(mirrors|configs)\.'; }
-registries_folder() { printf '%s\n' "$configured" | sed -n '/cri.*\.registry\]/,/config_path/p' | containerd_setting config_path; }
+registries_folder() {
+    printf '%s\n' "$configured" | sed -n '/cri.*\.registry\]/,/config_path/p' | containerd_setting config_path | grep . && return
+    # From 2.2 on, containerd has this default, but sets it only when it starts (containerd#12617).
+    containerd --version 2>/dev/null | awk '{ sub(/^v/, "", $3); split($3, part, ".") }
+        part[1] * 1000 + part[2] >= 2002 { print "/etc/containerd/certs.d"; exit }'
+}
+# ctr downloads in its own process, so it needs the proxy that the daemon was given.
+use_proxy_of_daemon() {
+    while IFS= read -r variable; do
+        [ -z "$variable" ] || export "${variable?}"
+    done <<PROXIES
+$(of_daemon environ | grep -iE '^(https?|no)_proxy=')
+PROXIES
+}
 
 # Mounts read-only. This works only with containerd, because CRI has no such call.
 mount_image() {
-    snapshotter=$(containerd config dump 2>/dev/null | containerd_setting snapshotter)
+    snapshotter=$(containerd_configuration | containerd_setting snapshotter)
     pods_ctr images mount ${snapshotter:+"--snapshotter=$snapshotter"} "$(full_image_name "$1")" "$2" >/dev/null
 }
 unmount_image() { pods_ctr images unmount --rm ${snapshotter:+"--snapshotter=$snapshotter"} "$1" >/dev/null; }
@@ -59,20 +81,13 @@ unmount_image() { pods_ctr images unmount --rm ${snapshotter:+"--snapshotter=$sn
 pull_with_ctr() (
     image=$1
     ! list_images | grep -qxF -- "$image" || exit 0
-    configured=$(containerd config dump 2>/dev/null) || { echo 'containerd does not show its configuration' >&2; exit 1; }
+    configured=$(containerd_configuration) || { echo 'containerd does not show its configuration' >&2; exit 1; }
     # Mirrors and credentials in that file itself cannot be passed on; the kubelet will pull through them.
     ! has_inline_registries || exit 0
     snapshotter=$(printf '%s\n' "$configured" | containerd_setting snapshotter)
     folder=$(registries_folder)
     set -- ${snapshotter:+"--snapshotter=$snapshotter"} ${folder:+"--hosts-dir=$folder"}
-    # ctr downloads in its own process, so it needs the proxy that the daemon was given.
-    daemon=$(systemctl show --property=MainPID --value containerd 2>/dev/null)
-    proxies=$({ tr '\0' '\n' <"/proc/${daemon:-0}/environ"; } 2>/dev/null | grep -iE '^(https?|no)_proxy=')
-    while IFS= read -r variable; do
-        [ -z "$variable" ] || export "${variable?}"
-    done <<PROXIES
-$proxies
-PROXIES
+    use_proxy_of_daemon
     # From 2.0 on, ctr leaves the pull to the daemon unless it gets --local.
     ! ctr images pull --help | grep -q -- --local || set -- "$@" --local
     pods_ctr images pull "$@" "$image" >/dev/null

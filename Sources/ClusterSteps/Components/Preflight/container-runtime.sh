@@ -1,12 +1,11 @@
 # Read-only: the fact `host.runtime`, parsed by ContainerRuntime.
 # shellcheck disable=SC2086 # lists are split into words on purpose
-# shellcheck disable=SC2020 # several characters become the same one
+. Access/Kubernetes/kubelet-files.sh
 echo '[kubelet]'; command -v kubelet >/dev/null && { echo installed; timeout 1 kubelet --version 2>/dev/null; }
 echo '[configuration]'; [ -e /var/lib/kubelet/config.yaml ] && echo present
-grep -E '^(containerRuntimeEndpoint|cgroupDriver):' /var/lib/kubelet/config.yaml 2>/dev/null
+for key in containerRuntimeEndpoint cgroupDriver; do kubelet_setting "$key" | sed "s/^/$key: /"; done
 echo '[flags]'
-cat /var/lib/kubelet/kubeadm-flags.env /etc/default/kubelet /etc/sysconfig/kubelet 2>/dev/null | grep -v '^[[:space:]]*#' |
-    tr " '\"" '\n\n\n' | grep -E '^--(container-runtime-endpoint|cgroup-driver)='
+for flag in container-runtime-endpoint cgroup-driver; do kubelet_flag "$flag" | sed -n "s/^./--$flag=&/p"; done
 sockets=
 for s in /run/containerd/containerd.sock /run/crio/crio.sock /run/cri-dockerd.sock; do
     [ -S "$s" ] && sockets="$sockets $s"

@@ -1,5 +1,6 @@
 # Read-only: the fact `host.resolution`, parsed by NameResolution.
 # shellcheck disable=SC2046,SC2086 # lists are split into words on purpose
+. Access/Kubernetes/kubelet-files.sh
 etc=$1
 echo '[hostname]'; uname -n
 echo '[addresses]'; ip -o addr show scope global 2>/dev/null | while read -r _ _ _ address _; do echo "${address%%/*}"; done
@@ -14,7 +15,7 @@ for file in admin kubelet controller-manager scheduler; do
 done
 echo '[resolver]'; echo /etc/resolv.conf; cat /etc/resolv.conf 2>/dev/null
 echo '[pods]'
-file=$(sed -n 's/^resolvConf: *//p' /var/lib/kubelet/config.yaml 2>/dev/null | tr -d "\"'" | head -n 1)
+file=$(kubelet_flag resolv-conf | grep . || kubelet_setting resolvConf)
 if [ -z "$file" ]; then
     file=/etc/resolv.conf
     systemctl is-active --quiet systemd-resolved 2>/dev/null && file=/run/systemd/resolve/resolv.conf

@@ -1,5 +1,5 @@
 # Read-only: the fact `host.swap`, parsed by SwapState.
-# shellcheck disable=SC2086 # lists are split into words on purpose
+. Access/Kubernetes/kubelet-files.sh
 echo '[active]'; tail -n +2 /proc/swaps 2>/dev/null | awk '{ print $1 }'
 echo '[target]'; systemctl is-enabled swap.target 2>/dev/null
 echo '[fstab]'; awk '$1 !~ /^#/ && $3 == "swap" && $4 !~ /(^|,)noauto(,|$)/' /etc/fstab 2>/dev/null
@@ -34,18 +34,8 @@ for file in /etc/systemd/zram-generator.conf /usr/local/lib/systemd/zram-generat
 done
 echo '[agent]'; grep -ls '^ResourceDisk.EnableSwap=y' /etc/waagent.conf
 echo '[kubelet]'
-units=$(cat /usr/lib/systemd/system/kubelet.service /usr/lib/systemd/system/kubelet.service.d/*.conf \
-    /etc/systemd/system/kubelet.service /etc/systemd/system/kubelet.service.d/*.conf 2>/dev/null | grep -v '^[[:space:]]*#')
-files=$(printf '%s\n' "$units" | sed -n 's/^EnvironmentFile=-\{0,1\}//p')
-said=$(printf '%s\n' "$units"
-    cat $files /var/lib/kubelet/kubeadm-flags.env /etc/default/kubelet /etc/sysconfig/kubelet 2>/dev/null |
-        grep -v '^[[:space:]]*#')
-flag() { printf '%s\n' "$said" | grep -oE -- "--$1[= ][^[:space:]\"'\\\\]+" | tail -n 1 | sed 's/^[^= ]*.//'; }
-folder=$(flag config-dir)
-for config in "$(flag config)" /var/lib/kubelet/config.yaml; do [ ! -r "$config" ] || break; done
-cat "$config" "${folder:-/nowhere}"/*.conf 2>/dev/null | grep -v '^[[:space:]]*#' |
-    grep -oE 'failSwapOn"?:[[:space:]]*"?(true|false)' | tail -n 1
-printf '%s\n' "$said" | grep -oE -- '--fail-swap-on(=[A-Za-z0-9]+)?' | tail -n 1
+kubelet_setting failSwapOn | sed 's/^/failSwapOn: /'
+all_kubelet_lines | grep -oE -- '--fail-swap-on(=[A-Za-z0-9]+)?' | tail -n 1
 echo '[memory]'; awk '$1 == "SwapTotal:" { t = $2 } $1 == "SwapFree:" { f = $2 } $1 == "MemAvailable:" { print $2 }
     END { print t - f }' /proc/meminfo 2>/dev/null
 echo '[end]'

@@ -107,8 +107,8 @@ struct EtcdSwitch {
         let rollback = "roll back if it does not come up\(exception)"
         switch work {
         case .image(let image, _, let diff):
-            try await facts.require(images: [image], on: host)
-            return .change([PlannedChange("pull \(image), and restart etcd with it\(remark); \(rollback)", diff: diff)])
+            let change = PlannedChange("pull \(image), and restart etcd with it\(remark); \(rollback)", diff: diff)
+            return .change(try await facts.require(images: [image], on: host) + [change])
         case .programs(let folder, let path):
             let replacing = "restart etcd with \(new) from \(folder) instead of \(path)"
             return .change([

@@ -42,9 +42,14 @@ struct PatchEtcd: RepeatableStep {
                 next: "rollbook run etcd-upgrade --version \(least) --binaries /THAT/FOLDER"
             )
         }
-        let tag =
-            needsPatch
-            ? try await tag(atLeast: least, like: settings, on: target.name, facts) : try EtcdTag(settings.imageTag)
+        var tag = try EtcdTag(settings.imageTag)
+        if needsPatch {
+            let offered = try await Self.tag(atLeast: least, named: patch, like: settings, on: target.name, facts)
+            // With `--ignore`, the step tries the least patch.
+            let lack = offered == nil ? Self.lack(of: least, like: settings) : nil
+            _ = try facts.warnings(orRefusal: .missingImage, lack)
+            tag = try offered ?? EtcdTag(least.description)
+        }
         // `etcd.upgrade` changes the flags together with the version, but kubeadm does not.
         let flags = kubernetes == nil ? EtcdRelease.of(minor: least.minor) : next.release
         let knowsNewNames = installed.version.minor >= EtcdRelease.v36.minor
@@ -52,12 +57,14 @@ struct PatchEtcd: RepeatableStep {
         return change.map { ($0, next.release) }
     }
 
-    private func tag(
+    /// The named patch, or else the first one that is enough and that the registry may have; nil if it has none.
+    static func tag(
         atLeast least: ProgramVersion,
+        named patch: String,
         like settings: ComponentSettings,
         on host: HostName,
         _ facts: any FactReader
-    ) async throws -> EtcdTag {
+    ) async throws -> EtcdTag? {
         guard patch.isEmpty else {
             let named = try EtcdTag(patch)
             guard named.version.minor == least.minor, named.version >= least else {
@@ -76,7 +83,12 @@ struct PatchEtcd: RepeatableStep {
                 return candidate
             }
         }
-        throw OperatorMessage.refusal(
+        return nil
+    }
+
+    static func lack(of least: ProgramVersion, like settings: ComponentSettings) -> Obstacle {
+        let name = settings.fields["image"] ?? ""
+        return Obstacle(
             "etcd needs \(least) before its next minor version, and the registry has no such tag of \(name)",
             next: "put \(least) or a later patch into the registry, or name its tag: --etcd-patch TAG"
         )

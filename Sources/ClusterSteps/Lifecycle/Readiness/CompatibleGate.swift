@@ -12,6 +12,7 @@ struct CompatibleGate: Gate {
     @Parameter(LaterMinors.help) var then: [String] = []
     @Parameter("the names of findings that do not close the gate") var ignore: [String] = []
     @Parameter("the value that kubeadm.upgrade will get") var ignorePreflightErrors: [String] = []
+    @Parameter("the value that etcd.patch will get as patch") var etcdPatch = ""
 
     func facts(in cluster: Cluster) -> [FactRequest] {
         let destination = then.last.flatMap { KubernetesVersion($0) } ?? version
@@ -20,6 +21,7 @@ struct CompatibleGate: Gate {
                 [
                     FactRequest(OperatingSystem(), on: node.name), FactRequest(ContainerRuntime(), on: node.name),
                     FactRequest(NodeSettings(cluster.paths), on: node.name),
+                    FactRequest(KubernetesRepository(), on: node.name),
                     FactRequest(KubeletFlags(cluster.paths, checkedBy: destination), on: node.name),
                 ]
             }
@@ -40,8 +42,10 @@ struct CompatibleGate: Gate {
 
         let skipsSystemChecks = SystemRules.skipsSystemChecks(ignoring: ignorePreflightErrors)
         let rules = NodeRules(skipsSystemChecks: skipsSystemChecks, sharedKubelet: settings.sharedKubelet)
+        var behind: [Host] = []
         for host in planned {
             guard let kubelet = nodes.node(of: host)?.version, kubelet < readiness.destination else { continue }
+            behind.append(host)
             settings.gates += await rules.check(host, at: kubelet, facts, &readiness)
         }
         let present = await settings.readControlPlanes(of: masters, facts, &readiness)
@@ -56,7 +60,15 @@ struct CompatibleGate: Gate {
             await settings.checkForWaitingKubelets(facts, &readiness)
             let upgraded = Set(planned.compactMap { nodes.node(of: $0)?.name })
             let others = nodes.nodes.filter { !upgraded.contains($0.name) }
-            try await LaterMinorRules(hops: hops.dropFirst()).check(leaving: others, api, settings, facts, &readiness)
+            try await LaterMinorRules.check(leaving: others, api, facts, &readiness)
+        }
+        let ignored = (ignore + facts.ignored.names).uniqued
+        let images = try await UpgradeImages(toward: version, ignoringChecks: ignorePreflightErrors, api, facts)
+        let supply = SupplyRules(hops: hops, images: images, etcdPatch: etcdPatch, ignored: ignored)
+        await supply.checkPackages(of: behind, facts, &readiness)
+        await supply.checkImages(of: behind, facts, &readiness)
+        if let master = behind.first(where: { $0.has(.master) }) {
+            try await supply.checkEtcdPatch(on: master.name, facts, &readiness)
         }
         let judge = isCheckedByBinaries ? "the rules and the binaries of \(readiness.destination)" : "the rules"
         if !isCheckedByBinaries, present != nil {
@@ -66,7 +78,7 @@ struct CompatibleGate: Gate {
             )
         }
         if hops.count > 1 { readiness.remark("upgrade path, one run for each: \(hops.map(\.description).listed)") }
-        return readiness.verdict(ignoring: ignore, detail: "checked up to \(readiness.destination) with \(judge)")
+        return readiness.verdict(ignoring: ignored, detail: "checked up to \(readiness.destination) with \(judge)")
     }
 
     private func warnOfUnknownReleases(after present: KubernetesVersion, _ readiness: inout Readiness) {

@@ -2,14 +2,11 @@ import ClusterModel
 import RunEngine
 
 /// Checks what the gates of a later minor version's upgrade would refuse, as far as that can be known now.
-struct LaterMinorRules {
-    let hops: ArraySlice<KubernetesVersion>
-
+enum LaterMinorRules {
     /// `others` are the nodes that none of the runs upgrades.
-    func check(
+    static func check(
         leaving others: [NodeEntry],
         _ api: KubernetesAPI,
-        _ settings: UsedSettings,
         _ facts: any FactReader,
         _ readiness: inout Readiness
     ) async throws {
@@ -29,16 +26,6 @@ struct LaterMinorRules {
                 "kubeadm \(destination.release) needs etcd \(required), and kubeadm-config pins \(pinned.release)",
                 next: "rollbook run etcd-upgrade --version \(required).PATCH --pin remove"
             )
-        }
-        let repository = try await facts.read(KubernetesRepository(), on: api.master.name)
-        for hop in hops {
-            do {
-                try await facts.require(hop, from: repository, on: api.master.name)
-                let images = FetchUpgrade.controlPlane.map { "\(settings.registry)/\($0):\(hop.tag)" }
-                try await facts.require(images: images, on: api.master.name)
-            } catch let lack as OperatorMessage {
-                readiness.refuse(hop.description, lack.event, next: lack.next ?? "check the version")
-            }
         }
     }
 }

@@ -29,6 +29,11 @@ struct NodeRules {
             for flag in found.flags where flag.name == "feature-gates" {
                 gates += UsedGate.all(inFlag: flag.value, at: .file(flag.file, name), since: kubelet)
             }
+            for (gate, set) in (found.gates ?? [:]).sorted(by: { $0.key < $1.key }) {
+                gates.append(
+                    UsedGate(name: gate, value: set.value, place: .kubeletFile(set.file, name), since: kubelet)
+                )
+            }
         }
         let files = NodeSettings(facts.cluster.paths)
         // kubeadm rewrites this file from the ConfigMap, so only a patch can keep a node's own feature gate in it.
@@ -54,7 +59,7 @@ struct NodeRules {
             kubeletAllowsCgroupV1: sharedKubelet?.fields["failCgroupV1"] == "false",
             wayToAllow: "put failCgroupV1: false under kubelet.set in a settings file, \(UsedSettings.apply)"
         )
-        let meetsKernelRule = KubernetesRelease.refusingOldKernels.contains { readiness.reaches($0, from: kubelet) }
+        let meetsKernelRule = readiness.reaches(KubernetesRelease.refusingOldKernelsInUpgrades, from: kubelet)
         if meetsKernelRule, let found = rules.kernel(of: system) {
             readiness.refuse("kernel", on: host, found.text, next: found.next)
         }
@@ -67,9 +72,16 @@ struct NodeRules {
 
     private func check(_ runtime: ContainerRuntime.Value, on host: HostName, _ readiness: inout Readiness) {
         let used = runtime.endpoint.flatMap(ContainerRuntime.Kind.init(path:)) ?? .containerd
-        guard used == .containerd, let version = runtime.sockets.first(where: { $0.kind == used })?.version,
-            version < SkewRules.nextContainerd
-        else { return }
+        guard let version = runtime.sockets.first(where: { $0.kind == used })?.version else { return }
+        // Source: the compatibility matrix in CRI-O's README.
+        if used == .crio, version.minor != readiness.destination.minor {
+            let release = readiness.destination.release
+            readiness.remark(
+                "CRI-O \(version.release) is made for Kubernetes \(version.release), and Rollbook does not upgrade it: "
+                    + "install CRI-O \(release) on its nodes after the upgrade"
+            )
+        }
+        guard used == .containerd, version < SkewRules.nextContainerd else { return }
         let text = "Kubernetes 1.\(KubernetesRelease.firstRefusingContainerd) refuses containerd \(version.release)"
         if readiness.destination.minor >= KubernetesRelease.firstRefusingContainerd {
             readiness.refuse(
@@ -101,6 +113,14 @@ struct NodeRules {
                 on: host,
                 "the kubelet of \(removal?.description ?? readiness.destination.description) does not start with --\(flag.name)",
                 next: "remove it from \(flag.file)"
+            )
+        }
+        for path in found.unpackaged ?? [] {
+            readiness.refuse(
+                "unpackaged-binary",
+                on: host,
+                "the node runs \(path), but the upgrade replaces only the package's binary in /usr/bin",
+                next: "replace \(path) with a link to the binary in /usr/bin"
             )
         }
         let podRule = KubernetesRelease.firstWithSelfContainedStaticPods

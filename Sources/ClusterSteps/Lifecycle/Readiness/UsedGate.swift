@@ -8,12 +8,14 @@ struct UsedGate: Hashable {
         /// In the component's ConfigMap.
         case configuration(ConfigurationChange.Program)
         case file(String, HostName)
+        /// In a drop-in of the kubelet, or in another configuration file than kubeadm's.
+        case kubeletFile(String, HostName)
         case kubeletPatch(HostName)
 
         var host: HostName? {
             switch self {
             case .controlPlane, .configuration: nil
-            case .file(_, let host), .kubeletPatch(let host): host
+            case .file(_, let host), .kubeletFile(_, let host), .kubeletPatch(let host): host
             }
         }
 
@@ -29,7 +31,7 @@ struct UsedGate: Hashable {
             switch self {
             case .controlPlane(let component): component.program
             case .configuration(.kubeProxy): "kube-proxy"
-            case .configuration, .file, .kubeletPatch: "the kubelet"
+            case .configuration, .file, .kubeletFile, .kubeletPatch: "the kubelet"
             }
         }
     }
@@ -49,6 +51,7 @@ struct UsedGate: Hashable {
         case .configuration(let program):
             "put featureGates.\(name) under \(program.rawValue).remove in a settings file, and \(UsedSettings.apply)"
         case .file(let path, _): "remove it from --feature-gates in \(path)"
+        case .kubeletFile(let path, _): "remove it from featureGates in \(path)"
         case .kubeletPatch: "remove it from featureGates in kubeadm's patch of the kubelet"
         }
     }

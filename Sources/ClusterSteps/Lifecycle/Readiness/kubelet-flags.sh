@@ -1,8 +1,5 @@
 # Read-only: the fact `kubelet.flags`, parsed by KubeletFlags. $1 kubeadm's folder, $2 a kubelet that checks the flags, if it exists.
-property() { timeout 3 systemctl show kubelet --value -p "$1" 2>/dev/null; }
-
-# The lines of a unit that can give the kubelet a flag; ExecStartPre and similar lines have the flags of other commands.
-unit_lines() { awk '/^[ \t]*[#;]/ { next } isGoingOn || /^[ \t]*(ExecStart|Environment)[ \t]*=/ { print; isGoingOn = /\\$/ }' "$1"; }
+. Access/Kubernetes/kubelet-files.sh
 
 # FILE, with its lines on standard input. The kubelet treats an underscore as a dash.
 flags_in() {
@@ -13,14 +10,7 @@ flags_in() {
         }'
 }
 
-found=$(
-    for unit in $(property FragmentPath) $(property DropInPaths); do
-        [ ! -r "$unit" ] || unit_lines "$unit" | flags_in "$unit"
-    done
-    property EnvironmentFiles | sed 's/ (ignore_errors=[a-z]*)$//' | while IFS= read -r file; do
-        [ ! -r "$file" ] || grep -v '^[[:space:]]*[#;]' "$file" | flags_in "$file"
-    done
-)
+found=$(kubelet_sources | while IFS= read -r file; do kubelet_lines "$file" | flags_in "$file"; done)
 echo '[flags]'
 printf '%s\n' "$found"
 echo '[unknown]'
@@ -31,7 +21,21 @@ if [ -x "$2" ]; then
     done
 fi
 echo '[dependent]'
+pods=$(kubelet_flag pod-manifest-path | grep . || kubelet_setting staticPodPath)
 references='configMap|configMapKeyRef|configMapRef|csi|ephemeral|imagePullSecrets|persistentVolumeClaim|resourceClaims|secret'
 references="$references|secretKeyRef|secretRef|serviceAccountToken"
-grep -lsE "^[^#]*[ {\"](($references)\"?:|serviceAccountName\"?: *[\"']?[a-z0-9])" "$1"/manifests/*
+grep -lsE "^[^#]*[ {\"](($references)\"?:|serviceAccountName\"?: *[\"']?[a-z0-9])" "${pods:-$1/manifests}"/*
+echo '[configurations]'
+kubelet_files | while IFS= read -r file; do
+    # kubeadm writes this one from the ConfigMap.
+    [ "$file" = /var/lib/kubelet/config.yaml ] || printf '%s %s\n' "$(base64 -w 0 <"$file" | grep . || echo -)" "$file"
+done
+echo '[unpackaged]'
+# NAME PATH. What a script starts cannot be known, so only a binary counts.
+report_unpackaged() {
+    [ "${2##*/}" = "$1" ] && [ -f "/usr/bin/$1" ] && [ "$(readlink -f "$2")" != "$(readlink -f "/usr/bin/$1")" ] || return 0
+    [ "$(head -c 4 "$2" | tail -c 3)" != ELF ] || echo "$2"
+}
+report_unpackaged kubeadm "$(command -v kubeadm)"
+report_unpackaged kubelet "$(kubelet_property ExecStart | sed -n 's/^{ path=\([^ ]*\) .*/\1/p' | tail -n 1)"
 echo '[end]'

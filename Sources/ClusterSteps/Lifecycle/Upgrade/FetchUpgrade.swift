@@ -3,7 +3,7 @@ import RunEngine
 
 /// `upgrade.fetch`: downloads a node's packages and images while it still serves, and unpacks the binaries that check its settings.
 ///
-/// A failed download is only a note: the steps that need the file fetch it themselves, and report the reason if they fail too.
+/// By default, a failed download is only a note: the steps that need the file fetch it themselves, and report the reason if they fail too.
 struct FetchUpgrade: RepeatableStep {
     static let kind = "upgrade.fetch"
     static let summary = "Download the packages and images of an upgrade, and install nothing"
@@ -11,10 +11,9 @@ struct FetchUpgrade: RepeatableStep {
     /// The step only downloads, and changes nothing that runs on the host.
     var traits: StepTraits { StepTraits(Self.stepClass, changesHost: false) }
 
-    static let controlPlane = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"]
-
     @Parameter("the version to upgrade to") var version: KubernetesVersion
     @Parameter("\(LaterMinors.help); the binaries of the last one are fetched too") var then: [String] = []
+    @Parameter("true: fail if an image cannot be pulled; false: only add a note") var required = false
 
     func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(KubernetesPackages(), on: target.name)] }
 
@@ -36,29 +35,41 @@ struct FetchUpgrade: RepeatableStep {
         let host = try context.target.requiredHost
         let facts = context.freshFacts()
         let api = try await KubernetesAPI.chosen(facts, takingTurns: true)
-        var configuration = BlockYAML(try await ConfigMapText.kubeadm(api).read(facts))
-        configuration.set("kubernetesVersion", to: version.tag)
-        let registry = configuration["imageRepository"] ?? "registry.k8s.io"
-        let versions = [version, try destination].uniqued
-        let ofMaster = versions.flatMap { version in Self.controlPlane.map { "\(registry)/\($0):\(version.tag)" } }
-        let images = ["\(registry)/kube-proxy:\(version.tag)"] + (host.has(.master) ? ofMaster : [])
+        let images = try await UpgradeImages(toward: version, api, facts)
+        let isMaster = host.has(.master)
+        let tested = [version, try destination].uniqued
+        // The kubeadm of each minor version names the images that a master needs for it.
+        let versions = isMaster ? ([version] + (try LaterMinors(then).versions)).uniqued : tested
 
         context.progress("downloading packages and images")
-        let command = RemoteCommand(
-            Script.fetchUpgrade,
-            [
-                FetchedPrograms.folder, versions.map(\.description).joined(separator: " "),
-                host.has(.master) ? configuration.text : "",
-            ]
-                + images
-        )
-        let missing: [String]
-        do { missing = try await context.output(of: command, deadline: .minutes(30)).lines } catch {
+        let arguments = [
+            FetchedPrograms.folder, versions.map(\.description).joined(separator: " "),
+            images.settings(for: version).configuration, isMaster ? images.chosenByKubeadm.joined(separator: "|") : "",
+        ]
+        let named = images.ofEveryNode(version) + (isMaster ? tested.flatMap(images.ofControlPlane) : [])
+        let output: SectionedOutput
+        do {
+            let command = RemoteCommand(Script.fetchUpgrade, arguments + named)
+            output = SectionedOutput(try await context.output(of: command, deadline: .minutes(30)))
+        } catch {
             try Task.checkCancellation()
-            missing = [(error as? any OperatorMessageConvertible)?.operatorMessage.event ?? "\(error)"]
+            let reason = (error as? any OperatorMessageConvertible)?.operatorMessage.event ?? "\(error)"
+            return note(about: [reason], on: host)
         }
-        return StepNote(
-            missing.isEmpty ? nil : "\(host.name) could not fetch in advance: \(missing.joined(separator: "; "))"
-        )
+        // The script ends early if a disk is too full.
+        let unpulled = (try? output.lines("images")) ?? []
+        if required, !unpulled.isEmpty {
+            _ = try facts.ignored.warning(
+                orRefusal: .missingImage,
+                "\(host.name) cannot pull \(unpulled.joined(separator: "; "))",
+                next:
+                    "put the image into your registry or onto the node, then: rollbook resume \(context.run) --retry \(context.step)"
+            )
+        }
+        return note(about: ((try? output.lines("packages")) ?? []) + unpulled, on: host)
+    }
+
+    private func note(about missing: [String], on host: Host) -> StepNote {
+        StepNote(missing.isEmpty ? nil : "\(host.name) could not fetch in advance: \(missing.joined(separator: "; "))")
     }
 }

@@ -1,6 +1,8 @@
-# $1 the folder for binaries, $2 versions (this run's version first), $3 the ClusterConfiguration on a master, then images.
+# $1 the folder for binaries, $2 versions (this run's version first), $3 a ClusterConfiguration, $4 which of its images, as
+# `pause|etcd` or empty, then more images.
 #
-# Prints a line for each item that could not be downloaded. The host's own repository entry is not changed.
+# Prints a line for each item that could not be downloaded, below `[packages]` or `[images]`.
+# The host's own repository entry is not changed.
 # Packages are downloaded in advance only with apt.
 # shellcheck disable=SC2086 # lists are split into words on purpose
 . Access/Kubernetes/kubeadm.sh
@@ -8,8 +10,10 @@
 . Access/Packages/use-minor.sh
 . Access/Kubernetes/runtime-client.sh
 
-folder=$1; versions=$2; configuration=$3; shift 3
+folder=$1; versions=$2; configuration=$3; wanted=$4; shift 4
 this=${versions%% *}
+last=${versions##* }
+echo '[packages]'
 (umask 077; mkdir -p "$folder") && cd "$folder" || fail "$folder cannot be made"
 work=$(mktemp -d "$folder/fetching.XXXXXX") || exit 1
 trap 'rm -rf "$work"' EXIT
@@ -45,6 +49,8 @@ fetch_packages() (
         is_known "$name" && ! is_at "$name" "$version" || continue
         # For a later minor version, only the binaries that check the settings are needed.
         [ "$version" = "$this" ] || { [ "$name" != kubectl ] && [ ! -x "$version/$name" ]; } || continue
+        # Of the versions in between, only kubeadm is needed, to name its images.
+        case $version in "$this" | "$last") ;; *) [ "$name" = kubeadm ] || continue ;; esac
         [ -n "$(exact "$name" "$version")" ] || fail "the repository has no $name $version"
         fetch_deb "$name" "$version" || exit 1
     done
@@ -58,12 +64,12 @@ if [ "$pm" = apt-get ]; then
     done
 fi
 
-# Only kubeadm knows which etcd and CoreDNS it installs.
-if [ -n "$configuration" ] && [ -x "$this/kubeadm" ]; then
+echo '[images]'
+# Only kubeadm knows which etcd, CoreDNS and pause image it pulls.
+if [ -n "$wanted" ] && [ -x "$this/kubeadm" ]; then
     kubeadm=$this/kubeadm
-    printf '%s\n' "$configuration" >"$work/configuration.yaml"
     # shellcheck disable=SC2046 # one image a line
-    set -- "$@" $(run_kubeadm 20 config images list --config "$work/configuration.yaml" 2>/dev/null | grep -E '/(etcd|coredns):')
+    set -- "$@" $(printf '%s\n' "$configuration" | run_kubeadm 20 config images list --config /dev/stdin 2>/dev/null | grep -E "/($wanted):")
 fi
 for image; do
     pull_image "$image" 2>"$work/said" || echo "$image ($(tail -n 1 "$work/said"))"

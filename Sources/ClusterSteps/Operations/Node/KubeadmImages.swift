@@ -18,7 +18,7 @@ struct KubeadmImages {
         }
     }
 
-    let version: KubernetesVersion
+    var version: KubernetesVersion
     let registry: String
     let etcd: Pin
     let dns: Pin

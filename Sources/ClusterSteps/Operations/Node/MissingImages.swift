@@ -14,14 +14,19 @@ struct MissingImages: ChangingFact {
 }
 
 extension FactReader {
-    /// Refuses where the registry says that it does not have an image.
-    func require(images: [String], on host: HostName) async throws {
+    /// Nil unless the registry says that it does not have an image that the host lacks.
+    func lack(of images: [String], on host: HostName) async -> Obstacle? {
         guard !images.isEmpty, case .seen(let missing) = await look(at: MissingImages(among: images), on: host),
             !missing.isEmpty
-        else { return }
-        throw OperatorMessage.refusal(
+        else { return nil }
+        return Obstacle(
             "the registry does not have \(missing.listed)",
             next: "check the version, or put the image into your registry"
         )
+    }
+
+    /// Refuses if the host cannot get an image; returns the warning if the operator has ignored that.
+    func require(images: [String], on host: HostName) async throws -> [PlannedChange] {
+        try warnings(orRefusal: .missingImage, await lack(of: images, on: host))
     }
 }

@@ -3,14 +3,17 @@
 # Only containerd can ask a registry without pulling. Any other answer than "not found" may be for lack of the kubelet's credentials.
 . Access/Kubernetes/runtime-client.sh
 echo '[missing]'
-configured=$(containerd config dump 2>/dev/null)
+configured=$(containerd_configuration)
 if command -v ctr >/dev/null 2>&1 && ! has_inline_registries; then
     folder=$(registries_folder)
+    use_proxy_of_daemon
     present=$(pods_ctr --timeout 5s images list --quiet 2>/dev/null)
     for image; do
         name=$(full_image_name "$image")
         ! printf '%s\n' "$present" | grep -qxF -- "$name" || continue
-        said=$(timeout 5 ctr content fetch-object ${folder:+"--hosts-dir=$folder"} "$name" 2>&1 >/dev/null | tail -n 1)
+        said=$(timeout 5 ctr content fetch-object ${folder:+"--hosts-dir=$folder"} "$name" 2>&1 >/dev/null)
+        # A registry that does not answer would cost this time for each image.
+        [ "$?" != 124 ] || break
         case $said in *"$name: not found") echo "$image" ;; esac
     done
 fi

@@ -1,0 +1,97 @@
+import ClusterModel
+import RunEngine
+
+/// Checks that the nodes can get the packages and images of every minor version on the way.
+struct SupplyRules {
+    let hops: [KubernetesVersion]
+    let images: UpgradeImages
+    /// The value that `etcd.patch` will get.
+    let etcdPatch: String
+    let ignored: [String]
+
+    /// A finding also answers to the version that it is about, which was its name in earlier releases.
+    private func name(_ guess: Guess, _ hop: KubernetesVersion) -> String {
+        ignored.contains(hop.description) ? hop.description : guess.rawValue
+    }
+
+    /// Of the nodes that have the same repositories, only the first is asked.
+    func checkPackages(of nodes: [Host], _ facts: any FactReader, _ readiness: inout Readiness) async {
+        var asked: Set<KubernetesRepository.Value> = []
+        for node in nodes {
+            guard
+                case .seen(let repository) = await UnboundFacts(facts).look(at: KubernetesRepository(), on: node.name),
+                asked.insert(repository).inserted
+            else { continue }
+            for hop in hops {
+                guard let lack = await facts.lack(of: hop, in: repository, on: node.name) else { continue }
+                readiness.refuse(name(.packageRepository, hop), lack.text, next: lack.next)
+            }
+        }
+    }
+
+    /// One worker stands for all, since images are often loaded onto the masters only; the download tries each node.
+    func checkImages(of nodes: [Host], _ facts: any FactReader, _ readiness: inout Readiness) async {
+        let masters = nodes.filter { $0.has(.master) }
+        for node in masters + nodes.filter({ !$0.has(.master) }).prefix(1) {
+            for hop in hops {
+                var needed = images.ofEveryNode(hop)
+                if node.has(.master) {
+                    needed += images.ofControlPlane(hop)
+                    needed += await images.listed(for: hop, on: node.name, facts).values.sorted()
+                    await checkUnusedImages(of: hop, on: node.name, facts, &readiness)
+                } else if let master = masters.first,
+                    let dns = await images.listed(for: hop, on: master.name, facts)["coredns"]
+                {
+                    needed.append(dns)
+                }
+                guard let lack = await facts.lack(of: needed, on: node.name) else { continue }
+                readiness.refuse(name(.missingImage, hop), on: node.name, lack.text, next: lack.next)
+            }
+        }
+    }
+
+    private func checkUnusedImages(
+        of hop: KubernetesVersion,
+        on master: HostName,
+        _ facts: any FactReader,
+        _ readiness: inout Readiness
+    ) async {
+        guard let lack = await facts.lack(of: images.unused(by: hop, on: master, facts), on: master) else { return }
+        readiness.refuse(
+            name(.missingImage, hop),
+            on: master,
+            "\(lack.text), which kubeadm pulls although the cluster will not run it",
+            next: "add --ignore-preflight-errors ImagePull"
+        )
+    }
+
+    /// kubeadm's list does not have the patch release that `etcd.patch` installs before etcd's next minor version.
+    func checkEtcdPatch(on master: HostName, _ facts: any FactReader, _ readiness: inout Readiness) async throws {
+        guard case .seen(let live) = await facts.look(at: NodeSettings(facts.cluster.paths), on: master),
+            let etcd = live[.etcd], var member = ProgramVersion(etcd.imageTag)
+        else { return }
+        for hop in hops {
+            let release = EtcdRelease.brought(by: hop, pinned: ProgramVersion(images.settings(for: hop).etcd.tag))
+            if release.needsPatch(of: member), let least = release.leastBefore,
+                let lack = try await lack(ofEtcd: least, like: etcd, on: master, facts)
+            {
+                readiness.refuse(name(.missingImage, hop), lack.text, next: lack.next)
+            }
+            // This version's kubeadm may bring a patch that is enough for a later one.
+            let tag = await images.listed(for: hop, on: master, facts)["etcd"]?.split(separator: ":").last
+            member = max(member, tag.flatMap { ProgramVersion($0) } ?? ProgramVersion(3, release.minor, 0))
+        }
+    }
+
+    private func lack(
+        ofEtcd least: ProgramVersion,
+        like etcd: ComponentSettings,
+        on master: HostName,
+        _ facts: any FactReader
+    ) async throws -> Obstacle? {
+        guard let tag = try await PatchEtcd.tag(atLeast: least, named: etcdPatch, like: etcd, on: master, facts) else {
+            return PatchEtcd.lack(of: least, like: etcd)
+        }
+        return await facts.lack(of: ["\(etcd.fields["image"] ?? ""):\(tag.spelt(like: etcd.imageTag))"], on: master)
+    }
+}

@@ -22,12 +22,16 @@ package enum HealthPart: String, Sendable, Hashable, Codable, CaseIterable {
     case kubeletEndpoint = "kubelet-endpoint"
     case systemPods = "system-pods"
     case pendingPods = "pending-pods"
+    case podNetwork = "pod-network"
     case aggregatedAPI = "aggregated-api"
     case dns, service, webhook, backup
 
     /// The parts that can be silenced: their findings may be intended, or caused by a cluster's own network rules.
+    ///
+    /// A finding that shows an outage for certain is reported all the same.
     package static let optional: [Self] = [
-        .aggregatedAPI, .backup, .dns, .kubeletEndpoint, .nodeCondition, .pendingPods, .restarts, .service, .systemPods,
+        .aggregatedAPI, .backup, .dns, .kubeletEndpoint, .nodeCondition, .pendingPods, .podNetwork, .restarts, .service,
+        .systemPods,
         .webhook,
     ]
 }

@@ -93,8 +93,18 @@ struct ClusterHealthTests {
         expect(Scene(balancers: "", through: "ok"), .well, (1, nil, 1), .done)
         expect(Scene(balancers: "ss", through: "ok"), .well, (1, 1, 1), .done)
         expect(Scene(balancers: "ss", through: "no answer in time"), .down, (0, 0, 0), .refused)
-        let silent = Scene(through: "no answer in time").health
-        #expect(silent.wrong.map(\.what) == ["no API server answers through the VIP 10.0.3.100: no answer in time"])
+    }
+
+    @Test(
+        "a dead VIP is an outage, whoever should carry it, unless another host gets an answer",
+        arguments: ["Hs", ""]
+    )
+    func deadVIP(balancers: String) {
+        let dead = Scene(balancers: balancers, through: "no answer in time").health
+        #expect(dead.down.map(\.what) == ["no API server answers through the VIP 10.0.3.100: no answer in time"])
+        #expect(dead.exitCode == .refused && dead.spareMasters == 0)
+        let hairpin = Scene(balancers: balancers, through: "no answer in time", isServedFromAfar: true).health
+        #expect(hairpin.verdict == .degraded && hairpin.wrong.map(\.part) == [.vip])
     }
 
     @Test("external etcd does not limit how many masters can be lost")

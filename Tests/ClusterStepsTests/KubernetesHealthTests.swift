@@ -8,11 +8,11 @@ import Testing
 @Suite("Health of Kubernetes above its API servers")
 struct KubernetesHealthTests {
     private static let now = UTCMoment(seconds: 1_800_000_000)
-    private static let masters = ["master1", "master2", "master3"].compactMap { HostName($0) }
-    private static let worker = HostName("worker1") ?? .controller
-    private static let programs = ["kube-controller-manager", "kube-scheduler"]
+    static let masters = ["master1", "master2", "master3"].compactMap { HostName($0) }
+    static let worker = HostName("worker1") ?? .controller
+    static let programs = ["kube-controller-manager", "kube-scheduler"]
 
-    private static func node(
+    static func node(
         _ name: String,
         isReady: Bool = true,
         silence: Int64 = 5,
@@ -31,7 +31,7 @@ struct KubernetesHealthTests {
         )
     }
 
-    private static func nodes(
+    static func nodes(
         workers: [NodeEntry] = [node("worker1"), node("cloud-7")],
         leaseAge: Int64 = 1
     ) -> ClusterNodes.Value {
@@ -43,13 +43,12 @@ struct KubernetesHealthTests {
         )
     }
 
-    private static func service(_ user: String, on ready: [String], unready: [String] = []) -> EssentialServices.Service
-    {
+    static func service(_ user: String, on ready: [String], unready: [String] = []) -> EssentialServices.Service {
         EssentialServices.Service(user: user, namespace: "n", name: "s", ready: ready, unready: unready)
     }
 
     /// A cluster that is well, after `change`.
-    private func health(
+    func health(
         _ scene: HealthScene = HealthScene(),
         _ change: (inout KubernetesObservation) -> Void = { _ in }
     ) -> ClusterHealth {
@@ -80,7 +79,7 @@ struct KubernetesHealthTests {
     }
 
     /// Each cause as `PART HOSTS <- PART …`.
-    private func causes(_ health: ClusterHealth) -> [String] {
+    func causes(_ health: ClusterHealth) -> [String] {
         health.causes.map { cause in
             let place = ([cause.cause.findings[0].part.rawValue] + cause.cause.hosts.map(\.text)).joined(separator: " ")
             return ([place] + cause.effects.map { $0.findings[0].part.rawValue }).joined(separator: " <- ")

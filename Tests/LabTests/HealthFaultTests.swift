@@ -103,6 +103,10 @@ extension LabSuite {
                 causes: ["pending-pods : sample/faulty cannot be scheduled: .*Insufficient cpu"]
             ),
             Fault(
+                scenes: ["no-cni": "worker1 worker2", "new-pods": "master1"],
+                causes: ["pod-network worker1,worker2: pods get no sandbox: .*bridge"]
+            ),
+            Fault(
                 scenes: ["no-image": "master1"],
                 causes: ["system-pods worker1: pod faulty is not ready .(ErrImagePull|ImagePullBackOff)"]
             ),
@@ -115,10 +119,20 @@ extension LabSuite {
 
         private let lab = Lab.here
 
-        private func playing(_ scenes: KeyValuePairs<String, String>, _ body: () async throws -> Void) async throws {
+        private func playing(
+            _ scenes: KeyValuePairs<String, String>,
+            address: String = "",
+            _ body: () async throws -> Void
+        ) async throws {
             func play(_ action: String) async throws {
                 for (name, hosts) in scenes {
-                    try await lab.play("health-faults.sh", on: hosts.components(separatedBy: " "), name, action)
+                    try await lab.play(
+                        "health-faults.sh",
+                        on: hosts.components(separatedBy: " "),
+                        name,
+                        action,
+                        address
+                    )
                 }
             }
             try await play("make")
@@ -177,6 +191,59 @@ extension LabSuite {
                     ]
                 )
             }
+        }
+
+        /// What `health` says with the lab's inventory after `edit`, with the backup and `silenced` silenced.
+        private func health(
+            _ controller: Controller,
+            silenced: String = "",
+            edit: (String) -> String = { $0 }
+        ) async throws -> HealthAnswer {
+            let silence = "\nsilence: { backup: this machine makes none\(silenced) }\n"
+            try controller.write(edit(text(of: controller.inventory)) + silence, to: "edited.yaml")
+            let answer = try await controller.rollbook("health", "--inventory", "edited.yaml", "--format", "json")
+            return try answer.decode(HealthAnswer.self)
+        }
+
+        @Test("one unreachable DNS pod is named every time; silencing that hides no outage")
+        func dnsPod() async throws {
+            let controller = try Controller()
+            let silenced = ", dns: only pods may ask"
+            try await controller.waitUntilWell()
+            let columns = "custom-columns=A:.metadata.name,B:.spec.nodeName,C:.status.podIP"
+            let pod = try await lab.kubectl("-n kube-system get pods -l k8s-app=kube-dns --no-headers -o \(columns)")
+                .split(whereSeparator: \.isWhitespace).map(String.init)
+            try await playing(["dns-pod-blocked": pod[1]], address: pod[2]) {
+                for _ in 1...4 {
+                    let told = try await health(controller)
+                    let named = told.lines.map { $0.hasPrefix("dns \(pod[1]): DNS pod \(pod[0]) ") }
+                    #expect(told.verdict == "degraded" && named == [true], "\(told)")
+                }
+                #expect(try await health(controller, silenced: silenced).verdict == "well")
+            }
+            try await playing(["no-dns": "master1"]) {
+                try await controller.health(until: "no DNS") { $0.verdict == "down" }
+                #expect(try await health(controller, silenced: silenced).verdict == "down")
+            }
+            try await controller.waitUntilWell()
+        }
+
+        @Test("a VIP that rests on one master leaves none to lose, and a dead one is an outage")
+        func vipOnMaster() async throws {
+            let controller = try Controller()
+            let vip = "10.77.0.101"
+            // The workers go too, because SSH reaches them through a load balancer.
+            func withoutBalancers(_ inventory: String) -> String {
+                inventory.replacing(/loadBalancers:\n(  - .*\n)+/, with: "").replacing("10.77.0.100", with: vip)
+                    .replacing(/workers:\n(  .*\n)+/, with: "")
+            }
+            try await playing(["own-vip": "master1"], address: vip) {
+                let told = try await health(controller, edit: withoutBalancers)
+                #expect(told.verdict == "degraded" && told.canLose.masters == 0, "\(told)")
+                #expect(told.singlePoints.contains { $0.host == "master1" && $0.what.contains(vip) }, "\(told)")
+            }
+            let dead = try await health(controller, edit: withoutBalancers)
+            #expect(dead.verdict == "down" && dead.causes.map(\.part) == ["vip"], "\(dead)")
         }
 
         @Test("etcd that keeps changing its leader")

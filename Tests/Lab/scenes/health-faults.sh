@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# One fault for `health` to find: $1 its name, $2 `make` or `undo`. HealthFaultTests says on which hosts each is played.
+# One fault for `health` to find: $1 its name, $2 `make` or `undo`, $3 an address for some. HealthFaultTests says on which hosts each is played.
 cd /etc/kubernetes 2>/dev/null || :
 export KUBECONFIG=/etc/kubernetes/admin.conf
 name=$1 action=$2
@@ -16,9 +16,10 @@ edit() {
         mv /root/unedited "$1"
     fi
 }
+# MATCH [HOOK]
 reject() {
     if [ "$action" = make ]; then
-        nft "table ip fault { chain out { type filter hook output priority -200; $1 drop; }; }"
+        nft "table ip fault { chain out { type filter hook ${2:-output} priority -200; $1 drop; }; }"
     else
         nft delete table ip fault
     fi
@@ -51,6 +52,18 @@ no-dns) scale kube-system coredns ;;
 no-webhook) scale sample webhook ;;
 dns-blocked) reject 'ip daddr 10.96.0.10' ;;
 service-blocked) reject 'ip daddr 10.96.0.1' ;;
+dns-pod-blocked) reject "ip daddr $3 udp dport 53" postrouting ;;
+no-cni) if [ "$action" = make ]; then mv /usr/lib/cni/bridge /root/; else mv /root/bridge /usr/lib/cni/; fi ;;
+new-pods)
+    for node in worker1 worker2; do
+        objects <<POD
+{ apiVersion: v1, kind: Pod, metadata: { name: new-$node, namespace: sample },
+  spec: { nodeName: $node, containers: [{ name: it, $image, command: [sleep, "9999"] }] } }
+POD
+    done
+    ;;
+no-forwarding) reject 'ip saddr 10.244.0.0/16 ip daddr 10.244.0.0/16' forward ;;
+own-vip) if [ "$action" = make ]; then verb=add; else verb=del; fi; ip address $verb "$3/32" dev "$(ip -o route show 10.77.0.0/24 | cut -d ' ' -f 3)" ;;
 no-aggregated)
     objects <<API
 { apiVersion: apiregistration.k8s.io/v1, kind: APIService, metadata: { name: v1.gone.example },

@@ -9,9 +9,27 @@ struct ServiceProbe: ChangingFact {
 
     /// `service` is the address and port of the Service `kubernetes`; nil to ask the name server only.
     ///
-    /// Another `script` may include the fact's own, to ask from elsewhere on the node.
-    init(_ service: EssentialServices.Address?, script: StaticString = Script.serviceProbe) {
-        command = RemoteCommand(script, [service?.host ?? "", service.map { "\($0.port)" } ?? ""])
+    /// Another `script` may include the fact's own, to ask from elsewhere on the node; its own values come first.
+    init(
+        _ service: EssentialServices.Address?,
+        dnsPods: [EssentialServices.Address] = [],
+        script: StaticString = Script.serviceProbe,
+        after own: [String] = []
+    ) {
+        let address = [service?.host ?? "", service.map { "\($0.port)" } ?? ""]
+        command = RemoteCommand(script, own + address + dnsPods.map { "\($0.host)/\($0.port)" })
+    }
+
+    static let serverFailure = 2
+
+    static func name(ofCode code: Int) -> String {
+        [serverFailure: "SERVFAIL", 3: "NXDOMAIN", 5: "REFUSED"][code] ?? "code \(code)"
+    }
+
+    struct PodAnswer: Codable, Sendable, Hashable {
+        let address: String
+        /// DNS's own code, 0 for success; nil without an answer.
+        let code: Int?
     }
 
     struct Value: Codable, Sendable, Hashable {
@@ -21,11 +39,13 @@ struct ServiceProbe: ChangingFact {
         var nameServer: String?
         /// DNS's own code, 0 for success; nil without an answer.
         var answerCode: Int?
+        /// Nil if no DNS pod was queried at its own address.
+        var podAnswers: [PodAnswer]?
 
         var dnsProblem: String? {
             guard let nameServer, answerCode != 0 else { return nil }
             guard let answerCode else { return "cluster DNS at \(nameServer) does not answer this host" }
-            let name = [2: "SERVFAIL", 3: "NXDOMAIN", 5: "REFUSED"][answerCode] ?? "code \(answerCode)"
+            let name = ServiceProbe.name(ofCode: answerCode)
             return "cluster DNS at \(nameServer) answers \(name) for the Service kubernetes"
         }
     }
@@ -33,10 +53,12 @@ struct ServiceProbe: ChangingFact {
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         let rows = try KubernetesRows(answer)
         let dns = try rows.about("dns", columns: 2).first
+        let pods = try rows.about("dns-pod", columns: 2).map { PodAnswer(address: $0[0], code: Int($0[1])) }
         return Value(
             reachesService: try rows.about("service", columns: 1).first.map { $0[0] == "yes" },
             nameServer: dns?[0],
-            answerCode: dns.flatMap { Int($0[1]) }
+            answerCode: dns.flatMap { Int($0[1]) },
+            podAnswers: pods.isEmpty ? nil : pods.sorted { $0.address < $1.address }
         )
     }
 }

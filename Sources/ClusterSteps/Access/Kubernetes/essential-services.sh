@@ -1,14 +1,22 @@
 # Read-only: the fact `kubernetes.services`, parsed by EssentialServices.
 . Access/Kubernetes/webhook-list.sh
 
-# WORD PATH SELECTOR: a line for each slice, with `+NODE` for a ready endpoint and `-NODE` for any other.
+# WORD PATH SELECTOR: a line for each slice, with `+NODE` for a ready endpoint and `-NODE` for any other. With the word `dns`, also
+# a line for each ready pod.
 slices() {
-    list "/apis/discovery.k8s.io/v1/$2?resourceVersion=0&labelSelector=$3" 'metadata.labels endpoints.conditions' '
-        function ended(at) {
-            if (at == "endpoints") nodes = nodes (seen[at ".conditions.ready"] == "false" ? "-" : "+") seen[at ".nodeName"] " "
+    list "/apis/discovery.k8s.io/v1/$2?resourceVersion=0&labelSelector=$3" \
+        'metadata.labels endpoints.addresses endpoints.conditions endpoints.targetRef ports' '
+        function ended(at,   isReady) {
+            if (at == "endpoints") {
+                isReady = seen[at ".conditions.ready"] != "false"
+                nodes = nodes (isReady ? "+" : "-") seen[at ".nodeName"] " "
+                if (isReady && "'"$1"'" == "dns") pods[++podCount] = seen[at ".targetRef.name"] OFS seen[at ".nodeName"] OFS seen[at ".addresses"]
+            }
+            if (at == "ports" && seen[at ".protocol"] == "UDP" && port == "") port = seen[at ".port"]
             if (at != "") return
             print "'"$1"'", seen["metadata.namespace"], seen["metadata.labels.kubernetes.io/service-name"], nodes
-            nodes = ""
+            while (podCount) print "dns-pod", pods[podCount--], port
+            nodes = port = ""
         }'
 }
 # NAMESPACE NAME

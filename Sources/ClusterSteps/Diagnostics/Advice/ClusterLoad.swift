@@ -29,7 +29,7 @@ struct ClusterLoad: ChangingFact {
         var requested = Amount()
         /// The requests of the pods that a drain evicts, which are all except static pods and DaemonSet pods.
         var movable = Amount()
-        /// The number of those pods outside kube-system.
+        /// The number of those pods that do not belong to the system.
         var applications = 0
     }
 
@@ -67,7 +67,7 @@ struct ClusterLoad: ChangingFact {
             node.requested = node.requested + amount
             if row[2] != "DaemonSet", row[2] != "Node" {
                 node.movable = node.movable + amount
-                if row[1] != "kube-system" { node.applications += 1 }
+                if row.dropFirst(6).first != "system" { node.applications += 1 }
             }
             value.nodes[row[0]] = node
         }

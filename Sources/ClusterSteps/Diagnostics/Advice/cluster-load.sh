@@ -1,20 +1,22 @@
 # Read-only: the fact `kubernetes.load`, parsed by ClusterLoad.
-. Access/Kubernetes/kubernetes-list.sh
+. Diagnostics/Health/system-pods.sh
 
+find_api_pods || exit
 list /api/v1/nodes 'metadata status.allocatable' '
     function ended(at,   has) {
         has = "status.allocatable."
         if (at == "") print "room", seen["metadata.name"], seen[has "cpu"], seen[has "memory"], seen[has "pods"]
     }' || exit
 list '/api/v1/pods?resourceVersion=0&fieldSelector=status.phase!=Succeeded,status.phase!=Failed' \
-    'metadata.ownerReferences spec.containers.resources.requests' '
+    'metadata.ownerReferences spec.containers.resources.requests spec.tolerations' "$system_rule"'
     function ended(at) {
+        judge(at, "spec")
         if (at == "metadata.ownerReferences") owner = seen[at ".kind"]
         if (at == "spec.containers") {
             containers++; cpu = cpu seen[at ".resources.requests.cpu"] " "; memory = memory seen[at ".resources.requests.memory"] " "
         }
         if (at != "") return
-        print "pod", seen["spec.nodeName"], seen["metadata.namespace"], owner, containers, cpu, memory
+        print "pod", seen["spec.nodeName"], seen["metadata.namespace"], owner, containers, cpu, memory, (isSystem ? "system" : "")
         owner = containers = cpu = memory = ""
     }' || exit
 list /api/v1/services metadata 'function ended(at) { if (at == "") print "service", seen["metadata.namespace"] }' || exit

@@ -46,7 +46,8 @@ package struct ClusterHealth: Sendable {
         var observations: [HostObservation] = []
         for host in facts.cluster.hosts { observations.append(await HostObservation(of: host, facts)) }
         let onlyFromMasters = ClusterHealth(facts.cluster, observations)
-        guard onlyFromMasters.readyMasters.isEmpty, observations.vipAnswers == nil else { return onlyFromMasters }
+        let hasNoWitness = onlyFromMasters.readyMasters.isEmpty && observations.vipAnswers == nil
+        guard hasNoWitness || observations.isVIPSilent else { return onlyFromMasters }
         return ClusterHealth(facts.cluster, observations, isServedFromAfar: await VIPFromAfar.isServed(facts))
     }
 
@@ -85,8 +86,8 @@ package struct ClusterHealth: Sendable {
 
     /// Evaluates the observations of all hosts of the cluster, given in the cluster's order.
     ///
-    /// `isServedFromAfar` says whether another host reaches the API through the VIP, when no master can report that. If the host
-    /// does, masters and members that do not answer count as unreachable from here, not as lost.
+    /// `isServedFromAfar` says whether another host reaches the API through the VIP, when no master does. If the host
+    /// does and no master could try, masters and members that do not answer count as unreachable from here, not as lost.
     init(
         _ cluster: Cluster,
         _ observations: [HostObservation],
@@ -97,9 +98,10 @@ package struct ClusterHealth: Sendable {
         means: RepairMeans = RepairMeans(),
         silences: Silences = Silences()
     ) {
-        func isOutOfSight(_ seen: HostObservation) -> Bool {
-            seen.isClosed || isServedFromAfar == true && seen.failure != nil
-        }
+        let isServedUnseen = isServedFromAfar == true && observations.vipAnswers == nil
+        // Some external load balancers do not serve their own backends, so another host may overrule the masters.
+        let isVIPDead = observations.isVIPSilent && isServedFromAfar != true
+        func isOutOfSight(_ seen: HostObservation) -> Bool { seen.isClosed || isServedUnseen && seen.failure != nil }
         self.cluster = cluster
         self.observations = observations
         self.isServedFromAfar = isServedFromAfar
@@ -125,7 +127,7 @@ package struct ClusterHealth: Sendable {
             \.host.name
         )
         var ofHosts = HealthFindings(cluster, observations, inner)
-        ofHosts.checkVIP(vipHolders, observations)
+        ofHosts.checkVIP(vipHolders, observations, isDead: isVIPDead)
         ofHosts.checkFailover(observations)
         kubernetes = above.map { [readyMasters] in
             KubernetesHealth(cluster, observations, $0, readyMasters: readyMasters)
@@ -138,13 +140,13 @@ package struct ClusterHealth: Sendable {
                 means: means,
                 nodes: above?.nodes,
                 cannotRebuild: backup?.cannotRebuild,
-                isServedFromAfar: isServedFromAfar == true
+                isServedFromAfar: isServedUnseen
             )
         }
         let seen = ofHosts.all + (kubernetes?.findings ?? []) + (backup?.findings ?? [])
         let all = (choice?.repairs ?? []).reduce(seen) { $1.applied(to: $0) }
-        findings = all.filter { silences[$0.part] == nil }
-        silenced = all.compactMap { finding in silences[finding.part].map { (finding, $0) } }
+        findings = all.filter { silences.reason(for: $0) == nil }
+        silenced = all.compactMap { finding in silences.reason(for: finding).map { (finding, $0) } }
         let isAnyAPIUnseen = observations.contains { $0.host.has(.master) && (isOutOfSight($0) || $0.isUnseen(.api)) }
         let isAnyBalancerUnseen = observations.contains { $0.host.has(.loadBalancer) && $0.isUnseen(.balancer) }
         isMarginKnown = inner.unasked.isEmpty && !isAnyAPIUnseen && !isAnyBalancerUnseen && kubernetes?.isWhole != false

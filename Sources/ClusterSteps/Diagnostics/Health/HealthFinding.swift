@@ -46,6 +46,8 @@ package struct HealthFinding: Sendable, Hashable {
     var suspects: [Suspect] = []
     /// The text for the headline, if this finding keeps the cluster from working.
     var outage: String?
+    /// Whether the finding cannot be intended or a false alarm, so that silencing its part does not hide it.
+    var isCertain = false
 
     init(_ severity: Severity, _ part: HealthPart, on host: HostName? = nil, _ what: String, next: String) {
         self.severity = severity
@@ -89,6 +91,17 @@ package struct HealthFinding: Sendable, Hashable {
     func asOutage(_ text: String) -> Self {
         var finding = self
         finding.outage = text
+        return finding.certain()
+    }
+
+    func certain(_ isCertain: Bool = true) -> Self {
+        var finding = self
+        finding.isCertain = isCertain
         return finding
     }
+}
+
+extension Silences {
+    /// The operator's reason, if the finding is silenced.
+    func reason(for finding: HealthFinding) -> String? { finding.isCertain ? nil : self[finding.part] }
 }

@@ -95,18 +95,23 @@ struct HealthFindings {
     }
 
     /// A VIP that answers needs no holder among the hosts: another device may have it, or all masters may have it on loopback (BGP).
-    mutating func checkVIP(_ holders: [HostName], _ observations: [HostObservation]) {
+    mutating func checkVIP(_ holders: [HostName], _ observations: [HostObservation], isDead: Bool) {
         guard let vip = cluster.vip else { return }
         let balancers = cluster.hosts(in: .loadBalancer).map(\.name)
+        let suspects = balancers.flatMap { [HealthFinding.Suspect(.balancer, on: $0), .init(.host, on: $0)] }
         func note(_ what: String, isEffect: Bool = true) {
-            let suspects = balancers.flatMap { [HealthFinding.Suspect(.balancer, on: $0), .init(.host, on: $0)] }
             all.append(HealthFinding(.wrong, .vip, what, next: Diagnosis.vip).explained(by: isEffect ? suspects : []))
         }
         let answers = observations.vipAnswers
         if holders.count > 1 {
             note("the VIP \(vip) is on \(holders.map(\.text).joined(separator: " and on ")) at once", isEffect: false)
+        }
+        if isDead, let problem = answers?.problem {
+            let outage = "no API server answers through the VIP \(vip)"
+            let finding = HealthFinding(.down, .vip, "\(outage): \(problem)", next: Diagnosis.vip)
+            all.append(finding.explained(by: suspects).asOutage(outage))
         } else if let answers, observations.contains(where: { $0.api?.isReady == true }) {
-            if let problem = answers.problem { note("no API server answers through the VIP \(vip): \(problem)") }
+            if let problem = answers.problem { note("the VIP \(vip) answers other hosts, but no master: \(problem)") }
         } else if holders.isEmpty, observations.areAllAddressesSeen {
             note("no host holds the VIP \(vip)")
         } else if holders.isEmpty, observations.contains(where: { $0.failure == nil }) {
@@ -126,6 +131,7 @@ struct HealthFindings {
                 HealthFinding(.wrong, .failover, on: host.name, $0, next: FailoverReview.remedy)
             }
         }
+        all += VIPCarriers(cluster, observations)?.findings ?? []
         let slow =
             instances.map { ($0, $1.slowness) }
             + observations.map { ($0.host, $0.balancer?.backends.slowness(for: cluster)) }
@@ -153,6 +159,9 @@ extension [HostObservation] {
     var areAllAddressesSeen: Bool { allSatisfy { $0.failure == nil && !$0.isUnseen(.addresses) } }
 
     var isVIPAnswering: Bool { vipAnswers.map { $0.problem == nil } ?? false }
+
+    /// Whether an API server is ready, and no master reaches one through the VIP.
+    var isVIPSilent: Bool { vipAnswers?.problem != nil && contains { $0.api?.isReady == true } }
 }
 
 extension HostObservation {

@@ -9,18 +9,22 @@ extension HealthSnapshot {
             let isOfUnaskedHost = finding.part == .host && finding.host.map(asked.contains) == false
             return finding.severity != .slow && !isOfUnaskedHost
         }
-        let starting = (health.kubernetes?.starting ?? []).filter { silences[$0.part] == nil }
+        let starting = (health.kubernetes?.starting ?? []).filter { silences.reason(for: $0) == nil }
         let causes = HealthCause.all(of: found)
         let ordered = causes.flatMap(\.cause.findings) + causes.flatMap { $0.effects.flatMap(\.findings) }
 
         let failedHosts = found.filter { Self.foundations.contains($0.part) }.compactMap(\.host)
         // A broken Deployment stays broken when a drain moves its pod to another node.
         let moving = (causes.flatMap(\.cause.findings) + starting).filter(\.movesWithPods).map(\.name.onAnyHost)
+        // If the node is at fault, every pod that a drain sends there fails too; if the pod is, it fails on its next node.
+        let sandboxes = (found + starting).filter { $0.part == .podNetwork }.flatMap { finding in
+            [FindingName(.podNetwork, on: finding.host), finding.name.onAnyHost]
+        }
         let unchecked = health.observations.flatMap(\.unchecked) + (health.kubernetes?.unchecked ?? [])
         self.init(
             findings: ordered.map { Finding($0.name, $0.state, $0.what) }
                 + starting.map { Finding($0.name, .starting, $0.what) },
-            unverified: (failedHosts.map { FindingName(nil, on: $0) } + moving + unchecked).uniqued
+            unverified: (failedHosts.map { FindingName(nil, on: $0) } + moving + sandboxes + unchecked).uniqued
         )
     }
 }
@@ -52,7 +56,7 @@ extension KubernetesObservation {
     func unchecked(in cluster: Cluster) -> [FindingName] {
         var parts: [HealthPart] = []
         if nodes == nil { parts += [.node, .nodeCondition, .capacity, .scheduler, .controllerManager] }
-        if pods == nil { parts += [.systemPods, .restarts, .pendingPods] }
+        if pods == nil { parts += [.systemPods, .restarts, .pendingPods, .podNetwork] }
         if services == nil { parts += [.dns, .service, .webhook, .aggregatedAPI] }
         let ofHosts = cluster.nodes.flatMap { host in
             let ofUnits: [HealthPart] = [.runtime, .kubelet, .scheduler, .controllerManager]

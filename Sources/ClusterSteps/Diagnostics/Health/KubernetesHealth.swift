@@ -9,7 +9,7 @@ package struct KubernetesHealth: Sendable {
     }
 
     package struct Pods: Sendable, Hashable {
-        /// The number of pods of kube-system and of the network plugin.
+        /// The number of pods that belong to the system.
         package let system: Int
         package let unready: Int
         /// The number of their containers that exited within the last hour.

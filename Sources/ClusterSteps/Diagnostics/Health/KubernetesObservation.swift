@@ -48,10 +48,11 @@ struct KubernetesObservation: Sendable {
             pods = await read(podList, as: "pods", on: masters[1], facts)
             services = await read(serviceList, as: "Services", on: masters[2], facts)
         }
-        let probe = ServiceProbe(services?.api)
-        let probed = nodeHosts.filter { nodes?.node(of: $0) != nil }
-        await cache.prefetch(activityRequests + probed.map { FactRequest(probe, on: $0.name) })
-        for host in probed { probes[host.name] = await read(probe, as: "DNS and Services", on: host.name, facts) }
+        let probed = nodeHosts.filter { nodes?.node(of: $0) != nil }.enumerated().map { [services] turn, host in
+            (host: host.name, probe: ServiceProbe(services?.api, dnsPods: services?.dnsPods(forTurn: turn) ?? []))
+        }
+        await cache.prefetch(activityRequests + probed.map { FactRequest($0.probe, on: $0.host) })
+        for (host, probe) in probed { probes[host] = await read(probe, as: "DNS and Services", on: host, facts) }
         for host in nodeHosts {
             hosts[host.name] = await read(NodeHealth(cluster.paths), as: "kubelet", on: host.name, facts)
         }

@@ -105,9 +105,17 @@ struct NodeFindings {
     }
 
     /// Reports an outage if the cluster has nodes for applications and none of them works.
+    ///
+    /// If those that work are all tainted for a condition, that is a finding too, which silencing `node-condition` does not hide.
     private func noPlaceForPods(_ nodes: ClusterNodes.Value, _ names: NodeNames) -> HealthFinding? {
         let meant = nodes.nodes.filter { !$0.isKeptForControlPlane }
-        guard !meant.isEmpty, meant.allSatisfy({ $0.silence(at: nodes.clock) != nil }) else { return nil }
+        let working = meant.filter { $0.silence(at: nodes.clock) == nil }
+        guard !meant.isEmpty, working.allSatisfy(\.isTaintedForCondition) else { return nil }
+        guard working.isEmpty else {
+            let what = "no node accepts new pods: all are tainted for a condition"
+            return HealthFinding(.down, .capacity, what, next: "kubectl describe node \(working[0].name)")
+                .explained(by: working.map { .init(.nodeCondition, on: names[$0.name]) })
+        }
         return HealthFinding(.down, .capacity, "no node can run pods", next: "kubectl get nodes")
             .explained(by: meant.map { .init(.node, on: names[$0.name]) })
             .asOutage("no node can run pods")
@@ -135,6 +143,13 @@ extension NodeEntry {
         guard isReady else { return "its Node is not Ready (\(reason))" }
         guard let renewed, clock.seconds - renewed.seconds > Self.leaseSeconds else { return nil }
         return "its kubelet has not renewed its lease for more than \(Self.leaseSeconds) s"
+    }
+
+    /// Whether Kubernetes keeps all new applications off the node; under memory pressure it still admits those with requests.
+    fileprivate var isTaintedForCondition: Bool {
+        ["disk-pressure", "pid-pressure", "network-unavailable"].contains {
+            taints.contains("node.kubernetes.io/\($0):NoSchedule")
+        }
     }
 
     /// Whether the node has kubeadm's taint that keeps applications off masters.

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// What is down or wrong with the system's pods, and with pods that get no node.
+/// What is down or wrong with the system's pods, and with pods that get no node or no sandbox.
 struct PodFindings {
     let pods: TroubledPods.Value
     let names: NodeNames
@@ -15,12 +15,15 @@ struct PodFindings {
     ]
 
     var all: [HealthFinding] {
-        pods.endings.compactMap(finding) + pods.unready.filter { !Self.isStarting($0) }.map(finding) + pending
+        let unready = pods.unready.filter { !Self.isStarting($0) }.map(finding)
+        let stuck = findings(of: pods.sandboxless.filter { $0.seconds >= Self.gracePeriod })
+        return pods.endings.compactMap(finding) + stuck + unready + pending
     }
 
     /// The pods that are within their grace period; the control plane's are left out, because their hosts report on them directly.
     var starting: [HealthFinding] {
         pods.unready.filter { Self.isStarting($0) && Self.staticPods[$0.pod.workload] == nil }.map(finding)
+            + findings(of: pods.sandboxless.filter { $0.seconds < Self.gracePeriod })
     }
 
     private static func isStarting(_ unready: TroubledPods.Unready) -> Bool {
@@ -51,7 +54,33 @@ struct PodFindings {
         return HealthFinding(.down, .systemPods, on: host, what, next: Self.describe(pod)).about(pod.workload)
             .explained(by: own(pod) + [.init(.restarts, on: host, subject: pod.workload)])
             .explained(by: .host, .runtime, .kubelet, .node, .nodeCondition)
+            .explained(by: lacksSandbox(pod) ? [.init(.podNetwork, on: host)] : [])
             .movingWithPods(pod.canMove)
+    }
+
+    private func lacksSandbox(_ pod: TroubledPods.Pod) -> Bool { pods.sandboxless.contains { $0.pod == pod } }
+
+    /// One finding for each workload on each node.
+    private func findings(of stuck: [TroubledPods.Sandboxless]) -> [HealthFinding] {
+        let agents = Dictionary(grouping: pods.unready.map(\.pod).filter { !$0.canMove }, by: \.node)
+        return Dictionary(grouping: stuck, by: \.pod.node).sorted { $0.key < $1.key }.flatMap { node, stuck in
+            let host = names[node]
+            // The network plugin's agent needs no pod network itself.
+            let suspects = (agents[node] ?? []).filter { Self.staticPods[$0.workload] == nil && !lacksSandbox($0) }
+                .map { HealthFinding.Suspect(.systemPods, on: host, subject: $0.workload) }
+            // A mistake in one application can break its own sandboxes, but not those of another namespace.
+            let isFaultOfNode = Set(stuck.map(\.pod.namespace)).count > 1
+            var subjects: Set<String> = []
+            return stuck.compactMap { one -> HealthFinding? in
+                let subject = "\(one.pod.namespace)/\(one.pod.workload)"
+                guard subjects.insert(subject).inserted else { return nil }
+                let what = "pods get no sandbox: \(one.why)"
+                return HealthFinding(.down, .podNetwork, on: host, what, next: Self.describe(one.pod)).about(subject)
+                    .explained(by: .host, .runtime, .kubelet, .node)
+                    .explained(by: suspects)
+                    .certain(isFaultOfNode)
+            }
+        }
     }
 
     /// The host's own finding about a static pod of the control plane, as a possible cause.

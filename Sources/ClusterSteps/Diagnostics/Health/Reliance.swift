@@ -32,7 +32,8 @@ package struct Reliance: Sendable, Hashable {
             Reliance(hosts: serving, what: "it is the only load balancer that serves", next: Diagnosis.loadBalancers)
         ]
         .filter { !serving.isEmpty && $0.needsMasters(of: cluster) }
-        return ofPrograms + ofKubelets + ofProxies + ofBalancers(cluster, observations, readyMasters)
+        let ofVIP = [VIPCarriers(cluster, observations)?.reliance].compactMap(\.self)
+        return ofPrograms + ofKubelets + ofProxies + ofVIP + ofBalancers(cluster, observations, readyMasters)
             + ofServices(cluster, seen)
     }
 

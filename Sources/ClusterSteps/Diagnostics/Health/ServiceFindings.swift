@@ -9,11 +9,11 @@ struct ServiceFindings {
     let servers: [APIServerReadiness.Value]
 
     private static let proxies = ["kube-proxy", "cilium", "kube-router"]
-    private static let dnsPods = "kubectl -n kube-system get pods -l k8s-app=kube-dns -o wide"
 
     var all: [HealthFinding] {
         let probes = cluster.nodes.compactMap { host in seen.probes[host.name].map { (host: host.name, probe: $0) } }
-        return probes.compactMap { unreached(from: $0.host, $0.probe) } + dns(probes) + webhooks + aggregated
+        let dns = DNSFindings(cluster, seen, names).all
+        return probes.compactMap { unreached(from: $0.host, $0.probe) } + dns + webhooks + aggregated
     }
 
     private func unreached(from host: HostName, _ probe: ServiceProbe.Value) -> HealthFinding? {
@@ -26,33 +26,11 @@ struct ServiceFindings {
             .explained(by: .node)
     }
 
-    private func dns(_ probes: [(host: HostName, probe: ServiceProbe.Value)]) -> [HealthFinding] {
-        let asked = probes.filter { $0.probe.nameServer != nil }
-        let isSilent = asked.allSatisfy { $0.probe.dnsProblem != nil }
-        // Without any endpoint, a cache on each node may still answer for a while.
-        if let service = seen.services?.dns, service.ready.isEmpty {
-            let finding = HealthFinding(.down, .dns, "cluster DNS has no ready pod", next: Self.dnsPods)
-                .explained(by: [.init(.systemPods, subject: "coredns")] + suspects(of: service))
-            return [isSilent ? finding.asOutage("cluster DNS does not answer") : finding]
-        }
-        return asked.compactMap { host, probe in
-            guard let problem = probe.dnsProblem else { return nil }
-            let places = seen.services?.dns?.ready.compactMap { names[$0] } ?? []
-            let finding = HealthFinding(.down, .dns, on: host, problem, next: Self.dnsPods)
-                .explained(by: .service, .node)
-                .explained(by: places.map { .init(.host, on: $0) })
-                .movingWithPods()
-            // Pods may get answers although no host does: some networks lose UDP between a host and a Service.
-            let isRefused = asked.allSatisfy { $0.probe.answerCode ?? 0 != 0 }
-            return isRefused ? finding.asOutage("cluster DNS does not answer") : finding
-        }
-    }
-
     private var webhooks: [HealthFinding] {
         (seen.services?.webhooks ?? []).filter(\.ready.isEmpty).map { service in
             let what = "webhook \(service.user) rejects every request it matches: \(Self.emptiness(of: service))"
             return HealthFinding(.down, .webhook, what, next: Self.pods(of: service)).about(service.user)
-                .explained(by: suspects(of: service))
+                .explained(by: service.suspects(names))
         }
     }
 
@@ -64,13 +42,8 @@ struct ServiceFindings {
             let why = service.ready.isEmpty ? Self.emptiness(of: service) : reason
             let what = "aggregated API \(service.user) does not answer: \(why)"
             return HealthFinding(.down, .aggregatedAPI, what, next: Self.pods(of: service)).about(service.user)
-                .explained(by: service.ready.isEmpty ? suspects(of: service) : [])
+                .explained(by: service.ready.isEmpty ? service.suspects(names) : [])
         }
-    }
-
-    /// The possible causes: the nodes of the Service's pods, or the lack of any node for them.
-    private func suspects(of service: EssentialServices.Service) -> [HealthFinding.Suspect] {
-        service.unready.compactMap { names[$0] }.map { .init(.node, on: $0) } + [.init(.capacity)]
     }
 
     private static func emptiness(of service: EssentialServices.Service) -> String {
@@ -79,5 +52,13 @@ struct ServiceFindings {
 
     private static func pods(of service: EssentialServices.Service) -> String {
         "kubectl -n \(service.namespace) get deployments,pods -o wide"
+    }
+}
+
+extension EssentialServices.Service {
+    /// The possible causes of having no ready endpoint: the nodes of the Service's pods, or the lack of any node for them.
+    func suspects(_ names: NodeNames) -> [HealthFinding.Suspect] {
+        let ofNodes = unready.compactMap { names[$0] }.map { HealthFinding.Suspect(.node, on: $0) }
+        return ofNodes + [.init(.capacity)]
     }
 }

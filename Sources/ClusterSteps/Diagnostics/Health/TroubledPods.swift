@@ -1,10 +1,10 @@
 import ClusterModel
 import RunEngine
 
-/// The system's pods that are not ready or have restarted, and the pods of all namespaces that have no node.
+/// The system's pods that are not ready or have restarted, and the pods of all namespaces that get no node or no sandbox.
 ///
-/// System pods are those of kube-system, and of the namespaces of flannel and Calico. Pods of Jobs, and pods that have finished or
-/// are being deleted, do not count. Times are seconds before the master's clock.
+/// `system-pods.sh` decides what belongs to the system; pods of Jobs do not. Pods that have finished or are being deleted never
+/// count. Times are seconds before the master's clock.
 struct TroubledPods: ChangingFact {
     static let name = "kubernetes.troubled-pods"
 
@@ -32,6 +32,8 @@ struct TroubledPods: ChangingFact {
                 switch owner.first {
                 case "ReplicaSet": owner[owner.count - 1].split(separator: "-").dropLast().joined(separator: "-")
                 case "DaemonSet", "StatefulSet": owner[owner.count - 1]
+                // A CronJob appends the time to the names of its Jobs.
+                case "Job": owner[owner.count - 1].replacing(/-[0-9]+$/, with: "")
                 default: name.hasSuffix("-" + node) ? String(name.dropLast(node.count + 1)) : name
                 }
         }
@@ -62,11 +64,20 @@ struct TroubledPods: ChangingFact {
         let why: String
     }
 
+    /// A pod that has a node, and whose last attempt to create its sandbox failed.
+    struct Sandboxless: Codable, Sendable, Hashable {
+        let pod: Pod
+        let seconds: Int64
+        /// The container runtime's message.
+        let why: String
+    }
+
     struct Value: Codable, Sendable, Hashable {
         var systemPods = 0
         var unready: [Unready] = []
         var endings: [Ending] = []
         var pending: [Pending] = []
+        var sandboxless: [Sandboxless] = []
     }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {
@@ -75,6 +86,12 @@ struct TroubledPods: ChangingFact {
             throw IncompleteAnswer(section: "clock")
         }
         func age(_ text: String) -> Int64 { now - (UTCMoment(rfc3339: text)?.seconds ?? 0) }
+        func lastEvents(_ reason: String) throws -> [String: [String]] {
+            Dictionary(try rows.about(reason, columns: 3).map { ($0[0], $0) }) { age($0[1]) < age($1[1]) ? $0 : $1 }
+        }
+        let (failures, pulls) = (try lastEvents("FailedCreatePodSandBox"), try lastEvents("Pulling"))
+        // If the network plugin cannot remove a failed sandbox either, the kubelet repeats only this event.
+        let replacements = try lastEvents("SandboxChanged")
         return Value(
             systemPods: try rows.about("pod", columns: 0).count,
             unready: try rows.about("unready", columns: 5).map {
@@ -93,6 +110,15 @@ struct TroubledPods: ChangingFact {
             },
             pending: try rows.about("pending", columns: 4).map {
                 Pending(namespace: $0[0], name: $0[1], seconds: age($0[2]), why: $0[3])
+            },
+            sandboxless: try rows.about("waiting", columns: 5).compactMap { row in
+                let uid = row[3]
+                let attempts = [failures[uid], replacements[uid]].compactMap { $0.map { age($0[1]) } }
+                guard let lastAttempt = attempts.min() else { return nil }
+                // The kubelet pulls only once there is a sandbox, but may report the pod's address only after the pull.
+                if let pull = pulls[uid], age(pull[1]) <= lastAttempt { return nil }
+                let why = failures[uid]?[2] ?? "the kubelet cannot replace the old one; its journal says why"
+                return Sandboxless(pod: Pod(row), seconds: age(row[4]), why: why)
             }
         )
     }

@@ -6,8 +6,8 @@ group: recovery
 useWhen: One master is lost or was reinstalled, and the others work.
 impact: No outage, and no data is lost.
 description: >-
-  Prepares the new host. Removes the old etcd member and the old Node, with its labels and taints. Joins the new host, and
-  updates the load balancers.
+  Prepares the new host. Removes the old etcd member and the old Node, with its labels and taints. Joins the new host,
+  updates the load balancers, and checks the new host's pod network.
 prerequisites:
   - The inventory has the new host in place of the old one, under the same name or another.
   - The new host has no files of any cluster.
@@ -32,6 +32,9 @@ failures:
   - code: 5
     cause: kubeadm failed. If it had added an etcd learner, that learner is removed.
     fix: Fix the cause, then run `rollbook resume RUN --retry STEP`. The step first cleans up its own attempt.
+  - code: 14
+    cause: The new master is not Ready, or its pods do not reach other nodes, a Service or DNS.
+    fix: Fix the cause that the message names, then run `rollbook resume RUN`.
 rollback: None, once the old member is removed.
 seeAlso: Docs/Nodes.md
 
@@ -89,6 +92,11 @@ stages:
     steps:
       - { uses: loadBalancer.configure-proxy, with: { serversOnly: true, replaced: "${inputs.host}" } }
       - { uses: loadBalancer.configure-ingress, with: { serversOnly: true } }
+
+  - name: Pod network of the new master
+    on: masters
+    steps:
+      - { uses: network.prove, with: { joining: true } }
 
   - name: What clients noticed
     purpose: preparation

@@ -5,8 +5,8 @@ group: nodes
 useWhen: You have added hosts to the inventory.
 impact: Clients notice nothing. A new master also becomes an etcd member, unless etcd is external.
 description: >-
-  Joins every host that is not in the cluster yet, with the cluster's version, package repository and registry. Adds new masters
-  to the load balancers, and new workers to the ingress.
+  Joins every host that is not in the cluster yet, with the cluster's version, package repository and registry. Checks the pod
+  network from each new node. Adds new masters to the load balancers, and new workers to the ingress.
 prerequisites:
   - The new hosts have no files of any cluster.
   - For a new master, all etcd members are healthy voters.
@@ -26,7 +26,7 @@ failures:
     cause: kubeadm failed. If it had added an etcd learner, that learner is removed.
     fix: Fix the cause, then run `rollbook resume RUN --retry STEP`. The step first cleans up its own attempt.
   - code: 14
-    cause: A new node is not Ready.
+    cause: A new node is not Ready, or its pods do not reach other nodes, a Service or DNS.
     fix: Fix the cause that the message names, then run `rollbook resume RUN`.
 rollback: Use `node-remove`.
 seeAlso: Docs/Nodes.md
@@ -84,6 +84,13 @@ stages:
   - name: Everything is ready
     on: masters:workers
     gate: [node.ready, controlplane.ready]
+
+  # Before the ingress sends clients to a new worker.
+  - name: Pod network of the new nodes
+    on: masters:workers
+    parallel: 10
+    steps:
+      - { uses: network.prove, with: { joining: true } }
 
   - name: Load balancers
     on: loadBalancers

@@ -106,7 +106,8 @@ struct InitCluster: RepeatableStep {
             diff: try await configuration(facts, on: target).lines.map { "+ \($0)" },
             commands: ["kubeadm init"]
         )
-        return .change(changes + [creation])
+        let warning = try await VIPBeforeCreation.warning(facts, on: target)
+        return .change(changes + [creation, warning].compactMap(\.self))
     }
 
     /// Refuses an existing key file, because a joining master's file is replaced by the first master's, and old backups may need

@@ -31,6 +31,24 @@ struct VIPBeforeCreation: ChangingFact {
         return Value(answer: found, hasCarrier: !(try output.lines("carrier").isEmpty))
     }
 
+    /// The plan's warning if the masters carry the VIP and some of them could not take it.
+    ///
+    /// This is no refusal, because kube-vip's manifest is often added to a master after it has joined.
+    static func warning(_ facts: any FactReader, on target: StepTarget) async throws -> PlannedChange? {
+        let cluster = facts.cluster
+        guard let vip = cluster.vip, cluster.hosts(in: .loadBalancer).isEmpty else { return nil }
+        let fact = Self(vip, in: cluster)
+        guard try await facts.read(fact, on: target.name).hasCarrier else { return nil }
+        var lacking: [String] = []
+        for master in target.otherMasters where try await !facts.read(fact, on: master.name).hasCarrier {
+            lacking.append(master.name.text)
+        }
+        guard !lacking.isEmpty else { return nil }
+        return PlannedChange(
+            "warning: the VIP \(vip) cannot move to \(lacking.listed); set up kube-vip or keepalived there, as on \(target.name)"
+        )
+    }
+
     /// Refuses a VIP that is already in use, or that no host would hold.
     static func requireUsable(_ facts: any FactReader, on target: StepTarget) async throws {
         let cluster = facts.cluster

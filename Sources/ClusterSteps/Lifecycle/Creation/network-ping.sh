@@ -1,7 +1,16 @@
-# Read-only: pings the given addresses from this node's test pod. Routes to a new node may need some seconds.
-# shellcheck disable=SC2154 # the library sets `pid`
+# Read-only: tries the given addresses from the test pod $1, and prints the first one that does not answer.
+# shellcheck disable=SC2016,SC2154 # expanded by bash; the library sets `pid`
 . Lifecycle/Creation/test-pod-process.sh
+
+answers() {
+    if command -v ping >/dev/null 2>&1; then
+        nsenter -t "$pid" -n ping -q -c 1 -W 1 "$1" >/dev/null
+    else
+        # A test pod listens on no port, so a refusal is its answer.
+        LC_ALL=C timeout 1 nsenter -t "$pid" -n env -u BASH_ENV bash --norc -c 'exec 3<>"/dev/tcp/$0/9"' "$1" 2>&1 | grep -q refused
+    fi
+}
+
 for address; do
-    within 30 nsenter -t "$pid" -n ping -q -c 1 -W 1 "$address" >/dev/null ||
-        fail "its pod does not reach the pod at $address; check the CNI's ports in the firewall"
+    answers "$address" || { echo "$address"; exit; }
 done

@@ -1,4 +1,5 @@
-# Sets `pid` to a process of this node's test pod.
+# Sets `pid` to a process of the test pod named $1, which runs on this node; takes that value off the arguments.
 . Basics/shell-basics.sh
-pid=$(grep -lzs '^HOSTNAME=rollbook-network-' /proc/[0-9]*/environ | head -n 1 | cut -d/ -f3)
-[ -n "$pid" ] || fail 'its test pod does not run'
+pid=$(grep -lzsxF "HOSTNAME=$1" /proc/[0-9]*/environ | head -n 1 | cut -d/ -f3)
+[ -n "$pid" ] || fail "the test pod $1 does not run"
+shift

@@ -1,3 +1,4 @@
+import ArgumentParser
 import ClusterModel
 import Foundation
 import TestSupport
@@ -26,6 +27,22 @@ struct MonitoringFilesTests {
             path: "Fixtures/monitoring-\(form.rawValue).yaml"
         )
         #expect(try GoldenFile(golden).difference(from: Array(text.utf8)) == nil)
+    }
+
+    @Test("no job of the operator's is closed by default, or looks like one of etcd's mixin")
+    func besideOtherRules() throws {
+        func parts(_ arguments: String...) throws -> [String] {
+            let closed = try MonitoringCommand.parse(["--controller", "a:1"] + arguments).closedParts
+            return ScrapeJob.all(in: .sample(), balancerPort: 1, controller: "a:1", closed: closed).map(\.part)
+        }
+        #expect(try parts("--format", "operator") == ["api-server", "controller"])
+        #expect(try parts("--format", "operator", "--opened", "etcd") == ["etcd", "api-server", "controller"])
+        #expect(try parts("--format", "operator", "--opened", "all") == parts())
+        #expect(throws: (any Error).self) { try parts("--opened", "haproxy") }
+
+        let id = try #require(ClusterID("external-etcd"))
+        let names = ScrapeJob.all(in: .sample(), balancerPort: 1, controller: "a:1").map { $0.name(in: id) }
+        #expect(Set(names).count == 6 && !names.contains { $0.contains("etcd") })
     }
 
     @Test("health's timer takes no verdict for a failure of the job")

@@ -35,7 +35,30 @@ struct MonitoringCommand: ParsableCommand {
     )
     var labels: [String] = []
 
+    @Option(
+        help: ArgumentHelp(
+            "Parts whose metrics ports you have opened: \(ScrapeJob.closedParts.joined(separator: ", ")), all or none; "
+                + "separated by commas (else all, or none with --format operator).",
+            valueName: "parts"
+        )
+    )
+    var opened: String?
+
+    private var openedParts: [String] {
+        // kube-prometheus-stack raises TargetDown for every job that it cannot scrape.
+        (opened ?? (form == .operator ? "none" : "all")).split(separator: ",").map(String.init)
+    }
+
+    /// The parts that get no scrape job.
+    var closedParts: [String] {
+        openedParts.contains("all") ? [] : ScrapeJob.closedParts.filter { !openedParts.contains($0) }
+    }
+
     func validate() throws {
+        let known = ScrapeJob.closedParts + ["all", "none"]
+        guard !openedParts.isEmpty, openedParts.allSatisfy(known.contains) else {
+            throw ValidationError("--opened takes \(known.joined(separator: ", ")), separated by commas")
+        }
         guard (1...65535).contains(metricsPort) else {
             throw ValidationError("--metrics-port takes a number from 1 to 65535")
         }
@@ -63,12 +86,21 @@ struct MonitoringCommand: ParsableCommand {
         let files = MonitoringFiles(
             cluster: cluster,
             form: form,
-            jobs: ScrapeJob.all(in: cluster, balancerPort: metricsPort, controller: controller ?? "localhost:9100"),
+            jobs: ScrapeJob.all(
+                in: cluster,
+                balancerPort: metricsPort,
+                controller: controller ?? "localhost:9100",
+                closed: closedParts
+            ),
             namespace: namespace,
             credentials: credentials ?? "/etc/prometheus/\(cluster.id)",
             labels: try assigned(labels, "--label")
         )
         let parts = part.map { [$0] } ?? [.scrape, .rules]
-        try Terminal.machineAnswer(parts.map(files.text).joined(separator: "\n---\n"))
+        let isNoteDue = parts.contains(.scrape) && opened == nil && !closedParts.isEmpty
+        let note =
+            isNoteDue
+            ? "# Without \(closedParts.joined(separator: ", ")): open their ports, then add --opened all.\n" : ""
+        try Terminal.machineAnswer(note + parts.map(files.text).joined(separator: "\n---\n"))
     }
 }

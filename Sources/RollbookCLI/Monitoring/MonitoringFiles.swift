@@ -49,7 +49,9 @@ struct MonitoringFiles {
             let labels =
                 job.isOfController
                 ? "rollbook: \(id)" : "cluster: \(id), part: \(job.part), host: \(target.host.quoted)"
-            return "  - { targets: [\(target.address.quoted)], labels: { \(labels) } }"
+            // Prometheus Operator would name the job after the resource, which keeps its name so that kubectl apply replaces it.
+            let name = form == .operator ? "job: \(job.name(in: cluster.id).quoted), " : ""
+            return "  - { targets: [\(target.address.quoted)], labels: { \(name)\(labels) } }"
         }
     }
 
@@ -70,7 +72,7 @@ struct MonitoringFiles {
                 "  - { action: keep, source_labels: [__name__, cluster], regex: \(ownSamples) }",
             ]
         }
-        return ["- job_name: rollbook-\(cluster.id)-\(job.part)"] + lines.indented
+        return ["- job_name: \(job.name(in: cluster.id))"] + lines.indented
     }
 
     private func scrapeResource(_ job: ScrapeJob) -> [String] {

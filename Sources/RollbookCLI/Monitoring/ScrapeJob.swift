@@ -20,7 +20,17 @@ struct ScrapeJob {
     /// Whether the job scrapes the admin machine's node_exporter, which may also have `health` metrics of other clusters.
     var isOfController: Bool { part == "controller" }
 
-    static func all(in cluster: Cluster, balancerPort: Int, controller: String) -> [ScrapeJob] {
+    /// The parts whose metrics ports are closed until the operator opens them.
+    static let closedParts = ["etcd", "scheduler", "controller-manager", "load-balancer"]
+
+    /// The value of the label `job`.
+    ///
+    /// The alerts of etcd's mixin, which kube-prometheus-stack includes, apply to every job with "etcd" in its name. They would
+    /// take each value of `host` for a cluster with one member.
+    func name(in cluster: ClusterID) -> String { "rollbook-\(cluster)-\(part)".replacing("etcd", with: "store") }
+
+    /// The jobs that have targets, except those of the parts that are `closed`.
+    static func all(in cluster: Cluster, balancerPort: Int, controller: String, closed: [String] = []) -> [ScrapeJob] {
         func job(_ part: String, _ access: Access, _ hosts: [Host], port: Int) -> ScrapeJob {
             ScrapeJob(
                 part: part,
@@ -36,6 +46,6 @@ struct ScrapeJob {
             job("controller-manager", .selfSigned, masters, port: 10257),
             job("load-balancer", .plain, cluster.hosts(in: .loadBalancer), port: balancerPort),
             ScrapeJob(part: "controller", access: .plain, targets: [(controller, "controller")]),
-        ].filter { !$0.targets.isEmpty }
+        ].filter { !$0.targets.isEmpty && !closed.contains($0.part) }
     }
 }

@@ -95,7 +95,7 @@ stages:
     on: controller
     require:
       - { uses: upgrade.ready, with: { version: "${inputs.version}", deleteLocalData: "${inputs.deleteLocalData}", allowUnmanaged: "${inputs.allowUnmanaged}", patchesEtcd: true } }
-      - { uses: upgrade.compatible, with: { version: "${inputs.version}", then: "${inputs.then}", ignore: "${inputs.ignore}", ignorePreflightErrors: "${inputs.ignorePreflightErrors}" } }
+      - { uses: upgrade.compatible, with: { version: "${inputs.version}", then: "${inputs.then}", etcdPatch: "${inputs.etcdPatch}", ignore: "${inputs.ignore}", ignorePreflightErrors: "${inputs.ignorePreflightErrors}" } }
       - { uses: kubeadm.keeps-settings, with: { version: "${inputs.version}", acceptLoss: "${inputs.acceptLoss}" } }
       - controlplane.alike
       - etcd.healthy
@@ -122,7 +122,7 @@ stages:
     purpose: preparation
     deferred: true
     require:
-      - { uses: upgrade.compatible, with: { version: "${inputs.version}", then: "${inputs.then}", ignore: "${inputs.ignore}", ignorePreflightErrors: "${inputs.ignorePreflightErrors}" } }
+      - { uses: upgrade.compatible, with: { version: "${inputs.version}", then: "${inputs.then}", etcdPatch: "${inputs.etcdPatch}", ignore: "${inputs.ignore}", ignorePreflightErrors: "${inputs.ignorePreflightErrors}" } }
     steps:
       - { uses: upgrade.rehearse, with: { version: "${inputs.version}" } }
 

@@ -30,6 +30,8 @@ inputs:
     shared: true
   ignore:
     shared: true
+  etcdPatch:
+    shared: true
   ignorePreflightErrors:
     shared: true
 
@@ -37,7 +39,7 @@ stages:
   - name: Download
     on: masters:workers
     steps:
-      - { uses: upgrade.fetch, with: { version: "${inputs.version}", then: "${inputs.then}" } }
+      - { uses: upgrade.fetch, with: { version: "${inputs.version}", then: "${inputs.then}", required: true } }
 
   - name: Backup
     purpose: preparation
@@ -47,6 +49,6 @@ stages:
     on: controller
     deferred: true
     require:
-      - { uses: upgrade.compatible, with: { version: "${inputs.version}", then: "${inputs.then}", ignore: "${inputs.ignore}", ignorePreflightErrors: "${inputs.ignorePreflightErrors}" } }
+      - { uses: upgrade.compatible, with: { version: "${inputs.version}", then: "${inputs.then}", etcdPatch: "${inputs.etcdPatch}", ignore: "${inputs.ignore}", ignorePreflightErrors: "${inputs.ignorePreflightErrors}" } }
     steps:
       - { uses: upgrade.rehearse, with: { version: "${inputs.version}", required: true } }

@@ -15,6 +15,12 @@ package enum Guess: String, Sendable, Hashable, CaseIterable {
     case vipFailover = "keepalived-failover"
     /// A reload of firewalld deletes the iptables rules of other programs.
     case firewalldReload = "firewalld-reload"
+    /// The package manager cannot read the repository of a minor version now, or does not find the version there.
+    case packageRepository = "package-repository"
+    /// A node lacks an image, and does not get it from the registry without the kubelet's credentials.
+    case missingImage = "missing-image"
+    /// kube-proxy and CoreDNS cannot be compared with kubeadm's, or do not seem to work after their upgrade.
+    case addOns = "add-ons"
 
     /// What the operator must know in order to ignore the refusal.
     var exception: String {
@@ -24,6 +30,9 @@ package enum Guess: String, Sendable, Hashable, CaseIterable {
         case .apiEndpoint: "all nodes reach the API in another way"
         case .containerRuntime: "this host should use containerd"
         case .vipFailover: "something else moves the VIP when the proxy dies"
+        case .addOns: "you upgrade and verify kube-proxy and CoreDNS yourself"
+        case .packageRepository: "the repository will have that version when the host needs it"
+        case .missingImage: "the node gets the image in another way"
         case .firewalldReload: "their programs restore them after a reload"
         }
     }

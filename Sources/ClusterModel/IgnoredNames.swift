@@ -16,8 +16,9 @@ package struct IgnoredNames: Sendable, Hashable {
 
     package var findings: Set<FindingName> { Set(names.compactMap(FindingName.init(parsing:))) }
 
-    /// Why a text names neither a guess nor a finding of `health`; nil if it names one.
+    /// Why a text names no guess, hook or finding of `health`; nil if it names one.
     package static func flaw(of name: String) -> String? {
+        if name.hasPrefix(HostHook.ignorePrefix) { return nil }
         guard Guess(rawValue: name) == nil, FindingName(parsing: name) == nil else { return nil }
         let known = Guess.allCases.map(\.rawValue) + HealthPart.allCases.map(\.rawValue)
         let hint = nearest(to: String(name.prefix { $0 != "/" && $0 != "@" }), among: known.filter { $0 != name })

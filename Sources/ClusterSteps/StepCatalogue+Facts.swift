@@ -34,6 +34,7 @@ extension StepCatalogue {
             EncryptionConfiguration.fact(paths),
             EndpointAddress(command: RemoteCommand(Script.endpointAddress, ["localhost"])),
             EssentialServices(api),
+            AddOnObjects(command: api.command(Script.addOnObjects, with: ["", ""])),
             EtcdActivity(paths),
             EtcdDiskLatency(paths: paths),
             EtcdInstallation(paths: paths),
@@ -58,6 +59,9 @@ extension StepCatalogue {
             IssuingMaster(paths),
             KernelModules(),
             KubeVIP(api: api),
+            KubeadmImageList(
+                KubeadmImages(version: KubernetesVersion(1, 34, 3), registry: "m.example", etcdTag: "", dnsTag: "")
+            ),
             KubeadmObjection(to: "apiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\nmaxpods: 200"),
             KubeadmOutlook(command: RemoteCommand(Script.kubeadmWouldWrite, ["", "", ""])),
             KubeadmState(paths: paths),
@@ -97,7 +101,7 @@ extension StepCatalogue {
             RebootNeed(),
             RememberedNode(before: "20261120T021500Z-42d87eb7", paths),
             RemoteAnswer(from: host.clusterAddress, in: cluster),
-            RepositoryOffer(at: RepositoryURL("http://packages.lab/core:/stable:/v1.33/deb/")),
+            RepositoryOffer(ofMinor: 33, at: RepositoryURL("http://packages.lab/core:/stable:/v1.33/deb/")),
             RootAccess(),
             RotationState(paths),
             RuntimeClients(),

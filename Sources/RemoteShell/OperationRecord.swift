@@ -93,8 +93,9 @@ package struct OperationRecord: Sendable, Hashable {
         }
     }
 
+    /// The admin machine sets `rollbook_records` to a folder of the run.
     private static let prologue = """
-        base=/var/lib/rollbook-host; op=$1; patience=$2; d=$base/ops/$op
+        base=/var/lib/rollbook-host; op=$1; patience=$2; base=${rollbook_records:-$base}; d=$base/ops/$op
         boot=$(cat /proc/sys/kernel/random/boot_id)
 
         """
@@ -124,7 +125,8 @@ package struct OperationRecord: Sendable, Hashable {
         read -r had <"$d/command.sha256"; [ "$had" = "$sum" ] || { echo conflict; exit 0; }
         if [ ! -e "$d/run" ] && [ ! -e "$d/rc" ]; then
             # Some hosts end all that a login has begun when it is over, in whatever session of processes that is.
-            apart=; if grep -Eqs '^KillUserProcesses=(1|yes|true|on)' /etc/systemd/logind.conf /usr/lib/systemd/logind.conf \\
+            # The user on the admin machine may have no right to leave it.
+            apart=; if [ -z "${rollbook_records:-}" ] && grep -Eqs '^KillUserProcesses=(1|yes|true|on)' /etc/systemd/logind.conf /usr/lib/systemd/logind.conf \\
                 /etc/systemd/logind.conf.d/*.conf /run/systemd/logind.conf.d/*.conf /usr/lib/systemd/logind.conf.d/*.conf; then
                 apart='systemd-run -q --scope --slice=system.slice'
                 # Later versions would replace variables in the script by default.

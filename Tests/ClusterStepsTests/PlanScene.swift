@@ -139,7 +139,7 @@ struct PlanScene: Sendable {
     /// The node had 1.30.9 before its last upgrade.
     private static func remembered(_ host: Host) -> String {
         let packages = ["kubeadm", "kubelet", "kubectl"].map { "\($0) 1.30.9-1.1" }
-        let manifests = FetchUpgrade.controlPlane.map {
+        let manifests = UpgradeImages.controlPlane.map {
             "\($0) other registry.k8s.io/\($0):v1.30.9 registry.k8s.io/\($0):v1.31.14"
         }
         return "[runs]\n\(CannedRestore.id)\n[packages]\n\(packages.asText)[files]\n/var/lib/kubelet/config.yaml\n"
@@ -221,6 +221,8 @@ struct PlanSceneFiles: RunbookFiles, SettingsFiles {
             "/srv/ops/everything.yaml": "kubelet: { set: { maxPods: 250 } }\nkubeProxy: { set: { mode: nftables } }",
             "/srv/ops/as-it-is.yaml": "kubelet: { set: { maxPods: 200 } }\nkubeProxy: { set: { mode: ipvs } }",
             "/srv/ops/threshold.yaml": "kubelet: { set: { evictionHard: { memory.available: 1Gi } } }",
+            "/srv/ops/reserved.yaml": "kubelet: { set: { kubeReserved: { memory: 1Gi } } }",
+            "/srv/ops/serving.yaml": "kubelet: { set: { serverTLSBootstrap: true } }",
             "/srv/ops/policy.yaml": "kubelet: { set: { cpuManagerPolicy: static } }",
             "/srv/ops/iptables.yaml": "kubeProxy: { remove: [mode] }",
         ]

@@ -46,6 +46,11 @@ struct SceneDecisionTests {
             let trial = try trial(for: item)
             let (verdict, text) = try await decision(on: kind, item, trial)
             #expect(verdict == item.is && text.contains(item.saying), "\(name): \(verdict): \(text)")
+            if let guess = Guess.allCases.first(where: { text.contains("add --ignore \($0.rawValue)") }) {
+                let (verdict, text) = try await decision(on: kind, item, trial, inputs: ["ignore": guess.rawValue])
+                #expect(["change", "warning", "open"].contains(verdict), "\(name), ignored: \(text)")
+                #expect(text.contains("ignored: ") && text.contains("[\(guess.rawValue)]"), "\(name): \(text)")
+            }
             #expect(trial.hosts.sentOnlyReads, "\(name)")
         }
     }
@@ -88,7 +93,12 @@ struct SceneDecisionTests {
         }
     }
 
-    private func decision(on kind: String, _ item: Case, _ trial: EngineTrial) async throws -> (String, String) {
+    private func decision(
+        on kind: String,
+        _ item: Case,
+        _ trial: EngineTrial,
+        inputs: [String: String] = [:]
+    ) async throws -> (String, String) {
         var views = StepServices()
         var contents = CannedContents(cluster: trial.cluster, summary: try .canned(item.snapshot))
         contents.further = item.saved ?? [:]
@@ -107,9 +117,9 @@ struct SceneDecisionTests {
         let isGate = trial.registry.gateSignatures[kind] != nil
         let stage = RunbookStage.toy(on: item.on ?? "controller", require: isGate ? [call] : [], isGate ? [] : [call])
         let plan: Plan
-        do { plan = try await trial.plan(.toy([stage]), without: item.without ?? [], views: views) } catch let wrong
-            as OperatorMessage
-        {
+        do {
+            plan = try await trial.plan(.toy([stage]), inputs: inputs, without: item.without ?? [], views: views)
+        } catch let wrong as OperatorMessage {
             return ("invalid", wrong.description)
         }
         if let gate = plan.stages[0].require.first {

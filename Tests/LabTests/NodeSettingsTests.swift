@@ -25,6 +25,7 @@ extension LabSuite {
                     "kubelet: { set: { authentication: { x509: { clientCAFile: /etc/ssl/certs/ca-certificates.crt } } } }",
                     5, "cannot be seen through the API"
                 ),
+                ("kubelet: { set: { serverTLSBootstrap: true } }", 5, "kubectl certificate approve csr-"),
                 ("kubelet: { set: { maxPods: 1 } }", 5, "reclaim resources"),
                 ("kubeProxy: { set: { mode: ipvs } }", 5, "kube-proxy ends on worker1"),
                 (

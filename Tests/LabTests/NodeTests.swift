@@ -121,6 +121,17 @@ extension LabSuite {
             let took = try await ContinuousClock().measure { try await controller.run(["node-join", lenient]) }
             Figure.note("node-join of a worker", took)
             try await expectWhole()
+            try await joinWithoutForwarding(controller)
+        }
+
+        /// The node becomes Ready although its pods are cut off, as behind a firewall that does not forward.
+        private func joinWithoutForwarding(_ controller: Controller) async throws {
+            try await controller.run(["node-remove", "host=worker2"])
+            try await lab.play("health-faults.sh", on: ["worker2"], "no-forwarding", "make")
+            try await controller.run(["node-join", lenient], code: 14, saying: "the pod on worker2 does not reach")
+            try await lab.play("health-faults.sh", on: ["worker2"], "no-forwarding", "undo")
+            let resumed = try await controller.resume()
+            #expect(resumed.code == 0 && resumed.output.contains("worker2 reaches other nodes"), "\(resumed)")
         }
 
         @Test("a join that dies leaves no learner, and can be tried again")

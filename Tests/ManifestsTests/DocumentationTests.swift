@@ -49,9 +49,10 @@ struct DocumentationTests {
             InventorySchema.notify, InventorySchema.webhook, InventorySchema.command, InventorySchema.ping,
             InventorySchema.ingress,
         ]
+        let hooks = InventorySchema.hook + InventorySchema.hookCommand
         let hosts = InventorySchema.host + [InventorySchema.hostKeyAlias] + InventorySchema.copy
         let known =
-            (InventorySchema.top(checks: StepCatalogue.checkNames) + hosts + InventorySchema.check).map(\.key)
+            (InventorySchema.top(checks: StepCatalogue.checkNames) + hosts + hooks + InventorySchema.check).map(\.key)
             + sections.flatMap(leaves)
         #expect(Set(try keys(documentedIn: "Inventory/README.md")) == Set(known))
     }
@@ -80,6 +81,8 @@ struct DocumentationTests {
             ("notify: { pings: [{ zzzzzzzzz: 1 }] }", InventorySchema.ping),
             ("backup: { verify: { zzzzzzzzz: 1 } }", InventorySchema.verification),
             ("backup: { copies: [{ zzzzzzzzz: 1 }] }", InventorySchema.copy),
+            ("hooks: [{ zzzzzzzzz: 1 }]", InventorySchema.hook),
+            ("hooks: [{ before: { zzzzzzzzz: 1 } }]", InventorySchema.hookCommand),
             ("masters: [{ zzzzzzzzz: 1 }]", InventorySchema.host),
             ("masters: [{ ssh: { zzzzzzzzz: 1 } }]", InventorySchema.ssh + [InventorySchema.hostKeyAlias]),
         ]

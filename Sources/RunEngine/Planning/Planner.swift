@@ -171,7 +171,7 @@ package struct Planner: Sendable {
         } else if isDeferred {
             decision = draft.step.reasonToSkip(in: cluster).map(Decision.noop) ?? .unknown(until: "its turn comes")
         } else {
-            decision = await Self.decision(of: draft.step, reader, draft.target)
+            decision = await TroubleWatch(reader).decision(of: draft.step, on: draft.target)
         }
         let traits = draft.step.traits
         let outlook: PlannedStep.Outlook =

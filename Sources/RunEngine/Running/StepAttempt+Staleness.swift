@@ -15,7 +15,7 @@ extension StepAttempt {
     /// for the rest the step has to decide again that it may act.
     func staleness() async -> Stale? {
         guard !planned.preconditions.isEmpty else { return nil }
-        let (decision, reader) = await decideNow()
+        let (decision, reader) = await decideAtItsTurn()
         var isPartlyCompared = false
         for wanted in planned.preconditions {
             let found = reader.preconditions.first { $0.host == wanted.host && $0.fact == wanted.fact }?.value

@@ -147,7 +147,7 @@ struct StepAttempt {
             }
         }
         if case .unknown = planned.decision {
-            switch await decideNow().decision {
+            switch await decideAtItsTurn().decision {
             case .noop(let reason), .warning(let reason, _):
                 try record(.skipped, reason, attempt: attempt)
                 return nil
@@ -175,14 +175,5 @@ struct StepAttempt {
                 duration: .zero
             )
         )
-    }
-
-    /// The verdict on facts read now, and the facts themselves.
-    func decideNow() async -> (decision: Decision, reader: RecordingFactReader) {
-        let cluster = executor.plan.cluster
-        let cache = FactCache(cluster: cluster, connections: link, parallel: executor.parallel, time: executor.time)
-        await cache.prefetch(typed.facts(on: target) + typed.sharedFacts(in: cluster))
-        let reader = RecordingFactReader(cluster: cluster, cache: cache, views: executor.services)
-        return (await Planner.decision(of: typed, reader, target), reader)
     }
 }

@@ -14,7 +14,7 @@ package struct APIServerReadiness: Fact {
 
     package init(of host: Host, in cluster: Cluster) { api = KubernetesAPI(on: host, in: cluster) }
 
-    package struct Value: Codable, Sendable, Hashable {
+    package struct Value: Codable, Sendable, Hashable, TroubleReporting {
         /// Why the API server is not healthy; nil if it is.
         package let problem: String?
         /// The uid of the namespace kube-system, equal on all masters of one cluster; empty when it cannot be read.
@@ -23,6 +23,8 @@ package struct APIServerReadiness: Fact {
         package let aggregated: [String]
         /// Aggregated APIs that do not answer, with the reason.
         package let silent: [String: String]
+        /// True if the problem is one that the next request may not have; nil otherwise.
+        var isPassing: Bool?
 
         package init(
             problem: String?,
@@ -35,6 +37,7 @@ package struct APIServerReadiness: Fact {
         }
 
         package var isReady: Bool { problem == nil }
+        package var trouble: Trouble? { isReady ? nil : isPassing == true ? .passing : .lasting }
     }
 
     package var command: RemoteCommand {
@@ -60,12 +63,14 @@ package struct APIServerReadiness: Fact {
         var silent: [String: String] = [:]
         let offered = try rows.about("api", columns: 3)
         for row in offered { silent[row[0]] = APIAnswer(isGood: row[1] == "ok", text: row[2]).problem(of: nil) }
-        return Value(
+        var value = Value(
             problem: problem,
             cluster: cluster.isGood ? cluster.text : "",
             aggregated: offered.map { $0[0] }.filter { silent[$0] == nil }.sorted(),
             silent: silent
         )
+        if [readyz, cluster, apis].first(where: { !$0.isGood })?.isPassing == true { value.isPassing = true }
+        return value
     }
 
     /// No change depends on this fact.
@@ -112,7 +117,7 @@ struct APIAnswer {
         if isRefused { return "connection refused" }
         if isForbidden { return "\(place)it is starting, or does not let the administrator ask (403)" }
         if text.contains("(Unauthorized)") { return "\(place)it does not know the administrator's certificate (401)" }
-        if ["(Timeout)", "Client.Timeout", "deadline exceeded"].contains(where: text.contains) {
+        if Self.timeouts.contains(where: text.contains) {
             return "\(place)no answer in time"
         }
         // `Error from server (ServiceUnavailable): …`, `Unable to connect to the server: …`

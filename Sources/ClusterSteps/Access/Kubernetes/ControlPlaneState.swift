@@ -14,7 +14,7 @@ struct ControlPlaneState: Fact {
         through = cluster.vipURL ?? ""
     }
 
-    struct Value: Codable, Sendable, Hashable {
+    struct Value: Codable, Sendable, Hashable, TroubleReporting {
         /// Reported by the running API server; empty if it does not answer.
         let version: String
         /// Why the kubelet is about to restart the API server; nil if `/livez` succeeds.
@@ -27,6 +27,10 @@ struct ControlPlaneState: Fact {
         let ages: [String: Int]
         /// Files that compete with the manifests; nil when there are none.
         let copies: [ManifestCopy]?
+        /// True if a request has failed in a way that the next one may not; nil otherwise.
+        var isPassing: Bool?
+
+        var trouble: Trouble? { isPassing == true ? .passing : nil }
     }
 
     var command: RemoteCommand {
@@ -40,6 +44,7 @@ struct ControlPlaneState: Fact {
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         let rows = try KubernetesRows(answer)
         let version = try APIAnswer("version", in: rows)
+        let livez = try APIAnswer("livez", in: rows)
         let vip = try rows.about("vip", columns: 2).isEmpty ? nil : APIAnswer("vip", in: rows)
         var ages: [String: Int] = [:]
         for row in try rows.about("age", columns: 2) {
@@ -49,14 +54,15 @@ struct ControlPlaneState: Fact {
         let copies = ManifestCopy.copies(among: try rows.about("manifest", columns: 3))
         return Value(
             version: version.isGood ? ProgramVersion(in: version.text)?.description ?? "" : "",
-            livez: try APIAnswer("livez", in: rows).problem(of: "/livez"),
+            livez: livez.problem(of: "/livez"),
             vip: vip?.problemOfVIP,
             images: Dictionary(
                 try rows.about("image", columns: 2).map { ($0[0], $0[1]) },
                 uniquingKeysWith: { first, _ in first }
             ),
             ages: ages,
-            copies: copies.isEmpty ? nil : copies
+            copies: copies.isEmpty ? nil : copies,
+            isPassing: version.isPassing || livez.isPassing || vip?.isPassing == true ? true : nil
         )
     }
 

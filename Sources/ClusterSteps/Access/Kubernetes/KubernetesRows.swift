@@ -15,7 +15,8 @@ struct KubernetesRows {
                 case 127: "there is no kubectl on this host"
                 default: KubernetesAPI.complaint(errorText) ?? "kubectl ended with \(answer.exitCode)"
                 }
-            throw OperatorMessage(.refused, why, next: APIAnswer.remedy)
+            let isPassing = answer.exitCode == 124 || APIAnswer(isGood: false, text: why).isPassing
+            throw OperatorMessage(.refused, why, next: APIAnswer.remedy).passing(if: isPassing)
         }
         var rows: [[String]] = []
         var list: (path: String, begin: Int)?

@@ -114,9 +114,9 @@ struct UpgradeKubeadm: Step {
         let images = seen.state.images.filter { $0.key.hasPrefix("kube-") }.values.map {
             $0.replacing(/(:[^:\/]*)?(@.*)?$/, with: "", maxReplacements: 1)
         }
-        try await facts.require(images: images.sorted().map { "\($0):\(version.tag)" }, on: target.name)
-        try await seen.skipped?.requireRepositories(on: target.name, facts)
-        var changes = seen.skipped?.changes ?? []
+        var changes = try await facts.require(images: images.sorted().map { "\($0):\(version.tag)" }, on: target.name)
+        changes += try await seen.skipped?.requireRepositories(on: target.name, facts) ?? []
+        changes += seen.skipped?.changes ?? []
         var actions = [seen.situation.remark].compactMap(\.self)
         var commands: [String] = []
         if seen.packages.version(of: "kubeadm") != version {

@@ -108,7 +108,7 @@ struct JoinNode: RepeatableStep {
             known["controlPlaneEndpoint"].map { $0.contains(":") ? $0 : $0.withPort(context.cluster.apiPort) }
             ?? api.master.clusterAddress.withPort(context.cluster.apiPort)
         let runtime = try await NewRuntime(on: host.name, context.facts).endpoint
-        return [
+        var files = [
             "config.yaml": KubeadmDocuments(host: host, cluster: context.cluster, version: version, runtime: runtime)
                 .join,
             // The rights of a bootstrap token, without one that stays in the cluster.
@@ -119,5 +119,10 @@ struct JoinNode: RepeatableStep {
                 context
             ),
         ]
+        if host.has(.master) {
+            let question = RemoteCommand(Script.controlPlaneProxies, [paths.kubernetes])
+            files["proxies"] = try await context.output(of: question, on: api.master) + "\n"
+        }
+        return files
     }
 }

@@ -153,12 +153,11 @@ struct PrepareNode: RepeatableStep {
         if let api {
             try await KubeletResolver(joining: target, through: api, facts).require(on: host.name, facts)
         }
-        let address = RepositoryURL(repository).ofMinor(wanted.version.minor)
-        if address.isFolder(of: wanted.version) {
-            try await facts.require(wanted.version, in: address, on: host.name)
+        if !repository.isEmpty {
+            changes += try await facts.require(wanted.version, in: RepositoryURL(repository), on: host.name)
         }
         let own = host.has(.master) ? ["\(wanted.registry)/kube-apiserver:\(wanted.version.tag)"] : []
-        try await facts.require(images: own + furtherImages(of: host), on: host.name)
+        changes += try await facts.require(images: own + furtherImages(of: host), on: host.name)
         return .change(
             changes + [setup.endpoint.change].compactMap(\.self) + [
                 PlannedChange(

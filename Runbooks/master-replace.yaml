@@ -77,7 +77,6 @@ stages:
   - name: Join
     on: masters
     serial: 1
-    compareHealth: true
     steps:
       - { uses: node.join, with: { ignorePreflightErrors: "${inputs.ignorePreflightErrors}" } }
 

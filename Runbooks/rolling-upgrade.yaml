@@ -113,7 +113,7 @@ stages:
     purpose: preparation
     steps:
       - uses: upgrade.remember
-      - { uses: upgrade.fetch, with: { version: "${inputs.version}", then: "${inputs.then}" } }
+      - { uses: upgrade.fetch, with: { version: "${inputs.version}", then: "${inputs.then}", ignorePreflightErrors: "${inputs.ignorePreflightErrors}" } }
 
   # The new programs are on the hosts now, so they can judge the flags themselves.
   - name: Rehearsal
@@ -159,6 +159,12 @@ stages:
       - { uses: kubeadm.upgrade, with: { version: "${inputs.version}", then: "${inputs.then}", pass: own, ignorePreflightErrors: "${inputs.ignorePreflightErrors}", acceptLoss: "${inputs.acceptLoss}" } }
     gate:
       - { uses: controlplane.ready, with: { version: "${inputs.version}", onlyAfter: kubeadm.upgrade } }
+
+  # If the stage above has upgraded them, they must work before the first master is drained.
+  - name: kube-proxy and CoreDNS before the kubelets
+    on: controller
+    steps:
+      - { uses: kubeadm.add-ons, with: { version: "${inputs.version}", then: "${inputs.then}", pass: own } }
 
   # Before the last hop, a kubelet is upgraded only if the next one would leave it too far behind.
   - name: Kubelets of the masters

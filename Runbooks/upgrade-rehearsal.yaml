@@ -39,7 +39,7 @@ stages:
   - name: Download
     on: masters:workers
     steps:
-      - { uses: upgrade.fetch, with: { version: "${inputs.version}", then: "${inputs.then}", required: true } }
+      - { uses: upgrade.fetch, with: { version: "${inputs.version}", then: "${inputs.then}", ignorePreflightErrors: "${inputs.ignorePreflightErrors}", required: true } }
 
   - name: Backup
     purpose: preparation

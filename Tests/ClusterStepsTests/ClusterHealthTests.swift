@@ -96,15 +96,16 @@ struct ClusterHealthTests {
     }
 
     @Test(
-        "a dead VIP is an outage, whoever should carry it, unless another host gets an answer",
+        "a dead VIP is an outage, whoever should carry it, if another host gets no answer either",
         arguments: ["Hs", ""]
     )
     func deadVIP(balancers: String) {
-        let dead = Scene(balancers: balancers, through: "no answer in time").health
+        let dead = Scene(balancers: balancers, through: "no answer in time", isServedFromAfar: false).health
         #expect(dead.down.map(\.what) == ["no API server answers through the VIP 10.0.3.100: no answer in time"])
         #expect(dead.exitCode == .refused && dead.spareMasters == 0)
         let hairpin = Scene(balancers: balancers, through: "no answer in time", isServedFromAfar: true).health
         #expect(hairpin.verdict == .degraded && hairpin.wrong.map(\.part) == [.vip])
+        #expect(Scene(balancers: balancers, through: "no answer in time").health.verdict == .degraded)
     }
 
     @Test("external etcd does not limit how many masters can be lost")

@@ -29,6 +29,14 @@ struct HealthSnapshotTests {
         #expect(worse(HealthScene(balancers: "Hx"), than: HealthScene(away: ["lb2"])).isEmpty)
     }
 
+    @Test("leases that expire under an older alarm of etcd are not worse")
+    func alarm() {
+        let expired = HealthSnapshot(findings: [HealthSnapshot.Finding(FindingName(.scheduler), .down, "no leader")])
+        let full = HealthScene(change: { $0[0].alarms = [EtcdAlarm(kind: "NOSPACE", member: 0x1)] })
+        #expect(expired.findings(newSince: snapshot(full)).isEmpty)
+        #expect(expired.findings(newSince: snapshot(HealthScene())) == expired.findings)
+    }
+
     @Test("a part that can no longer be checked is unknown, not down")
     func unknown() {
         let findings = snapshot(HealthScene(unseen: ["master2": .api])).findings(newSince: snapshot(HealthScene()))

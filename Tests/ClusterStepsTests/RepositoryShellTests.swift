@@ -95,6 +95,19 @@ struct RepositoryShellTests {
         #expect(moved.text == new + "\n" && RepositoryURL(old).ofMinor(34).withLogin == new)
     }
 
+    @Test("of two repositories that look like Kubernetes', the one that has kubeadm is used")
+    func lookalike() async throws {
+        let tree = try makeHost()
+        defer { tree.remove() }
+        try tree.write("/mirror/k8s/tools/1.31/Packages", "")
+        try tree.write("/etc/apt/sources.list.d/a.list", "deb [trusted=yes] file:@/mirror/k8s/tools/1.31/ /\n")
+        let own = "/etc/apt/sources.list.d/b.list"
+        try tree.write(own, "deb [trusted=yes] file:@/mirror/repository/kubernetes-v1.31/ /\n")
+        _ = try await tree.run(RemoteCommand("apt-get update"))
+        let found = try KubernetesRepository().parse(try await tree.run(KubernetesRepository().command))
+        #expect(found.entries.count == 2 && found.entry(toward: 32)?.file.hasSuffix(own) == true)
+    }
+
     @Test("with dnf, another repository without a cache does not hide the versions")
     func uncached() async throws {
         let tree = try HostTree(try #require(HostName("worker1")))

@@ -51,7 +51,7 @@ private final class HookTrial: HostConnections {
     func drop(_ host: HostName) async {}
 
     /// The hook's steps around one that reads, and exits with `code`.
-    func plan(workEndingWith code: Int = 0) async throws -> Plan {
+    func plan(workEndingWith code: Int = 0, onFailure: RunbookStage.FailurePolicy = .hold) async throws -> Plan {
         let place = ClusterModel.SourceLocation(file: "own.yaml", line: 1, column: 1)
         let work: [String: JSONValue] = ["script": .string("exit \(code)"), "changes": .bool(false)]
         let calls = ["hook.wait", "hook.before", "shell.run", "hook.after"].map {
@@ -63,7 +63,7 @@ private final class HookTrial: HostConnections {
         }
         return try await planner.plan(
             Planner.Request(
-                runbook: .toy([.toy(on: "workers", calls)]),
+                runbook: .toy([.toy(on: "workers", onFailure: onFailure, calls)]),
                 inputs: [:],
                 bindings: PlanBindings(inventory: "sha256:i", runbook: "sha256:r", knownHosts: "sha256:k"),
                 program: "rollbook test",
@@ -164,6 +164,30 @@ struct HookRunTests {
         #expect(ending?.problems.map(\.place) == ["worker1/hook.after"])
     }
 
+    @Test("a 'before' that always fails is skipped by the name that its message gives")
+    func skipped() async throws {
+        let hooks = try HookTrial(on: .host, before: "exit 3")
+        let plan = try await hooks.plan()
+        var (ending, journal) = try await hooks.start(plan)
+        #expect(ending?.problems.first?.next?.hasSuffix("--ignore hook/own/before") == true)
+        journal = try hooks.trial.resumed(journal, of: plan)
+        try journal.note(HealthHistory.note(ignoring: ["hook/own/before"]))
+        var executor = hooks.executor(plan, journal, earlier: journal.records)
+        executor.retry = Set(plan.steps.filter { $0.kind == "hook.before" }.map(\.id))
+        ending = try await executor.execute()
+        #expect(ending?.exitCode == .done && hooks.changes == ["before", "after"])
+    }
+
+    @Test("a stage that allows failures leaves the run held while an 'after' is missing")
+    func toleratedFailure() async throws {
+        let hooks = try HookTrial(on: .controller)
+        let plan = try await hooks.plan(workEndingWith: 1, onFailure: .continue)
+        var (ending, journal) = try await hooks.start(plan)
+        #expect(ending?.result == .held && hooks.changes == ["before"])
+        ending = try await hooks.reopen(plan, &journal).abandon()
+        #expect(ending?.result == .abandoned && hooks.changes == ["before", "after"])
+    }
+
     @Test("an outcome that the admin machine has lost stays unknown")
     func lost() async throws {
         let hooks = try HookTrial(
@@ -175,6 +199,7 @@ struct HookRunTests {
         #expect(ending?.exitCode == .outcomeUnknown)
         ending = try await hooks.reopen(plan, &journal).abandon()
         #expect(ending?.problems.first?.next?.hasPrefix("rollbook resolve") == true && hooks.changes == ["before"])
+        #expect(ending?.problems.last?.event.hasSuffix("hook.after has not run yet") == true)
     }
 
     @Test("a command gets its variables, and is stopped at its timeout")

@@ -29,15 +29,15 @@ struct MonitoringFilesTests {
         #expect(try GoldenFile(golden).difference(from: Array(text.utf8)) == nil)
     }
 
-    @Test("no job of the operator's is closed by default, or looks like one of etcd's mixin")
+    @Test("closed ports can be left out, and no job looks like one of etcd's mixin")
     func besideOtherRules() throws {
         func parts(_ arguments: String...) throws -> [String] {
             let closed = try MonitoringCommand.parse(["--controller", "a:1"] + arguments).closedParts
             return ScrapeJob.all(in: .sample(), balancerPort: 1, controller: "a:1", closed: closed).map(\.part)
         }
-        #expect(try parts("--format", "operator") == ["api-server", "controller"])
+        #expect(try parts("--format", "operator", "--opened", "none") == ["api-server", "controller"])
         #expect(try parts("--format", "operator", "--opened", "etcd") == ["etcd", "api-server", "controller"])
-        #expect(try parts("--format", "operator", "--opened", "all") == parts())
+        #expect(try parts("--format", "operator").count == 6)
         #expect(throws: (any Error).self) { try parts("--opened", "haproxy") }
 
         let id = try #require(ClusterID("external-etcd"))

@@ -72,8 +72,22 @@ extension HookStep {
         ]
     }
 
+    /// The name with which `--ignore` skips the command that has this key in the inventory.
+    private func ignoredName(ofCommand key: String) -> String { "\(HostHook.ignorePrefix)\(name)/\(key)" }
+
+    private func ignoredNote(ofCommand key: String) -> String { "the '\(key)' command of hook \(name) is ignored" }
+
+    func decide(onCommand key: String, _ facts: any FactReader) throws -> Decision {
+        if facts.ignored.names.contains(ignoredName(ofCommand: key)) { return .warning(ignoredNote(ofCommand: key)) }
+        return try change("run the '\(key)' command", in: facts.cluster)
+    }
+
     /// Runs the command at most once; `state` says what a failure leaves behind.
-    func runOnce(_ context: StepContext, state: String) async throws -> RunShell.Output {
+    func runOnce(command key: String, _ context: StepContext, state: String) async throws -> RunShell.Output {
+        // A command that has started is still waited for.
+        if !context.isAttaching, context.facts.ignored.names.contains(ignoredName(ofCommand: key)) {
+            return RunShell.Output(output: ignoredNote(ofCommand: key), errorOutput: "")
+        }
         let command = try command(in: context.cluster)
         let seconds = "\(command.timeout.components.seconds)"
         let operation = RemoteCommand(Script.runHook, [seconds] + (try invocation(of: command, context)))
@@ -83,6 +97,9 @@ extension HookStep {
             deadline: command.timeout + .seconds(30)
         )
         let subject = "the command of hook \(name) \(command.place)"
+        let next =
+            "fix the cause, then rollbook resume \(context.run) --retry \(context.step); "
+            + "to skip this command for all remaining hosts, add --ignore \(ignoredName(ofCommand: key))"
         switch outcome.exitCode {
         case 0:
             return RunShell.Output(
@@ -91,10 +108,10 @@ extension HookStep {
             )
         case 124:
             let event = "\(subject) was stopped at its timeout of \(command.timeout.brief): \(outcome.lastLine)"
-            throw OperatorMessage(.deadline, event, state: state)
+            throw OperatorMessage(.deadline, event, state: state, next: next)
         default:
             let event = "\(subject) ended with \(outcome.exitCode): \(outcome.lastLine)"
-            throw OperatorMessage(.stepFailed, event, state: state)
+            throw OperatorMessage(.stepFailed, event, state: state, next: next)
         }
     }
 

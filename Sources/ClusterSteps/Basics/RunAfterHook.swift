@@ -15,11 +15,11 @@ struct RunAfterHook: HookStep {
     static func command(of hook: HostHook) -> HostHook.Command? { hook.after }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        try change("run the 'after' command", in: target.cluster)
+        try decide(onCommand: "after", facts)
     }
 
     func perform(_ context: StepContext) async throws -> RunShell.Output {
-        try await runOnce(context, state: "What the hook changed for this host may still be in place")
+        try await runOnce(command: "after", context, state: "What the hook changed for this host may still be in place")
     }
 
     func probe(_ context: StepContext) async throws -> Probe<RunShell.Output> { lostOutcome }

@@ -14,11 +14,12 @@ struct RunBeforeHook: HookStep {
     static func command(of hook: HostHook) -> HostHook.Command? { hook.before }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        try change("run the 'before' command", in: target.cluster)
+        try decide(onCommand: "before", facts)
     }
 
     func perform(_ context: StepContext) async throws -> RunShell.Output {
         try await runOnce(
+            command: "before",
             context,
             state: "The host has not left service, but the command may have done a part of its work"
         )

@@ -38,16 +38,13 @@ struct MonitoringCommand: ParsableCommand {
     @Option(
         help: ArgumentHelp(
             "Parts whose metrics ports you have opened: \(ScrapeJob.closedParts.joined(separator: ", ")), all or none; "
-                + "separated by commas (else all, or none with --format operator).",
+                + "separated by commas. The others get no scrape job.",
             valueName: "parts"
         )
     )
-    var opened: String?
+    var opened = "all"
 
-    private var openedParts: [String] {
-        // kube-prometheus-stack raises TargetDown for every job that it cannot scrape.
-        (opened ?? (form == .operator ? "none" : "all")).split(separator: ",").map(String.init)
-    }
+    private var openedParts: [String] { opened.split(separator: ",").map(String.init) }
 
     /// The parts that get no scrape job.
     var closedParts: [String] {
@@ -97,10 +94,6 @@ struct MonitoringCommand: ParsableCommand {
             labels: try assigned(labels, "--label")
         )
         let parts = part.map { [$0] } ?? [.scrape, .rules]
-        let isNoteDue = parts.contains(.scrape) && opened == nil && !closedParts.isEmpty
-        let note =
-            isNoteDue
-            ? "# Without \(closedParts.joined(separator: ", ")): open their ports, then add --opened all.\n" : ""
-        try Terminal.machineAnswer(note + parts.map(files.text).joined(separator: "\n---\n"))
+        try Terminal.machineAnswer(parts.map(files.text).joined(separator: "\n---\n"))
     }
 }

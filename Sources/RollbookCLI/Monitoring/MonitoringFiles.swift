@@ -50,7 +50,8 @@ struct MonitoringFiles {
                 job.isOfController
                 ? "rollbook: \(id)" : "cluster: \(id), part: \(job.part), host: \(target.host.quoted)"
             // Prometheus Operator would name the job after the resource, which keeps its name so that kubectl apply replaces it.
-            let name = form == .operator ? "job: \(job.name(in: cluster.id).quoted), " : ""
+            let isRenamed = form == .operator && job.name(in: cluster.id) != job.plainName(in: cluster.id)
+            let name = isRenamed ? "job: \(job.name(in: cluster.id).quoted), " : ""
             return "  - { targets: [\(target.address.quoted)], labels: { \(name)\(labels) } }"
         }
     }

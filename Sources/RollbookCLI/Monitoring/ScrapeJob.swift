@@ -27,7 +27,9 @@ struct ScrapeJob {
     ///
     /// The alerts of etcd's mixin, which kube-prometheus-stack includes, apply to every job with "etcd" in its name. They would
     /// take each value of `host` for a cluster with one member.
-    func name(in cluster: ClusterID) -> String { "rollbook-\(cluster)-\(part)".replacing("etcd", with: "store") }
+    func name(in cluster: ClusterID) -> String { plainName(in: cluster).replacing("etcd", with: "store") }
+
+    func plainName(in cluster: ClusterID) -> String { "rollbook-\(cluster)-\(part)" }
 
     /// The jobs that have targets, except those of the parts that are `closed`.
     static func all(in cluster: Cluster, balancerPort: Int, controller: String, closed: [String] = []) -> [ScrapeJob] {

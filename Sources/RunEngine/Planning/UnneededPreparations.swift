@@ -11,12 +11,17 @@ extension Planner {
         let pairs = zip(steps, traits)
         let served = pairs.filter { $1.purpose == nil }.map(\.0)
         let idle = Set(served.map(\.host)).subtracting(served.filter { !$0.decision.isNothingToDo }.map(\.host))
+        // These restorations have found something that an earlier run left, so that run has not closed its pairs either.
+        let leftovers = pairs.filter { step, traits in
+            traits.purpose == .restoration && traits.pairing == nil && !step.decision.isNothingToDo
+                && !step.decision.isDecidedLater
+        }
+        let leftOut = Set(leftovers.map(\.0.host))
         return pairs.map { step, traits in
             guard let purpose = traits.purpose, idle.contains(step.host), !step.decision.isNothingToDo else {
                 return step
             }
-            // Other restorations stay, because they have found something that an earlier run left.
-            guard purpose == .preparation || traits.pairing != nil || step.decision.isDecidedLater else { return step }
+            if purpose == .restoration, leftOut.contains(step.host), !step.decision.isDecidedLater { return step }
             return step.withNothingToDo(because: "there is nothing to prepare it for")
         }
     }

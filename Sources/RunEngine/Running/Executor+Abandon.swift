@@ -21,7 +21,7 @@ extension Executor {
 
     private func rollBack() async throws -> Ending {
         let unknown = try await findOutcomes()
-        guard unknown.isEmpty else { return try await end(unknown, isHeld: true) }
+        guard unknown.isEmpty else { return try await holdRollback(unknown) }
         var stopped: [HostName: OperatorMessage] = [:]
         var kept: [OperatorMessage] = []
         var outageHasEnded = false
@@ -29,7 +29,7 @@ extension Executor {
             if stop.requested != nil { return try await end([], isHeld: true) }
             guard let known = journal.state[step.id] else { continue }
             if let closing = unfinishedClosing(of: step), let failure = try await close(step, with: closing) {
-                guard failure.code == .partial else { return try await end([failure], isHeld: true) }
+                guard failure.code == .partial else { return try await holdRollback([failure]) }
                 kept.append(failure)
             }
             switch step.reversal {
@@ -52,13 +52,30 @@ extension Executor {
                 guard known.phase == .ok, !outageHasEnded || step.outage == true else { continue }
                 if stopped[step.host] != nil, try isGround(step) { continue }
                 guard let failure = try await undo(step, known) else { continue }
-                guard failure.code == .partial else { return try await end([failure], isHeld: true) }
+                guard failure.code == .partial else { return try await holdRollback([failure]) }
                 kept.append(failure)
             }
         }
         let left = plan.cluster.hosts.compactMap { stopped[$0.name] } + kept
         return try await finish(.abandoned, ExitCode.mostSevere(left.map(\.code)), left)
     }
+
+    /// Stops the rollback, and names the closing steps that it has not reached, because their host may never come back.
+    private func holdRollback(_ problems: [OperatorMessage]) async throws -> Ending {
+        let left = unfinishedClosings.filter { journal.state[$0.id]?.intent == nil }.map { closing in
+            OperatorMessage(
+                .partial,
+                at: "\(closing.host)/\(closing.kind)",
+                "step \(closing.id) has not run yet",
+                next:
+                    "if \(closing.host) does not come back, run the step's command by hand; the inventory's hooks have it"
+            )
+        }
+        return try await end(problems + left, isHeld: true)
+    }
+
+    /// The steps that still have to close what others have opened.
+    var unfinishedClosings: [PlannedStep] { plan.steps.compactMap(unfinishedClosing) }
 
     /// Whether later steps on the host may depend on this step.
     private func isGround(_ step: PlannedStep) throws -> Bool {

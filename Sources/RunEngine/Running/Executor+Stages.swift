@@ -30,7 +30,8 @@ extension Executor {
             return try await end(problems + [closed], isHeld: true)
         }
         if let worse = try await watch.compareAtEnd() { problems.append(worse) }
-        return try await end(problems, isHeld: false)
+        // A run that has ended can be neither resumed nor abandoned, so nothing would run a step that is still owed.
+        return try await end(problems, isHeld: !unfinishedClosings.isEmpty)
     }
 
     /// Whether something of a stage is left to do.

@@ -124,7 +124,7 @@ struct HealthWatch: Sendable {
             if unused == nil { unused = await check() }
             guard let now = unused.take() else { return nil }
             try Task.checkCancellation()
-            let worse = now.findings(newSince: before, ignoring: excused).filter { $0.state != .warning }
+            let worse = now.findings(newSince: before, ignoring: excused).filter(countsAsDamage)
             if worse.isEmpty {
                 goodChecksNeeded -= 1
                 if goodChecksNeeded == 0 {
@@ -139,6 +139,13 @@ struct HealthWatch: Sendable {
             }
             try await executor.time.sleep(for: Self.pause)
         }
+    }
+
+    private func countsAsDamage(_ finding: HealthSnapshot.Finding) -> Bool {
+        guard finding.state != .warning else { return false }
+        guard let host = finding.name.host, plan.cluster.host(named: host) == nil else { return true }
+        // A restore brings back the Nodes of hosts that have left the cluster since the backup.
+        return !plan.steps.contains { $0.outage == true }
     }
 
     private var allHosts: Set<HostName> { Set(plan.cluster.hosts.map(\.name)).subtracting(plan.without ?? []) }

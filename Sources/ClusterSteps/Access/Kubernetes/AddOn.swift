@@ -160,9 +160,11 @@ struct AddOn: Sendable {
     }
 
     /// The image that an upgraded add-on gets: kubeadm's, from the operator's own repository if there is one.
-    var newImage: Image {
+    var newImage: Image { image(inPlaceOf: image(in: workload.written)) }
+
+    func image(inPlaceOf written: Image) -> Image {
         let live = image(in: workload.live)
-        var new = image(in: workload.written)
+        var new = written
         guard hasOwnRepository else { return new }
         new.repository = live.repository
         // CoreDNS's tags on Docker Hub have no `v`.

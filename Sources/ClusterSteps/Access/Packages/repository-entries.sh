@@ -28,9 +28,10 @@ minor_awk='
 entry_awk=$minor_awk'
     function bare(u) { sub(/^[a-z+]*:\/*([^\/]*@)?/, "", u); sub(/\/*$/, "", u); return u }
     function ours(u, m,   i, count, source) {
-        if (u ~ /addons:|cri-o|apt\.kubernetes\.io|packages\.cloud\.google\.com/) return 0
+        if (u ~ /addons:|cri-?o([^a-z]|$)|apt\.kubernetes\.io|packages\.cloud\.google\.com/) return 0
         count = split(sources, source, " ")
         for (i = 1; i <= count; i++) if (source[i] == id || bare(source[i]) == bare(u)) return 1
+        if (count) return 0
         return u ~ /pkgs\.k8s\.io|core:\/(stable|prerelease):|kubernetes|k8s/ || ((f " " id " " suite) ~ /kube|k8s/ && m != "-")
     }
     function tell(u,   m) {
@@ -86,7 +87,7 @@ entry_awk=$minor_awk'
     END { flush() }
 '
 entry_kind() { case $1 in *.repo) kind=repo ;; *.sources) kind=sources ;; *) kind=list ;; esac; }
-# SOURCES: addresses or ids that count whatever they are called.
+# SOURCES: the addresses or ids that count, whatever they are called; empty to choose by name.
 entries_among() {
     sources=$1
     case $pm in
@@ -105,7 +106,12 @@ sources_of_kubeadm() {
     dnf) timeout 5 dnf -q --cacheonly "$all" repoquery --installed --qf '%{from_repo}\n' kubeadm ;;
     esac 2>/dev/null | sort -u | tr '\n' ' '
 }
-entries() { entries_among '' | grep . || entries_among "$(sources_of_kubeadm)"; }
+# Of two entries for one minor version, callers use the first.
+entries() (
+    named=$(entries_among '')
+    if [ -n "$named" ] && [ -z "$(printf '%s\n' "$named" | awk 'seen[$3]++')" ]; then printf '%s\n' "$named"; exit 0; fi
+    { entries_among "$(sources_of_kubeadm)"; printf '%s\n' "$named"; } | awk 'NF && !seen[$0]++'
+)
 edited_entry() {
     entry_kind "$2"
     awk -v kind="$kind" -v mode="$1" -v old="$3" -v new="$4" -v old_suite="${5:--}" -v new_suite="${6:--}" "$entry_awk" "$2"

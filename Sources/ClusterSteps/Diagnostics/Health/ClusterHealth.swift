@@ -99,8 +99,9 @@ package struct ClusterHealth: Sendable {
         silences: Silences = Silences()
     ) {
         let isServedUnseen = isServedFromAfar == true && observations.vipAnswers == nil
-        // Some external load balancers do not serve their own backends, so another host may overrule the masters.
-        let isVIPDead = observations.isVIPSilent && isServedFromAfar != true
+        // Some external load balancers do not serve their own backends, so another host must confirm what the masters say.
+        let hasOnlyMasters = cluster.hosts(in: .loadBalancer).isEmpty && cluster.hosts(in: .worker).isEmpty
+        let isVIPDead = observations.isVIPSilent && (isServedFromAfar == false || hasOnlyMasters)
         func isOutOfSight(_ seen: HostObservation) -> Bool { seen.isClosed || isServedUnseen && seen.failure != nil }
         self.cluster = cluster
         self.observations = observations

@@ -3,6 +3,10 @@ import ClusterModel
 extension HealthSnapshot {
     /// If one of these parts is down, nothing else on its host can be expected to work.
     private static let foundations: Set<HealthPart> = [.host, .runtime, .kubelet, .node]
+    /// While etcd has an alarm, it takes no writes. Leases then expire and Nodes go stale, whatever a run does.
+    private static let inNeedOfWrites: [HealthPart] = [
+        .scheduler, .controllerManager, .node, .nodeCondition, .capacity, .systemPods, .pendingPods, .podNetwork,
+    ]
 
     init(_ health: ClusterHealth, asked: Set<HostName>, silences: Silences) {
         let found = health.findings.filter { finding in
@@ -15,16 +19,18 @@ extension HealthSnapshot {
 
         let failedHosts = found.filter { Self.foundations.contains($0.part) }.compactMap(\.host)
         // A broken Deployment stays broken when a drain moves its pod to another node.
-        let moving = (causes.flatMap(\.cause.findings) + starting).filter(\.movesWithPods).map(\.name.onAnyHost)
+        let ofPods = causes.filter { !Self.foundations.contains($0.cause.findings[0].part) }.flatMap(\.findings)
+        let moving = (ofPods + starting).filter(\.movesWithPods).map(\.name.onAnyHost)
         // If the node is at fault, every pod that a drain sends there fails too; if the pod is, it fails on its next node.
         let sandboxes = (found + starting).filter { $0.part == .podNetwork }.flatMap { finding in
             [FindingName(.podNetwork, on: finding.host), finding.name.onAnyHost]
         }
         let unchecked = health.observations.flatMap(\.unchecked) + (health.kubernetes?.unchecked ?? [])
+        let stale = found.contains(where: \.isAlarm) ? Self.inNeedOfWrites.map { FindingName($0) } : []
         self.init(
             findings: ordered.map { Finding($0.name, $0.state, $0.what) }
                 + starting.map { Finding($0.name, .starting, $0.what) },
-            unverified: (failedHosts.map { FindingName(nil, on: $0) } + moving + sandboxes + unchecked).uniqued
+            unverified: (failedHosts.map { FindingName(nil, on: $0) } + moving + sandboxes + unchecked + stale).uniqued
         )
     }
 }
@@ -32,10 +38,11 @@ extension HealthSnapshot {
 extension HealthFinding {
     fileprivate var name: FindingName { FindingName(part, subject: subject, on: host) }
 
+    fileprivate var isAlarm: Bool { part == .etcdMembers && subject == Suspect.alarmSubject }
+
     fileprivate var state: HealthSnapshot.Finding.State {
         if part == .unseen { return .unknown }
         // `health` rates these as wrong because all processes run, but clients, writes or pods already fail.
-        let isAlarm = part == .etcdMembers && subject == Suspect.alarmSubject
         return severity == .down || isAlarm || part == .vip || part == .nodeCondition ? .down : .warning
     }
 }

@@ -39,11 +39,8 @@ struct SupplyRules {
                     needed += images.ofControlPlane(hop)
                     needed += await images.listed(for: hop, on: node.name, facts).values.sorted()
                     await checkUnusedImages(of: hop, on: node.name, facts, &readiness)
-                } else if let master = masters.first,
-                    let dns = await images.listed(for: hop, on: master.name, facts)["coredns"]
-                {
-                    needed.append(dns)
                 }
+                if let master = masters.first { needed += await images.ofCoreDNS(hop, asking: master.name, facts) }
                 guard let lack = await facts.lack(of: needed, on: node.name) else { continue }
                 readiness.refuse(name(.missingImage, hop), on: node.name, lack.text, next: lack.next)
             }

@@ -82,7 +82,9 @@ struct RevertNode: RepeatableStep {
         guard let kubeadm = record.packages["kubeadm"], let minor = now.entry(toward: kubeadm.minor)?.minor else {
             return nil
         }
-        return minor == kubeadm.minor || now.offered.contains(kubeadm) ? nil : kubeadm
+        // dnf and zypper also list the installed version, which proves nothing about the repository.
+        let isOffered = now.manager == .apt && now.offered.contains(kubeadm)
+        return minor == kubeadm.minor || isOffered ? nil : kubeadm
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {

@@ -14,6 +14,7 @@ struct FetchUpgrade: RepeatableStep {
     @Parameter("the version to upgrade to") var version: KubernetesVersion
     @Parameter("\(LaterMinors.help); the binaries of the last one are fetched too") var then: [String] = []
     @Parameter("true: fail if an image cannot be pulled; false: only add a note") var required = false
+    @Parameter("the value that kubeadm.upgrade will get") var ignorePreflightErrors: [String] = []
 
     func facts(on target: StepTarget) -> [FactRequest] { [FactRequest(KubernetesPackages(), on: target.name)] }
 
@@ -34,8 +35,8 @@ struct FetchUpgrade: RepeatableStep {
     func perform(_ context: StepContext) async throws -> StepNote {
         let host = try context.target.requiredHost
         let facts = context.freshFacts()
-        let api = try await KubernetesAPI.chosen(facts, takingTurns: true)
-        let images = try await UpgradeImages(toward: version, api, facts)
+        let api = try await KubernetesAPI.chosen(facts, avoiding: host.name, orItself: true, takingTurns: true)
+        let images = try await UpgradeImages(toward: version, ignoringChecks: ignorePreflightErrors, api, facts)
         let isMaster = host.has(.master)
         let tested = [version, try destination].uniqued
         // The kubeadm of each minor version names the images that a master needs for it.
@@ -44,9 +45,10 @@ struct FetchUpgrade: RepeatableStep {
         context.progress("downloading packages and images")
         let arguments = [
             FetchedPrograms.folder, versions.map(\.description).joined(separator: " "),
-            images.settings(for: version).configuration, isMaster ? images.chosenByKubeadm.joined(separator: "|") : "",
+            images.settings(for: version).configuration, images.toPull(on: host).joined(separator: "|"),
         ]
-        let named = images.ofEveryNode(version) + (isMaster ? tested.flatMap(images.ofControlPlane) : [])
+        let ofMaster = tested.flatMap(images.ofControlPlane) + images.ofUnusedProxy(version)
+        let named = images.ofEveryNode(version) + (isMaster ? ofMaster : [])
         let output: SectionedOutput
         do {
             let command = RemoteCommand(Script.fetchUpgrade, arguments + named)
@@ -57,7 +59,8 @@ struct FetchUpgrade: RepeatableStep {
             return note(about: [reason], on: host)
         }
         // The script ends early if a disk is too full.
-        let unpulled = (try? output.lines("images")) ?? []
+        var unpulled = (try? output.lines("images")) ?? []
+        if let problem = images.problem { unpulled.append("the images of kube-proxy and CoreDNS (\(problem))") }
         if required, !unpulled.isEmpty {
             _ = try facts.ignored.warning(
                 orRefusal: .missingImage,

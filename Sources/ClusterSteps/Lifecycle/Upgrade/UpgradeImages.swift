@@ -23,10 +23,14 @@ struct UpgradeImages {
     private let cluster: KubeadmImages
     /// Where the nodes get kube-proxy's image; nil if the upgrade leaves kube-proxy alone.
     private let proxyRepository: String?
-    /// The names of the images that the masters need, and whose tags only kubeadm knows.
-    let chosenByKubeadm: [String]
-    /// The add-ons whose images kubeadm pulls on the masters, although the upgrade will not run these images.
-    private let pulledInVain: [AddOn.Name]
+    /// Nil if the upgrade leaves CoreDNS alone; one that is newer than the old kubeadm's may be older than the new kubeadm's.
+    private let coreDNS: AddOn?
+    /// The names of the images that only masters need, and whose tags only kubeadm knows.
+    private let chosenByKubeadm: [String]
+    /// The add-ons whose images kubeadm pulls on the masters, even if the cluster will not run these images.
+    private let pulledByKubeadm: [AddOn.Name]
+    /// Why the add-ons could not be read; then none of them counts as upgraded.
+    private(set) var problem: String?
 
     /// `ignored` are the preflight checks that kubeadm ignores; `ImagePull` also pulls images that nothing runs.
     init(
@@ -37,19 +41,26 @@ struct UpgradeImages {
     ) async throws {
         let configuration = BlockYAML(try await ConfigMapText.kubeadm(api).read(facts))
         cluster = try KubeadmImages(configuration, registry: "registry.k8s.io")
-        // If the add-ons cannot be read, none counts as upgraded; the check of the add-ons reports that.
-        let upgraded = ((try? await AddOn.all(at: version, api, facts)) ?? []).filter(\.isUpgraded)
-        let usual = upgraded.filter { !$0.hasOwnRepository }.map(\.name)
-        proxyRepository = upgraded.first { $0.name == .kubeProxy }?.newImage.repository
+        var addOns: [AddOn] = []
+        do { addOns = try await AddOn.all(at: version, api, facts) } catch {
+            problem = AddOnUpgrade.reason(of: error)
+        }
+        proxyRepository = addOns.first { $0.name == .kubeProxy && $0.isUpgraded }?.newImage.repository
+        coreDNS = addOns.first { $0.name == .coreDNS && ($0.isUpgraded || $0.standing == .newer) }
 
         let pullsAll = !ignored.contains { ["all", "imagepull"].contains($0.lowercased()) }
-        let needs = [
-            "coredns": usual.contains(.coreDNS), "etcd": facts.cluster.topology == .stacked, "pause": pullsAll,
-        ]
+        let needs = ["etcd": facts.cluster.topology == .stacked, "pause": pullsAll]
         chosenByKubeadm = needs.filter(\.value).keys.sorted()
-        pulledInVain = AddOn.Name.allCases.filter {
-            pullsAll && !usual.contains($0) && configuration[$0 == .coreDNS ? "dns" : "proxy", "disabled"] != "true"
+        pulledByKubeadm = AddOn.Name.allCases.filter {
+            pullsAll && configuration[$0 == .coreDNS ? "dns" : "proxy", "disabled"] != "true"
         }
+    }
+
+    /// The names of the images of kubeadm's list that a node pulls in advance.
+    func toPull(on node: Host) -> [String] {
+        let mayRunDNS = coreDNS.map { $0.isUpgraded && !$0.hasOwnRepository } ?? false
+        guard node.has(.master) else { return mayRunDNS ? ["coredns"] : [] }
+        return chosenByKubeadm + (mayRunDNS || pulledByKubeadm.contains(.coreDNS) ? ["coredns"] : [])
     }
 
     func settings(for version: KubernetesVersion) -> KubeadmImages {
@@ -72,11 +83,28 @@ struct UpgradeImages {
         await listed(chosenByKubeadm, for: version, on: master, facts)
     }
 
+    /// The image that CoreDNS gets; none if it keeps its image, or until that version's kubeadm is on the master.
+    func ofCoreDNS(_ version: KubernetesVersion, asking master: HostName, _ facts: any FactReader) async -> [String] {
+        guard let coreDNS, let listed = await listed(["coredns"], for: version, on: master, facts)["coredns"] else {
+            return []
+        }
+        let new = coreDNS.image(inPlaceOf: AddOn.Image(listed))
+        if let own = coreDNS.image(in: coreDNS.workload.live).version, let next = new.version, own > next { return [] }
+        return [new.text]
+    }
+
+    /// The image of kube-proxy, if only kubeadm's check `ImagePull` needs it.
+    func ofUnusedProxy(_ version: KubernetesVersion) -> [String] {
+        let image = "\(cluster.registry)/kube-proxy:\(version.tag)"
+        return pulledByKubeadm.contains(.kubeProxy) && !ofEveryNode(version).contains(image) ? [image] : []
+    }
+
     /// The images that only kubeadm's check `ImagePull` needs, as far as they are known.
     func unused(by version: KubernetesVersion, on master: HostName, _ facts: any FactReader) async -> [String] {
-        let proxy = pulledInVain.contains(.kubeProxy) ? ["\(cluster.registry)/kube-proxy:\(version.tag)"] : []
-        guard pulledInVain.contains(.coreDNS) else { return proxy }
-        return proxy + (await listed(["coredns"], for: version, on: master, facts).values)
+        guard pulledByKubeadm.contains(.coreDNS) else { return ofUnusedProxy(version) }
+        let used = await ofCoreDNS(version, asking: master, facts)
+        let pulled = await listed(["coredns"], for: version, on: master, facts).values
+        return ofUnusedProxy(version) + pulled.filter { !used.contains($0) }
     }
 
     private func listed(

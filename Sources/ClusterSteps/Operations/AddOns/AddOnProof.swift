@@ -20,7 +20,10 @@ struct AddOnProof {
                 .stepFailed,
                 problem,
                 state: "The DaemonSet kube-proxy has \(addOn.newImage.text)",
-                next: advice("kubectl -n kube-system describe pods --selector=k8s-app=kube-proxy")
+                next: advice(
+                    "kubectl -n kube-system describe pods --selector=k8s-app=kube-proxy; "
+                        + "kubectl -n kube-system rollout undo daemonset/kube-proxy brings back the old pods meanwhile"
+                )
             )
         }
         func outdated(among nodes: [String]) async throws -> [String] {

@@ -121,8 +121,18 @@ struct JoinNode: RepeatableStep {
         ]
         if host.has(.master) {
             let question = RemoteCommand(Script.controlPlaneProxies, [paths.kubernetes])
-            files["proxies"] = try await context.output(of: question, on: api.master) + "\n"
+            let variables = try await context.output(of: question, on: api.master).lines.map { String($0) }
+            files["proxies"] =
+                variables.map { Self.proxyVariable($0, of: api.master, for: host) }.joined(separator: "\n") + "\n"
         }
         return files
+    }
+
+    /// A `NAME=VALUE` of an older master; a `NO_PROXY` that names that master gets the new one too, whose scheduler needs it.
+    static func proxyVariable(_ line: String, of master: Host, for host: Host) -> String {
+        guard let value = line.wholeMatch(of: /(?i)no_proxy=(.*)/)?.1 else { return line }
+        let exceptions = value.split(separator: ",").flatMap { String($0).words }
+        let isMissing = exceptions.contains(master.clusterAddress) && !exceptions.contains(host.clusterAddress)
+        return isMissing ? "\(line),\(host.clusterAddress)" : line
     }
 }

@@ -11,10 +11,20 @@ struct VerifyAddOns: RepeatableStep {
 
     @Parameter("the version of the masters") var version: KubernetesVersion
     @Parameter("how long new pods may take to start, and to serve") var timeout = Duration.minutes(3)
+    @Parameter(LaterMinors.help) var then: [String] = []
+    @Parameter("own: only if kubeadm has a pass on the masters before their kubelets") var pass = KubeadmPass.any
 
     private static let ignored = "ignored: kube-proxy and CoreDNS are not upgraded or verified"
 
-    func sharedFacts(in cluster: Cluster) -> [FactRequest] { KubernetesAPI.facts(in: cluster) }
+    func sharedFacts(in cluster: Cluster) -> [FactRequest] {
+        KubernetesAPI.facts(in: cluster) + (pass == .any ? [] : KubeadmPass.facts(in: cluster))
+    }
+
+    func reasonToLeaveToAnother(_ facts: any FactReader, on target: StepTarget) async -> String? {
+        guard let master = facts.cluster.hosts(in: .master).first else { return nil }
+        let reason = await pass.reasonToSkip(on: master, version, isLastMinor: then.isEmpty, facts)
+        return reason == nil ? nil : "another stage verifies the add-ons"
+    }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         if facts.ignored.contains(.addOns) { return .warning(Self.ignored) }

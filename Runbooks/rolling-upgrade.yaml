@@ -160,7 +160,7 @@ stages:
     gate:
       - { uses: controlplane.ready, with: { version: "${inputs.version}", onlyAfter: kubeadm.upgrade } }
 
-  # If the stage above has upgraded them, they must work before the first master is drained.
+  # The last master's kubeadm.upgrade upgrades them. A broken kube-proxy shows only when a drain moves pods.
   - name: kube-proxy and CoreDNS before the kubelets
     on: controller
     steps:
@@ -185,11 +185,11 @@ stages:
       - { uses: node.ready, with: { version: "${inputs.version}", then: "${inputs.then}" } }
       - { uses: controlplane.ready, with: { version: "${inputs.version}" } }
 
-  # The last master's kubeadm.upgrade has upgraded them. A broken kube-proxy shows only when a drain moves pods.
+  # If kubeadm ran together with the kubelets, they are verified here, before the first worker is drained.
   - name: kube-proxy and CoreDNS
     on: controller
     steps:
-      - { uses: kubeadm.add-ons, with: { version: "${inputs.version}" } }
+      - { uses: kubeadm.add-ons, with: { version: "${inputs.version}", then: "${inputs.then}", pass: shared } }
 
   # Only before the last hop. It writes files, and restarts nothing, so it needs no drain.
   - name: kubeadm on the workers

@@ -61,7 +61,9 @@ struct GuessTests {
         trial.kubernetes.change { $0.webhooks = "webhook\tgate\tgate.example.org\tpolicy\tgate\tevictions\n" }
         #expect(try await plan().obstacles.first?.next?.hasSuffix("--ignore eviction-webhook") == true)
         let plan = try await plan(ignoring: "eviction-webhook")
-        #expect(plan.obstacles.isEmpty && warnings(in: plan).first?.hasPrefix("ignored: no pod can be evicted") == true)
+        #expect(
+            plan.obstacles.isEmpty && warnings(in: plan).contains { $0.hasPrefix("ignored: no pod can be evicted") }
+        )
     }
 
     @Test("no name allows the loss of data")

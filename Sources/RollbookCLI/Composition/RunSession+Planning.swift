@@ -54,7 +54,7 @@ extension RunSession {
         var request = Planner.Request(
             runbook: entry.runbook,
             inputs: inputs.values,
-            bindings: bindings(of: entry),
+            bindings: currentBindings(of: entry),
             program: Version.build,
             moment: surroundings.time.now,
             limit: selector,
@@ -78,7 +78,7 @@ extension RunSession {
         return plan
     }
 
-    func bindings(of entry: RunbookSource.Entry) -> PlanBindings {
+    func currentBindings(of entry: RunbookSource.Entry) -> PlanBindings {
         PlanBindings(
             inventory: context.inventory.digest,
             runbook: entry.runbook.digest,

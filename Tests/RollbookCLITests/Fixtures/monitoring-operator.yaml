@@ -3,9 +3,9 @@ kind: ScrapeConfig
 metadata: { name: rollbook-sample-etcd, namespace: 'monitoring', labels: { 'release': 'stack' } }
 spec:
   staticConfigs:
-    - { targets: ['10.0.1.1:2381'], labels: { cluster: 'sample', part: etcd, host: 'master1' } }
-    - { targets: ['10.0.1.2:2381'], labels: { cluster: 'sample', part: etcd, host: 'master2' } }
-    - { targets: ['10.0.1.3:2381'], labels: { cluster: 'sample', part: etcd, host: 'master3' } }
+    - { targets: ['10.0.1.1:2381'], labels: { job: 'rollbook-sample-store', cluster: 'sample', part: etcd, host: 'master1' } }
+    - { targets: ['10.0.1.2:2381'], labels: { job: 'rollbook-sample-store', cluster: 'sample', part: etcd, host: 'master2' } }
+    - { targets: ['10.0.1.3:2381'], labels: { job: 'rollbook-sample-store', cluster: 'sample', part: etcd, host: 'master3' } }
 ---
 apiVersion: monitoring.coreos.com/v1alpha1
 kind: ScrapeConfig

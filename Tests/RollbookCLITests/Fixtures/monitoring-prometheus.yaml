@@ -1,5 +1,5 @@
 scrape_configs:
-  - job_name: rollbook-sample-etcd
+  - job_name: rollbook-sample-store
     static_configs:
       - { targets: ['10.0.1.1:2381'], labels: { cluster: 'sample', part: etcd, host: 'master1' } }
       - { targets: ['10.0.1.2:2381'], labels: { cluster: 'sample', part: etcd, host: 'master2' } }

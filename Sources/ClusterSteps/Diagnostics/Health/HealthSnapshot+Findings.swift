@@ -3,7 +3,7 @@ import ClusterModel
 extension HealthSnapshot {
     /// If one of these parts is down, nothing else on its host can be expected to work.
     private static let foundations: Set<HealthPart> = [.host, .runtime, .kubelet, .node]
-    /// While etcd has an alarm, it takes no writes. Leases then expire and Nodes go stale, whatever a run does.
+    /// While etcd has an alarm, it takes no writes, so leases expire and Nodes go stale whatever a run does.
     private static let inNeedOfWrites: [HealthPart] = [
         .scheduler, .controllerManager, .node, .nodeCondition, .capacity, .systemPods, .pendingPods, .podNetwork,
     ]

@@ -55,10 +55,11 @@ struct KubeletFlags: ChangingFact {
         for parts in lines.map({ $0.split(separator: " ", maxSplits: 1).map(String.init) }) where parts.count == 2 {
             // A file without keys, such as one with only comments, sets nothing.
             guard let bytes = Data(base64Encoded: parts[0]),
-                let settings = try? ComponentSettings(kubelet: String(decoding: bytes, as: UTF8.self))
+                let settings = try? JSONValue(yaml: String(decoding: bytes, as: UTF8.self))
             else { continue }
-            for (name, value) in UsedGate.settings(in: settings) {
-                gates[name] = value == "null" ? nil : Gate(value: value, file: parts[1])
+            // The files are merged as JSON merge patches, in which `null` removes a key.
+            for (name, value) in settings["featureGates"]?.objectValue ?? [:] {
+                gates[name] = value.stringValue.map { Gate(value: $0, file: parts[1]) }
             }
         }
         return gates

@@ -12,9 +12,11 @@ struct VerifyAddOns: RepeatableStep {
     @Parameter("the version of the masters") var version: KubernetesVersion
     @Parameter("how long new pods may take to start, and to serve") var timeout = Duration.minutes(3)
     @Parameter(LaterMinors.help) var then: [String] = []
-    @Parameter("own: only if kubeadm has a pass on the masters before their kubelets") var pass = KubeadmPass.any
+    @Parameter("own: only if the masters run kubeadm in a pass before their kubelets; shared: only if they do not")
+    var pass = KubeadmPass.any
 
-    private static let ignored = "ignored: kube-proxy and CoreDNS are not upgraded or verified"
+    private static let ignored =
+        "ignored: kube-proxy and CoreDNS are not upgraded or verified [\(Guess.addOns.rawValue)]"
 
     func sharedFacts(in cluster: Cluster) -> [FactRequest] {
         KubernetesAPI.facts(in: cluster) + (pass == .any ? [] : KubeadmPass.facts(in: cluster))

@@ -126,12 +126,14 @@ struct UpgradeRunbookCrashTests {
         let turn = [
             "kubeadm.upgrade", "availability.measure", "node.cordon", "node.drain", "kubelet.upgrade", "node.uncordon",
         ]
-        return ["kubeadm.add-ons controller"] + names.flatMap { name in turn.map { "\($0) \(name)" } }
+        return names.flatMap { name in turn.map { "\($0) \(name)" } }
     }
 
     private static let masters = ["master1", "master2", "master3"]
     /// The first leads etcd, and takes its turn last.
     private static let turns = ["master2", "master3", "master1"]
+    private static let addOns = ["kubeadm.add-ons controller"]
+    private static let kubelets = addOns + turns.flatMap(kubelet)
 
     @Test("with nothing done yet, all of it is planned")
     func wholePlan() async throws {
@@ -140,7 +142,7 @@ struct UpgradeRunbookCrashTests {
             planned
                 == Self.between(
                     Self.names.map { "package.repository \($0)" } + Self.turns.flatMap(Self.controlPlane)
-                        + Self.turns.flatMap(Self.kubelet) + Self.workers("worker1", "worker2")
+                        + Self.kubelets + Self.workers("worker1", "worker2")
                 )
         )
     }
@@ -152,7 +154,7 @@ struct UpgradeRunbookCrashTests {
             planned
                 == Self.between(
                     Self.names.dropFirst().map { "package.repository \($0)" }
-                        + ["master2", "master3"].flatMap(Self.controlPlane) + Self.turns.flatMap(Self.kubelet)
+                        + ["master2", "master3"].flatMap(Self.controlPlane) + Self.kubelets
                         + Self.workers("worker1", "worker2")
                 )
         )
@@ -163,9 +165,8 @@ struct UpgradeRunbookCrashTests {
         let planned = try await plan { scene, trial in
             scene.finish(Self.masters + ["worker1"], kubelet: true, in: trial)
         }
-        #expect(
-            planned == Self.between(fetching: ["worker2"], ["package.repository worker2"] + Self.workers("worker2"))
-        )
+        let left = ["package.repository worker2"] + Self.addOns + Self.workers("worker2")
+        #expect(planned == Self.between(fetching: ["worker2"], left))
     }
 
     @Test("where the masters' kubelets talk to their own API servers, each master leaves service once")
@@ -191,7 +192,8 @@ struct UpgradeRunbookCrashTests {
         #expect(
             planned
                 == Self.between(
-                    Self.names.map { "package.repository \($0)" } + both + Self.workers("worker1", "worker2")
+                    Self.names.map { "package.repository \($0)" } + both + Self.addOns
+                        + Self.workers("worker1", "worker2")
                 )
         )
         let halfway = try await plan { scene, trial in
@@ -253,7 +255,7 @@ struct UpgradeRunbookCrashTests {
             half
                 == Self.between(
                     Self.names.dropFirst().map { "package.repository \($0)" } + [back]
-                        + ["master2", "master3"].flatMap(Self.controlPlane) + Self.turns.flatMap(Self.kubelet)
+                        + ["master2", "master3"].flatMap(Self.controlPlane) + Self.kubelets
                         + Self.workers("worker1", "worker2")
                 )
         )

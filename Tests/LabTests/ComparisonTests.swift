@@ -64,7 +64,7 @@ extension LabSuite {
         @Test("DNS is blocked on a worker; the printed --ignore continues a user's runbook")
         func ownRunbook() async throws {
             let controller = try await controller()
-            let step = "{ uses: shell.run, with: { probe: 'false', script: 'sleep 5' } }"
+            let step = "{ uses: shell.run, with: { probe: 'test -e /run/own', script: 'sleep 5; touch /run/own' } }"
             let stage = "{ name: Own, on: masters, takeOut: [api], steps: [\(step)] }"
             try controller.write("format: 1\nrunbook: own\nsummary: A test\nstages: [\(stage)]\n", to: "own.yaml")
             let damage = Damage(
@@ -79,7 +79,9 @@ extension LabSuite {
                 let resumed = try await controller.resume("--ignore", String(names))
                 #expect(resumed.code == 0 && resumed.output.contains("new in health: worker2"), "\(resumed)")
                 // The damage is older than this run, so it blocks nothing.
+                try await lab.shell("master1", "rm /run/own")
                 try await controller.run(["own.yaml", "--on=master1"])
+                for master in ["master1", "master2", "master3"] { try await lab.shell(master, "rm /run/own") }
             }
         }
 

@@ -23,7 +23,12 @@ package struct HostHook: Sendable, Hashable, Codable {
     }
 
     /// What precedes the name of a hook in `--ignore`.
-    package static let ignorePrefix = "hook/"
+    static let ignorePrefix = "hook/"
+
+    /// The name with which `--ignore` skips a hook's `before` or `after` command, or without `key` its condition.
+    package static func ignoredName(of hook: String, command key: String? = nil) -> String {
+        ignorePrefix + hook + (key.map { "/\($0)" } ?? "")
+    }
 
     package let name: String
     package let hosts: [HostName]
@@ -38,6 +43,12 @@ package struct HostHook: Sendable, Hashable, Codable {
     package init(name: String, hosts: [HostName]) {
         self.name = name
         self.hosts = hosts
+    }
+
+    /// The names with which `--ignore` skips the commands that this hook has.
+    var ignoredNames: [String] {
+        let commands: [(key: String?, command: Command?)] = [(nil, waitFor), ("before", before), ("after", after)]
+        return commands.filter { $0.command != nil }.map { Self.ignoredName(of: name, command: $0.key) }
     }
 }
 

@@ -16,6 +16,17 @@ package struct IgnoredNames: Sendable, Hashable {
 
     package var findings: Set<FindingName> { Set(names.compactMap(FindingName.init(parsing:))) }
 
+    /// Refuses a name that looks like a hook's and skips no command, because the operator expects that command not to run.
+    package func requireHooks(in cluster: Cluster) throws(OperatorMessage) {
+        let known = (cluster.hooks ?? []).flatMap(\.ignoredNames)
+        guard let name = names.first(where: { $0.hasPrefix(HostHook.ignorePrefix) && !known.contains($0) }) else {
+            return
+        }
+        let choice = known.isEmpty ? "there are no hooks" : "there are \(known.joined(separator: ", "))"
+        let event = "'\(name)' names no command of a hook; \(choice)"
+        throw OperatorMessage(.usage, at: "--\(Self.input)", event, state: "Nothing was contacted")
+    }
+
     /// Why a text names no guess, hook or finding of `health`; nil if it names one.
     package static func flaw(of name: String) -> String? {
         if name.hasPrefix(HostHook.ignorePrefix) { return nil }

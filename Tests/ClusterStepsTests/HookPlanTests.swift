@@ -1,10 +1,10 @@
 import ClusterModel
 import Manifests
-import RunEngine
 import TestSupport
 import Testing
 
 @testable import ClusterSteps
+@testable import RunEngine
 
 @Suite("The inventory's hooks in plans")
 struct HookPlanTests {
@@ -19,14 +19,20 @@ struct HookPlanTests {
         return hook
     }
 
-    private func plan(_ stage: String, _ hooks: [HostHook]?) async throws -> Plan {
+    private func plan(
+        _ stage: String,
+        _ hooks: [HostHook]?,
+        inputs: [String: String] = [:],
+        prepare: (ShippedWorld) -> Void = { _ in }
+    ) async throws -> Plan {
         var cluster = Self.cluster
         cluster.hooks = hooks
         let world = try ShippedWorld(cluster, upgrades: true)
         defer { world.close() }
+        prepare(world)
         let text = "format: 1\nrunbook: own\nsummary: s\nstages: [{ name: S, \(stage) }]\n"
         let runbook = try RunbookLoader.load(Array(text.utf8), path: "own.yaml", catalogue: StepRegistry.shipped)
-        return try await world.trial.plan(runbook)
+        return try await world.trial.plan(runbook, inputs: inputs)
     }
 
     private func hookSteps(_ plan: Plan) -> [PlannedStep] { plan.steps.filter { $0.kind.hasPrefix("hook.") } }
@@ -79,6 +85,29 @@ struct HookPlanTests {
         let stage = "on: workers, serial: 2, takeOut: [pods], \(Self.work)"
         let plan = try await plan(stage, [hook("rook", for: .pods, together: together)])
         #expect(plan.stages[0].batches.map(\.count) == (together ? [2, 2] : [1, 1, 1, 1]))
+    }
+
+    @Test("--ignore must name a command that a hook has", arguments: ["hook/b/before", "hook/a", "hook/a/befor"])
+    func misspelt(name: String) async throws {
+        var hook = hook("a", for: .api)
+        hook.waitFor = nil
+        let stage = "on: master1, takeOut: [api], \(Self.work)"
+        let error = await #expect(throws: OperatorMessage.self) {
+            try await plan(stage, [hook], inputs: ["ignore": name])
+        }
+        #expect(error?.code == .usage && error?.event.hasSuffix("there are hook/a/before, hook/a/after") == true)
+        let skipping = try await plan(stage, [hook], inputs: ["ignore": "hook/a/before"])
+        #expect(hookSteps(skipping).map(\.decision.isNothingToDo) == [true, false])
+    }
+
+    @Test("a host that an earlier run left cordoned gets only 'after'")
+    func leftCordoned() async throws {
+        let step = "{ uses: etcd.snapshot, with: { except: master1 } }"
+        let stage = "on: master1, takeOut: [pods], steps: [\(step)]"
+        let plan = try await plan(stage, [hook("a", for: .pods)]) { world in
+            world.scene?.kubernetes.node("master1") { ($0.isCordoned, $0.by) = (true, "20261119T021500Z-00000002") }
+        }
+        #expect(hookSteps(plan).filter { !$0.decision.isNothingToDo }.map(\.kind) == ["hook.after"])
     }
 
     @Test("a host with nothing to do runs no hook")

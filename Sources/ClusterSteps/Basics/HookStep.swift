@@ -73,7 +73,7 @@ extension HookStep {
     }
 
     /// The name with which `--ignore` skips the command that has this key in the inventory.
-    private func ignoredName(ofCommand key: String) -> String { "\(HostHook.ignorePrefix)\(name)/\(key)" }
+    private func ignoredName(ofCommand key: String) -> String { HostHook.ignoredName(of: name, command: key) }
 
     private func ignoredNote(ofCommand key: String) -> String { "the '\(key)' command of hook \(name) is ignored" }
 

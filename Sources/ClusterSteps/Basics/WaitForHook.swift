@@ -13,7 +13,7 @@ struct WaitForHook: HookStep {
 
     static func command(of hook: HostHook) -> HostHook.Command? { hook.waitFor }
 
-    private var ignoredName: String { HostHook.ignorePrefix + name }
+    private var ignoredName: String { HostHook.ignoredName(of: name) }
     private var ignoredNote: String { "the condition of hook \(name) is ignored" }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {

@@ -39,8 +39,10 @@ package struct Planner: Sendable {
             in: cluster,
             files: request.files
         )
+        let ignored = IgnoredNames(among: inputs.values)
+        try ignored.requireHooks(in: cluster)
         var planner = self
-        planner.views.add(IgnoredNames(among: inputs.values))
+        planner.views.add(ignored)
         return try await planner.plan(request, of: whole, with: inputs)
     }
 

@@ -129,6 +129,9 @@ extension LabSuite {
             try await controller.run(["node-remove", "host=worker2"])
             try await lab.play("health-faults.sh", on: ["worker2"], "no-forwarding", "make")
             try await controller.run(["node-join", lenient], code: 14, saying: "the pod on worker2 does not reach")
+            // The test pods stay for the operator, and must not block a drain.
+            let drain = try await lab.kubectl("drain worker2 --ignore-daemonsets --dry-run=client")
+            #expect(drain.contains("rollbook-network-"), "\(drain)")
             try await lab.play("health-faults.sh", on: ["worker2"], "no-forwarding", "undo")
             let resumed = try await controller.resume()
             #expect(resumed.code == 0 && resumed.output.contains("worker2 reaches other nodes"), "\(resumed)")

@@ -13,8 +13,8 @@ struct ConfigureRepository: Step {
     static let reversal = Reversal.undoable
 
     @Parameter("the version that must be available afterwards") var version: KubernetesVersion
-    @Parameter("repository URL; the 1.NN in its path is replaced with the target (default: the host's own)") var url:
-        String?
+    @Parameter("repository URL; the 1.NN in its path is replaced with the target (default: the host's own)")
+    var url: String?
 
     struct Output: Codable, Sendable {
         /// The folder on the host that holds the original files.

@@ -25,7 +25,8 @@ struct ProveNetwork: RepeatableStep {
         let host = try target.requiredHost
         if try await UnboundFacts(facts).isNode(host, creating: false) { return .noop("already a node") }
         if Self.isIgnored(host, facts) { return .warning(Self.unchecked(host)) }
-        return .change([PlannedChange("check that a test pod reaches pods of other nodes, a Service and DNS")])
+        let summary = "start test pods here and on two older nodes, try the network, a Service and DNS, and delete them"
+        return .change([PlannedChange(summary)])
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {

@@ -31,8 +31,8 @@ struct TestPods {
 
     /// A pod that needs no scheduler, tolerates every taint, and meets the Pod Security level `restricted`.
     ///
-    /// It ends after an hour, in case the run is never resumed.
-    static func manifest(on node: String, image: String, check: String) -> String {
+    /// It ends after an hour, in case the run is never resumed. Its Node owns it, because a pod without an owner blocks a drain.
+    private static func manifest(on node: String, uid: String, image: String, check: String) -> String {
         """
         apiVersion: v1
         kind: Pod
@@ -40,6 +40,8 @@ struct TestPods {
           generateName: rollbook-network-
           namespace: kube-system
           labels: { app: rollbook-network, \(checkLabel): \(BlockYAML.quoted(check)) }
+          ownerReferences:
+            - { apiVersion: v1, kind: Node, name: \(BlockYAML.quoted(node)), uid: \(BlockYAML.quoted(uid)), controller: true }
         spec:
           nodeName: \(BlockYAML.quoted(node))
           tolerations: [{ operator: Exists }]
@@ -68,8 +70,11 @@ struct TestPods {
     }
 
     func start(_ images: [(host: Host, image: String)], among nodes: ClusterNodes.Value) async throws {
-        let manifests = try images.map { host, image in
-            Self.manifest(on: try nodes.entry(of: host).name, image: image, check: check)
+        var manifests: [String] = []
+        for (host, image) in images {
+            let node = try nodes.entry(of: host).name
+            let uid = try await api.kubectl(["get", "node", node, "-o", "jsonpath={.metadata.uid}"], in: context)
+            manifests.append(Self.manifest(on: node, uid: uid.words.joined(), image: image, check: check))
         }
         try await api.kubectl(["create", "-f", "-"], input: manifests.joined(separator: "---\n"), in: context)
     }

@@ -40,7 +40,7 @@ struct VerifyAddOns: RepeatableStep {
             )
         }
         let verification = PlannedChange(
-            "verify that kube-proxy and CoreDNS, where upgraded, run their new version, and that a new Service and DNS work"
+            "delete kube-proxy's outdated pods in batches, and verify the upgraded add-ons with a test Service and DNS"
         )
         // The masters' own steps name what is kept.
         guard try await AddOnUpgrade(version: version).mastersBehind(api, facts).isEmpty else {

@@ -68,6 +68,17 @@ extension KubernetesHealthTests {
         )
     }
 
+    @Test("a Deployment that crashed before is not worse on its next node, but a DaemonSet is")
+    func crashingPodMoves() {
+        func crashing(_ owner: String, on node: String) -> ClusterHealth {
+            let pod = TroubledPods.Pod(["kube-system/exporter-5d-x", node, owner])
+            return health { $0.pods?.unready = [.init(pod: pod, seconds: 90, reason: "CrashLoopBackOff")] }
+        }
+        for (owner, count) in [("ReplicaSet/exporter-5d", 0), ("DaemonSet/exporter", 1)] {
+            #expect(worse(crashing(owner, on: "cloud-7"), than: crashing(owner, on: "worker1")).count == count)
+        }
+    }
+
     @Test(
         "one unreachable DNS pod gives the same finding, whichever pod the Service picks",
         arguments: [0, nil] as [Int?]

@@ -239,6 +239,23 @@ struct UpgradeReadinessTests {
         #expect(try await judged(to: "1.32.13", "1.33.4", "1.34.3", with: unchecked).findings == [])
     }
 
+    @Test("an add-on with a repository of its own needs its new image there", arguments: AddOn.Name.allCases)
+    func mirroredAddOn(name: AddOn.Name) async throws {
+        let list = Fixtures.answer(KubeadmImageList.name, "debian-12-worker").text
+        answer(Script.kubeadmImageList, list, when: FetchedPrograms.path(of: "kubeadm", KubernetesVersion(1, 34, 3)))
+        let objects = SimulatedAddOns.objects(live: "v1.31.14").lines.map { row in
+            row.hasPrefix("live") && row.contains(name.rawValue)
+                ? row.replacing(/"image":"[^\/"]*/, with: #""image":"mirror"#) : row
+        }
+        answer(Script.addOnObjects, objects.asText)
+        hideImages("mirror/")
+        let findings = try await judged(to: "1.32.13", "1.33.4", "1.34.3").findings
+        #expect(
+            !findings.isEmpty && findings.allSatisfy { $0.contains("mirror/") && $0.contains(name.rawValue) },
+            "\(findings)"
+        )
+    }
+
     @Test("the patch that etcd needs before 1.34 is looked for in the first plan")
     func etcdPatch() async throws {
         let manifest = "spec: { containers: [{ image: \"k/etcd:3.5.16-0\", command: [etcd] }] }"

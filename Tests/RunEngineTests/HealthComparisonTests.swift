@@ -151,6 +151,16 @@ struct HealthComparisonTests {
         #expect(try await run(runbook, inputs: ["host": "worker1"], seeing: damage()).ending.exitCode == .done)
     }
 
+    @Test(
+        "a Node that is in no inventory may come back with a restore, but with no other run",
+        arguments: [true, false]
+    )
+    func returningNode(isRestore: Bool) async throws {
+        let step = StepCall.toy("add", ["key": .string("k"), "entry": .string("e"), "outage": .bool(isRestore)])
+        let ending = try await run(.toy([Self.turns([step])]), seeing: damage("node@worker9")).ending
+        #expect(ending.exitCode == (isRestore ? .done : .deadline))
+    }
+
     @Test("a turn that an earlier session left unfinished is finished before any comparison")
     func insideTurn() async throws {
         trial.hosts.watch { [trial] call in if call.isChanging { trial.stop.stop(.interrupt) } }

@@ -40,7 +40,7 @@ extension LabSuite {
                     try await running.line(with: "\(damage.step) begins", within: .seconds(600))
                     try await lab.play("health-faults.sh", on: [damage.host], damage.fault, "make")
                 }
-                print(answer.errors.split(separator: "\n").last ?? "")
+                print(String(answer.errors.split(separator: "\n").last ?? ""))
                 #expect(answer.errors.contains("worse than before the run: \(damage.finding)"), "\(answer)")
                 try await body(answer)
             }
@@ -57,7 +57,7 @@ extension LabSuite {
             }
             let resumed = try await controller.resume()
             #expect(resumed.code == 0, "\(resumed)")
-            let page = try await controller.rollbook("show", "--html")
+            let page = try await controller.rollbook("show", "--html", "-")
             #expect(page.output.contains("before: healthy") && page.output.contains("after: "), "\(page.code)")
         }
 

@@ -152,6 +152,9 @@ struct AddOn: Sendable {
 
     var isUpgraded: Bool { standing == .upgraded }
 
+    /// Whether the operator has chosen to replace its pods by hand.
+    var isUpdatedOnDelete: Bool { workload.live?["spec", "updateStrategy", "type"] == .string("OnDelete") }
+
     /// Whether its image comes from a repository that kubeadm-config does not name.
     var hasOwnRepository: Bool {
         ![workload.before, workload.written].contains {

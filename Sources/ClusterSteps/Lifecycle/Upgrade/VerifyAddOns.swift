@@ -39,9 +39,9 @@ struct VerifyAddOns: RepeatableStep {
                 try facts.ignored.warning(orRefusal: .addOns, event, next: "fix that on \(api.master.name)")
             )
         }
-        let verification = PlannedChange(
-            "delete kube-proxy's outdated pods in batches, and verify the upgraded add-ons with a test Service and DNS"
-        )
+        let deletesPods = addOns.contains { $0.name == .kubeProxy && $0.isUpgraded && !$0.isUpdatedOnDelete }
+        let deletion = deletesPods ? "delete kube-proxy's outdated pods in batches, and " : ""
+        let verification = PlannedChange(deletion + "verify the upgraded add-ons with a test Service and DNS")
         // The masters' own steps name what is kept.
         guard try await AddOnUpgrade(version: version).mastersBehind(api, facts).isEmpty else {
             return .change([verification])

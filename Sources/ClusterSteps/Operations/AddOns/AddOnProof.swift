@@ -11,7 +11,7 @@ struct AddOnProof {
         // A node selector that no node has switches kube-proxy off, as for Calico's eBPF mode.
         guard addOn.workload.live?["status", "desiredNumberScheduled"]?.integerValue != 0 else { return [] }
         let tag = addOn.newImage.tag
-        guard addOn.workload.live?["spec", "updateStrategy", "type"] != .string("OnDelete") else {
+        guard !addOn.isUpdatedOnDelete else {
             return ["kube-proxy has the update strategy OnDelete, so its pods get \(tag) only when you delete them"]
         }
         func require(_ problem: String?) throws {

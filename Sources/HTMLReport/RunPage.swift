@@ -75,7 +75,9 @@ package struct RunPage {
             rows.append(("took", duration.brief + sessions))
         }
         rows += ClientExperience(plan, reported.state, records: reported.records).lines.map { ("clients", $0) }
-        rows += HealthHistory(reported.records).lines(in: plan).map { ("health", $0) }
+        let history = HealthHistory(reported.records)
+        rows += history.lines(in: plan).map { ("health", $0) }
+        rows += history.ignoredNames(in: plan).names.map { ("ignored", $0) }
         rows += reported.state.notes(of: plan, inDetail: true).map { ("result", $0) }
         rows.append(("by", reported.by))
         rows.append(("plan", reported.state.begin?.plan.text ?? ""))

@@ -78,6 +78,7 @@ extension LabSuite {
                 let names = try #require(answer.errors.firstMatch(of: /--ignore (\S+)/)).1
                 let resumed = try await controller.resume("--ignore", String(names))
                 #expect(resumed.code == 0 && resumed.output.contains("new in health: worker2"), "\(resumed)")
+                #expect(try await controller.rollbook("show").output.contains("ignored   \(names)"))
                 // The damage is older than this run, so it blocks nothing.
                 try await lab.shell("master1", "rm /run/own")
                 try await controller.run(["own.yaml", "--on=master1"])

@@ -27,7 +27,9 @@ struct RunDetails {
             lines.append("  took      \(RunTime(took: duration, sessions: state.sessions).text)")
         }
         lines += clients.lines.map { "  clients   \($0)" }
-        lines += HealthHistory(recorded.records).lines(in: plan).map { "  health    \($0)" }
+        let history = HealthHistory(recorded.records)
+        lines += history.lines(in: plan).map { "  health    \($0)" }
+        lines += history.ignoredNames(in: plan).names.map { "  ignored   \($0)" }
         lines += state.notes(of: plan, inDetail: true).map { "  result    \($0)" }
         if let without = plan.without { lines.append("  without   \(without.map(\.text).joined(separator: ", "))") }
         if let torn = recorded.torn {

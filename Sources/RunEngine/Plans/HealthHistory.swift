@@ -30,7 +30,7 @@ package struct HealthHistory: Sendable {
     /// The comparison that stopped the run, or the one at its end.
     package private(set) var after: HealthSnapshot?
     /// What `resume --ignore` has named.
-    private(set) var ignored: [String] = []
+    private var ignored: [String] = []
     /// The steps that started after the last comparison that found nothing worse.
     private(set) var uncomparedSteps: [StepID] = []
 
@@ -61,6 +61,11 @@ package struct HealthHistory: Sendable {
         guard let before, let after else { return [] }
         let removed = (plan.health?.except ?? []).map { FindingName(nil, on: $0) }
         return after.findings(newSince: before, ignoring: Set(removed))
+    }
+
+    /// All that the operator has named with `--ignore`, for the plan or for a resume.
+    package func ignoredNames(in plan: Plan) -> IgnoredNames {
+        IgnoredNames(IgnoredNames(among: plan.inputs).names + ignored)
     }
 
     package static func note(ignoring names: [String]) -> Note {

@@ -63,7 +63,7 @@ package struct Executor: Sendable {
         self.journal = journal
         self.outputs = outputs
         history = HealthHistory(records)
-        ignored = IgnoredNames(IgnoredNames(among: plan.inputs).names + history.ignored)
+        ignored = history.ignoredNames(in: plan)
         partlyDone = Set(
             records.compactMap { record in
                 switch record.event {

@@ -1,4 +1,5 @@
 import ClusterModel
+import RunEngine
 import TestSupport
 import Testing
 
@@ -47,6 +48,30 @@ struct HealthSnapshotTests {
     func notAsked() {
         #expect(snapshot(HealthScene(away: ["worker1"]), without: "worker1").findings.isEmpty)
         #expect(worse(HealthScene(away: ["worker1"]), than: HealthScene()) == ["host@worker1"])
+    }
+
+    @Test("between turns, the facts that give only warnings are not read, nor those that a gate has just read")
+    func quick() async throws {
+        let world = try ShippedWorld(ShippedWorld.cluster(masters: 3, workers: 1), upgrades: true)
+        defer { world.close() }
+        let (cluster, hosts) = (world.trial.cluster, world.trial.hosts)
+        let source = HealthSnapshots(connections: hosts, parallel: 1, silences: Silences())
+        let asked = Set(cluster.hosts.map(\.name))
+        func factsRead(by body: () async -> HealthSnapshot) async -> Int {
+            let earlier = hosts.calls.count
+            _ = await body()
+            return hosts.calls.dropFirst(earlier).reduce(0) { sum, call in
+                if case .facts(let count) = call.kind { sum + count } else { sum }
+            }
+        }
+        let ofGate = FactCache(cluster: cluster, connections: hosts, parallel: 1)
+        await ofGate.prefetch(KubernetesAPI.facts(in: cluster))
+
+        let full = await factsRead { await source.snapshot(of: cluster, asking: asked) }
+        let quick = await factsRead { await source.quickSnapshot(of: cluster, asking: asked, reusing: nil) }
+        let reusing = await factsRead { await source.quickSnapshot(of: cluster, asking: asked, reusing: ofGate) }
+        // Each of three masters has certificates, etcd's activity, and the readiness of its API server.
+        #expect(full - quick == 6 && quick - reusing == 3, "\(full), \(quick), \(reusing)")
     }
 
     @Test("the number of hosts that a turn contacts does not depend on the number of workers", arguments: [10, 1000])

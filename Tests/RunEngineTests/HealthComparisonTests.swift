@@ -19,6 +19,14 @@ struct HealthComparisonTests {
             asked.withLock { $0.append(hosts.count) }
             return HealthSnapshot(findings: findings())
         }
+
+        func quickSnapshot(
+            of cluster: Cluster,
+            asking hosts: Set<HostName>,
+            reusing: FactCache?
+        ) async -> HealthSnapshot {
+            await snapshot(of: cluster, asking: hosts)
+        }
     }
 
     private let trial = EngineTrial(.sample(masters: 1, workers: 3, loadBalancers: 0))

@@ -53,6 +53,13 @@ package actor FactCache {
         }
     }
 
+    /// Takes over the answers that `other` got from these hosts; what it could not read is tried again.
+    package func reuse(answersOf other: FactCache, from hosts: Set<HostName>) async {
+        for (request, answer) in await other.answers where hosts.contains(request.host) {
+            if case .success = answer { answers[request] = answer }
+        }
+    }
+
     /// A reader for looking at facts outside of any plan.
     package nonisolated func reader(of cluster: Cluster) -> any FactReader {
         RecordingFactReader(cluster: cluster, cache: self, views: StepServices())

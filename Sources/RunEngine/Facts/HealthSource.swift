@@ -9,4 +9,11 @@ package protocol HealthSource: Sendable {
 
     /// Contacts only `hosts`, and reports no other host as unreachable.
     func snapshot(of cluster: Cluster, asking hosts: Set<HostName>) async -> HealthSnapshot
+
+    /// The same for the time between two turns: it may lack warnings, and does not read again what `known` has just read.
+    func quickSnapshot(
+        of cluster: Cluster,
+        asking hosts: Set<HostName>,
+        reusing known: FactCache?
+    ) async -> HealthSnapshot
 }

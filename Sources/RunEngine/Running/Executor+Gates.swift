@@ -37,10 +37,11 @@ extension Executor {
         var wait = GateWait(batch: batch, stage: stage, deadline: time.uptime + Self.gateDeadline)
         guard watch.isDue(in: stage) else { return try await closedGate(&wait, untilOpen: Self.goodReads) }
         if let closed = try await closedGate(&wait, untilOpen: 1) { return closed }
-        // Reading health during the remaining checks of the gates adds almost no time to the turn.
+        // To keep the turn short, health is read during the remaining checks of the gates, and reuses what the first has read.
         let closings = wait.closings
         let reader = watch
-        async let early = reader.snapshot()
+        let known = wait.facts
+        async let early = reader.snapshot(reusing: known)
         if let closed = try await closedGate(&wait, untilOpen: Self.goodReads) { return closed }
         let snapshot = await early
         return try await watch.compare(in: stage, startingWith: wait.closings == closings ? snapshot : nil)
@@ -56,6 +57,8 @@ extension Executor {
         /// How many checks found a gate closed.
         var closings = 0
         var reported: [String: GateLook] = [:]
+        /// What the last check has read.
+        var facts: FactCache?
         /// The time to wait before the next check.
         var pause: Duration?
     }
@@ -71,6 +74,7 @@ extension Executor {
             if let pause = wait.pause { try await time.sleep(for: pause) }
             let started = time.uptime
             let facts = await freshFacts(for: stage.gates)
+            wait.facts = facts
             var closed: OperatorMessage?
             for gate in stage.gates where closed == nil {
                 let look = try await look(at: gate, of: stage, after: wait.batch, facts)

@@ -71,12 +71,13 @@ struct HealthWatch: Sendable {
     }
 
     /// The cluster's health, as far as the changes since the last comparison make it worth asking.
-    func snapshot() async -> HealthSnapshot? {
+    func snapshot(reusing known: FactCache? = nil) async -> HealthSnapshot? {
         guard let source else { return nil }
         // Each host that was unreachable would cost a connection timeout in every turn.
         let unreachable = (before?.findings ?? []).filter { $0.name.part == .host }.compactMap(\.name.host)
         let hosts = source.hosts(toAskAfter: changes.map(\.host), in: plan.cluster)
-        return await source.snapshot(of: plan.cluster, asking: hosts.intersection(allHosts).subtracting(unreachable))
+        let asked = hosts.intersection(allHosts).subtracting(unreachable)
+        return await source.quickSnapshot(of: plan.cluster, asking: asked, reusing: known)
     }
 
     /// Waits until nothing is worse; returns why the run must stop if that does not happen in time.

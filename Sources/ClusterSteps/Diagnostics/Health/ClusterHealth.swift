@@ -42,9 +42,9 @@ package struct ClusterHealth: Sendable {
     private let isServedFromAfar: Bool?
 
     /// Checks hosts, etcd, API servers and load balancers; callers should prefetch `facts`.
-    static func read(_ facts: any FactReader) async -> ClusterHealth {
+    static func read(_ facts: any FactReader, depth: HealthDepth = .full) async -> ClusterHealth {
         var observations: [HostObservation] = []
-        for host in facts.cluster.hosts { observations.append(await HostObservation(of: host, facts)) }
+        for host in facts.cluster.hosts { observations.append(await HostObservation(of: host, facts, depth: depth)) }
         let onlyFromMasters = ClusterHealth(facts.cluster, observations)
         let hasNoWitness = onlyFromMasters.readyMasters.isEmpty && observations.vipAnswers == nil
         guard hasNoWitness || observations.isVIPSilent else { return onlyFromMasters }
@@ -55,19 +55,21 @@ package struct ClusterHealth: Sendable {
     package static func read(
         _ named: Cluster,
         _ cache: FactCache,
+        depth: HealthDepth = .full,
         backup: BackupAge?,
         means: RepairMeans?,
         silences: Silences
     ) async -> ClusterHealth {
-        await HealthQuestions.readAhead(named, cache)
+        await HealthQuestions.readAhead(named, cache, depth: depth)
         let cluster = await named.placingEtcd(by: cache)
-        await cache.prefetch(HostObservation.facts(in: cluster))
-        let below = await read(cache.reader(of: cluster))
+        await cache.prefetch(HostObservation.facts(in: cluster, depth: depth))
+        let below = await read(cache.reader(of: cluster), depth: depth)
         let above = await KubernetesObservation(
             of: below.observations.filter { $0.failure == nil }.map(\.host),
             readyMasters: below.readyMasters.compactMap(cluster.host),
             cache,
-            in: cluster
+            in: cluster,
+            depth: depth
         )
         let damage =
             means == nil

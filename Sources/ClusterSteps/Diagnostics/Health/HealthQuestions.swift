@@ -4,9 +4,11 @@ import RunEngine
 /// Prefetches all the facts for `health` that need no API.
 enum HealthQuestions {
     /// Reads etcd's activity in parallel with the other facts, because that script mostly waits between two samples.
-    static func readAhead(_ cluster: Cluster, _ cache: FactCache) async {
-        let activity = cluster.etcdHosts.map { FactRequest(EtcdActivity(cluster.paths), on: $0.name) }
-        let wanted = HostObservation.facts(in: cluster) + KubernetesObservation.facts(in: cluster) + activity
+    static func readAhead(_ cluster: Cluster, _ cache: FactCache, depth: HealthDepth) async {
+        let members = depth == .full ? cluster.etcdHosts : []
+        let activity = members.map { FactRequest(EtcdActivity(cluster.paths), on: $0.name) }
+        let wanted =
+            HostObservation.facts(in: cluster, depth: depth) + KubernetesObservation.facts(in: cluster) + activity
         let lines = lines(of: wanted, in: cluster)
         await withTaskGroup(of: Void.self) { group in
             for line in lines { group.addTask { await cache.prefetch(line) } }

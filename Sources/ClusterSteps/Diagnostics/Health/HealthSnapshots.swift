@@ -24,9 +24,27 @@ package struct HealthSnapshots: HealthSource {
     }
 
     package func snapshot(of cluster: Cluster, asking hosts: Set<HostName>) async -> HealthSnapshot {
+        await snapshot(.full, of: cluster, asking: hosts, reusing: nil)
+    }
+
+    package func quickSnapshot(
+        of cluster: Cluster,
+        asking hosts: Set<HostName>,
+        reusing known: FactCache?
+    ) async -> HealthSnapshot {
+        await snapshot(.quick, of: cluster, asking: hosts, reusing: known)
+    }
+
+    private func snapshot(
+        _ depth: HealthDepth,
+        of cluster: Cluster,
+        asking hosts: Set<HostName>,
+        reusing known: FactCache?
+    ) async -> HealthSnapshot {
         let limited = LimitedConnections(base: connections, hosts: hosts)
         let cache = FactCache(cluster: cluster, connections: limited, parallel: parallel)
-        let health = await ClusterHealth.read(cluster, cache, backup: nil, means: nil, silences: silences)
+        if let known { await cache.reuse(answersOf: known, from: hosts) }
+        let health = await ClusterHealth.read(cluster, cache, depth: depth, backup: nil, means: nil, silences: silences)
         return HealthSnapshot(health, asked: hosts, silences: silences)
     }
 }

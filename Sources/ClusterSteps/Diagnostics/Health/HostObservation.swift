@@ -33,13 +33,13 @@ package struct HostObservation: Sendable, Hashable {
     package init(host: Host) { self.host = host }
 
     /// All the facts that the check reads, for prefetching.
-    static func facts(in cluster: Cluster) -> [FactRequest] {
+    static func facts(in cluster: Cluster, depth: HealthDepth = .full) -> [FactRequest] {
         cluster.hosts.flatMap { host in
             var wanted = [FactRequest(HostIdentity(), on: host.name)]
             if runsEtcd(host, in: cluster) {
                 wanted.append(FactRequest(EtcdStatus(pki: cluster.paths.pki), on: host.name))
             }
-            if host.has(.master) || runsEtcd(host, in: cluster) {
+            if depth == .full, host.has(.master) || runsEtcd(host, in: cluster) {
                 wanted.append(
                     FactRequest(HostCertificates(paths: cluster.paths, address: host.clusterAddress), on: host.name)
                 )
@@ -65,7 +65,7 @@ package struct HostObservation: Sendable, Hashable {
     /// Reads the facts of one host.
     ///
     /// A fact that cannot be read does not throw, but is recorded in the observation.
-    package init(of host: Host, _ facts: any FactReader) async {
+    package init(of host: Host, _ facts: any FactReader, depth: HealthDepth = .full) async {
         self.init(host: host)
         let cluster = facts.cluster
         do { _ = try await facts.read(HostIdentity(), on: host.name) } catch {
@@ -75,7 +75,7 @@ package struct HostObservation: Sendable, Hashable {
         if Self.runsEtcd(host, in: cluster) {
             etcd = EtcdStatus.Value(await facts.look(at: EtcdStatus(pki: cluster.paths.pki), on: host.name))
         }
-        if host.has(.master) || Self.runsEtcd(host, in: cluster) {
+        if depth == .full, host.has(.master) || Self.runsEtcd(host, in: cluster) {
             let fact = HostCertificates(paths: cluster.paths, address: host.clusterAddress)
             certificates = await read(fact, of: .certificates, facts)
         }

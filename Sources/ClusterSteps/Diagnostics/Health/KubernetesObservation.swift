@@ -22,10 +22,11 @@ struct KubernetesObservation: Sendable {
     init() {}
 
     /// Reads from the hosts that answer, and queries the API servers of `readyMasters`.
-    init(of answering: [Host], readyMasters: [Host], _ cache: FactCache, in cluster: Cluster) async {
+    init(of answering: [Host], readyMasters: [Host], _ cache: FactCache, in cluster: Cluster, depth: HealthDepth) async
+    {
         let facts = cache.reader(of: cluster)
         let nodeHosts = answering.filter(cluster.nodes.contains)
-        let members = answering.filter(cluster.etcdHosts.contains)
+        let members = depth == .full ? answering.filter(cluster.etcdHosts.contains) : []
         let activityRequests = members.map { FactRequest(EtcdActivity(cluster.paths), on: $0.name) }
         // A host runs its queries one after another, so each list goes to a different master.
         let apis =

@@ -44,8 +44,12 @@ extension LabSuite {
                 #expect(answer.errors.contains("worse than before the run: \(damage.finding)"), "\(answer)")
                 try await body(answer)
             }
-            try await lab.play("health-faults.sh", on: [damage.host], damage.fault, "undo")
+            // If the run ended before the damage was planted, the undo fails too, and must not hide the cause.
+            let undone = await Result {
+                try await lab.play("health-faults.sh", on: [damage.host], damage.fault, "undo")
+            }
             try outcome.get()
+            try undone.get()
         }
 
         /// The run stops after one host, and ends with 0 when it is resumed without the damage.
@@ -132,7 +136,7 @@ extension LabSuite {
                 step: "loadBalancer.configure-proxy",
                 finding: finding
             )
-            try await expectStop(["load-balancers-configure"], with: damage, try await controller())
+            try await expectStop(["load-balancers-configure", "--overwrite"], with: damage, try await controller())
         }
 
         @Test("a runbook without turns ends with 13")
@@ -143,8 +147,8 @@ extension LabSuite {
                 step: "etcd.join",
                 finding: "worker2: cluster DNS"
             )
-            try await run(["etcd-member-replace", "--host", "master2"], with: damage, try await controller()) {
-                answer in
+            let replacement = ["etcd-member-replace", "--host", "master2", "--reason", "bad-disk"]
+            try await run(replacement, with: damage, try await controller()) { answer in
                 #expect(answer.code == 13, "\(answer)")
             }
         }

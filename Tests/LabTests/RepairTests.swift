@@ -40,6 +40,9 @@ extension LabSuite {
         @Test("a member without data", arguments: ["master1", "master2"])
         func member(host: String) async throws {
             let controller = try await prepared("member-\(host)")
+            // A newly elected leader would send the empty member all data again, and no repair would be needed.
+            let drill = try await EtcdDrill()
+            try await lab.run("etcdctl", "move-leader", try #require(try await drill.memberIDs()["master3"]))
             try await lab.shell(host, "\(Lab.stopEtcd)\nrm -rf /var/lib/etcd/member\n\(Lab.stopEtcd)")
             try await repair(by: "etcd-member-replace", on: controller)
             try await lab.kubectl("get configmap member-\(host)")

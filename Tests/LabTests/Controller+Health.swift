@@ -46,12 +46,8 @@ extension Controller {
 
     /// Asks until the answer fits: Kubernetes takes its time to notice a fault, and to get over one.
     @discardableResult
-    func health(
-        until title: String,
-        within timeout: Duration = .seconds(240),
-        _ fits: (HealthAnswer) -> Bool
-    ) async throws -> HealthAnswer {
-        let end = ContinuousClock.now + timeout
+    func health(until title: String, _ fits: (HealthAnswer) -> Bool) async throws -> HealthAnswer {
+        let end = ContinuousClock.now + .seconds(240)
         while true {
             let answer = try await health(options: "--format", "json")
             let told = try answer.decode(HealthAnswer.self)
@@ -62,10 +58,7 @@ extension Controller {
         }
     }
 
-    func waitUntilWell() async throws {
-        // A pod that was in a restart loop is a finding for 330 s after its last exit.
-        try await health(until: "well", within: .seconds(360)) { $0.verdict == "well" && $0.causes.isEmpty }
-    }
+    func waitUntilWell() async throws { try await health(until: "well") { $0.verdict == "well" && $0.causes.isEmpty } }
 
     /// Makes a bundle, and unpacks it; returns the command's answer and the folder.
     func bundle(_ options: String...) async throws -> (answer: Answer, folder: String) {

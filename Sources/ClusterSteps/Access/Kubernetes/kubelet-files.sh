@@ -1,12 +1,16 @@
 # Read-only: finds the files that the kubelet reads at its next start.
 #
+#   kubelet_program        the binary that its unit starts
+#   kubelet_node_name      the name under which it registers, unless a cloud provider chooses another
 #   kubelet_sources        the files of its unit and of its environment, in the order in which their flags count
 #   kubelet_lines FILE     the lines of such a file that can give it a flag
 #   kubelet_flag NAME      the value of a flag
 #   kubelet_files          its configuration, then the drop-ins below `--config-dir`, of which a later one wins
 #   kubelet_setting KEY    the value of a top-level key in them, without quotes
+#   kubelet_static_pods    the folder of its static pods
 # shellcheck disable=SC2086 # lists are split into words on purpose
 kubelet_property() { timeout 3 systemctl show kubelet --value -p "$1" 2>/dev/null; }
+kubelet_program() { kubelet_property ExecStart | sed -n 's/^{ path=\([^ ]*\) .*/\1/p' | tail -n 1; }
 
 find_kubelet_sources() (
     units=$(kubelet_property FragmentPath; kubelet_property DropInPaths)
@@ -47,6 +51,7 @@ kubelet_flag() (
     esac
     printf '%s\n' "$value"
 )
+kubelet_node_name() { { kubelet_flag hostname-override | grep . || uname -n; } | tr '[:upper:]' '[:lower:]'; }
 
 kubelet_files() (
     for main in "$(kubelet_flag config)" /var/lib/kubelet/config.yaml; do
@@ -60,3 +65,4 @@ kubelet_setting() {
     kubelet_files | while IFS= read -r file; do awk '!/^[ \t]*#/' "$file"; done |
         grep -oE "(^|[{,] *|^ +\")\"?$1\"?:[[:space:]]*[\"']?[^[:space:]\"',}#]*" | tail -n 1 | sed "s/^[^:]*:[[:space:]]*[\"']\{0,1\}//"
 }
+kubelet_static_pods() { kubelet_flag pod-manifest-path | grep . || kubelet_setting staticPodPath; }

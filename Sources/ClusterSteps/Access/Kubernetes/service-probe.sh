@@ -3,6 +3,7 @@
 #
 # Few nodes have dig, so bash opens the sockets. Without bash, nothing is tried.
 # shellcheck disable=SC2016 # expanded by bash
+. Access/Kubernetes/kubelet-files.sh
 unset BASH_ENV
 # `network_of` may name a process from whose network they are opened.
 in_bash() { timeout 1 ${network_of:+nsenter -t "$network_of" -n} bash --norc -c "$@" 2>/dev/null; }
@@ -32,11 +33,12 @@ resolves() {
 }
 # Prints the kubelet's first name server, a blank, and the cluster's domain.
 kubelet_settings() {
-    awk '
+    # The last file wins, and awk takes the first value.
+    kubelet_files | tac | while IFS= read -r file; do cat "$file"; echo; done | awk '
         { sub(/#.*/, "") }
         /^[a-zA-Z]+:/ { key = substr($0, 1, index($0, ":") - 1); $0 = substr($0, length(key) + 2) }
         !(key in first) && match($0, /[0-9A-Za-z:][0-9A-Za-z:.-]*/) { first[key] = substr($0, RSTART, RLENGTH) }
-        END { print first["clusterDNS"], first["clusterDomain"] }' "/var/lib/kubelet/config.yaml" 2>/dev/null
+        END { print first["clusterDNS"], first["clusterDomain"] }'
 }
 
 command -v bash >/dev/null 2>&1 || { echo end; exit; }

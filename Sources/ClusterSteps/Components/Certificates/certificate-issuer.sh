@@ -13,7 +13,7 @@ echo '[address]'; api_server_flag advertise-address
 echo '[port]'; api_server_flag secure-port
 echo '[endpoint]'; api_endpoint
 echo '[services]'; api_server_flag service-cluster-ip-range
-echo '[domain]'; field_of /var/lib/kubelet/config.yaml clusterDomain
+echo '[domain]'; kubelet_setting clusterDomain
 echo '[etcd]'
 for flag in advertise-client-urls initial-advertise-peer-urls; do
     manifest_flag "$kubernetes/manifests/etcd.yaml" "$flag" | tr , '\n'

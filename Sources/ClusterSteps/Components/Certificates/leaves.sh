@@ -4,6 +4,7 @@
 # shellcheck disable=SC2034 # sets variables for the scripts that include it
 . Components/Certificates/x509.sh
 . Components/Certificates/kubeconfig.sh
+. Access/Kubernetes/kubelet-files.sh
 . Access/Kubernetes/manifest-flags.sh
 leaves='apiserver apiserver-kubelet-client apiserver-etcd-client front-proxy-client
     etcd-server etcd-peer etcd-healthcheck-client
@@ -61,12 +62,7 @@ leaf_key() {
 # The name in the kubelet's certificate; without one, the name that the kubelet is started with.
 node_name() {
     subject_of "$(leaf_certificate kubelet)" | sed -n 's/.*CN=system:node:\([^/]*\).*/\1/p' | grep . && return 0
-    # In the order of the kubelet's command line, where the last one counts.
-    overridden=$(
-        grep -hs '^[^#]*--hostname-override' /var/lib/kubelet/kubeadm-flags.env /etc/default/kubelet /etc/sysconfig/kubelet |
-            sed -n "s/.*--hostname-override[= ][\"']*\([^ \"']*\).*/\1/p" | tail -n 1
-    )
-    printf '%s\n' "${overridden:-$(uname -n)}" | tr '[:upper:]' '[:lower:]'
+    kubelet_node_name
 }
 # ADDRESS:PORT of the cluster's API, as a master's administrators reach it.
 api_endpoint() {

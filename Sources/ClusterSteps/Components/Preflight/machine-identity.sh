@@ -1,4 +1,5 @@
 # Read-only: the fact `host.machine`, parsed by MachineIdentity.
+. Access/Kubernetes/kubelet-files.sh
 echo '[hostname]'; uname -n
 echo '[static]'; [ -r /etc/hostname ] && sed 's/#.*//; s/[[:space:]]//g; /^$/d' /etc/hostname | head -n 1
 echo '[machine-id]'; cat /etc/machine-id 2>/dev/null
@@ -14,6 +15,5 @@ for nic in /sys/class/net/*; do
 done
 echo '[joined]'; [ -e /etc/kubernetes/kubelet.conf ] && echo yes
 echo '[node]'
-cat /var/lib/kubelet/kubeadm-flags.env /etc/default/kubelet /etc/sysconfig/kubelet 2>/dev/null |
-    sed -n "s/^[^#]*--hostname-override[= ]\([^\"' ]*\).*/\1/p" | tail -n 1
+kubelet_flag hostname-override
 echo '[end]'

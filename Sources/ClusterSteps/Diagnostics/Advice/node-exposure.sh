@@ -1,14 +1,10 @@
 # Read-only: the fact `node.exposure`, parsed by NodeExposure. $1 the node's address, as in a URL.
 #
 # Query the kubelet anonymously, so that flags, drop-ins and defaults all count. Keep only the HTTP status.
+. Access/Kubernetes/kubelet-files.sh
 status() { curl -q -gsk --noproxy '*' -m 3 -o /dev/null -w '%{http_code}\n' "$1" 2>/dev/null; }
 # FLAG KEY: the kubelet's flag, else that key of its configuration.
-setting() {
-    for process in /proc/[0-9]*; do
-        read -r name 2>/dev/null <"$process/comm" && [ "$name" = kubelet ] || continue
-        tr '\0' '\n' <"$process/cmdline" | sed -n "s/^--$1=//p"
-    done | tail -n 1 | grep . || sed -n "s/^$2: *\([0-9]*\).*/\1/p" "/var/lib/kubelet/config.yaml" 2>/dev/null
-}
+setting() { kubelet_flag "$1" | grep . || kubelet_setting "$2"; }
 port=$(setting port port)
 echo '[anonymous]'
 status "https://$1:${port:-10250}/healthz"

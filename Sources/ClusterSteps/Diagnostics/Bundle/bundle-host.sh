@@ -2,6 +2,7 @@
 #
 # $1 kubeadm's folder; $2 how many seconds back; $3 the bytes for all logs; $4 to $6 the files of HAProxy, keepalived and nginx.
 # shellcheck disable=SC2086 # lists are split into words on purpose
+. Access/Kubernetes/kubelet-files.sh
 . Diagnostics/Bundle/bundle-items.sh
 . Components/LoadBalancer/balancer-includes.sh
 . Components/LoadBalancer/nginx-routing.sh
@@ -50,7 +51,8 @@ for file in "$kubernetes"/manifests/*.yaml "$kubernetes"/manifests/*.yml "$kuber
     [ -f "$file" ] && [ ! -L "$file" ] && grep -Eq 'kind"?: *"?Pod\b' "$file" || continue
     item document "manifests/${file##*/}" "$small" cat "$file"
 done
-[ ! -f "/var/lib/kubelet/config.yaml" ] || item document kubelet/config.yaml "$small" cat "/var/lib/kubelet/config.yaml"
+file=$(kubelet_files | head -n 1)
+[ -z "$file" ] || item document kubelet/config.yaml "$small" cat "$file"
 [ ! -f "/var/lib/kubelet/kubeadm-flags.env" ] || item flags kubelet/kubeadm-flags.env "$small" cat "/var/lib/kubelet/kubeadm-flags.env"
 # PROGRAM READER PLACE…
 configuration() {

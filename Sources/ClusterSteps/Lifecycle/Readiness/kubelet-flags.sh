@@ -21,7 +21,7 @@ if [ -x "$2" ]; then
     done
 fi
 echo '[dependent]'
-pods=$(kubelet_flag pod-manifest-path | grep . || kubelet_setting staticPodPath)
+pods=$(kubelet_static_pods)
 references='configMap|configMapKeyRef|configMapRef|csi|ephemeral|imagePullSecrets|persistentVolumeClaim|resourceClaims|secret'
 references="$references|secretKeyRef|secretRef|serviceAccountToken"
 grep -lsE "^[^#]*[ {\"](($references)\"?:|serviceAccountName\"?: *[\"']?[a-z0-9])" "${pods:-$1/manifests}"/*
@@ -37,5 +37,5 @@ report_unpackaged() {
     [ "$(head -c 4 "$2" | tail -c 3)" != ELF ] || echo "$2"
 }
 report_unpackaged kubeadm "$(command -v kubeadm)"
-report_unpackaged kubelet "$(kubelet_property ExecStart | sed -n 's/^{ path=\([^ ]*\) .*/\1/p' | tail -n 1)"
+report_unpackaged kubelet "$(kubelet_program)"
 echo '[end]'

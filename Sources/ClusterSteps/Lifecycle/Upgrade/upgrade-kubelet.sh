@@ -2,8 +2,10 @@
 #
 # If the running kubelet is already the installed binary, an earlier attempt restarted it, so it is not restarted again.
 . Access/Packages/kubernetes-packages-running.sh
+. Access/Kubernetes/kubelet-files.sh
 
 version=$1; least=$2; verified=
+port=$(kubelet_flag healthz-port | grep . || kubelet_setting healthzPort)
 process() { p=$(systemctl show -p MainPID --value kubelet); echo "${p:-0}"; }
 current() {
     p=$(process); lacks='it does not run'; [ "$p" != 0 ] || return 1
@@ -15,7 +17,6 @@ current() {
 healthy() {
     systemctl is-active -q kubelet || { lacks="systemd says $(systemctl is-active kubelet)"; return 1; }
     current || return 1
-    port=$(sed -n 's/^healthzPort: *//p' "/var/lib/kubelet/config.yaml" 2>/dev/null)
     [ "${port:-10248}" != 0 ] && command -v curl >/dev/null 2>&1 || return 0
     lacks="http://127.0.0.1:${port:-10248}/healthz is not ok"
     [ "$(curl -s --noproxy '*' --max-time 2 "http://127.0.0.1:${port:-10248}/healthz")" = ok ]

@@ -8,7 +8,8 @@
 #   kubelet_complaint SINCE     prints why the kubelet has ended, or else why the test pod does not run
 . Basics/file-writing.sh
 . Access/Kubernetes/runtime-client.sh
-static_pods=$(sed -n "s/^staticPodPath: *[\"']\{0,1\}\([^\"' ]*\).*/\1/p" "/var/lib/kubelet/config.yaml" 2>/dev/null)
+. Access/Kubernetes/kubelet-files.sh
+static_pods=$(kubelet_static_pods)
 test_manifest=$static_pods/rollbook-test.yaml
 tests=0
 

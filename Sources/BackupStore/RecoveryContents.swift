@@ -13,12 +13,12 @@ package struct RecoveryPart: Sendable, Hashable {
 /// A missing item does not make the backup bad: with an external CA, no host has the key. But the operator must know about it
 /// before a recovery is needed.
 enum RecoveryContents {
-    /// The files of kubeadm's layout that cannot be recreated without changing the cluster's identity.
+    /// The files that cannot be recreated without changing the cluster's identity; Kubespray and KubeKey use `ca-key.pem`.
     private static let keys = [
-        ("clusterCAKey", "cluster CA key", "/ca.key"),
-        ("frontProxyCAKey", "front proxy CA key", "/front-proxy-ca.key"),
-        ("etcdCAKey", "etcd CA key", "/etcd/ca.key"),
-        ("serviceAccountKey", "service account key", "/sa.key"),
+        ("clusterCAKey", "cluster CA key", ["/ca.key"]),
+        ("frontProxyCAKey", "front proxy CA key", ["/front-proxy-ca.key"]),
+        ("etcdCAKey", "etcd CA key", ["/etcd/ca.key", "/etcd/ssl/ca-key.pem"]),
+        ("serviceAccountKey", "service account key", ["/sa.key"]),
     ]
 
     static let configurationKey = "/registry/configmaps/kube-system/kubeadm-config"
@@ -26,9 +26,9 @@ enum RecoveryContents {
 
     /// Checks the paths of the archived files, the API server's manifest, and whether etcd has kubeadm's configuration.
     static func parts(files: [String], apiServer: String, hasConfiguration: Bool) -> [RecoveryPart] {
-        let found = keys.map { key, name, suffix in
+        let found = keys.map { key, name, suffixes in
             let isThere = files.contains { path in
-                path.hasSuffix(suffix) && (suffix != "/ca.key" || !path.hasSuffix("/etcd/ca.key"))
+                suffixes.contains(where: path.hasSuffix) && (key != "clusterCAKey" || !path.hasSuffix("/etcd/ca.key"))
             }
             return RecoveryPart(key: key, name: name, state: isThere ? .present : .missing)
         }

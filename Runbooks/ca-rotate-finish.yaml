@@ -24,6 +24,8 @@ failures:
 rollback: None. A new run continues where the last one stopped.
 seeAlso: Docs/Certificates.md
 
+needs: [kubeadm]
+
 inputs:
   force:
     type: boolean

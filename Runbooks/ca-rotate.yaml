@@ -30,6 +30,8 @@ failures:
 rollback: "None, and none is needed: the old CAs still work. A new run continues where the last one stopped."
 seeAlso: Docs/Certificates.md
 
+needs: [kubeadm, ca-key]
+
 inputs:
   force:
     type: boolean

@@ -26,6 +26,8 @@ failures:
 rollback: Copy the old files back from `/var/lib/rollbook-host/certificates/RUN`, and restart that control plane.
 seeAlso: Docs/Certificates.md
 
+needs: [kubeadm]
+
 inputs:
   folder:
     type: folder

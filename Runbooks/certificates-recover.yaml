@@ -34,6 +34,7 @@ failures:
 rollback: Not needed. The old files are in `/var/lib/rollbook-host/certificates/RUN`.
 seeAlso: Docs/Certificates.md
 
+needs: [kubeadm]
 compareHealth: true
 
 inputs:

@@ -33,6 +33,8 @@ rollback: >-
   Not needed, because old and new certificates are both valid. The old files are in `/var/lib/rollbook-host/certificates/RUN`.
 seeAlso: Docs/Certificates.md
 
+needs: [kubeadm]
+
 inputs:
   within:
     type: duration

@@ -22,6 +22,8 @@ failures:
 rollback: Delete the folder.
 seeAlso: Docs/Certificates.md
 
+needs: [kubeadm]
+
 inputs:
   folder:
     type: string

@@ -40,6 +40,8 @@ failures:
 rollback: None. The hosts were empty before.
 seeAlso: Docs/Recovery.md
 
+needs: [kubeadm, stacked-etcd, ca-key]
+
 inputs:
   backup:
     shared: true

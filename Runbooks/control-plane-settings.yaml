@@ -35,6 +35,8 @@ failures:
 rollback: Run it again with the old values.
 seeAlso: Docs/Settings.md
 
+needs: [kubeadm, manage-settings]
+
 inputs:
   file:
     type: file

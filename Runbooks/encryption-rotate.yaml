@@ -32,6 +32,8 @@ failures:
 rollback: "Not needed: all data is readable at every moment."
 seeAlso: Docs/Settings.md
 
+needs: [kubeadm, manage-encryption, encryption]
+
 stages:
   - name: Ready
     on: controller

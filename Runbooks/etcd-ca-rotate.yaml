@@ -25,6 +25,8 @@ failures:
 rollback: "Not needed: etcd works in every phase. A new run continues an abandoned one."
 seeAlso: Docs/Creation.md
 
+needs: [kubeadm, manage-etcd, external-etcd-pods]
+
 stages:
   - name: Ready
     on: controller

@@ -20,6 +20,8 @@ failures:
 rollback: Run it with the old inventory.
 seeAlso: Docs/Creation.md
 
+needs: [kubeadm, manage-etcd]
+
 stages:
   - name: Members of etcd
     on: masters

@@ -27,6 +27,8 @@ failures:
 rollback: "`rollbook abandon RUN` removes a member that never started."
 seeAlso: Docs/Creation.md
 
+needs: [kubeadm, manage-etcd, external-etcd-pods]
+
 inputs:
   host:
     type: host

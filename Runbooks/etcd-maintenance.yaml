@@ -37,6 +37,8 @@ failures:
 rollback: Not needed. Compacted revisions cannot be brought back.
 seeAlso: Docs/Etcd.md
 
+needs: [kubeadm]
+
 inputs:
   gain:
     type: integer

@@ -45,6 +45,7 @@ rollback: >-
   whose name ends with `.before-RUN`; delete it after a day.
 seeAlso: Docs/Etcd.md
 
+needs: [kubeadm]
 compareHealth: true
 
 inputs:

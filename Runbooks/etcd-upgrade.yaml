@@ -26,6 +26,8 @@ failures:
 rollback: A member that does not start is rolled back automatically, except the last one that gets a new minor version.
 seeAlso: Docs/Etcd.md
 
+needs: [kubeadm, manage-etcd]
+
 inputs:
   version:
     type: imageTag

@@ -24,6 +24,7 @@ failures:
 rollback: Not needed. Each host ends its fault with a timer, even if Rollbook is stopped.
 seeAlso: Docs/Drills.md
 
+needs: [kubeadm, vip]
 compareHealth: true
 
 inputs:

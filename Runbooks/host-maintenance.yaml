@@ -32,6 +32,8 @@ failures:
 rollback: "`rollbook abandon RUN` puts the host back into service. Packages are not downgraded."
 seeAlso: Docs/Nodes.md
 
+needs: [kubeadm]
+
 inputs:
   between:
     shared: true

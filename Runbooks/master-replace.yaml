@@ -38,6 +38,8 @@ failures:
 rollback: None, once the old member is removed.
 seeAlso: Docs/Nodes.md
 
+needs: [kubeadm, manage-nodes, ca-key]
+
 inputs:
   host:
     type: host

@@ -31,6 +31,8 @@ failures:
 rollback: Use `node-remove`.
 seeAlso: Docs/Nodes.md
 
+needs: [kubeadm, manage-nodes, ca-key]
+
 inputs:
   ignorePreflightErrors:
     shared: true

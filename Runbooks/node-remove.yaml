@@ -32,6 +32,8 @@ failures:
 rollback: Until the Node is deleted, `rollbook abandon RUN` puts it back. After that, use `node-join`.
 seeAlso: Docs/Nodes.md
 
+needs: [kubeadm, manage-nodes]
+
 inputs:
   host:
     type: host

@@ -49,6 +49,8 @@ rollback: >-
   `upgrade-rollback`.
 seeAlso: Docs/Upgrade.md
 
+needs: [kubeadm, manage-versions, kubernetes-packages]
+
 inputs:
   version:
     type: kubernetesVersion

@@ -38,6 +38,8 @@ failures:
 rollback: A node is rolled back automatically if the new containerd fails. There is no later rollback.
 seeAlso: Docs/Runtime.md
 
+needs: [kubeadm, manage-runtime, containerd-package]
+
 inputs:
   version:
     type: string

@@ -20,6 +20,8 @@ failures:
 rollback: Not needed.
 seeAlso: Docs/Upgrade.md
 
+needs: [kubeadm, manage-versions, kubernetes-packages]
+
 inputs:
   version:
     type: kubernetesVersion

@@ -46,6 +46,7 @@ rollback: >-
   stopped. Encryption keys that were added for reading stay.
 seeAlso: Docs/Upgrade.md
 
+needs: [kubeadm, manage-versions, kubernetes-packages]
 compareHealth: true
 
 inputs:

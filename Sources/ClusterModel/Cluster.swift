@@ -81,14 +81,18 @@ package struct ClusterNetworks: Sendable, Hashable, Codable {
 /// Hosts keep the order of the file, always.
 package struct Cluster: Sendable, Hashable, Codable {
     private enum CodingKeys: String, CodingKey {
-        case id, topology, vip, apiPort
+        case id, topology, isEtcdShared, vip, endpoint, apiPort
         case balancerPort = "loadBalancerPort"
         case networks, paths, backup, preflight, drills, timeZone, settleTimeoutMs, ingress, hooks, hosts
     }
 
     package let id: ClusterID
-    package let topology: EtcdTopology
-    package let vip: String?
+    package private(set) var topology: EtcdTopology
+    /// True if the hosts show that API servers use several members of a stacked etcd; otherwise nil.
+    package var isEtcdShared: Bool?
+    package var vip: String?
+    /// `HOST:PORT` of a load balancer that only the hosts know; nil if the cluster has a VIP or load balancers.
+    package var endpoint: String?
     /// The port of the API servers themselves.
     package let apiPort: Int
     /// Nil where the load balancers listen on the port of the API servers.
@@ -159,6 +163,16 @@ package struct Cluster: Sendable, Hashable, Codable {
         let all = known.union(found.map(\.name))
         var cluster = self
         cluster.hosts = hosts.map { all.contains($0.name) ? $0.adding(.etcd) : $0 }
+        return cluster
+    }
+
+    /// The cluster with another topology, and with etcd on the same hosts.
+    package func withTopology(_ new: EtcdTopology) -> Cluster {
+        guard new != topology else { return self }
+        let members = Set(etcdHosts.map(\.name))
+        var cluster = self
+        cluster.topology = new
+        cluster.hosts = hosts.map { members.contains($0.name) ? $0.adding(.etcd) : $0 }
         return cluster
     }
 

@@ -27,6 +27,10 @@ package enum Guess: String, Sendable, Hashable, CaseIterable {
     case podForwarding = "pod-forwarding"
     /// kube-vip seems to need a kubeconfig that has no rights while the cluster is created.
     case kubeVIPRights = "kube-vip-kubeconfig"
+    /// The installer that has made the cluster would undo the change, or fail because of it.
+    case installer
+    /// kube-proxy reaches the API through a proxy on each worker, which a new worker seems to lack.
+    case localProxy = "local-api-proxy"
 
     /// What the operator must know in order to ignore the refusal.
     var exception: String {
@@ -43,6 +47,8 @@ package enum Guess: String, Sendable, Hashable, CaseIterable {
         case .podRange: "that range is free, and your firewalls allow it"
         case .podForwarding: "your own rules forward it, or the CNI plugin bypasses the firewall"
         case .kubeVIPRights: "kube-vip takes the VIP without a lease"
+        case .installer: "you no longer use that installer on this cluster"
+        case .localProxy: "you set up that proxy on the new worker yourself"
         }
     }
 }

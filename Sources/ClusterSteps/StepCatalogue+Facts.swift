@@ -83,6 +83,7 @@ extension StepCatalogue {
             NameResolution(paths: paths),
             NodeExposure(of: host),
             NodeHealth(paths),
+            NodeLayout(paths),
             NodeSettings(paths),
             ClusterLeftovers(paths),
             OpenWindow.TimeLeft(command: RemoteCommand(Script.windowLeft, ["UTC", "22:00", "05:00", "0"])),

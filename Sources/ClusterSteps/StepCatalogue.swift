@@ -199,6 +199,7 @@ extension StepRegistry {
         registry.checks = StepCatalogue.checks.map { ($0.kind, $0.title) }
         registry.takeOut = .shipped
         registry.routes = KubernetesRoutes()
+        registry.layout = ClusterLayoutCheck()
         return registry
     }()
 }

@@ -1,4 +1,5 @@
 import ClusterModel
+import TestSupport
 import Testing
 
 @testable import ClusterSteps
@@ -6,7 +7,7 @@ import Testing
 @Suite("Whether a member joins etcd as a voter")
 struct JoiningVoterTests {
     @Test(
-        "only with external etcd, and only where quorum needs no more members for it",
+        "only where API servers share the members, and only where quorum needs no more members for it",
         arguments: [
             ("Lv", true), ("Lvvv", true),
             ("L", false), ("Lvv", false), ("Lvvx", false),
@@ -19,7 +20,10 @@ struct JoiningVoterTests {
             name: "new",
             peerURL: "https://n:2380"
         )
-        #expect(AddEtcdMember.joinsAsVoter(view, in: .external) == joinsAsVoter)
-        #expect(!AddEtcdMember.joinsAsVoter(view, in: .stacked))
+        var stacked = Cluster.sample()
+        #expect(AddEtcdMember.joinsAsVoter(view, in: stacked.withTopology(.external)) == joinsAsVoter)
+        #expect(!AddEtcdMember.joinsAsVoter(view, in: stacked))
+        stacked.isEtcdShared = true
+        #expect(AddEtcdMember.joinsAsVoter(view, in: stacked) == joinsAsVoter)
     }
 }

@@ -11,6 +11,8 @@ struct Lab: Sendable {
     static let here = Lab(ProcessInfo.processInfo.environment)
     /// Where this lab's etcd runs.
     static let topology = EtcdDrill.Topology(rawValue: setting("ROLLBOOK_LAB_TOPOLOGY")) ?? .stacked
+    /// What `lab up --layout` was given.
+    static let layout = setting("ROLLBOOK_LAB_LAYOUT")
     /// The versions that upgrades go through, one after another, from the installed one on.
     static let versions = setting("ROLLBOOK_LAB_VERSIONS").split(separator: " ").map(String.init)
     /// The folder with Kubernetes' programs, by version.

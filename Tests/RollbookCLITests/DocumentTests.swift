@@ -55,6 +55,7 @@ struct DocumentTests {
     func reference() throws {
         let pages = [
             "Runbooks": ReferencePages.page(of: try Self.runbooks.get()),
+            "Needs": ReferencePages.page(ofNeeds: try RunbookNeeds.shipped()),
             "Commands": ReferencePages.page(of: try Self.program.get()),
         ]
         for (name, text) in pages {

@@ -30,7 +30,7 @@ struct RunbookHelpTests {
     func overview() throws {
         let lines = HelpText.overview.split(separator: "\n", omittingEmptySubsequences: false)
         #expect(lines.count <= 24 && lines.allSatisfy { $0.count <= 80 })
-        let named = lines.dropFirst(6).dropLast(3).flatMap {
+        let named = lines.dropFirst(6).dropLast(2).flatMap {
             $0.dropFirst(10).prefix(21).split { $0 == "," || $0 == " " }
         }
         #expect(

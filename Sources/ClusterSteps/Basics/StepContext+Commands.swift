@@ -76,6 +76,9 @@ extension String {
 
     var isLoopbackAddress: Bool { self == "::1" || hasPrefix("127.") && IPAddress(self) != nil }
 
+    /// Whether a name or an address means the host that uses it.
+    var isLocalHost: Bool { isLoopbackAddress || self == "localhost" }
+
     /// `10.0.1.2` of `https://10.0.1.2:2380`, `fd00::2` of `https://[fd00::2]:2380`.
     var hostOfURL: String {
         var rest = self[...]

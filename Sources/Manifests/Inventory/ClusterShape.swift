@@ -156,13 +156,6 @@ struct ClusterShape {
             }
         }
         let balancers = groups.count(.loadBalancer)
-        if let vip, groups.lacks(.loadBalancer) {
-            log.warning(
-                "no load balancer is listed, so nothing that Rollbook knows carries the VIP \(vip.value)",
-                at: vip.mark,
-                suggestion: "list the hosts with HAProxy and keepalived under 'loadBalancers:'"
-            )
-        }
         if vip == nil, balancers > 1, let place = groups.place(.loadBalancer) {
             log.warning(
                 "\(balancers) load balancers are listed, but no VIP that moves between them",

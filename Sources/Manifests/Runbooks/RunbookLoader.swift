@@ -27,6 +27,7 @@ package enum RunbookLoader {
         let report = top.choice("report", Runbook.Report.self)?.value ?? Runbook.Report.none
         let hops = top.choice("hops", Runbook.Hops.self)?.value ?? .all
         let comparesHealth = top.boolean("compareHealth")?.value
+        let needs = top.choices("needs", ClusterNeed.self)
         let inputs = InputReader(top)
         let references = References(inputs: inputs.inputs, log: top.log)
         let calls = CallReader(catalogue: catalogue, references: references, log: top.log)
@@ -73,6 +74,7 @@ package enum RunbookLoader {
         runbook.report = report
         runbook.hops = hops
         runbook.comparesHealth = comparesHealth
+        runbook.needs = needs
         runbook.help = help
         return runbook
     }

@@ -20,6 +20,11 @@ enum RunbookSchema {
             ),
             SchemaField("compareHealth", .boolean, "Whether a run fails if it leaves the cluster worse than before."),
             SchemaField(
+                "needs",
+                .list(.words(ClusterNeed.allCases.map(\.rawValue))),
+                "How a cluster must be built; any other is refused."
+            ),
+            SchemaField(
                 "inputs",
                 .entries(.either([.mapping(input), .mapping(sharedInput)])),
                 "The values that flags can set."

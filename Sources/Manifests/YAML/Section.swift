@@ -98,6 +98,14 @@ final class Section {
         return Located(value: value, mark: word.mark)
     }
 
+    /// A list of such words.
+    func choices<Choice: CaseIterable & RawRepresentable<String>>(_ key: String, _: Choice.Type) -> [Choice] {
+        let words = Choice.allCases.map(\.rawValue)
+        return list(key).enumerated().compactMap { index, node in
+            log.word(node, "\(name(key))[\(index)]", of: words).flatMap { Choice(rawValue: $0.value) }
+        }
+    }
+
     func list(_ key: String) -> [YAMLNode] { node(key).map { log.list($0, name(key)) } ?? [] }
 
     func strings(_ key: String) -> [Located<String>] {

@@ -17,7 +17,7 @@ struct RootCommand: AsyncParsableCommand {
             ShowCommand.self,
             JournalCommand.self, BackupsCommand.self, RunbooksCommand.self, InventoryCommand.self, HostsCommand.self,
             FactsCommand.self, HealthCommand.self, AdviseCommand.self, BundleCommand.self, MonitoringCommand.self,
-            KubeconfigCommand.self, ScheduleCommand.self,
+            DescribeCommand.self, KubeconfigCommand.self, ScheduleCommand.self,
             SchemaCommand.self, VersionCommand.self,
             ManualCommand.self, UnitsCommand.self, CompleteCommand.self,
         ]

@@ -25,13 +25,13 @@ enum HelpText {
         Backups   backups              List, verify, read and fetch backups
         Cluster   health, advise       Show what is down; review design and security
                   bundle, facts        Collect logs; read facts of hosts
+                  describe             Show how it is built, and which runbooks fit
                   monitoring           Print the configuration for Prometheus
                   hosts, kubeconfig    Trust host keys; get a short-lived kubeconfig
         Setup     init, inventory      Write an inventory; check or import one
                   schema, version      Print a JSON Schema; show versions
 
-        Help for a task:     rollbook run NAME --help
-        Help for a command:  rollbook COMMAND --help
+        Help for a task or a command: rollbook run NAME --help, rollbook COMMAND --help
         """
 
     /// `rollbook runbooks`; `files` has the paths of those that are not built in, by name.

@@ -1,3 +1,5 @@
+import ClusterModel
+import ClusterSteps
 import RunEngine
 
 /// The generated pages of the manual, in Markdown; a test keeps the files in Docs equal to them.
@@ -17,6 +19,24 @@ enum ReferencePages {
             guard let page = runbook.help.seeAlso else { continue }
             blocks.append("More: [\(page)](../\(page))")
         }
+        return blocks.joined(separator: "\n\n") + "\n"
+    }
+
+    static func page(ofNeeds all: [(runbook: String, needs: [ClusterNeed])]) -> String {
+        func names(_ runbooks: [(runbook: String, needs: [ClusterNeed])]) -> String {
+            runbooks.map { "`\($0.runbook)`" }.joined(separator: ", ")
+        }
+        let rows = ClusterNeed.allCases.map { need in
+            let installers = Installer.allCases.filter { $0.conflicts(with: need) }.map(\.rawValue)
+            let runbooks = names(all.filter { $0.needs.contains(need) })
+            return ["`\(need.rawValue)`", need.summary, installers.joined(separator: ", "), runbooks]
+        }
+        let blocks = [
+            "# What each runbook needs",
+            "`rollbook describe` applies this table to [your cluster](OtherClusters.md). \(origin)",
+            table(["need", "meaning", "refused on", "runbooks"], rows),
+            "These runbooks declare no need: \(names(all.filter(\.needs.isEmpty))).",
+        ]
         return blocks.joined(separator: "\n\n") + "\n"
     }
 

@@ -54,6 +54,7 @@ struct RunbookPage {
             Section(title: "Flags", style: .definitions, items: runbook.acceptedInputs.map(Self.item)),
             paragraph("What it does", help.description),
             Section(title: "Before you start", style: .list, items: help.prerequisites.map { Item(text: $0) }),
+            Section(title: "Needs", style: .list, items: runbook.needs.map { Item(text: $0.summary) }),
             Section(title: "Gates", style: .list, items: gates),
             Section(title: "If it stops", style: .definitions, items: failures),
             paragraph("Rollback", help.rollback),

@@ -134,7 +134,10 @@ struct HealthView {
     }
 
     private var vip: String {
-        guard let vip = health.cluster.vip else { return "" }
+        guard let vip = health.cluster.vip else {
+            return health.cluster.endpoint.map { ", endpoint \($0) \(health.isVIPAnswering ? "answers" : "not seen")" }
+                ?? ""
+        }
         let holders = health.vipHolders.map(\.text).joined(separator: " and ")
         let place = health.isVIPAnswering ? "answers, on none of these hosts" : "not seen"
         return ", VIP \(vip) \(holders.isEmpty ? place : "on \(holders)")"

@@ -48,7 +48,7 @@ struct PlanView {
         ]
         let inputs = plan.inputs.sorted { $0.key < $1.key }.filter { detail == .verbose || !$0.value.isEmpty }
         if !inputs.isEmpty { lines.append("  inputs    \(inputs.map { "\($0)=\($1)" }.joined(separator: "  "))") }
-        lines += unreadableHosts
+        lines += (plan.layout ?? []).map { "  layout    \($0)" } + unreadableHosts
         if let without = plan.without { lines.append("  without   \(without.map(\.text).joined(separator: ", "))") }
         if let skipped = plan.skipped { lines.append("  left out  \(skipped.joined(separator: ", "))") }
         if let health = plan.health, detail == .verbose {

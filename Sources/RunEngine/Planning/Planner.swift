@@ -5,7 +5,7 @@ import Journal
 ///
 /// The planner only reads, and cannot change a host.
 package struct Planner: Sendable {
-    let cluster: Cluster
+    private(set) var cluster: Cluster
     private let registry: StepRegistry
     let facts: FactCache
     private(set) var views: StepServices
@@ -28,8 +28,8 @@ package struct Planner: Sendable {
 
     /// Computes the plan.
     ///
-    /// - Throws: `OperatorMessage` with code `invalidInput` or `usage` when runbook, inputs and inventory do not fit;
-    ///   what hosts say or fail to say never throws but becomes part of the plan.
+    /// - Throws: `OperatorMessage` with code `invalidInput` or `usage` when runbook, inputs and inventory do not fit,
+    ///   and with `refused` if the cluster lacks what the runbook needs. All else that hosts say becomes part of the plan.
     package func plan(_ request: Request) async throws -> Plan {
         let whole = try WholeRunbook(request.runbook, including: includes)
         let inputs = try InputValues(
@@ -43,12 +43,35 @@ package struct Planner: Sendable {
         try ignored.requireHooks(in: cluster)
         var planner = self
         planner.views.add(ignored)
-        return try await planner.plan(request, of: whole, with: inputs)
+        let without = try request.without + hostsLeftOut(by: inputs)
+        let notes = try await planner.adoptLayout(needing: whole.needs, for: request.runbook.name, without: without)
+        return try await planner.plan(request, of: whole, with: inputs, without: without, layout: notes)
     }
 
-    private func plan(_ request: Request, of whole: WholeRunbook, with given: InputValues) async throws -> Plan {
+    /// Refuses before any step is decided, because steps would give many wrong reasons on a cluster that they do not fit.
+    private mutating func adoptLayout(
+        needing needs: [ClusterNeed],
+        for runbook: String,
+        without: [HostName]
+    ) async throws -> [String] {
+        guard !needs.isEmpty, let layout = registry.layout else { return [] }
+        await facts.prefetch(layout.facts(for: needs, in: cluster).filter { !without.contains($0.host) })
+        let reader = RecordingFactReader(cluster: cluster, cache: facts, views: views)
+        do {
+            let found = try await layout.check(needs, without: without, reader)
+            cluster = found.cluster
+            return found.notes
+        } catch { throw error.completed(place: runbook) }
+    }
+
+    private func plan(
+        _ request: Request,
+        of whole: WholeRunbook,
+        with given: InputValues,
+        without: [HostName],
+        layout: [String]
+    ) async throws -> Plan {
         var inputs = given
-        let without = try request.without + hostsLeftOut(by: inputs)
         try await inputs.pinBackups(of: whole) { try await request.findBackup($0, without) }
         for input in whole.inputs { try await findHops(of: input, in: &inputs, without: without) }
         var drafts = try draft(
@@ -111,6 +134,7 @@ package struct Planner: Sendable {
             without: without.isEmpty ? nil : cluster.hosts.map(\.name).filter(without.contains),
             skipped: request.skipped.isEmpty ? nil : request.skipped.sorted(),
             health: whole.comparesHealth ? PlannedComparison(except: inputs.removedHosts(of: whole, in: cluster)) : nil,
+            layout: layout.isEmpty ? nil : layout,
             stages: stages,
             steps: steps
         )

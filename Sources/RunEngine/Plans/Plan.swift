@@ -24,6 +24,8 @@ package struct Plan: Sendable, Hashable, Codable {
     package let skipped: [String]?
     /// Nil if a run does not compare the cluster's health with that before it.
     package let health: PlannedComparison?
+    /// Where the hosts differ from the inventory, and the refusals about needs that were ignored; nil for none.
+    package let layout: [String]?
     package let stages: [PlannedStage]
     package let steps: [PlannedStep]
 
@@ -45,6 +47,7 @@ package struct Plan: Sendable, Hashable, Codable {
             without: without,
             skipped: skipped,
             health: health,
+            layout: layout,
             stages: stages,
             steps: []
         )

@@ -15,6 +15,7 @@ package struct Runbook: Sendable, Hashable {
     package var help = RunbookHelp()
     /// Whether its runs compare the cluster's health with that before them; nil leaves that to its stages and includes.
     package var comparesHealth: Bool?
+    package var needs: [ClusterNeed] = []
 
     /// Whether all minor versions are run or only the first, if an input has `laterHops`.
     package enum Hops: String, Sendable, Hashable, CaseIterable { case all, first }

@@ -1,4 +1,4 @@
-import ClusterModel
+package import ClusterModel
 
 /// A runbook with the stages of the runbooks it includes in their place.
 package struct WholeRunbook: Sendable {
@@ -12,6 +12,8 @@ package struct WholeRunbook: Sendable {
     private(set) var includedInputs: [RunbookInput] = []
     /// Whether a run compares the cluster's health with that before it.
     package private(set) var comparesHealth = false
+    /// The needs of the runbook itself, and of those that it includes.
+    package private(set) var needs: [ClusterNeed] = []
 
     /// Finds the runbooks that are included with `find`.
     ///
@@ -33,6 +35,7 @@ package struct WholeRunbook: Sendable {
         guard !outer.contains(runbook.name) else {
             throw OperatorMessage(.invalidInput, at: runbook.name, "runbooks include each other in a cycle")
         }
+        needs = (needs + runbook.needs).uniqued
         return try runbook.stages.flatMap { stage in
             guard let name = stage.include else { return [stage] }
             let included = try find(name)

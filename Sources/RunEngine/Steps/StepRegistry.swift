@@ -10,6 +10,7 @@ package struct StepRegistry: KindCatalogue {
     package var checks: [(kind: String, stage: String)] = []
     package var takeOut: TakeOutRules?
     package var routes: (any RouteFinder)?
+    package var layout: (any LayoutCheck)?
 
     package init() {}
 

@@ -4,6 +4,7 @@ import base64
 import http.client
 import json
 import os
+import re
 import ssl
 import subprocess
 import tempfile
@@ -26,9 +27,9 @@ class API:
         said = subprocess.run([lab, "kubectl", "config", "view", "--raw", "--flatten", "--minify", "-o", "json"], stdout=subprocess.PIPE, check=True)
         config = json.loads(said.stdout)
         cluster, user = config["clusters"][0]["cluster"], config["users"][0]["user"]
-        # The name that cluster-create gives the API is known to the nodes only.
+        # The names of the API are known to the nodes only.
         vip = os.environ.get("ROLLBOOK_LAB_NET", "10.77.0") + ".100"
-        self.server = urllib.parse.urlsplit(cluster["server"].replace("api.lab.internal", vip))
+        self.server = urllib.parse.urlsplit(re.sub(r"api\.lab\.internal|k8s-api|127\.0\.0\.1", vip, cluster["server"]))
         self.tls = ssl.create_default_context(cadata=base64.b64decode(cluster["certificate-authority-data"]).decode())
         with tempfile.NamedTemporaryFile() as file:
             file.write(base64.b64decode(user["client-certificate-data"]) + b"\n" + base64.b64decode(user["client-key-data"]))

@@ -5,6 +5,7 @@ prepare_hosts() {
     openssl rand -base64 32 >"$LAB_STATE/encryption-key"
     chmod 0600 "$LAB_STATE/encryption-key"
     on_all_hosts prepare_host
+    lay_out_hosts
 }
 
 prepare_host() { # NAME

@@ -20,13 +20,13 @@ write_inventory() {
 }
 
 inventory() {
-    local name
+    local name vip="" jump=$LAB_USER@${LAB_ADDRESS[$LAB_JUMP]}
+    if lists_balancers; then vip=$'\n'"  vip: $LAB_VIP" jump=$LAB_JUMP; fi
     cat <<TEXT
 format: 1
 cluster:
   id: lab
-  topology: $LAB_TOPOLOGY
-  vip: $LAB_VIP
+  topology: $LAB_TOPOLOGY$vip
   apiPort: 6443
   networks:
     nodes: $LAB_NET.0/24
@@ -45,10 +45,12 @@ TEXT
     for name in "${LAB_ETCD[@]}"; do printf '  - { name: %s, address: %s }\n' "$name" "${LAB_ADDRESS[$name]}"; done
     printf 'workers:\n'
     for name in "${LAB_WORKERS[@]}"; do
-        printf '  - name: %s\n    address: %s\n    ssh:\n      jump: [%s]\n' "$name" "${LAB_ADDRESS[$name]}" "$LAB_JUMP"
+        printf '  - name: %s\n    address: %s\n    ssh:\n      jump: [%s]\n' "$name" "${LAB_ADDRESS[$name]}" "$jump"
     done
-    printf 'loadBalancers:\n'
-    for name in "${LAB_BALANCERS[@]}"; do printf '  - { name: %s, address: %s }\n' "$name" "${LAB_ADDRESS[$name]}"; done
+    if lists_balancers; then
+        printf 'loadBalancers:\n'
+        for name in "${LAB_BALANCERS[@]}"; do printf '  - { name: %s, address: %s }\n' "$name" "${LAB_ADDRESS[$name]}"; done
+    fi
     cat <<TEXT
 # All hosts share this machine's disk, however fast it is.
 preflight:
@@ -96,6 +98,7 @@ command_env() {
         "$LAB_STATE/inventory.yaml" "$LAB_HOME/lab" "$LAB_STATE" "$LAB_CACHE"
     printf 'export ROLLBOOK_LAB_KUBERNETES=%q\nexport ROLLBOOK_LAB_TOPOLOGY=%q\nexport ROLLBOOK_LAB_VERSIONS=%q\n' \
         "$LAB_KUBERNETES" "$LAB_TOPOLOGY" "${KUBERNETES_VERSIONS[*]}"
+    printf 'export ROLLBOOK_LAB_LAYOUT=%q\n' "$LAB_LAYOUT"
     component_exports
     # shellcheck disable=SC2016 # the reader's PATH is meant
     printf 'export PATH=%q:"$PATH"\n' "$LAB_CACHE/bin"
@@ -126,6 +129,7 @@ lab_etcdctl() {
         pki=$(host_dir "$name")/root/etc/kubernetes/pki/etcd
         [[ ! -e $pki/healthcheck-client.key ]] || break
     done
+    ! is_kubespray || pki=$LAB_STATE/etcd-client
     "$LAB_CACHE/bin/etcdctl" --endpoints="$(etcd_endpoints)" --cacert="$pki/ca.crt" --cert="$pki/healthcheck-client.crt" \
         --key="$pki/healthcheck-client.key" --dial-timeout=2s --command-timeout=5s "$@" 9>&-
 }
@@ -165,7 +169,7 @@ wait_for_nodes() {
     done
 }
 
-vip_answer() { curl --silent --max-time 3 --cacert "$(host_dir "$(first_master)")/root/etc/kubernetes/pki/ca.crt" "https://$LAB_VIP:6443/readyz" 9>&- || true; }
+vip_answer() { curl --silent --max-time 3 --cacert "$(host_dir "$(first_master)")/root$(certificates_folder)/ca.crt" "https://$LAB_VIP:6443/readyz" 9>&- || true; }
 
 wait_for_vip() {
     local deadline=$((SECONDS + LAB_WAIT_VIP))

@@ -11,6 +11,9 @@ STATE = os.environ.get("ROLLBOOK_LAB_STATE", "/var/lib/rollbook-lab")
 # A host that has a client certificate, and the address before that of the first member.
 HOST, BASE = ("etcd3", 40) if os.path.isdir(f"{STATE}/hosts/etcd3") else ("master3", 10)
 PKI = f"{STATE}/hosts/{HOST}/root/etc/kubernetes/pki/etcd"
+# With Kubespray's layout, no host has these files.
+if os.path.isdir(f"{STATE}/etcd-client"):
+    PKI = f"{STATE}/etcd-client"
 
 
 class Etcd:

@@ -4,12 +4,13 @@
 
 form_cluster() {
     local joining
-    [[ $LAB_TOPOLOGY == stacked ]] || phase "external etcd has three healthy members" wait_for_etcd
+    if [[ $LAB_TOPOLOGY == external ]] || is_kubespray; then phase "external etcd has three healthy members" wait_for_etcd; fi
     cluster_configuration "${LAB_MASTERS[0]}" "v$KUBERNETES_INSTALLED" |
         enter_host "${LAB_MASTERS[0]}" tee /run/kubeadm.yaml >/dev/null
     phase "kubeadm init on ${LAB_MASTERS[0]}" run_kubeadm "${LAB_MASTERS[0]}" init --config=/run/kubeadm.yaml
     joining=$(enter_host "${LAB_MASTERS[0]}" kubeadm token create --print-join-command 2>/dev/null)
     phase "kubeadm join on the others" join_nodes "${joining#kubeadm }"
+    finish_layout
     wait_until "CoreDNS has the lab's Corefile" adapt_coredns
 }
 
@@ -40,14 +41,15 @@ join_nodes() { # ARGUMENTS: masters one after another, as etcd takes them; then 
 join_worker() { run_kubeadm "$1" "${words[@]}"; } # NAME; the words are those of join_nodes
 
 etcd_configuration() {
-    local pki=/etc/kubernetes/pki
-    case $LAB_TOPOLOGY in
-    stacked) printf '{ local: { imageTag: "%s" } }\n' "$(pinned_tag etcd)" ;;
-    external)
-        printf '{ external: { endpoints: ["%s"], caFile: %s, certFile: %s, keyFile: %s } }\n' \
-            "$(etcd_endpoints | sed 's/,/", "/g')" "$pki/etcd/ca.crt" "$pki"/apiserver-etcd-client.{crt,key}
-        ;;
-    esac
+    local files=(/etc/kubernetes/pki/{etcd/ca.crt,apiserver-etcd-client.crt,apiserver-etcd-client.key})
+    if is_kubespray; then
+        files=("$KUBESPRAY_ETCD"/{ca.pem,node-master1.pem,node-master1-key.pem})
+    elif [[ $LAB_TOPOLOGY == stacked ]]; then
+        printf '{ local: { imageTag: "%s" } }\n' "$(pinned_tag etcd)"
+        return
+    fi
+    printf '{ external: { endpoints: ["%s"], caFile: %s, certFile: %s, keyFile: %s } }\n' \
+        "$(etcd_endpoints | sed 's/,/", "/g')" "${files[@]}"
 }
 
 cluster_configuration() { # MASTER VERSION
@@ -60,11 +62,13 @@ apiVersion: kubeadm.k8s.io/v1beta4
 kind: ClusterConfiguration
 kubernetesVersion: $2
 clusterName: lab
-controlPlaneEndpoint: $LAB_VIP:6443
+controlPlaneEndpoint: $(control_plane_endpoint)
+certificatesDir: $(certificates_folder)
 networking: { podSubnet: 10.244.0.0/16 }
 etcd: $(etcd_configuration)
 dns: { imageTag: "$(pinned_tag coredns)" }
 apiServer:
+  certSANs: [$(further_api_names)]
   extraArgs:
     - { name: audit-log-path, value: /var/log/kubernetes/audit/audit.log }
     - { name: audit-log-maxsize, value: "100" }

@@ -9,6 +9,7 @@ make_cluster_keys() {
     : >"$LAB_STATE/.rollbook-lab"
     printf '%s\n' "$LAB_KUBERNETES" >"$LAB_STATE/kubernetes"
     printf '%s\n' "$LAB_TOPOLOGY" >"$LAB_STATE/topology"
+    printf '%s\n' "$LAB_LAYOUT" >"$LAB_STATE/layout"
     root_path >"$LAB_STATE/lower"
     rm -rf "$pki"
     mkdir -p "$pki/etcd" "$LAB_FAULTS" "$LAB_RUNTIME"
@@ -29,8 +30,8 @@ authority() { # BASE NAME: a CA for ten years
         -addext "subjectAltName=DNS:$2" -addext keyUsage=critical,digitalSignature,keyEncipherment,keyCertSign 2>/dev/null
 }
 
-leaf() { # BASE CA SUBJECT USAGE [NAMES]: a certificate for one year
-    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout "$1.key" -out "$1.crt" -days 365 -subj "$3" \
+leaf() { # BASE CA SUBJECT USAGE [NAMES]: a certificate for one year, or for LEAF_DAYS
+    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout "$1.key" -out "$1.crt" -days "${LEAF_DAYS:-365}" -subj "$3" \
         -CA "$2.crt" -CAkey "$2.key" -addext basicConstraints=critical,CA:FALSE -addext keyUsage=critical,digitalSignature,keyEncipherment \
         -addext "extendedKeyUsage=$4" ${5:+-addext "subjectAltName=$5"} 2>/dev/null
     chmod 0600 "$1.key"
@@ -46,9 +47,11 @@ etcd_certificates() { # NAME PKI
 }
 
 master_keys() { # ROOT: what a master has before kubeadm runs
-    local pki=$1/etc/kubernetes/pki
+    local pki
+    pki=$1$(certificates_folder)
     mkdir -p "$pki"
     cp -a "$LAB_STATE/pki/." "$pki/"
+    ! is_kubespray || rm -r "$pki/etcd"
     [[ $LAB_TOPOLOGY == external ]] || return 0
     # The masters are only clients of an external etcd, and cannot sign for it.
     leaf "$pki/apiserver-etcd-client" "$pki/etcd/ca" /CN=kube-apiserver-etcd-client clientAuth

@@ -50,7 +50,7 @@ wipe_host() { # NAME
         rm -r "$root"/etc/haproxy/conf.d/* "$root"/etc/keepalived/*
     fi
     runs_containers "$1" || return 0
-    rm -rf "$root"/etc/kubernetes/{pki,enc,audit} "$root"/etc/cni/net.d/* "$root"/etc/{sysctl.d,modules-load.d}/k8s.conf \
+    rm -rf "$root"/etc/kubernetes/{pki,ssl,enc,audit} "$root"/etc/cni/net.d/* "$root"/etc/{sysctl.d,modules-load.d}/k8s.conf \
         "$root/etc/systemd/system/multi-user.target.wants/kubelet.service"
     remove_packages "$root"
     cp "$(cat "$LAB_STATE/lower")/$key" "$root/$key"

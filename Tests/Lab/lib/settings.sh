@@ -19,15 +19,18 @@ readonly LAB_RUNTIME=$LAB_STATE/hosts
 readonly LAB_FAULTS=$LAB_STATE/faults
 # The folder of Kubernetes' releases when none is given: the lab fills it itself.
 readonly LAB_RELEASES=$LAB_CACHE/releases
-# What `lab up` was asked for stays until `lab down`: the folder of the releases, and where etcd runs (stacked or external).
+# What `lab up` was asked for stays until `lab down`: the folder of the releases, where etcd runs, and the layout.
 if [[ -d $LAB_STATE ]]; then
     LAB_KUBERNETES=$(cat "$LAB_STATE/kubernetes" 2>/dev/null || true)
     LAB_TOPOLOGY=$(cat "$LAB_STATE/topology" 2>/dev/null || true)
+    LAB_LAYOUT=$(cat "$LAB_STATE/layout" 2>/dev/null || echo standard)
 else
     LAB_KUBERNETES=${ROLLBOOK_LAB_KUBERNETES:-$LAB_RELEASES}
     LAB_TOPOLOGY=${ROLLBOOK_LAB_TOPOLOGY:-stacked}
+    LAB_LAYOUT=${ROLLBOOK_LAB_LAYOUT:-standard}
 fi
-readonly LAB_KUBERNETES LAB_TOPOLOGY
+readonly LAB_KUBERNETES LAB_TOPOLOGY LAB_LAYOUT
+readonly LAB_LAYOUTS=(standard kubespray named-endpoint)
 # What is being downloaded, until it is whole.
 readonly LAB_DOWNLOAD=$LAB_CACHE/download.building
 # How many of the newest minor versions the lab uses; it starts on the oldest of them. Set it for every command.

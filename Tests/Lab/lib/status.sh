@@ -66,6 +66,8 @@ host_detail() { # NAME
     master | etcd)
         if [[ " ${LAB_MEMBERS[*]} " != *" $name "* ]]; then
             printf 'etcd on %s' "${LAB_ETCD[*]}"
+        elif is_kubespray; then
+            printf 'etcd %s' "$(enter_host "$name" systemctl is-active etcd || echo '(unhealthy)')"
         elif enter_host "$name" curl -s --max-time 3 http://127.0.0.1:2381/readyz 2>/dev/null | grep -qx ok; then
             printf 'etcd healthy'
         else

@@ -43,8 +43,18 @@ extension APIAnswer {
 }
 
 extension Cluster {
-    /// The API's URL through the VIP; nil without a VIP.
-    var vipURL: String? {
-        vip.map { "https://\($0.contains(":") ? "[\($0)]" : $0):\(loadBalancerPort)" }
+    /// `HOST:PORT` at which clients reach the API: the VIP, or else the endpoint that the masters know; nil without both.
+    var front: String? { vip?.withPort(loadBalancerPort) ?? endpoint }
+
+    /// The URL of `front`.
+    var vipURL: String? { front.map { "https://\($0)" } }
+
+    /// Why requests through `front` fail, and how to find the cause.
+    func obstacle(atFront problem: String) -> Obstacle {
+        Obstacle("through \(endpoint ?? "the VIP"): \(problem)", next: diagnosisOfFront)
+    }
+
+    var diagnosisOfFront: String {
+        endpoint.map { "check the DNS record of \($0.hostOfURL), and the load balancer behind it" } ?? Diagnosis.vip
     }
 }

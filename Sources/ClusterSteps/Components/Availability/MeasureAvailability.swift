@@ -44,18 +44,17 @@ struct MeasureAvailability: Step {
     }
 
     func facts(on target: StepTarget) -> [FactRequest] {
-        guard target.cluster.vip != nil else { return [] }
+        guard target.cluster.front != nil else { return [] }
         return candidates(target).map { FactRequest(AvailabilityProbe(target.cluster), on: $0.name) }
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        guard let vip = target.cluster.vip else { return .noop("the inventory names no VIP to measure through") }
+        guard let address = target.cluster.front else { return .noop("the inventory names no VIP to measure through") }
         // If another master can take over, the plan does not depend on any single master.
         let facts: any FactReader = isOnOwnHost(target) ? facts : UnboundFacts(facts)
         var reasons: [String] = []
         for host in candidates(target) {
             guard let reason = await Self.hindrance(on: host, facts) else {
-                let address = vip.withPort(target.cluster.loadBalancerPort)
                 return .change([
                     PlannedChange(
                         "count failed reads and writes (of ConfigMap kube-system/rollbook-availability) through \(address)",

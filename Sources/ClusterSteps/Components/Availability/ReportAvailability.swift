@@ -15,7 +15,7 @@ package struct ReportAvailability: Step {
     package typealias Output = AvailabilityCount
 
     package func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        guard target.cluster.vip != nil else { return .noop("the inventory names no VIP to measure through") }
+        guard target.cluster.front != nil else { return .noop("the inventory names no VIP to measure through") }
         return .change([PlannedChange("stop counting, and report the failed requests")])
     }
 

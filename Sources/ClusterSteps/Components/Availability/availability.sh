@@ -27,7 +27,7 @@ write_credentials() {
     {
         printf 'cacert = "%s"\ncert = "%s"\nkey = "%s"\n' "$folder/ca.crt" "$folder/client.crt" "$folder/client.key"
         printf 'noproxy = "*"\nuser-agent = "rollbook"\n'
-        [ -z "$named" ] || printf 'resolve = "%s:%s:%s"\n' "$named" "$port" "${vip%:*}"
+        [ -z "$named" ] || [ "$named" = "${vip%:*}" ] || printf 'resolve = "%s:%s:%s"\n' "$named" "$port" "${vip%:*}"
     } >"$folder/curl"
 }
 

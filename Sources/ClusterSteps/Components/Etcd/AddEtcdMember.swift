@@ -21,18 +21,19 @@ struct AddEtcdMember: MemberStep {
 
     /// Whether the member votes from the start.
     ///
-    /// API servers ask all members of an external etcd in turn, and a learner fails every request that it gets (etcd 12789). A new
+    /// API servers that share an etcd ask all its members in turn, and a learner fails every request that it gets (etcd 12789). A new
     /// voter takes no request until it has caught up. A voter is added only if quorum does not depend on it: all other members work, and
     /// the size of the quorum stays the same. So the voter can be removed again if it never starts.
-    static func joinsAsVoter(_ view: EtcdSurvivors, in topology: EtcdTopology) -> Bool {
+    static func joinsAsVoter(_ view: EtcdSurvivors, in cluster: Cluster) -> Bool {
+        let isShared = cluster.topology == .external || cluster.isEtcdShared == true
         let others = view.health.members.count { !$0.isLearner && $0 != view.entry }
         let areAllHealthy = view.health.healthyVoters == others
         let isQuorumTheSame = Quorum.needed(voters: others + 1) == Quorum.needed(voters: others)
-        return topology == .external && others > 0 && areAllHealthy && isQuorumTheSame
+        return isShared && others > 0 && areAllHealthy && isQuorumTheSame
     }
 
     func decide(_ view: EtcdSurvivors, about host: Host, in cluster: Cluster) throws -> Decision {
-        if Self.joinsAsVoter(view, in: cluster.topology) {
+        if Self.joinsAsVoter(view, in: cluster) {
             return .change([
                 PlannedChange(
                     "add \(view.name) at \(view.peerURL) as a voter: a learner would fail the API servers' requests, "
@@ -59,7 +60,7 @@ struct AddEtcdMember: MemberStep {
             )
         }
         let list = try await MemberChange.perform(
-            Self.joinsAsVoter(view, in: context.cluster.topology) ? Script.addEtcdVoter : Script.addEtcdMember,
+            Self.joinsAsVoter(view, in: context.cluster) ? Script.addEtcdVoter : Script.addEtcdMember,
             [view.name, view.peerURL, present == nil ? "add" : "is-there"],
             context
         )

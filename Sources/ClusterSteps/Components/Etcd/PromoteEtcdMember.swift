@@ -21,7 +21,7 @@ struct PromoteEtcdMember: MemberStep {
 
     func decide(_ view: EtcdSurvivors, about host: Host, in cluster: Cluster) throws -> Decision {
         let voters = view.health.members.count { !$0.isLearner && $0 != view.entry } + 1
-        if AddEtcdMember.joinsAsVoter(view, in: cluster.topology) {
+        if AddEtcdMember.joinsAsVoter(view, in: cluster) {
             return .change([
                 PlannedChange("check that \(member) is one of \(voters) voters, and promote it if it is not")
             ])

@@ -53,6 +53,9 @@ struct Balancers: Sendable {
             return .noop("\(host.name) is the only master: its clients have nowhere else to go")
         }
         if cluster.hosts(in: .loadBalancer).isEmpty {
+            if let hook = cluster.hooks?.first(where: { $0.drainsAPI(of: host) }) {
+                return .noop("hook \(hook.name) takes it out of its load balancer")
+            }
             return .warning("the inventory has no load balancer: clients of its API server are dropped without warning")
         }
         return hosts(target).isEmpty ? .noop("every load balancer was left out") : nil
@@ -164,6 +167,13 @@ struct Balancers: Sendable {
     /// Whether enough others would serve on every load balancer if the servers that runs left drained were enabled again.
     func isShortOnlyOfWhatRunsLeft(_ needed: Int) -> Bool {
         members.allSatisfy { $0.others.count + $0.missing.count { $0.isAway && $0.heldBy != nil } >= needed }
+    }
+}
+
+extension HostHook {
+    /// A hook for every duty is about something else, such as storage or monitoring.
+    fileprivate func drainsAPI(of master: Host) -> Bool {
+        before != nil && hosts.contains(master.name) && duties.contains(.api) && !duties.contains(.pods)
     }
 }
 

@@ -51,7 +51,9 @@ struct KubeVIP: ChangingFact {
     /// Hands the lease to a master that serves, then stops this master's kube-vip, which would keep the address until a renewal fails.
     static func move(_ context: StepContext) async throws {
         let master = try context.target.requiredHost
-        guard let own = try await lease(on: master, context.facts).get(), own.holder == own.node else { return }
+        guard let own = try await lease(on: master, context.facts).get() else { return }
+        // Newer releases of kube-vip write a host name in lower case.
+        guard own.holder.lowercased() == own.node.lowercased() else { return }
         let api = try await KubernetesAPI.chosen(context.facts, avoiding: master.name)
         guard let next = try await lease(on: api.master, context.facts).get() else {
             throw OperatorMessage.refusal("\(api.master.name) has no kube-vip to take the VIP")

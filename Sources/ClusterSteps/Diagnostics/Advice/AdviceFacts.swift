@@ -20,12 +20,15 @@ struct AdviceFacts: Sendable {
     /// The type of the provider that Secrets are written with.
     var secretProviders: OfHosts<String> = []
     var exposure: OfHosts<NodeExposure.Value> = []
+    /// The URL of the proxy for the API that each worker has.
+    var workerProxy: String?
 }
 
 extension AdviceFacts {
     init(_ named: Cluster, _ cache: FactCache, now: UTCMoment) async {
         await cache.prefetch(Self.requests(in: named))
-        let cluster = await named.placingEtcd(by: cache)
+        let layout = await ClusterLayout(of: Self.hostsOfLayout(in: named), cache.reader(of: named))
+        let cluster = await layout.cluster.placingEtcd(by: cache)
         let (facts, paths, masters) = (cache.reader(of: cluster), cluster.paths, cluster.hosts(in: .master))
         func look<F: Fact>(at fact: F, on host: Host) async -> Seen<F.Value> {
             switch await facts.look(at: fact, on: host.name) {
@@ -48,6 +51,7 @@ extension AdviceFacts {
             let why = OperatorMessage.refusal("no API server is known to be ready")
             self.init(cluster: cluster, now: now, nodes: .failure(why), load: .failure(why))
         }
+        workerProxy = layout.workerProxy
         members = await look(on: cluster.etcdHosts) { _ in EtcdStatus(pki: paths.pki) }
         activity = await look(on: cluster.etcdHosts) { _ in EtcdActivity(paths) }
         hardware = await look(on: masters) { _ in HardwareSize() }
@@ -64,6 +68,10 @@ extension AdviceFacts {
         }
     }
 
+    private static func hostsOfLayout(in cluster: Cluster) -> [Host] {
+        cluster.hosts(in: .master) + cluster.hosts(in: .worker).prefix(1)
+    }
+
     private static func requests(in cluster: Cluster) -> [FactRequest] {
         let paths = cluster.paths
         let ofMasters = cluster.hosts(in: .master).map(\.name).flatMap {
@@ -76,6 +84,7 @@ extension AdviceFacts {
             [FactRequest(EtcdStatus(pki: paths.pki), on: $0), FactRequest(EtcdActivity(paths), on: $0)]
         }
         return KubernetesAPI.facts(in: cluster) + ofMasters + ofMembers
+            + ClusterLayout.facts(on: hostsOfLayout(in: cluster), in: cluster)
             + cluster.nodes.map { FactRequest(NodeExposure(of: $0), on: $0.name) }
     }
 

@@ -34,6 +34,8 @@ struct DesignAdvice {
 
     func balancers() -> Advice.Outcome {
         let count = cluster.hosts(in: .loadBalancer).count
+        if let endpoint = cluster.endpoint { return .met(read: "the API is behind \(endpoint)") }
+        if count == 0, let proxy = facts.workerProxy { return .met(read: "each worker has a proxy at \(proxy)") }
         let read = "\(counted(count, "load balancer")) and \(cluster.vip == nil ? "no" : "a") VIP in the inventory"
         // A VIP without load balancers belongs to kube-vip or to an external device.
         let isMet = cluster.hosts(in: .master).count == 1 || cluster.vip != nil && count != 1

@@ -93,7 +93,7 @@ package struct DiscoveredCluster {
 
     private mutating func addEtcd(of master: FirstMaster, login: InventoryDraft.Login) {
         guard !master.hasEtcdPods else { return addStackedEtcd(master.members.nodes) }
-        let servers = master.etcdServers.filter { $0 != "localhost" && !$0.isLoopbackAddress }
+        let servers = master.etcdServers.filter { !$0.isLocalHost }
         guard !servers.isEmpty else {
             return gaps.append(
                 "the API server names only its own etcd; if not every master has one, list them under etcd:"

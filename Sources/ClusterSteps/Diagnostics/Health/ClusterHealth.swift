@@ -61,7 +61,8 @@ package struct ClusterHealth: Sendable {
         silences: Silences
     ) async -> ClusterHealth {
         await HealthQuestions.readAhead(named, cache, depth: depth)
-        let cluster = await named.placingEtcd(by: cache)
+        var cluster = await named.placingEtcd(by: cache)
+        if depth == .full { cluster = await cluster.findingFront(cache) }
         await cache.prefetch(HostObservation.facts(in: cluster, depth: depth))
         let below = await read(cache.reader(of: cluster), depth: depth)
         let above = await KubernetesObservation(

@@ -96,7 +96,7 @@ struct HealthFindings {
 
     /// A VIP that answers needs no holder among the hosts: another device may have it, or all masters may have it on loopback (BGP).
     mutating func checkVIP(_ holders: [HostName], _ observations: [HostObservation], isDead: Bool) {
-        guard let vip = cluster.vip else { return }
+        guard let vip = cluster.vip else { return checkEndpoint(observations, isDead: isDead) }
         let balancers = cluster.hosts(in: .loadBalancer).map(\.name)
         let suspects = balancers.flatMap { [HealthFinding.Suspect(.balancer, on: $0), .init(.host, on: $0)] }
         func note(_ what: String, isEffect: Bool = true) {
@@ -116,6 +116,18 @@ struct HealthFindings {
             note("no host holds the VIP \(vip)")
         } else if holders.isEmpty, observations.contains(where: { $0.failure == nil }) {
             note("no host that answered holds the VIP \(vip)")
+        }
+    }
+
+    private mutating func checkEndpoint(_ observations: [HostObservation], isDead: Bool) {
+        guard let endpoint = cluster.endpoint, observations.isVIPSilent, let problem = observations.vipAnswers?.problem
+        else { return }
+        let next = cluster.diagnosisOfFront
+        if isDead {
+            let outage = "no API server answers through \(endpoint)"
+            all.append(HealthFinding(.down, .vip, "\(outage): \(problem)", next: next).asOutage(outage))
+        } else {
+            all.append(HealthFinding(.wrong, .vip, "no master reaches the API at \(endpoint): \(problem)", next: next))
         }
     }
 

@@ -46,7 +46,7 @@ package struct HostObservation: Sendable, Hashable {
             }
             if host.has(.master) {
                 wanted.append(FactRequest(APIServerReadiness(of: host, in: cluster), on: host.name))
-                if cluster.vip != nil {
+                if cluster.front != nil {
                     wanted.append(FactRequest(VIPReadiness(from: host, in: cluster), on: host.name))
                 }
             }
@@ -82,7 +82,7 @@ package struct HostObservation: Sendable, Hashable {
         if host.has(.master) {
             api = await read(APIServerReadiness(of: host, in: cluster), of: .api, facts)
             // Whatever prevents the check of the master's own API server also prevents the check of the VIP.
-            if cluster.vip != nil, api != nil {
+            if cluster.front != nil, api != nil {
                 vip = await read(VIPReadiness(from: host, in: cluster), of: .vip, facts)
             }
         }

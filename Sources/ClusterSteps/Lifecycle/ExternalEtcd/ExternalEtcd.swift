@@ -32,15 +32,9 @@ struct ExternalEtcd {
 
     /// An API server's manifest, by its path; refuses a manifest that uses other etcd certificate files than kubeadm's.
     func manifestOfClient(_ facts: any FactReader, on host: HostName) async throws -> [String: String] {
-        let server = ControlPlaneSettings.Component.apiServer
-        let path = server.manifest(in: facts.cluster.paths)
-        let files = try await facts.read(FileTexts([path], isReliedOn: false), on: host)
-        guard let text = files[path] else { throw OperatorMessage.refusal("there is no \(path)") }
-        let flags = try ComponentSettings(manifest: text, program: server.program).flags
-        let wanted = [
-            "etcd-cafile": authority, "etcd-certfile": clientCertificate, "etcd-keyfile": clientKey,
-        ]
-        for (flag, file) in wanted.sorted(by: <) where flags[flag] != [file] {
+        let files = try await facts.read(FileTexts([clientManifest], isReliedOn: false), on: host)
+        guard files[clientManifest] != nil else { throw OperatorMessage.refusal("there is no \(clientManifest)") }
+        if let (flag, file) = try await foreignFlag(facts, on: host) {
             throw OperatorMessage.refusal(
                 "its API server's --\(flag) is not \(file)",
                 next: "get the certificate from whoever issued it"
@@ -48,6 +42,17 @@ struct ExternalEtcd {
         }
         return files
     }
+
+    /// The first of an API server's flags for etcd that does not name kubeadm's file, with that file.
+    func foreignFlag(_ facts: any FactReader, on host: HostName) async throws -> (flag: String, file: String)? {
+        let files = try await facts.read(FileTexts([clientManifest], isReliedOn: false), on: host)
+        guard let text = files[clientManifest] else { return nil }
+        let flags = try ComponentSettings(manifest: text, program: "kube-apiserver").flags
+        let wanted = [("etcd-cafile", authority), ("etcd-certfile", clientCertificate), ("etcd-keyfile", clientKey)]
+        return wanted.first { flags[$0.0] != [$0.1] }
+    }
+
+    private var clientManifest: String { ControlPlaneSettings.Component.apiServer.manifest(in: cluster.paths) }
 
     /// When the master's client certificate expires; nil if the master has no readable certificate.
     func endOfClientCertificate(on master: Host, _ facts: any FactReader) async throws -> UTCMoment? {

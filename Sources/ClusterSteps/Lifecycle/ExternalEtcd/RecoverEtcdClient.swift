@@ -16,6 +16,9 @@ struct RecoverEtcdClient: RepeatableStep {
         let finding = "apiserver-etcd-client " + (end.map { "expired on \($0.date)" } ?? "cannot be read")
         // Only warn on failure, so that the master's other certificates are still recovered.
         do {
+            if end == nil, try await etcd.foreignFlag(facts, on: target.name) != nil {
+                return .noop("its API server does not use kubeadm's files for etcd")
+            }
             _ = try await etcd.manifestOfClient(facts, on: target.name)
             let signer = try await ExternalEtcd.signer(facts, for: target)
             return .change([PlannedChange("\(finding): have \(signer.name) issue it again; restart the API server")])

@@ -212,7 +212,7 @@ struct OpenRebuild: ConsequentialStep {
             guard case .seen(let server) = look else { continue }
             let address = server.hostOfURL
             addresses.append(address)
-            guard !plane.elsewhere.isEmpty, address.hasPrefix("127.") || ["localhost", "::1"].contains(address) else {
+            guard !plane.elsewhere.isEmpty, address.isLocalHost else {
                 continue
             }
             throw OperatorMessage.refusal(

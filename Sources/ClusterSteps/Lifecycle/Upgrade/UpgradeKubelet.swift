@@ -44,7 +44,7 @@ struct UpgradeKubelet: Step {
                 OperatorMessage(
                     .refused,
                     "no package kubelet is installed",
-                    next: "rollbook plan preflight, or kubeadm join first"
+                    next: "rollbook describe shows where the binaries come from; node-join adds an empty host"
                 )
             )
         }

@@ -18,6 +18,7 @@ struct JoinNode: RepeatableStep {
         let host = try target.requiredHost
         if try await facts.isNode(host, creating: creating) { return .noop("already a node") }
         var summary = "join the host as a \(host.role.displayName)"
+        var warnings: [PlannedChange] = []
         if !creating {
             let membership = try await Membership(of: host.name.text, UnboundFacts(facts))
             guard try await facts.certificates(on: membership.api.master.name)["ca"]?.condition == .sound else {
@@ -36,6 +37,7 @@ struct JoinNode: RepeatableStep {
                 )
             }
             try await requireFitSystem(of: host, membership.api, facts)
+            warnings = try await requireWayToAPI(for: host, membership.api, facts)
             if let obstacle = membership.obstacle(toJoining: host) {
                 return .blockedUntil(kind: ForgetNode.kind, obstacle)
             }
@@ -44,7 +46,7 @@ struct JoinNode: RepeatableStep {
             }
         }
         let patches = try await KubeadmPatches(for: target, facts)?.change
-        return .change([patches, PlannedChange(summary, commands: ["kubeadm join"])].compactMap(\.self))
+        return .change(warnings + [patches, PlannedChange(summary, commands: ["kubeadm join"])].compactMap(\.self))
     }
 
     private func requireFitSystem(of host: Host, _ api: KubernetesAPI, _ facts: any FactReader) async throws {
@@ -56,6 +58,24 @@ struct JoinNode: RepeatableStep {
             wayToAllow: "give the kubelets failCgroupV1: false with control-plane-settings"
         )
         try await rules.require(of: [host], for: KubeadmImages(known, registry: "").version, facts)
+    }
+
+    /// A master has an API server at its loopback address, but a worker only has what its installer put there.
+    private func requireWayToAPI(
+        for host: Host,
+        _ api: KubernetesAPI,
+        _ facts: any FactReader
+    ) async throws -> [PlannedChange] {
+        let ofProxy = ConfigMapText(api: api, map: "kube-proxy", key: "kubeconfig.conf")
+        guard !host.has(.master), case .seen(let kubeconfig) = await facts.look(at: ofProxy, on: api.master.name),
+            let server = kubeconfig.firstMatch(of: /server: *["']?([^\s"']+)/).map({ String($0.1) }),
+            server.hostOfURL.isLocalHost
+        else { return [] }
+        let obstacle = Obstacle(
+            "kube-proxy reaches the API at \(server), through a proxy on each worker that Rollbook does not install",
+            next: "add the worker with the tool that has set up the others"
+        )
+        return try facts.warnings(orRefusal: .localProxy, obstacle)
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
@@ -110,7 +130,7 @@ struct JoinNode: RepeatableStep {
         let runtime = try await NewRuntime(on: host.name, context.facts).endpoint
         var files = [
             "config.yaml": KubeadmDocuments(host: host, cluster: context.cluster, version: version, runtime: runtime)
-                .join,
+                .join(authority: (known["certificatesDir"] ?? paths.pki) + "/ca.crt"),
             // The rights of a bootstrap token, without one that stays in the cluster.
             "bootstrap.conf": try await issuer.kubeconfig(
                 user: String("system:bootstrap:\(host.name)".prefix(64)),

@@ -41,9 +41,10 @@ struct KubeadmDocuments {
         return own
     }
 
-    var join: String {
+    /// `authority` is where the cluster's kubelet configuration expects the CA; kubeadm would always use its default.
+    func join(authority: String) -> String {
         ([
-            apiVersion, "kind: JoinConfiguration", registration,
+            apiVersion, "kind: JoinConfiguration", registration, "caCertPath: \(BlockYAML.quoted(authority))",
             "discovery: { file: { kubeConfigPath: \(Self.folder)/bootstrap.conf } }",
         ]
             + (host.has(.master) ? ["controlPlane: { \(localEndpoint) }"] : []) + cluster.paths.patchesForKubeadm)

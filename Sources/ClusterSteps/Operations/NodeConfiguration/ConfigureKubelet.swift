@@ -39,7 +39,8 @@ struct ConfigureKubelet: RepeatableStep {
     }
 
     func facts(on target: StepTarget) -> [FactRequest] {
-        [FactRequest(Self.files, on: target.name)] + (change?.factsOfCheck(on: target.name) ?? [])
+        [FactRequest(Self.files, on: target.name), FactRequest(NodeLayout(target.cluster.paths), on: target.name)]
+            + (change?.factsOfCheck(on: target.name) ?? [])
     }
 
     private func configuration(in files: [String: String]) throws -> String {
@@ -51,6 +52,7 @@ struct ConfigureKubelet: RepeatableStep {
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         guard let change else { return .noop("the file has no settings for kubelets") }
+        try await requireFileIsRead(facts, on: target.name)
         let files = try await facts.read(Self.files, on: target.name)
         let old = try configuration(in: files)
         let new = try change.applied(to: old)
@@ -65,6 +67,17 @@ struct ConfigureKubelet: RepeatableStep {
         changes += try Self.removedCheckpoints(from: old, to: new)
         changes.append(PlannedChange("restart the kubelet, and start a test pod; roll back if that fails"))
         return .change(changes + (try awaitedApproval(from: old, to: new)))
+    }
+
+    /// Otherwise the run would drain the node, and only then find that the change has no effect.
+    private func requireFileIsRead(_ facts: any FactReader, on host: HostName) async throws {
+        guard case .seen(let layout) = await facts.look(at: NodeLayout(facts.cluster.paths), on: host),
+            let read = layout.kubelet?.configuration.first, read != Self.configuration
+        else { return }
+        throw OperatorMessage.refusal(
+            "its kubelet reads \(read), and not kubeadm's \(Self.configuration)",
+            next: "change that file with the tool that writes it"
+        )
     }
 
     /// A kubelet that is given one threshold has none of its defaults.

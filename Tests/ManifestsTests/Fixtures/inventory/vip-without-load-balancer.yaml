@@ -1,4 +1,4 @@
-# A VIP needs somebody who carries it.
+# kube-vip, or a device that is not in the inventory, carries this VIP.
 format: 1
 cluster: { id: lab, vip: 10.77.0.100 }
 masters:

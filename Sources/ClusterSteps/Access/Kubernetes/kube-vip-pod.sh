@@ -1,0 +1,12 @@
+# Read-only: sets `kube_vip` to the manifest of the static pod that holds the API's VIP, or to nothing.
+#
+# Defines `kube_vip_setting NAME DEFAULT`. A kube-vip without `cp_enable` announces only Services.
+# shellcheck disable=SC2154 # the including script sets `kubernetes`
+kube_vip_setting() { sed -n "/name: *$1\$/{n;s/^ *value: *//p;}" "$kube_vip" | tr -d "\"'" | grep . || echo "$2"; }
+find_kube_vip() {
+    for kube_vip in "$kubernetes"/manifests/*; do
+        grep -qs 'image:.*kube-vip' "$kube_vip" && [ "$(kube_vip_setting cp_enable false)" = true ] && return
+    done
+    kube_vip=
+}
+find_kube_vip

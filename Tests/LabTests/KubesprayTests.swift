@@ -1,0 +1,123 @@
+import Foundation
+import TestSupport
+import Testing
+
+extension LabSuite {
+    /// These need `lab up --layout kubespray`. Its inventory is like an imported one, and does not say how etcd runs.
+    @Suite("a cluster with Kubespray's layout")
+    struct KubesprayTests {
+        private let lab = Lab.here
+
+        init() throws { try #require(Lab.layout == "kubespray", "lab up --layout kubespray") }
+
+        @Test("describe names the runbooks that refuse it, and each does so in one sentence")
+        func described() async throws {
+            let controller = try Controller()
+            let described = try await controller.rollbook("describe")
+            print(described.output)
+            #expect(described.code == 0, "\(described)")
+            for words in ["systemd units on the masters", "a proxy on each worker", "kubelet-config.yaml"] {
+                #expect(described.output.contains(words), "\(described)")
+            }
+            let plans = [
+                ["rolling-upgrade", "--version", Lab.minor(1)], ["encryption-rotate"], ["node-join"],
+                ["node-remove", "--host", "worker2"], ["master-replace", "--host", "master3"],
+            ]
+            for plan in plans {
+                let answer = try await controller.process(["plan"] + plan).run()
+                let sentence = answer.errors.firstMatch(of: /Kubespray manages this cluster[^\[]+\[installer\]/)
+                #expect(answer.code == 4 && answer.output.isEmpty, "\(answer)")
+                #expect(sentence.map { described.output.contains($0.0) } == true, "\(answer)")
+            }
+        }
+
+        @Test("init finds it; a backup passes level 4, and health, bundle and kubeconfig work")
+        func backedUp() async throws {
+            let controller = try Controller()
+            // Without their keys, init leaves out the load balancers that the lab keeps for its clients.
+            _ = try await controller.bash("grep -v '^lb' \(lab.state)/known_hosts >known")
+            let found = try await controller.rollbook(
+                "init",
+                "ops@10.77.0.11",
+                "-o",
+                "found.yaml",
+                "--identity-file",
+                "\(lab.state)/id_ed25519",
+                "--known-hosts",
+                "known",
+                "--jump",
+                "ops@10.77.0.13"
+            )
+            print(found.output)
+            try #require(found.code == 0, "\(found)")
+            try controller.write(text(of: controller.folder.path + "/found.yaml"), to: "inventory.yaml")
+            try await controller.run(["nightly-backup"], saying: "level 4")
+            let verified = try await controller.rollbook("backups", "verify", "--level", "3")
+            #expect(verified.code == 0 && !verified.output.contains("LACKS"), "\(verified)")
+            for command in [
+                ["health"], ["bundle", "--output", "bundle.tar.gz"], ["kubeconfig", "--output", "kubeconfig"],
+            ] {
+                let answer = try await controller.process(command).run()
+                #expect(answer.code == 0, "\(answer)")
+            }
+            let asked = try await controller.bash(
+                "\(Lab.releases)/v\(Lab.version)/kubectl --kubeconfig kubeconfig get nodes"
+            )
+            #expect(asked.code == 0 && asked.output.contains("worker2"), "\(asked)")
+        }
+
+        @Test("a member is replaced, and no request to any API server fails")
+        func replaced() async throws {
+            let drill = try await EtcdDrill()
+            let before = try await drill.memberIDs()
+            let leader = try await drill.leader
+            let host = try #require(UpgradeDrill.masters.last { $0 != leader })
+            try await Clients.undisturbed(by: "a member of Kubespray's etcd") {
+                try await drill.controller.run(
+                    ["etcd-member-replace", "--host", host, "--reason", "bad-disk"],
+                    saying: "as a voter"
+                )
+            }
+            let after = try await drill.memberIDs()
+            let name = host.replacing("master", with: "etcd")
+            #expect(after.keys.sorted() == ["etcd1", "etcd2", "etcd3"] && after[name] != before[name], "\(after)")
+            #expect(after.filter { $0.key != name } == before.filter { $0.key != name })
+        }
+
+        @Test("a namespace comes back from a backup, and so does all of etcd after its loss")
+        func restored() async throws {
+            let controller = try Controller()
+            try await lab.kubectl("create namespace kept")
+            try await lab.kubectl("-n kept create configmap note --from-literal=text=before")
+            try await controller.backup()
+            try await controller.run(["restore-rehearsal"])
+            let note = "-n kept get configmap note -o jsonpath={.data.text}"
+            try await lab.kubectl("-n kept delete configmap note")
+            try await controller.run(["objects-restore", "--backup", "latest", "--namespace", "kept"])
+            #expect(try await lab.kubectl(note) == "before")
+
+            try await lab.kubectl("-n kept delete configmap note")
+            for master in UpgradeDrill.masters {
+                try await lab.shell(master, "systemctl stop etcd; rm -r /var/lib/etcd/member")
+            }
+            try await controller.run(["etcd-restore", "--backup", "latest", "--confirm", "lab"])
+            #expect(try await lab.kubectl(note) == "before")
+            try await lab.heal()
+        }
+
+        @Test("certificates are renewed, and etcd's own, which last a hundred years, stay")
+        func renewed() async throws {
+            let controller = try Controller()
+            func sums(_ files: String) async throws -> String {
+                try await lab.shell("master2", "cat \(files) | sha256sum")
+            }
+            let (ofAPI, ofEtcd) = ("/etc/kubernetes/ssl/apiserver.crt", "/etc/ssl/etcd/ssl/*")
+            let before = (api: try await sums(ofAPI), etcd: try await sums(ofEtcd))
+            try await controller.run(["certificates-renew", "--within", "400d"])
+            #expect(try await sums(ofAPI) != before.api)
+            #expect(try await sums(ofEtcd) == before.etcd)
+            #expect(try await lab.shell("master2", "readlink /etc/kubernetes/pki") == "/etc/kubernetes/ssl\n")
+            try await controller.expectIdle("certificates-recover")
+        }
+    }
+}

@@ -1,0 +1,56 @@
+import Foundation
+import TestSupport
+import Testing
+
+extension LabSuite {
+    /// This needs `lab up --layout named-endpoint`.
+    @Suite("a load balancer that is known only by its DNS name")
+    struct NamedEndpointTests {
+        private let lab = Lab.here
+
+        @Test("health tries the name, a hook drains the load balancer, and no plan warns of it")
+        func probed() async throws {
+            try #require(Lab.layout == "named-endpoint", "lab up --layout named-endpoint")
+            let controller = try Controller()
+            try await controller.backup()
+            let well = try await controller.rollbook("health")
+            #expect(well.code == 0 && well.output.contains("endpoint k8s-api:6443 answers"), "\(well)")
+
+            func command(_ state: String) -> String {
+                let script =
+                    #"import socket,sys; s=socket.socket(socket.AF_UNIX); s.connect("/run/haproxy/admin.sock"); "#
+                    + #"s.send(sys.argv[1].encode()+b"\n"); s.recv(9)"#
+                let order = "set server k8s-api-backend/$ROLLBOOK_HOST state \(state)"
+                return "for lb in lb1 lb2; do \(lab.tool) exec $lb python3 -c '\(script)' \"\(order)\"; done"
+            }
+            let hook = """
+                hooks:
+                  - name: front
+                    hosts: masters
+                    duties: [api]
+                    before:
+                      on: controller
+                      run: |
+                        \(command("drain"))
+                    after:
+                      on: controller
+                      run: |
+                        \(command("ready"))
+
+                """
+            try controller.write(text(of: controller.inventory) + hook, to: "inventory.yaml")
+            try await Clients.undisturbed(by: "a load balancer that a hook drains") {
+                let answer = try await controller.run(
+                    ["certificates-renew", "--within", "400d", "--on", "master2"],
+                    saying: "through k8s-api:6443"
+                )
+                #expect(!"\(answer)".contains("dropped without warning"), "\(answer)")
+            }
+
+            try await lab.with("service stop lb1 haproxy", "service stop lb2 haproxy") {
+                let dead = try await controller.rollbook("health")
+                #expect(dead.code == 4 && dead.output.contains("no API server answers through k8s-api:6443"), "\(dead)")
+            }
+        }
+    }
+}

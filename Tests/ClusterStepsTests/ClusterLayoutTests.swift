@@ -78,7 +78,7 @@ struct ClusterLayoutTests {
         #expect(try LayoutScene.kubeKey.layout().installer == .kubeKey)
         #expect(try LayoutScene.etcdUnits.layout().installer == nil)
         #expect(try LayoutScene().with(["kubekey": ["/etc/kubekey"]]).layout().installer == nil)
-        #expect(try LayoutScene.kubeKey.layout().refusal(of: [.manageEncryption]) == nil)
+        #expect(try LayoutScene.kubeKey.layout().refusal(of: [.manageEncryption, .manageSettings]) == nil)
     }
 
     @Test("each need is refused only on evidence")
@@ -108,7 +108,9 @@ struct ClusterLayoutTests {
             #expect(layout.cluster == bare && layout.contradictions.isEmpty)
         }
         #expect(try LayoutScene().with(["api-server": [LayoutScene.allMembers]]).layout().cluster.isEtcdShared == true)
-        #expect(try LayoutScene().layout(of: bare.withTopology(.external)).cluster.topology == .stacked)
+        // These static pods may be the operator's own, which kubeadm does not manage.
+        let own = try LayoutScene().layout(of: bare.withTopology(.external))
+        #expect(own.cluster.topology == .external && own.refusal(of: [.stackedEtcd]) != nil)
         let unlisted = LayoutScene().with([
             "static-pods": ["kube-apiserver"], "api-server": ["--etcd-servers=https://10.9.0.1:2379"],
         ])

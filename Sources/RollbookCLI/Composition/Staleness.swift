@@ -35,8 +35,11 @@ struct Staleness {
     }
 
     private func inventoryDifference(_ plan: Plan) throws -> String {
+        // The plan has these from the hosts, and no inventory can have them.
+        var planned = plan.cluster
+        (planned.endpoint, planned.isEtcdShared) = (nil, nil)
         let lines = JSONDifference(
-            try JSONValue(encoding: plan.cluster),
+            try JSONValue(encoding: planned),
             try JSONValue(encoding: session.context.cluster)
         ).lines
         guard !lines.isEmpty else { return "its text has changed, though it means the same" }

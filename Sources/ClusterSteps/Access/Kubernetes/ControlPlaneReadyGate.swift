@@ -74,9 +74,7 @@ struct ControlPlaneReadyGate: Gate {
             if let problem { problems.append(.ofAPIServer(on: master.name, problem)) }
             // An API server that does not answer has no version either, so do not report both.
             guard problem == nil || !state.version.isEmpty else { continue }
-            problems += Self.problems(of: state, on: master.name, version: version, in: facts.cluster).map {
-                $0.on(master.name)
-            }
+            problems += Self.problems(of: state, on: master.name, version: version).map { $0.on(master.name) }
         }
         if !checked.isEmpty {
             let api = try await KubernetesAPI.chosen(
@@ -151,8 +149,7 @@ struct ControlPlaneReadyGate: Gate {
     private static func problems(
         of state: ControlPlaneState.Value,
         on master: HostName,
-        version: KubernetesVersion?,
-        in cluster: Cluster
+        version: KubernetesVersion?
     ) -> [Obstacle] {
         func log(_ part: String) -> String { Diagnosis.log(of: part, on: master) }
         guard !state.version.isEmpty else {
@@ -164,7 +161,7 @@ struct ControlPlaneReadyGate: Gate {
             found.append(Obstacle("its API server is \(state.version), not \(version)", next: upgrade))
         }
         if let problem = state.livez { found.append(Obstacle(problem, next: log("kube-apiserver"))) }
-        if let problem = state.vip { found.append(cluster.obstacle(atFront: problem)) }
+        if let problem = state.vip { found.append(Obstacle("through the VIP: \(problem)", next: Diagnosis.vip)) }
         for part in parts {
             guard let image = state.images[part] else {
                 let next = Diagnosis.missingManifest(of: part, on: master)

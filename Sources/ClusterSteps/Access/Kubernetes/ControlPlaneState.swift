@@ -11,7 +11,8 @@ struct ControlPlaneState: Fact {
 
     init(of master: Host, in cluster: Cluster) {
         api = KubernetesAPI(on: master, in: cluster)
-        through = cluster.vipURL ?? ""
+        // Some external load balancers fail a master's request when they send it back to that master.
+        through = cluster.vip == nil ? "" : cluster.vipURL ?? ""
     }
 
     struct Value: Codable, Sendable, Hashable, TroubleReporting {

@@ -48,13 +48,4 @@ extension Cluster {
 
     /// The URL of `front`.
     var vipURL: String? { front.map { "https://\($0)" } }
-
-    /// Why requests through `front` fail, and how to find the cause.
-    func obstacle(atFront problem: String) -> Obstacle {
-        Obstacle("through \(endpoint ?? "the VIP"): \(problem)", next: diagnosisOfFront)
-    }
-
-    var diagnosisOfFront: String {
-        endpoint.map { "check the DNS record of \($0.hostOfURL), and the load balancer behind it" } ?? Diagnosis.vip
-    }
 }

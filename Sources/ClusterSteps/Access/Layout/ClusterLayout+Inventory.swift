@@ -15,14 +15,8 @@ extension ClusterLayout {
         return cluster
     }
 
-    /// To kubeadm, every etcd that is not its own static pod on the masters is external.
-    private var topology: EtcdTopology {
-        switch etcd {
-        case .unitsOnMasters: .external
-        case .podsOnMasters where !isEtcdShared && inventory.etcdHosts.contains { $0.has(.master) }: .stacked
-        default: inventory.topology
-        }
-    }
+    /// To kubeadm, a unit is an external etcd; a static pod may be one too, so `external` is never corrected.
+    private var topology: EtcdTopology { etcd == .unitsOnMasters ? .external : inventory.topology }
 
     /// Where the inventory says something else than the hosts.
     package var contradictions: [String] {

@@ -58,7 +58,7 @@ extension ClusterLayout {
                 next: "turn encryption on with control-plane-settings: Docs/Settings.md"
             )
         case .stackedEtcd:
-            guard let etcd, etcd != .podsOnMasters else { return nil }
+            guard let etcd, etcd != .podsOnMasters || inventory.topology == .external else { return nil }
             return Obstacle(
                 "etcd is not kubeadm's static pod on the masters",
                 next: "Docs/Recovery.md, \"Clusters that cannot be rebuilt\""

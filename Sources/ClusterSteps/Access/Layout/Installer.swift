@@ -25,7 +25,8 @@ package enum Installer: String, Codable, Sendable, Hashable, CaseIterable {
         case .manageNodes:
             (
                 "it sets up the nodes from its own inventory",
-                "use Kubespray: scale.yml adds a worker, cluster.yml a master, and remove-node.yml removes a node"
+                "use Kubespray, as its docs/operations/nodes.md says: scale.yml adds a worker, remove-node.yml removes a node, "
+                    + "and recover-control-plane.yml replaces a lost master"
             )
         case .manageSettings:
             (
@@ -51,7 +52,7 @@ package enum Installer: String, Codable, Sendable, Hashable, CaseIterable {
         }
     }
 
-    /// KubeKey writes no encryption configuration, so it does not touch the key.
+    /// KubeKey writes no encryption configuration, and its upgrades take the settings from the cluster.
     private static func ofKubeKey(_ need: ClusterNeed) -> (effect: String, next: String)? {
         switch need {
         case .manageVersions:
@@ -61,11 +62,6 @@ package enum Installer: String, Codable, Sendable, Hashable, CaseIterable {
             )
         case .manageNodes:
             ("it sets up the nodes from its own configuration", "use KubeKey: kk add nodes, or kk delete node")
-        case .manageSettings:
-            (
-                "it writes these settings from its own configuration when it upgrades the cluster",
-                "set them in KubeKey's configuration"
-            )
         case .manageRuntime:
             ("it installs containerd from an archive", "replace those binaries by hand, on one drained node at a time")
         case .manageEtcd:

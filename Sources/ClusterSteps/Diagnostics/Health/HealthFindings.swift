@@ -122,7 +122,7 @@ struct HealthFindings {
     private mutating func checkEndpoint(_ observations: [HostObservation], isDead: Bool) {
         guard let endpoint = cluster.endpoint, observations.isVIPSilent, let problem = observations.vipAnswers?.problem
         else { return }
-        let next = cluster.diagnosisOfFront
+        let next = "check the DNS record of \(endpoint.hostOfURL), and the load balancer behind it"
         if isDead {
             let outage = "no API server answers through \(endpoint)"
             all.append(HealthFinding(.down, .vip, "\(outage): \(problem)", next: next).asOutage(outage))

@@ -170,7 +170,7 @@ struct UpgradeReadyGate: Gate {
                         refuse("\(master.name): \(problem)", next: Diagnosis.log(of: "kube-apiserver", on: master.name))
                     }
                     if let problem = state.vip {
-                        refuse(facts.cluster.obstacle(atFront: problem).on(master.name))
+                        refuse("\(master.name): through the VIP: \(problem)", next: Diagnosis.vip)
                     }
                 } catch {
                     refuse(Obstacle(unseen: master.name, error.message))

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 extension LabSuite {
-    /// These need `lab up --layout kubespray`. Its inventory is like an imported one, and does not say how etcd runs.
+    /// These need `lab up --layout kubespray`, whose inventory says `stacked`, as an imported one does.
     @Suite("a cluster with Kubespray's layout")
     struct KubesprayTests {
         private let lab = Lab.here

@@ -14,7 +14,7 @@ extension LabSuite {
             let controller = try Controller()
             try await controller.backup()
             let well = try await controller.rollbook("health")
-            #expect(well.code == 0 && well.output.contains("endpoint k8s-api:6443 answers"), "\(well)")
+            #expect(well.code == 0 && well.output.contains(" k8s-api:6443 answers"), "\(well)")
 
             func command(_ state: String) -> String {
                 let script =
@@ -39,12 +39,11 @@ extension LabSuite {
 
                 """
             try controller.write(text(of: controller.inventory) + hook, to: "inventory.yaml")
+            let renewal = ["certificates-renew", "--within", "400d", "--on", "master2"]
+            let plan = try await controller.process(["plan", "--verbose"] + renewal).run()
+            #expect(plan.output.contains("through k8s-api:6443") && !plan.output.contains("WARNING"), "\(plan)")
             try await Clients.undisturbed(by: "a load balancer that a hook drains") {
-                let answer = try await controller.run(
-                    ["certificates-renew", "--within", "400d", "--on", "master2"],
-                    saying: "through k8s-api:6443"
-                )
-                #expect(!"\(answer)".contains("dropped without warning"), "\(answer)")
+                try await controller.run(renewal, saying: " writes failed")
             }
 
             try await lab.with("service stop lb1 haproxy", "service stop lb2 haproxy") {

@@ -64,6 +64,8 @@ struct HealthView {
             rows.append(("load balancers", "\(health.servingBalancers.count) of \(balancers.count) serve\(vip)"))
         } else if let mover = health.observations.lazy.compactMap(\.addresses?.mover).first {
             rows.append(("load balancers", "none: \(mover.name)\(vip)"))
+        } else if let endpoint = health.cluster.endpoint {
+            rows.append(("endpoint", "\(endpoint) \(health.isVIPAnswering ? "answers" : "gave no answer")"))
         }
         let workers = health.observations.filter { $0.host.role == .worker }
         if let kubernetes = health.kubernetes, kubernetes.nodes != nil {
@@ -134,10 +136,7 @@ struct HealthView {
     }
 
     private var vip: String {
-        guard let vip = health.cluster.vip else {
-            return health.cluster.endpoint.map { ", endpoint \($0) \(health.isVIPAnswering ? "answers" : "not seen")" }
-                ?? ""
-        }
+        guard let vip = health.cluster.vip else { return "" }
         let holders = health.vipHolders.map(\.text).joined(separator: " and ")
         let place = health.isVIPAnswering ? "answers, on none of these hosts" : "not seen"
         return ", VIP \(vip) \(holders.isEmpty ? place : "on \(holders)")"

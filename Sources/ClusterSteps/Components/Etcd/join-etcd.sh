@@ -5,13 +5,24 @@
 . Access/Kubernetes/manifest-editing.sh
 
 # MEMBERS_KEY STATE_KEY SEPARATOR: sets both in the unit's file of settings, and adds them if they are not there.
+#
+# A line that already says the same stays as it is. Otherwise Kubespray's next run would write its own again, and restart the member.
 set_unit_settings() {
     edited=$(awk -v members_key="$1" -v state_key="$2" -v separator="$3" -v members="$members" '
-        function put() { print members_key separator members; print state_key separator "existing"; are_set = 1 }
-        { key = $0; sub(/^ */, "", key); sub(/ *[=:].*/, "", key) }
-        key == members_key && !are_set { put() }
-        key != members_key && key != state_key { print }
-        END { if (!are_set) put() }' "$source") || exit 1
+        function is_same(list,   count, given) {
+            count = split(list, given, ",")
+            if (count != split(members, wanted, ",")) return 0
+            for (i = 1; i <= count; i++) if (!index("," list ",", "," wanted[i] ",")) return 0
+            return 1
+        }
+        { key = $0; sub(/^ */, "", key); sub(/ *[=:].*/, "", key); value = $0; sub(/^[^=:]*[=:] */, "", value); gsub(/["\047]/, "", value) }
+        key == members_key { if (!has_members++) print (is_same(value) ? $0 : members_key separator members); next }
+        key == state_key { if (!has_state++) print (value == "existing" ? $0 : state_key separator "existing"); next }
+        { print }
+        END {
+            if (!has_members) print members_key separator members
+            if (!has_state) print state_key separator "existing"
+        }' "$source") || exit 1
     [ "$edited" = "$(cat "$source")" ] || printf '%s\n' "$edited" | replace "$source" || exit 1
 }
 

@@ -41,7 +41,7 @@ struct Balancers: Sendable {
     }
 
     /// Why there is nothing to do for this master at all; nil when there is.
-    static func idle(_ target: StepTarget) -> Decision? {
+    static func idle(_ target: StepTarget, isLeaving: Bool) -> Decision? {
         let cluster = target.cluster
         if let host = target.host, host.has(.etcd), host.role != .master {
             return .noop("etcd runs there without an API server: the API servers keep serving while it is down")
@@ -56,7 +56,10 @@ struct Balancers: Sendable {
             if let hook = cluster.hooks?.first(where: { $0.drainsAPI(of: host) }) {
                 return .noop("hook \(hook.name) takes it out of its load balancer")
             }
-            return .warning("the inventory has no load balancer: clients of its API server are dropped without warning")
+            guard isLeaving else { return .noop("the inventory has no load balancer") }
+            return .warning(
+                "the inventory has no load balancer: if its API server stops, its clients lose their connections"
+            )
         }
         return hosts(target).isEmpty ? .noop("every load balancer was left out") : nil
     }

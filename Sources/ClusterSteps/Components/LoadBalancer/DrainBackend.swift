@@ -50,7 +50,7 @@ struct DrainBackend: ConsequentialStep {
                 next: why.next
             )
         }
-        if let idle = Balancers.idle(target) { return idle }
+        if let idle = Balancers.idle(target, isLeaving: true) { return idle }
         let found = try await Balancers(facts, for: target, areNeeded: required)
         if let remark = found.remark { return remark }
         let todo = found.members.filter { $0.own.contains { !$0.isAway || $0.heldBy != nil } }

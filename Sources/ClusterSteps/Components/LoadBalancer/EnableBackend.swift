@@ -33,7 +33,7 @@ struct EnableBackend: Step {
         if case .seen(.some) = await KubeVIP.lease(on: target.host, facts) {
             return .noop("kube-vip's lease stays where it is")
         }
-        if let idle = Balancers.idle(target) { return idle }
+        if let idle = Balancers.idle(target, isLeaving: false) { return idle }
         let found = try await Balancers(facts, for: target, areNeeded: required)
         if let remark = found.remark { return remark }
         guard found.members.contains(where: { $0.own.contains { !$0.isAway || $0.heldBy != nil } }) else {

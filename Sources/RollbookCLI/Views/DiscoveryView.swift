@@ -15,6 +15,8 @@ struct DiscoveryView {
     var text: String {
         let draft = found.draft
         let vip = draft.vip.map { ", VIP \($0)" } ?? ""
+        let isOnMasters = draft.machines.contains { $0.roles.contains(.etcd) && $0.roles.contains(.master) }
+        let place = draft.topology == .external && isOnMasters ? " to kubeadm but on the masters" : ""
         var table = Table(("HOST", .left), ("ROLES", .left), ("ADDRESS", .left), ("LOGIN", .left))
         for machine in draft.machines {
             let roles = machine.roles.map(\.rawValue).joined(separator: ", ")
@@ -22,7 +24,8 @@ struct DiscoveryView {
         }
         let failures = found.problems.sorted { $0.key < $1.key }.map { "\($0.key): \($0.value.event)" }
         let parts = [
-            "Wrote \(file): cluster \(draft.id), etcd \(draft.topology.rawValue)\(vip)", table.text,
+            "Wrote \(file): cluster \(draft.id), etcd \(draft.topology.rawValue)\(place)\(vip)", table.text,
+            "To see who made this cluster, and which runbooks fit it: \(command("describe"))",
             Self.section("Hosts that could not be checked:", failures), Self.section("Not found out:", found.gaps),
             Self.section("Next:", repairs + backup),
         ]

@@ -5,8 +5,10 @@ readonly KUBESPRAY_ETCD=/etc/ssl/etcd/ssl
 
 is_kubespray() { [[ $LAB_LAYOUT == kubespray ]]; }
 
+has_plain_binaries() { is_kubespray || [[ $LAB_LAYOUT == binaries ]]; }
+
 # The other layouts keep the lab's load balancers for the tests' clients, but Rollbook does not know them.
-lists_balancers() { [[ $LAB_LAYOUT == standard ]]; }
+lists_balancers() { [[ $LAB_LAYOUT == standard || $LAB_LAYOUT == binaries ]]; }
 
 control_plane_endpoint() {
     case $LAB_LAYOUT in
@@ -26,9 +28,43 @@ further_api_names() {
 
 # Before the first boot only: a host that is reinstalled later is empty.
 lay_out_hosts() {
+    [[ $LAB_LAYOUT != binaries ]] || on_hosts lay_out_binaries "${LAB_MASTERS[@]}" "${LAB_WORKERS[@]}"
     is_kubespray || return 0
     make_kubespray_etcd_keys
     on_hosts lay_out_kubespray "${LAB_MASTERS[@]}" "${LAB_WORKERS[@]}"
+}
+
+# The package's unit becomes the operator's own, as in the guides that install without a package manager.
+lay_out_binaries() { # NAME
+    local root units
+    root=$(host_dir "$1")/root units=$root/etc/systemd/system
+    cp "$root/usr/lib/systemd/system/kubelet.service" "$units/"
+    replace_packages "$root"
+    sed -i 's|/usr/bin/kubelet|/usr/local/bin/kubelet|' "$units"/kubelet.service{,.d/10-kubeadm.conf}
+    enable_units "$root" kubelet
+}
+
+# A reinstalled host of these layouts has nothing of the lab that expects packages.
+forget_packaged_kubelet() { # ROOT
+    has_plain_binaries || return 0
+    rm -r "$1"/etc/{default/kubelet,systemd/system/kubelet.service.d} "$1/usr/local/sbin/kubeadm"
+}
+
+# Prints a folder that is laid out like the official releases; lb1 serves the oldest one as http://packages.lab/release.
+command_releases() {
+    local top=$LAB_STATE/release version name folder
+    for version in "${KUBERNETES_VERSIONS[@]}"; do
+        folder=$top/v$version/bin/linux/$(dpkg --print-architecture)
+        mkdir -p "$folder"
+        for name in kubeadm kubelet kubectl; do
+            ln -sf "$LAB_KUBERNETES/v$version/$name" "$folder/$name"
+            sha256sum <"$folder/$name" | head -c 64 >"$folder/$name.sha256"
+        done
+    done
+    printf 'v%s' "$KUBERNETES_INSTALLED" >"$top/stable-${KUBERNETES_INSTALLED%.*}.txt"
+    tar -C "$LAB_STATE" --create --dereference --mode=a+rX "release/v$KUBERNETES_INSTALLED" "release/stable-${KUBERNETES_INSTALLED%.*}.txt" |
+        command_exec "$LAB_REPOSITORY" tar -C "$LAB_PACKAGES" -x
+    printf '%s\n' "$top"
 }
 
 make_kubespray_etcd_keys() {
@@ -56,6 +92,7 @@ lay_out_kubespray() { # NAME
     rm -r "$root"/etc/{default/kubelet,systemd/system/kubelet.service.d}
     install_tree kubespray-node "$name" "$root"
     enable_units "$root" kubelet
+    chmod 0600 "$root"/etc/{systemd/system/kubelet.service,kubernetes/kubelet.env,kubernetes/kubelet-config.yaml}
     mkdir -p "$root/etc/kubernetes/ssl"
     ln -s /etc/kubernetes/ssl "$root/etc/kubernetes/pki"
     if [[ ${LAB_ROLE[$name]} == worker ]]; then
@@ -67,6 +104,9 @@ lay_out_kubespray() { # NAME
     install -m 0755 -t "$root/usr/local/bin" "$(component_path etcd "$(first_etcd)")"/{etcd,etcdctl,etcdutl}
     mkdir -p "$root${KUBESPRAY_ETCD%/*}"
     cp -a "$LAB_STATE/etcd-ssl" "$root$KUBESPRAY_ETCD"
+    chroot "$root" useradd --system --no-create-home etcd
+    chroot "$root" chown etcd "${KUBESPRAY_ETCD%/*}" "$KUBESPRAY_ETCD"
+    chmod 0640 "$root/etc/etcd.env"
     enable_units "$root" etcd
 }
 
@@ -94,6 +134,7 @@ use_local_api() { # NAME
     wait_until "the API answers on the loopback of $1" enter_host "$1" curl -skf --max-time 3 https://127.0.0.1:6443/livez
     enter_host "$1" sed -i "s|server: .*|server: https://$server:6443|" "${files[@]/#//etc/kubernetes/}"
     enter_host "$1" systemctl restart kubelet
+    [[ ${LAB_ROLE[$1]} != master ]] || enter_host "$1" sed -i 's/_STATE=new/_STATE=existing/' /etc/etcd.env
 }
 
 point_kube_proxy() {

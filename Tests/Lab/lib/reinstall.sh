@@ -53,5 +53,6 @@ wipe_host() { # NAME
     rm -rf "$root"/etc/kubernetes/{pki,ssl,enc,audit} "$root"/etc/cni/net.d/* "$root"/etc/{sysctl.d,modules-load.d}/k8s.conf \
         "$root/etc/systemd/system/multi-user.target.wants/kubelet.service"
     remove_packages "$root"
+    forget_packaged_kubelet "$root"
     cp "$(cat "$LAB_STATE/lower")/$key" "$root/$key"
 }

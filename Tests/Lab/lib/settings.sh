@@ -30,7 +30,7 @@ else
     LAB_LAYOUT=${ROLLBOOK_LAB_LAYOUT:-standard}
 fi
 readonly LAB_KUBERNETES LAB_TOPOLOGY LAB_LAYOUT
-readonly LAB_LAYOUTS=(standard kubespray named-endpoint)
+readonly LAB_LAYOUTS=(standard kubespray binaries named-endpoint)
 # What is being downloaded, until it is whole.
 readonly LAB_DOWNLOAD=$LAB_CACHE/download.building
 # How many of the newest minor versions the lab uses; it starts on the oldest of them. Set it for every command.

@@ -10,8 +10,9 @@ authentication:
 authorization:
   mode: Webhook
 staticPodPath: "/etc/kubernetes/manifests"
-containerRuntimeEndpoint: unix:///var/run/containerd/containerd.sock
+containerRuntimeEndpoint : unix:///var/run/containerd/containerd.sock
 rotateCertificates: true
+address: "@ADDRESS@"
 clusterDomain: cluster.local
 clusterDNS:
 - 10.96.0.10

@@ -4,15 +4,16 @@ summary: Rebuild all masters on new or reinstalled hosts, from a backup.
 group: recovery
 useWhen: All masters are lost.
 impact: >-
-  DATA LOSS: all writes after the backup are lost. Workers reconnect, and keep the pods that the backup knows; newer pods are
-  stopped.
+  DATA LOSS: all writes after the backup are lost, unless an external etcd still works. Workers reconnect, and keep the pods that
+  the backup knows; newer pods are stopped.
 description: >-
   Tests the backup, and installs its version on the new masters. Gives them the old masters' files, new certificates and etcd's
   data. Updates the load balancers, starts the control plane, restarts the workers' kubelets, and takes a backup.
 prerequisites:
   - The inventory names the new masters, with the old names and addresses or others. They have no files of any cluster.
   - No old master is running.
-  - etcd ran as static pods on the masters, and the backup has the keys of the CAs.
+  - The backup has the keys of the CAs.
+  - If etcd ran as systemd units on the masters, as with Kubespray, the masters have their old names and addresses.
   - This machine has `bubblewrap`.
 instead:
   - if: a master is left, but etcd has no quorum
@@ -24,6 +25,8 @@ examples:
     flags: "--backup latest --confirm prod"
   - purpose: Rebuild at new addresses.
     flags: "--backup latest --confirm prod --powered-off master1,master2,master3"
+  - purpose: Rebuild only the masters, and keep an external etcd.
+    flags: "--backup latest --confirm prod --no-restore-etcd"
 failures:
   - code: 4
     cause: A master still has files of a cluster.
@@ -37,10 +40,10 @@ failures:
   - code: 14
     cause: The API works, but a node is not Ready.
     fix: Run `rollbook health`, then `rollbook resume RUN`.
-rollback: None. The hosts were empty before.
+rollback: None. The masters were empty before. The old data of an external etcd is kept beside the new data.
 seeAlso: Docs/Recovery.md
 
-needs: [kubeadm, stacked-etcd, ca-key]
+needs: [kubeadm, rebuildable-etcd, ca-key]
 
 inputs:
   backup:
@@ -56,6 +59,10 @@ inputs:
     summary: Old masters that you have switched off for good, and whose addresses no new master has.
   repository:
     shared: true
+  restoreEtcd:
+    type: boolean
+    default: true
+    summary: Keep the data of an external etcd that still works, and rebuild only the masters.
 
 stages:
   - name: Prove the backup
@@ -67,6 +74,7 @@ stages:
           confirm: "${inputs.confirm}"
           identity: "${inputs.identity}"
           poweredOff: "${inputs.poweredOff}"
+          restoreEtcd: "${inputs.restoreEtcd}"
 
   - name: Packages and images
     on: masters
@@ -86,8 +94,16 @@ stages:
       - uses: loadBalancer.install
       - { uses: rebuild.balancer, with: { backup: "${inputs.backup}", identity: "${inputs.identity}" } }
 
+  - name: Stop an external etcd
+    on: etcd:!masters
+    when: "${inputs.restoreEtcd}"
+    steps:
+      - uses: etcd.park
+      - uses: etcd.set-aside
+
   - name: The data of etcd
     on: etcd
+    when: "${inputs.restoreEtcd}"
     deferred: true
     steps:
       - { uses: etcd.prepare-data, with: { backup: "${inputs.backup}", identity: "${inputs.identity}" } }
@@ -95,12 +111,14 @@ stages:
 
   - name: Start etcd
     on: etcd
+    when: "${inputs.restoreEtcd}"
     deferred: true
     steps:
       - uses: etcd.start
 
   - name: Compare with the backup
     on: controller
+    when: "${inputs.restoreEtcd}"
     steps:
       - { uses: restore.make-writable, with: { backup: "${inputs.backup}", identity: "${inputs.identity}", savedQuota: true } }
       - uses: restore.verify
@@ -134,6 +152,12 @@ stages:
   - name: Everything is ready
     on: masters:workers
     gate: [node.ready, controlplane.ready, etcd.healthy]
+
+  - name: Addresses of pods
+    on: controller
+    when: "${inputs.restoreEtcd}"
+    steps:
+      - { uses: restore.pod-addresses, with: { backup: "${inputs.backup}" } }
 
   - name: First backup
     deferred: true

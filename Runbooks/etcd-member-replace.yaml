@@ -8,7 +8,7 @@ useWhen: One member's data is lost or damaged, its host is up, and etcd has quor
 impact: No outage, and no data is lost. With three members, no other member may fail until the run ends.
 description: >-
   Takes a backup from the other members, and takes the master out of the load balancers. Removes the member and moves its data
-  aside. Adds it again as a learner, promotes it, and compares the keys.
+  aside. Adds it again as a learner and promotes it, or as a voter if other API servers use it too. Compares the keys.
 prerequisites:
   - The host answers, and still has its manifest or unit of etcd.
   - All other members are healthy voters, and have quorum without this one.

@@ -169,3 +169,9 @@ stages:
     onFailure: continue
     steps:
       - { uses: restore.catch-up, with: { backup: "${inputs.backup}", identity: "${inputs.identity}" } }
+
+  # Calico keeps its leases in the restored data.
+  - name: Addresses of pods
+    on: controller
+    steps:
+      - { uses: restore.pod-addresses, with: { backup: "${inputs.backup}" } }

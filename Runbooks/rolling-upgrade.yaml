@@ -49,7 +49,7 @@ rollback: >-
   `upgrade-rollback`.
 seeAlso: Docs/Upgrade.md
 
-needs: [kubeadm, manage-versions, kubernetes-packages]
+needs: [kubeadm, manage-versions, packages-or-binaries]
 
 inputs:
   version:

@@ -20,7 +20,7 @@ failures:
 rollback: Not needed.
 seeAlso: Docs/Upgrade.md
 
-needs: [kubeadm, manage-versions, kubernetes-packages]
+needs: [kubeadm, manage-versions, packages-or-binaries]
 
 inputs:
   version:

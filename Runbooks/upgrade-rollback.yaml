@@ -46,7 +46,7 @@ rollback: >-
   stopped. Encryption keys that were added for reading stay.
 seeAlso: Docs/Upgrade.md
 
-needs: [kubeadm, manage-versions, kubernetes-packages]
+needs: [kubeadm, manage-versions, packages-or-binaries]
 compareHealth: true
 
 inputs:
@@ -185,6 +185,11 @@ stages:
   - name: The old control plane works
     on: masters
     gate: [controlplane.ready]
+
+  - name: Addresses of pods
+    on: controller
+    steps:
+      - { uses: restore.pod-addresses, with: { backup: "${inputs.backup}" } }
 
   # Otherwise `latest` would be a backup of the newer version, which this control plane cannot read.
   - name: Backup of the old version

@@ -83,7 +83,7 @@ package struct Cluster: Sendable, Hashable, Codable {
     private enum CodingKeys: String, CodingKey {
         case id, topology, isEtcdShared, vip, endpoint, apiPort
         case balancerPort = "loadBalancerPort"
-        case networks, paths, backup, preflight, drills, timeZone, settleTimeoutMs, ingress, hooks, hosts
+        case networks, paths, backup, preflight, drills, timeZone, binaries, settleTimeoutMs, ingress, hooks, hosts
     }
 
     package let id: ClusterID
@@ -106,6 +106,8 @@ package struct Cluster: Sendable, Hashable, Codable {
     package var drills: DrillPolicy?
     /// The time zone of maintenance windows, such as `Asia/Seoul`; nil for UTC.
     package var timeZone: String?
+    /// A URL, or a folder on the admin machine, with Kubernetes' releases for nodes without packages; nil for the official URL.
+    package var binaries: String?
     /// Nil for the default of `settleTimeout`.
     package var settleTimeoutMs: Int64?
     /// Nil for none.

@@ -10,10 +10,12 @@ package enum ClusterNeed: String, Sendable, Hashable, CaseIterable {
     case manageRuntime = "manage-runtime"
     case manageEtcd = "manage-etcd"
     case kubernetesPackages = "kubernetes-packages"
+    case packagesOrBinaries = "packages-or-binaries"
     case containerdPackage = "containerd-package"
     case caKey = "ca-key"
     case encryption
     case stackedEtcd = "stacked-etcd"
+    case rebuildableEtcd = "rebuildable-etcd"
     case externalEtcdPods = "external-etcd-pods"
     case vip
 
@@ -28,10 +30,12 @@ package enum ClusterNeed: String, Sendable, Hashable, CaseIterable {
         case .manageRuntime: "No installer manages the container runtime."
         case .manageEtcd: "No installer manages etcd's version, hosts and CA."
         case .kubernetesPackages: "The kubelet is installed from a package."
+        case .packagesOrBinaries: "The kubelet is the package `kubelet`, or a binary that no package owns."
         case .containerdPackage: "containerd is installed from a package."
         case .caKey: "The masters have the key of the cluster's CA."
         case .encryption: "The API servers have an encryption configuration."
         case .stackedEtcd: "etcd runs as kubeadm's static pods on the masters."
+        case .rebuildableEtcd: "If etcd is a systemd unit on the masters, it uses no container and is their only etcd."
         case .externalEtcdPods: "etcd runs as kubeadm's static pods on hosts of its own."
         case .vip: "The API has a VIP."
         }

@@ -73,6 +73,12 @@ extension StepCatalogue {
             KubernetesPackages(),
             KubernetesRepository(for: KubernetesVersion("1.32.13")),
             LastRestore(),
+            PodNetworks(),
+            RecordedPodAddresses(api),
+            ReleaseTexts(["http://packages.lab/release/stable-1.33.txt", "http://packages.lab/release/stable-1.99.txt"]
+            ),
+            StoredBinaries(),
+            StoredKubernetesVersion(below: "/registry", paths),
             objects,
             LoadBalancerState(paths),
             LocalVolumes(api),

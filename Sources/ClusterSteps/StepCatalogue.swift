@@ -14,6 +14,7 @@ package enum StepCatalogue {
         CollectResources.self,
         CompactEtcd.self,
         CompareKeyspace.self,
+        ComparePodAddresses.self,
         ConfigureIngress.self,
         ConfigureKubeProxy.self,
         ConfigureKubelet.self,

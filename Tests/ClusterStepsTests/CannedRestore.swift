@@ -19,6 +19,8 @@ struct CannedRestore: RestoreOutlook {
     let cluster: ClusterID
     let special: Special
     var archives: [StoredArchive] = []
+    var members: [EtcdMember] = []
+    var programs: [String]?
 
     init(of cluster: ClusterID, _ special: String = "") throws {
         guard let special = Special(rawValue: special) else { throw OperatorMessage(.usage, "\(special) is no case") }
@@ -32,6 +34,8 @@ struct CannedRestore: RestoreOutlook {
         let manifest = try backup(Self.id).manifest
         return fits(manifest) ? manifest : nil
     }
+
+    func has(_ kept: KeptPrograms) -> Bool { programs?.contains(kept.name) == true }
 
     func highestRevision() -> Int64 { 990 }
 
@@ -86,7 +90,7 @@ struct CannedRestore: RestoreOutlook {
             plain: plain,
             stored: plain
         )
-        let manifest = Manifest(
+        var manifest = Manifest(
             id: known,
             cluster: special == .otherCluster ? other : cluster,
             topology: .stacked,
@@ -103,7 +107,7 @@ struct CannedRestore: RestoreOutlook {
                 version: "3.5.16",
                 leader: "244fae6a94d3b9a0",
                 revisionAtGate: facts.revision,
-                members: []
+                members: members
             ),
             snapshots: special == .noSnapshot
                 ? [] : [StoredSnapshot(host: host, member: "244fae6a94d3b9a0", file: file, facts: facts)],
@@ -111,6 +115,7 @@ struct CannedRestore: RestoreOutlook {
             verification: VerificationMark(level: 2, at: started),
             identity: ClusterIdentity(caFingerprint: special == .otherCA ? String(repeating: "c4", count: 32) : nil)
         )
+        manifest.programs = programs
         return (manifest, 2)
     }
 }
@@ -129,6 +134,8 @@ struct CannedRestoreSource: RestoreSource {
     func prove(_ id: BackupID, identity: String?, _ time: any TimeSource) async throws -> VerificationReport {
         VerificationReport(id: id, reached: 3, findings: [], notes: [], restore: nil)
     }
+
+    func archive(of programs: KeptPrograms) throws -> any ByteSource { throw BackupError.notFound(programs.name) }
 
     func read(
         _ id: BackupID,

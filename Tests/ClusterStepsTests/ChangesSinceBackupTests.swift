@@ -46,7 +46,7 @@ struct ChangesSinceBackupTests {
         for (found, next) in [
             (try versions(apiServer: "1.32.9"), "rolling-upgrade --version 1.33.4"),
             (try versions(etcd: "3.5.21"), "etcd-upgrade --version 3.6.5"),
-            (try versions(kubelet: "1.34.1"), "install the package kubelet 1.33.4 on a"),
+            (try versions(kubelet: "1.34.1"), "install kubelet 1.33.4 on a"),
         ] {
             #expect(
                 #expect(throws: OperatorMessage.self) { try found.review() }?.next?.contains(next) == true,

@@ -89,12 +89,19 @@ struct ClusterLayoutTests {
             (.kubeadm, plain.with(["static-pods": [], "units": ["kube-apiserver"]])),
             (.kubernetesPackages, .binaries), (.containerdPackage, .binaries), (.stackedEtcd, .etcdUnits),
             (.caKey, plain.with(["ca": ["/etc/kubernetes/pki/ca.crt"]])), (.encryption, .etcdUnits),
+            (.packagesOrBinaries, LayoutScene.binaries.with(["plain-kubelet": []])),
+            (.rebuildableEtcd, LayoutScene.kubespray.with(["etcd-container": ["/docker"]])),
+            (
+                .rebuildableEtcd,
+                LayoutScene.kubespray.with(["api-server": ["--etcd-servers-overrides=/events#https://e:2383"]])
+            ),
             (.externalEtcdPods, plain), (.externalEtcdPods, .etcdUnits),
         ]
         for (need, scene) in lacking {
             #expect(try scene.layout().refusal(of: [need]) != nil, "\(need)")
             #expect(try LayoutScene.empty.layout().refusal(of: [need]) == nil, "\(need)")
         }
+        #expect(try LayoutScene.kubespray.layout().refusal(of: [.packagesOrBinaries, .rebuildableEtcd]) == nil)
         let usual = ClusterNeed.allCases.filter { ![.externalEtcdPods, .vip].contains($0) }
         #expect(try plain.layout().refusal(of: usual) == nil)
         #expect(try plain.with(["distribution": ["/var/lib/k0s"]]).layout().refusal(of: usual) == nil)

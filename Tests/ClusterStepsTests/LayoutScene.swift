@@ -15,11 +15,14 @@ struct LayoutScene {
         "kubelet-configuration": ["/var/lib/kubelet/config.yaml"], "kubelet-server": ["https://10.0.1.1:6443"],
         "packages": ["kubelet", "containerd.io"], "endpoint": ["https://10.0.1.1:6443"], "endpoint-addresses": [],
         "kube-vip": [], "network": ["flannel"], "kube-proxy": ["running"], "kubekey": [], "distribution": [],
+        "plain-kubelet": [], "etcd-container": [],
     ]
 
     static let allMembers = "--etcd-servers=https://10.0.1.1:2379,https://10.0.1.2:2379,https://10.0.1.3:2379"
 
-    static let binaries = Self().with(["kubelet": ["/usr/local/bin/kubelet"], "packages": []])
+    static let binaries = Self().with([
+        "kubelet": ["/usr/local/bin/kubelet"], "plain-kubelet": ["/usr/local/bin/kubelet"], "packages": [],
+    ])
     static let etcdUnits = binaries.with([
         "static-pods": ["kube-apiserver"], "units": ["etcd"], "api-server": [allMembers],
     ])

@@ -98,10 +98,10 @@ struct RebuildTests {
         #expect(refusal(try await plan(Self.before, lacking: path)).contains("it lacks \(path)"))
     }
 
-    @Test("a cluster whose etcd is not kubeadm's static pod is refused for that reason, and not for its backup")
-    func etcdAsUnit() async throws {
+    @Test("a cluster whose etcd is neither a static pod nor a unit is refused for that reason, and not for its backup")
+    func unknownEtcd() async throws {
         let said = refusal(try await plan(Self.before, lacking: "/etc/kubernetes/manifests/etcd.yaml"))
-        #expect(said.contains("Kubespray") && said.contains("no other backup will help"), "\(said)")
+        #expect(said.contains("as etcd.service") && said.contains("no other backup will help"), "\(said)")
     }
 
     @Test(

@@ -58,6 +58,12 @@ extension Controller {
         #expect([0, 13].contains(answer.code), "\(answer)")
     }
 
+    /// Names a folder or a URL as `cluster.binaries`.
+    func takeBinaries(from place: String) throws {
+        let others = text(of: inventory).replacing(/\n  binaries: .*/, with: "")
+        try write(others.replacing("\ncluster:\n", with: "\ncluster:\n  binaries: \(place)\n"), to: "inventory.yaml")
+    }
+
     func write(_ text: String, to name: String) throws {
         try Data(text.utf8).write(to: URL(filePath: "\(folder.path)/\(name)"))
     }

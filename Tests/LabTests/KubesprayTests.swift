@@ -72,6 +72,7 @@ extension LabSuite {
             let before = try await drill.memberIDs()
             let leader = try await drill.leader
             let host = try #require(UpgradeDrill.masters.last { $0 != leader })
+            let settings = try await lab.shell(host, "cat /etc/etcd.env")
             try await Clients.undisturbed(by: "a member of Kubespray's etcd") {
                 try await drill.controller.run(
                     ["etcd-member-replace", "--host", host, "--reason", "bad-disk"],
@@ -79,6 +80,7 @@ extension LabSuite {
                 )
             }
             let after = try await drill.memberIDs()
+            #expect(try await lab.shell(host, "cat /etc/etcd.env") == settings, "Kubespray would restart the member")
             let name = host.replacing("master", with: "etcd")
             #expect(after.keys.sorted() == ["etcd1", "etcd2", "etcd3"] && after[name] != before[name], "\(after)")
             #expect(after.filter { $0.key != name } == before.filter { $0.key != name })
@@ -118,6 +120,96 @@ extension LabSuite {
             #expect(try await sums(ofEtcd) == before.etcd)
             #expect(try await lab.shell("master2", "readlink /etc/kubernetes/pki") == "/etc/kubernetes/ssl\n")
             try await controller.expectIdle("certificates-recover")
+        }
+
+        @Test("etcd is defragmented, and a master and a worker are patched and rebooted")
+        func maintained() async throws {
+            let controller = try Controller()
+            let answer = try await controller.run(["etcd-maintenance", "gain=0", "share=0"])
+            #expect(answer.errors.ranges(of: "etcd.defragment ok").count == 3, "\(answer)")
+
+            let hosts = ["master2", "worker1"]
+            try await lab.play("security-updates.sh", on: hosts)
+            var boots: [String] = []
+            for host in hosts {
+                boots.append(
+                    try await lab.shell(host, "touch /run/reboot-required; cat /proc/sys/kernel/random/boot_id")
+                )
+            }
+            try await controller.run(["host-maintenance", "--on=master2:worker1"])
+            for (host, boot) in zip(hosts, boots) {
+                #expect(try await lab.shell(host, "cat /proc/sys/kernel/random/boot_id") != boot)
+                #expect(try await lab.shell(host, "dpkg-query -W lab-kernel") == "lab-kernel\t2\n")
+            }
+            try await controller.waitUntilWell()
+        }
+
+        @Test("all masters come back from a backup, with etcd's units and without packages")
+        func rebuilt() async throws {
+            let controller = try Controller()
+            try await lab.run("releases")
+            try await lab.kubectl("create configmap before-the-loss")
+            try await controller.backup()
+            let layout = """
+                cat /etc/etcd.env /etc/kubernetes/kubelet.env /etc/systemd/system/etcd.service /etc/ssl/etcd/ssl/* | sha256sum
+                stat -c '%n %a' /etc/etcd.env /etc/systemd/system/kubelet.service /etc/ssl/etcd/ssl /etc/ssl/etcd/ssl/*; readlink /etc/kubernetes/pki
+                systemctl is-enabled etcd kubelet; command -v etcd etcdctl kubeadm kubelet kubectl
+                dpkg-query -W kubelet 2>/dev/null || echo no package
+                """
+            let before = try await lab.shell("master2", layout)
+            let containers = "ctr -n k8s.io tasks list | grep RUNNING | sort"
+            let running = try await lab.shell("worker1", containers)
+            try await lab.run("reinstall", "master1", "master2", "master3")
+
+            let rebuild = ["control-plane-rebuild", "--backup", "latest", "--confirm", "lab"]
+            try controller.takeBinaries(from: "http://packages.lab/nothing")
+            try await controller.run(rebuild, code: 4, saying: "kubeadm \(Lab.version) is not available")
+            try controller.takeBinaries(from: "http://packages.lab/release")
+            try await controller.run(rebuild + ["--no-restore-etcd"], code: 4, saying: "is lost with them")
+            try await controller.run(rebuild, kills: 3)
+
+            #expect(try await lab.shell("master2", layout) == before)
+            #expect(try await lab.shell("worker1", containers) == running)
+            try await lab.kubectl("get configmap before-the-loss")
+            try await controller.waitUntilWell()
+            #expect(try await controller.rollbook("describe").output.contains("Kubespray"))
+        }
+
+        @Test("the example runbook gives the owner's command one node at a time, and stops when it fails")
+        func upgradedByItsOwner() async throws {
+            let controller = try Controller()
+            let example =
+                URL(filePath: lab.tool).deletingLastPathComponent().path + "/../../Docs/Examples/kubespray-upgrade.yaml"
+            let (new, top) = (UpgradeDrill.new, controller.folder.path)
+            try controller.write(
+                """
+                echo "$1" >>\(top)/turns
+                [ "$1" != worker1 ] || [ -e \(top)/repaired ] || { echo 'fatal: [worker1]: FAILED!' >&2; exit 2; }
+                tar -C \(Lab.releases)/v\(new) -c kubeadm kubelet kubectl |
+                    \(lab.tool) exec "$1" sh -c 'mkdir /root/new && tar -C /root/new -x'
+                \(lab.tool) exec "$1" sh -ec "$(cat \(lab.scene("upgrade-by-hand.sh")))" - /root/new \(new)
+                """,
+                to: "playbook"
+            )
+            let variables = "PATH=$PATH:/usr/sbin ROLLBOOK_LAB_STATE=\(lab.state)"
+            let command = "\(variables) sh -e \(top)/playbook \"$1\""
+            try await controller.run(
+                [example, "--version", new, "--command=\(command)"],
+                code: 5,
+                saying: "[worker1]: FAILED!"
+            )
+            #expect(try await UpgradeDrill.nodes()["worker2"] == .init(version: "v\(Lab.version)", isCordoned: false))
+
+            try controller.write("", to: "repaired")
+            let run = try #require(try await controller.runs().first).run
+            let failed = try #require(
+                try await controller.rollbook("show", run).output.firstMatch(of: /\d+\.worker1\.shell\.run/)
+            )
+            let resumed = try await controller.resume(run, "--retry", String(failed.0))
+            #expect(resumed.code == 0, "\(resumed)")
+            #expect(text(of: top + "/turns") == "master1\nmaster2\nmaster3\nworker1\nworker1\nworker2\n")
+            try await UpgradeDrill.expectNodes(at: new)
+            #expect(try await controller.backups().backups.count == 2)
         }
     }
 }

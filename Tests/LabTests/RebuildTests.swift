@@ -158,5 +158,41 @@ extension LabSuite {
             )
             #expect(answer == "ok")
         }
+
+        @Test("an external etcd that works keeps what was written after the backup")
+        func besideExternalEtcd() async throws {
+            try #require(Lab.topology == .external, "lab up --external-etcd")
+            let controller = try Controller()
+            try await controller.backup()
+            try await lab.kubectl("create configmap after-the-backup")
+            let processes = try await lab.shell("etcd2", "pgrep -x etcd")
+            try await lab.run("reinstall", "master1", "master2", "master3")
+
+            let inputs = ["control-plane-rebuild", "backup=latest", "confirm=lab", repository]
+            try await controller.run(inputs, code: 4, saying: "add --no-restore-etcd")
+            try await controller.run(inputs + ["--no-restore-etcd"])
+            try await expectServing(nodes: UpgradeDrill.nodes)
+            try await lab.kubectl("delete configmap after-the-backup")
+            #expect(try await lab.shell("etcd2", "pgrep -x etcd") == processes)
+        }
+
+        @Test("an external etcd that has lost its quorum gets the backup's data")
+        func withExternalEtcd() async throws {
+            try #require(Lab.topology == .external, "lab up --external-etcd")
+            let controller = try Controller()
+            try await controller.backup()
+            try await lab.kubectl("create configmap after-the-backup")
+            try await lab.run("reinstall", "master1", "master2", "master3")
+            for member in ["etcd2", "etcd3"] {
+                try await lab.shell(member, "systemctl stop etcd; rm -r /var/lib/etcd/member")
+            }
+
+            let inputs = ["control-plane-rebuild", "backup=latest", "confirm=lab", repository]
+            try await controller.run(inputs + ["--no-restore-etcd"], code: 4, saying: "etcd has no quorum")
+            try await controller.run(inputs)
+            try await expectServing(nodes: UpgradeDrill.nodes)
+            #expect(try await !lab.kubectl("get configmaps -o name").contains("after-the-backup"))
+            try await lab.shell("etcd1", "ls -d /var/lib/etcd/.before-*/member || ls -d /var/lib/etcd.before-*/member")
+        }
     }
 }

@@ -30,7 +30,7 @@ package struct ProgramShelf: Sendable {
         return try folder.digest(of: kept.fileName).sha256 == kept.sha256
     }
 
-    func open(_ kept: KeptPrograms) throws(BackupError) -> CopiedFile {
+    package func open(_ kept: KeptPrograms) throws(BackupError) -> CopiedFile {
         let folder = try store.folder.subdirectory(Self.folder)
         guard try isIntact(kept) else {
             throw .toolMissing(

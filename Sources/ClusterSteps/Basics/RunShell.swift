@@ -17,6 +17,8 @@ struct RunShell: Step {
     @Parameter("read-only script: exit 0 when there is nothing to do (any more), 1 when there is", as: .script)
     var probe: String?
     @Parameter("a rollback script, which must be safe to run twice", as: .script) var undo: String?
+    @Parameter("true: script and undo run on the admin machine, as the operator; the probe still runs on the host")
+    var onAdminMachine: Bool?
     @Parameter("the user that runs the script") var `as` = RemoteCommand.Privilege.root
     @Parameter("how long to wait for the script to finish") var timeout = Duration.minutes(5)
     @Parameter("true if it interrupts what the host serves", formerly: "takesHostAway") var disruptive = false
@@ -40,6 +42,12 @@ struct RunShell: Step {
     var subjects: [StepSubject] { isReading ? [] : [.anything] }
 
     private var isReading: Bool { !changes }
+    private var isLocal: Bool { onAdminMachine == true }
+
+    /// The context whose connection leads to where the script runs.
+    private func place(_ context: StepContext) throws -> StepContext {
+        isLocal ? try context.onAdminMachine() : context
+    }
 
     func facts(on target: StepTarget) -> [FactRequest] {
         question.map { [FactRequest($0, on: target.name)] } ?? []
@@ -47,11 +55,16 @@ struct RunShell: Step {
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         guard target.host != nil else {
-            return .blocked(OperatorMessage(.invalidInput, "this step runs on hosts, not on the admin machine"))
+            return .blocked(
+                OperatorMessage(
+                    .invalidInput,
+                    "this step needs a host in its stage; onAdminMachine then runs its script here"
+                )
+            )
         }
         let lines = script.split(separator: "\n").map(String.init)
         let plan = PlannedChange(
-            isReading ? "run a script that only reads" : "run a script",
+            (isReading ? "run a script that only reads" : "run a script") + (isLocal ? ", on the admin machine" : ""),
             commands: lines + (arguments.isEmpty ? [] : ["with \(arguments.joined(separator: " "))"])
         )
         guard let question else {
@@ -68,7 +81,7 @@ struct RunShell: Step {
 
     func perform(_ context: StepContext) async throws -> Output {
         if isReading { return try await read(context) }
-        let outcome = try await context.guardedOutcome(operation(script, context), deadline: timeout)
+        let outcome = try await place(context).guardedOutcome(operation(script, context), deadline: timeout)
         guard outcome.exitCode == 0 else {
             throw OperatorMessage(.stepFailed, "the script ended with \(outcome.exitCode): \(outcome.lastLine)")
         }
@@ -93,14 +106,14 @@ struct RunShell: Step {
 
     func undo(_ output: Output, _ context: StepContext) async throws {
         guard let undo else { throw StepFault("a script without undo is never undone") }
-        let outcome = try await context.guardedOutcome(operation(undo, context), deadline: timeout)
+        let outcome = try await place(context).guardedOutcome(operation(undo, context), deadline: timeout)
         guard outcome.exitCode == 0 else {
             throw OperatorMessage(.stepFailed, "the undo ended with \(outcome.exitCode): \(outcome.lastLine)")
         }
     }
 
     private func read(_ context: StepContext) async throws -> Output {
-        let result = try await context.connection.run(command(script), limits: CommandLimits(deadline: timeout))
+        let result = try await place(context).connection.run(command(script), limits: CommandLimits(deadline: timeout))
         guard result.succeeded else {
             throw OperatorMessage(
                 .stepFailed,
@@ -125,7 +138,7 @@ struct RunShell: Step {
 
     /// The operation record is started as root, so the script must switch to the login user.
     private func operation(_ text: String, _ context: StepContext) -> RemoteCommand {
-        guard self.as == .login, let user = context.target.host?.ssh.user else { return command(text) }
+        guard self.as == .login, !isLocal, let user = context.target.host?.ssh.user else { return command(text) }
         return RemoteCommand(Script.runShellLoginRunner, [user, text, "rollbook"] + arguments)
     }
 }

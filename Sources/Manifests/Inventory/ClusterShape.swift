@@ -9,13 +9,14 @@ struct ClusterShape {
     private(set) var apiPort = 6443
     private(set) var loadBalancerPort: Int?
     private(set) var timeZone: String?
+    private(set) var binaries: String?
     private(set) var settleTimeout: Duration?
     private(set) var networks = ClusterNetworks()
     private var ranges: [(name: String, range: Located<CIDR>)] = []
     private let log: ProblemLog
     private let mark: Mark
 
-    init(_ top: Section) {
+    init(_ top: Section, paths: LocalPaths) {
         log = top.log
         mark = top.has("cluster") ? top.keyMark("cluster") : top.mark
         guard let section = top.section("cluster") else {
@@ -34,6 +35,7 @@ struct ClusterShape {
         apiPort = section.integer("apiPort", in: 1...65535)?.value ?? 6443
         loadBalancerPort = section.integer("loadBalancerPort", in: 1...65535)?.value
         timeZone = section.string("timeZone")?.value
+        binaries = section.string("binaries").flatMap { Self.binaries($0, paths: paths, log: top.log) }
         settleTimeout = section.duration("settleTimeout", in: .seconds(10) ... .minutes(120))?.value
         if let nets = section.section("networks") {
             networks.nodes = range(nets, "nodes")
@@ -42,6 +44,22 @@ struct ClusterShape {
             nets.finish()
         }
         section.finish()
+    }
+
+    private static func binaries(_ given: Located<String>, paths: LocalPaths, log: ProblemLog) -> String? {
+        let name = "cluster.binaries"
+        let text = given.value.replacing(/(.)\/+$/) { $0.1 }
+        guard text.contains("://") else { return paths.resolve(Located(value: text, mark: given.mark), name, log: log) }
+        // A login would get into plans, and into the process lists of the hosts.
+        guard text.wholeMatch(of: /https?:\/\/[^\s\/@?#]+(\/[^\s?#]*)?/) != nil else {
+            log.error(
+                "'\(name)' expects a folder, or an http or https URL without a login or a query",
+                at: given.mark,
+                suggestion: "download the releases into a folder on this machine, and name that folder"
+            )
+            return nil
+        }
+        return text
     }
 
     /// Reports what does not fit: addresses and ranges, counts of masters, members and load balancers.

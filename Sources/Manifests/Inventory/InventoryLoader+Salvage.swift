@@ -22,7 +22,9 @@ extension InventoryLoader {
         notify.commands.removeAll { $0.words.first?.hasPrefix("/") != true }
 
         let writtenID = block("cluster", in: lines).firstMatch(of: /[\s{]id: *["']?([a-z0-9.-]+)/)
-        let id = top(for: "cluster").flatMap { ClusterShape($0).id } ?? writtenID.flatMap { ClusterID(String($0.1)) }
+        let id =
+            top(for: "cluster").flatMap { ClusterShape($0, paths: paths).id }
+            ?? writtenID.flatMap { ClusterID(String($0.1)) }
         return (id, notify)
     }
 

@@ -33,7 +33,7 @@ package enum InventoryLoader {
         let log = top.log
         guard checkFormat(top) else { return nil }
         let paths = LocalPaths(inventory: path, context: context)
-        let shape = ClusterShape(top)
+        let shape = ClusterShape(top, paths: paths)
         let defaults = top.section("ssh").map { SSHDraft($0, paths: paths, isHost: false) } ?? SSHDraft()
         let groups = HostGroups(top, paths: paths)
         let clusterPaths = readClusterPaths(top)
@@ -70,6 +70,7 @@ package enum InventoryLoader {
             hosts: hosts
         )
         (cluster.drills, cluster.timeZone, cluster.ingress) = (drills, shape.timeZone, ingress)
+        cluster.binaries = shape.binaries
         cluster.settleTimeoutMs = shape.settleTimeout?.milliseconds
         cluster.hooks = HookReader(cluster: log.hasErrors ? nil : cluster).read(hooks, log: log)
         return (cluster, notify, silences)

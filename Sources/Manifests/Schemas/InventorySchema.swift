@@ -76,6 +76,11 @@ enum InventorySchema {
         SchemaField("apiPort", port, "The port of the API servers, by default 6443."),
         SchemaField("loadBalancerPort", port, "The port of the VIP and the load balancers, by default apiPort."),
         SchemaField("timeZone", .text, "The zone of maintenance windows, such as Asia/Seoul; by default UTC."),
+        SchemaField(
+            "binaries",
+            .text,
+            "A URL or a local folder with Kubernetes' releases, for nodes without packages."
+        ),
         SchemaField("settleTimeout", .duration, "How long a run waits for what worked before it; by default 5m."),
         SchemaField(
             "networks",

@@ -39,6 +39,8 @@ struct LocalRestores: RestoreOutlook {
         try await store().requireEtcd(for: manifest, tools: tools, time: backups.time)
     }
 
+    func has(_ programs: KeptPrograms) throws -> Bool { try store().programs.all().contains(programs) }
+
     func requireRunnable(architecture: String) async throws {
         try await UnpackedPrograms.requireRunnable(architecture: architecture, tools: tools, time: backups.time)
     }

@@ -23,6 +23,7 @@ extension RunSession {
         views.add(RunbookFolder(surroundings: surroundings, given: Set(inputs.values)) as any RunbookFiles)
         views.add(surroundings.time as any TimeSource)
         views.add(RunbookFolder(surroundings: surroundings) as any SettingsFiles)
+        views.add(LocalReleases() as any ReleaseFolders)
         views.add(person as any Attendance)
         return views
     }

@@ -145,7 +145,8 @@ package struct Planner: Sendable {
         let named = try inputs.namedHops(of: input)
         guard !named.isEmpty, let routes = registry.routes else { return }
         await facts.prefetch(routes.facts(in: cluster).filter { !without.contains($0.host) })
-        inputs.pin(try await routes.hops(through: named, without: without, facts.reader(of: cluster)), to: input)
+        let reader = RecordingFactReader(cluster: cluster, cache: facts, views: views)
+        inputs.pin(try await routes.hops(through: named, without: without, reader), to: input)
     }
 
     /// The facts that the stages need, each once, starting with each host's identity.

@@ -1,6 +1,5 @@
 # Read-only: finds the files that the kubelet reads at its next start.
 #
-#   kubelet_program        the binary that its unit starts
 #   kubelet_node_name      the name under which it registers, unless a cloud provider chooses another
 #   kubelet_sources        the files of its unit and of its environment, in the order in which their flags count
 #   kubelet_lines FILE     the lines of such a file that can give it a flag
@@ -9,8 +8,7 @@
 #   kubelet_setting KEY    the value of a top-level key in them, without quotes
 #   kubelet_static_pods    the folder of its static pods
 # shellcheck disable=SC2086 # lists are split into words on purpose
-kubelet_property() { timeout 3 systemctl show kubelet --value -p "$1" 2>/dev/null; }
-kubelet_program() { kubelet_property ExecStart | sed -n 's/^{ path=\([^ ]*\) .*/\1/p' | tail -n 1; }
+. Access/Kubernetes/kubelet-unit.sh
 
 find_kubelet_sources() (
     units=$(kubelet_property FragmentPath; kubelet_property DropInPaths)
@@ -63,6 +61,6 @@ kubelet_files() (
 
 kubelet_setting() {
     kubelet_files | while IFS= read -r file; do awk '!/^[ \t]*#/' "$file"; done |
-        grep -oE "(^|[{,] *|^ +\")\"?$1\"?:[[:space:]]*[\"']?[^[:space:]\"',}#]*" | tail -n 1 | sed "s/^[^:]*:[[:space:]]*[\"']\{0,1\}//"
+        grep -oE "(^|[{,] *|^ +\")\"?$1\"? *:[[:space:]]*[\"']?[^[:space:]\"',}#]*" | tail -n 1 | sed "s/^[^:]*:[[:space:]]*[\"']\{0,1\}//"
 }
 kubelet_static_pods() { kubelet_flag pod-manifest-path | grep . || kubelet_setting staticPodPath; }

@@ -36,7 +36,14 @@ extension ClusterLayout {
             guard let (host, kubelet) = kubelets.first(where: { !$0.kubelet.isPackaged }) else { return nil }
             return Obstacle(
                 "the kubelet of \(host.name), \(kubelet.program), is not from a package",
-                next: "replace the binaries by hand, as kubernetes.io says in \"Upgrading kubeadm clusters\""
+                next: "use a runbook that handles plain binaries, such as the built-in rolling-upgrade"
+            )
+        case .packagesOrBinaries:
+            let others = kubelets.filter { !$0.kubelet.isPackaged && !$0.kubelet.isPlainBinary }
+            guard let (host, kubelet) = others.first else { return nil }
+            return Obstacle(
+                "the kubelet of \(host.name), \(kubelet.program), is a script, or belongs to another package than kubelet",
+                next: "upgrade by hand, as kubernetes.io says in \"Upgrading kubeadm clusters\""
             )
         case .containerdPackage:
             // Nodes may differ, and each step checks its own.
@@ -61,8 +68,14 @@ extension ClusterLayout {
             guard let etcd, etcd != .podsOnMasters || inventory.topology == .external else { return nil }
             return Obstacle(
                 "etcd is not kubeadm's static pod on the masters",
-                next: "Docs/Recovery.md, \"Clusters that cannot be rebuilt\""
+                next: "rollbook describe shows the runbooks that fit this cluster"
             )
+        case .rebuildableEtcd:
+            guard etcd == .unitsOnMasters else { return nil }
+            let obstacles = masters.lazy.compactMap {
+                Obstacle(toRebuildingEtcdInContainer: $0.hasEtcdContainer, withSecondEtcd: $0.hasSecondEtcd)
+            }
+            return obstacles.first
         case .externalEtcdPods:
             return obstacleToExternalEtcd
         case .vip:
@@ -84,6 +97,27 @@ extension ClusterLayout {
                 next: "use the tool that has set up this etcd; etcd-member-replace then adds a member without data"
             )
         case .podsElsewhere, .elsewhere, nil: nil
+        }
+    }
+}
+
+extension Obstacle {
+    static let rebuildByHand = "Docs/Recovery.md, \"Clusters that cannot be rebuilt\""
+
+    /// Why a master with a unit of etcd cannot be rebuilt; nil if it can.
+    init?(toRebuildingEtcdInContainer isInContainer: Bool, withSecondEtcd hasSecondEtcd: Bool) {
+        if isInContainer {
+            self.init(
+                "the unit of etcd starts a container or a script, which Rollbook cannot set up",
+                next: Self.rebuildByHand
+            )
+        } else if hasSecondEtcd {
+            self.init(
+                "the API servers also use a second etcd (--etcd-servers-overrides), which no backup has",
+                next: Self.rebuildByHand
+            )
+        } else {
+            return nil
         }
     }
 }

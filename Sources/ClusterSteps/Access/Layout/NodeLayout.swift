@@ -19,6 +19,8 @@ struct NodeLayout: ChangingFact {
         /// The binary that its unit starts.
         let program: String
         let isPackaged: Bool
+        /// A binary that no package owns, and not a script.
+        let isPlainBinary: Bool
         /// The files of its unit and of its environment.
         let flagFiles: [String]
         /// Its configuration file, then the drop-ins.
@@ -38,6 +40,10 @@ struct NodeLayout: ChangingFact {
         let etcd: Form?
         /// The URLs of the API server's `--etcd-servers`.
         let etcdServers: [String]
+        /// The API server keeps some resources, usually events, in another etcd.
+        let hasSecondEtcd: Bool
+        /// The unit of etcd starts a script or another program, usually to run a container.
+        let hasEtcdContainer: Bool
         let encrypts: Bool
         /// Nil if the host has no CA at all.
         let hasCAKey: Bool?
@@ -73,6 +79,8 @@ struct NodeLayout: ChangingFact {
             apiServer: form(of: "kube-apiserver"),
             etcd: form(of: "etcd"),
             etcdServers: values(of: "etcd-servers"),
+            hasSecondEtcd: !values(of: "etcd-servers-overrides").isEmpty,
+            hasEtcdContainer: try !output.lines("etcd-container").isEmpty,
             encrypts: !values(of: "encryption-provider-config").isEmpty,
             hasCAKey: authority.isEmpty ? nil : authority.contains { $0.hasSuffix(".key") },
             kubelet: kubelet,
@@ -94,6 +102,7 @@ struct NodeLayout: ChangingFact {
         return Kubelet(
             program: try output.line("kubelet"),
             isPackaged: isPackaged,
+            isPlainBinary: try !output.lines("plain-kubelet").isEmpty,
             flagFiles: try output.lines("kubelet-sources"),
             configuration: try output.lines("kubelet-configuration"),
             server: server

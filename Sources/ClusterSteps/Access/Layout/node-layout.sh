@@ -5,6 +5,7 @@ pki=$2
 . Access/Kubernetes/kube-vip-pod.sh
 . Access/Kubernetes/manifest-flags.sh
 . Access/Packages/package-queries.sh
+. Access/Packages/plain-binaries.sh
 
 existing() { for path; do [ ! -e "$path" ] || echo "$path"; done; }
 # A run that has stopped a static pod keeps its manifest in another folder.
@@ -18,13 +19,18 @@ echo '[static-pods]'
 [ -z "$(manifest_of etcd)" ] || echo etcd
 echo '[units]'
 for unit in etcd kube-apiserver; do ! has_unit "$unit" || echo "$unit"; done
+echo '[etcd-container]'
+etcd=$(timeout 3 systemctl show --value -p ExecStart etcd.service 2>/dev/null | sed -n 's/^{ path=\([^ ]*\) .*/\1/p' | tail -n 1)
+[ -z "$etcd" ] || { [ "${etcd##*/}" = etcd ] && [ "$(head -c 2 -- "$etcd")" != '#!' ]; } || echo "$etcd"
 echo '[api-server]'
-[ -z "$api_server" ] || manifest_flags "$api_server" | grep -E '^--(etcd-servers|encryption-provider-config)='
+[ -z "$api_server" ] || manifest_flags "$api_server" | grep -E '^--(etcd-servers|etcd-servers-overrides|encryption-provider-config)='
 echo '[ca]'
 existing "$pki/ca.crt" "$pki/ca.key"
 
 echo '[kubelet]'
 kubelet_program
+echo '[plain-kubelet]'
+echo "$plain_kubelet"
 echo '[kubelet-sources]'
 kubelet_sources
 echo '[kubelet-configuration]'

@@ -5,6 +5,7 @@ import RunEngine
 ///
 /// Every minor version has its own repository. If one is already configured, in any file, only its minor version changes, so the host keeps
 /// its mirror. A key is fetched only if apt rejects the host's key, and only over https. Only this repository's lists are refreshed.
+/// A node with plain binaries has no repository, so the step gives it the binaries of that version instead, and installs none.
 /// Source: kubernetes.io "Changing the Kubernetes package repository".
 struct ConfigureRepository: Step {
     static let kind = "package.repository"
@@ -17,7 +18,7 @@ struct ConfigureRepository: Step {
     var url: String?
 
     struct Output: Codable, Sendable {
-        /// The folder on the host that holds the original files.
+        /// The folder on the host that holds the original files; empty for a node with plain binaries.
         let kept: String
     }
 
@@ -25,12 +26,16 @@ struct ConfigureRepository: Step {
 
     func facts(on target: StepTarget) -> [FactRequest] {
         [
+            FactRequest(KubernetesPackages(), on: target.name),
             FactRequest(KubernetesRepository(for: version), on: target.name),
             FactRequest(RepositoryOffer(ofMinor: version.minor, at: given), on: target.name),
         ]
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        if let binaries = await PlainBinaries(on: target.name, facts) {
+            return try await decide(for: binaries, facts, on: target.name)
+        }
         let found = try await facts.read(fact(), on: target.name)
         guard let manager = found.manager else {
             return .blocked(OperatorMessage(.refused, "no supported package manager found (apt-get, dnf or zypper)"))
@@ -88,6 +93,19 @@ struct ConfigureRepository: Step {
         )
     }
 
+    private func decide(
+        for binaries: PlainBinaries,
+        _ facts: any FactReader,
+        on host: HostName
+    ) async throws -> Decision {
+        let names = binaries.differing(from: version)
+        guard !names.isEmpty else { return .noop("its binaries are at \(version)") }
+        let source = BinarySource(for: host, facts)
+        let warnings = try facts.warnings(orRefusal: .packageRepository, try await source.lack(of: names, version))
+        let summary = "get \(names.listed) \(version) from \(source.description), and verify their SHA-256"
+        return .change(warnings + [PlannedChange(summary)])
+    }
+
     private var given: RepositoryURL? { url.flatMap { $0.isEmpty ? nil : RepositoryURL($0) } }
 
     private func isDone(_ found: KubernetesRepository.Value, _ version: KubernetesVersion) -> Bool {
@@ -97,6 +115,10 @@ struct ConfigureRepository: Step {
     }
 
     func perform(_ context: StepContext) async throws -> Output {
+        if let binaries = try await PlainBinaries(in: context) {
+            try await BinarySource.fetch(binaries.differing(from: version), version, in: context)
+            return Output(kept: "")
+        }
         let command = RemoteCommand(
             Script.configureRepository,
             [
@@ -113,6 +135,7 @@ struct ConfigureRepository: Step {
     }
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {
+        guard try await PlainBinaries(in: context) == nil else { return .notDone(detail: "fetching is safe to repeat") }
         let found = try await context.freshFacts().read(fact(), on: context.target.name)
         guard isDone(found, version) else { return .notDone(detail: "kubeadm \(version) is not available") }
         return .done(output: output(of: context), detail: "kubeadm \(version) is available")
@@ -120,6 +143,7 @@ struct ConfigureRepository: Step {
 
     /// Restores the files that have not changed since this run wrote them, and refreshes the package lists.
     func undo(_ output: Output, _ context: StepContext) async throws {
+        guard !output.kept.isEmpty else { return }
         let command = RemoteCommand(
             Script.configureRepositoryUndo,
             [context.run.text]

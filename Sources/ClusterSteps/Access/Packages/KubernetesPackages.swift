@@ -2,6 +2,8 @@ import ClusterModel
 import RunEngine
 
 /// Kubernetes' packages on a host: what is installed, what is held, and what really runs.
+///
+/// On a node whose kubelet is a plain binary, each such binary is listed like a package.
 struct KubernetesPackages: Fact {
     static let name = "kubernetes.packages"
     static let all = ["kubeadm", "kubelet", "kubectl", "cri-tools", "kubernetes-cni"]
@@ -21,6 +23,8 @@ struct KubernetesPackages: Fact {
         /// As the package manager writes it, such as `1.32.13-1.1`.
         let version: String
         let isHeld: Bool
+        /// The path of a plain binary; nil for a real package.
+        var file: String?
     }
 
     struct Value: Codable, Sendable, Hashable {
@@ -35,6 +39,10 @@ struct KubernetesPackages: Fact {
         let isKubeletCurrent: Bool
         /// Held packages that an interrupted installation released.
         let released: [String]
+
+        var hasPlainBinaries: Bool { file(of: "kubelet") != nil }
+
+        func file(of name: String) -> String? { packages.first { $0.name == name }?.file }
 
         func version(of name: String) -> KubernetesVersion? {
             packages.first { $0.name == name }.flatMap { KubernetesVersion($0.version) }
@@ -60,8 +68,8 @@ struct KubernetesPackages: Fact {
         }
         return Value(
             manager: PackageTool(rawValue: try output.line("manager")),
-            packages: try output.rows("packages").filter { $0.count == 3 }.map {
-                Package(name: $0[0], version: $0[1], isHeld: $0[2] == "held")
+            packages: try output.rows("packages").filter { $0.count >= 3 }.map {
+                Package(name: $0[0], version: $0[1], isHeld: $0[2] == "held", file: $0.dropFirst(3).first)
             },
             kubeadm: try version("kubeadm"),
             kubelet: try version("kubelet"),

@@ -69,7 +69,7 @@ enum PackageManager {
         return previous(in: result.output.text)
     }
 
-    private static func previous(in output: String) -> [String: KubernetesVersion] {
+    static func previous(in output: String) -> [String: KubernetesVersion] {
         let rows = output.split(separator: "\n").map { $0.split(separator: " ") }
         let known = rows.filter { $0.count == 3 && $0[0] == "was" }.compactMap { row in
             KubernetesVersion(row[2]).map { (String(row[1]), $0) }

@@ -73,6 +73,10 @@ finish_interrupted() {
     fi
     rm -f "$store/installing"
 }
+# The steps that a rolled-back run's journal lists as done were undone, so continuing would put a kubelet ahead of its API server.
+require_not_rolled_back() {
+    [ ! -e "/var/lib/rollbook-host/before-upgrade/$1/rolled-back" ] || fail "run $1 was rolled back: abandon it, and plan again"
+}
 note() {
     (umask 077; mkdir -p "$store/before") || exit 1
     find "$store/before" -type f -mtime +30 -exec rm -f {} +

@@ -34,6 +34,14 @@ struct CheckRepository: PreflightCheck {
                 remedy: "replace it with https://pkgs.k8s.io/core:/stable:/v\(minor)/"
             )
         }
+        if state.installed == nil, let binaries = await PlainBinaries(on: host.name, facts) {
+            let source = BinarySource(for: host.name, facts)
+            guard let wanted else {
+                return .ok("it has plain binaries, and an upgrade takes them from \(source.place)")
+            }
+            let lack = try await source.lack(of: binaries.differing(from: wanted), wanted)
+            return lack.map { .fail($0.text, remedy: $0.next) } ?? .ok("\(source.place) has the binaries of \(wanted)")
+        }
         guard !state.sources.isEmpty else {
             let finding = "no repository of Kubernetes is configured (pkgs.k8s.io, or a mirror of it)"
             let remedy = "configure https://pkgs.k8s.io/core:/stable:/v\(minor)/"

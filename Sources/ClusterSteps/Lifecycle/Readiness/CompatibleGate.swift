@@ -21,6 +21,7 @@ struct CompatibleGate: Gate {
                 [
                     FactRequest(OperatingSystem(), on: node.name), FactRequest(ContainerRuntime(), on: node.name),
                     FactRequest(NodeSettings(cluster.paths), on: node.name),
+                    FactRequest(KubernetesPackages(), on: node.name),
                     FactRequest(KubernetesRepository(), on: node.name),
                     FactRequest(KubeletFlags(cluster.paths, checkedBy: destination), on: node.name),
                 ]
@@ -65,7 +66,7 @@ struct CompatibleGate: Gate {
         let ignored = (ignore + facts.ignored.names).uniqued
         let images = try await UpgradeImages(toward: version, ignoringChecks: ignorePreflightErrors, api, facts)
         let supply = SupplyRules(hops: hops, images: images, etcdPatch: etcdPatch, ignored: ignored)
-        await supply.checkPackages(of: behind, facts, &readiness)
+        try await supply.checkPackages(of: behind, facts, &readiness)
         await supply.checkImages(of: behind, facts, &readiness)
         if let master = behind.first(where: { $0.has(.master) }) {
             try await supply.checkEtcdPatch(on: master.name, facts, &readiness)

@@ -15,9 +15,19 @@ struct SupplyRules {
     }
 
     /// Of the nodes that have the same repositories, only the first is asked.
-    func checkPackages(of nodes: [Host], _ facts: any FactReader, _ readiness: inout Readiness) async {
+    func checkPackages(of nodes: [Host], _ facts: any FactReader, _ readiness: inout Readiness) async throws {
         var asked: Set<KubernetesRepository.Value> = []
+        var hasAskedForBinaries = false
         for node in nodes {
+            if let binaries = await PlainBinaries(on: node.name, facts) {
+                // They all have the same source, and `package.repository` asks each of them.
+                guard !hasAskedForBinaries, hops.contains(where: { !binaries.differing(from: $0).isEmpty }) else {
+                    continue
+                }
+                hasAskedForBinaries = true
+                try await check(binaries, on: node.name, facts, &readiness)
+                continue
+            }
             guard
                 case .seen(let repository) = await UnboundFacts(facts).look(at: KubernetesRepository(), on: node.name),
                 asked.insert(repository).inserted
@@ -26,6 +36,19 @@ struct SupplyRules {
                 guard let lack = await facts.lack(of: hop, in: repository, on: node.name) else { continue }
                 readiness.refuse(name(.packageRepository, hop), lack.text, next: lack.next)
             }
+        }
+    }
+
+    private func check(
+        _ binaries: PlainBinaries,
+        on node: HostName,
+        _ facts: any FactReader,
+        _ readiness: inout Readiness
+    ) async throws {
+        let source = BinarySource(for: node, facts)
+        for hop in hops {
+            guard let lack = try await source.lack(of: binaries.differing(from: hop), hop) else { continue }
+            readiness.refuse(name(.packageRepository, hop), lack.text, next: lack.next)
         }
     }
 

@@ -46,7 +46,10 @@ extension ChangesSinceBackup {
             }
         }
         // `rebuild.nodes` replaces the Nodes of the lost masters.
-        if controlPlane == .rebuilt { unmatched.subtract(backup.etcd.members.map(\.name)) }
+        if controlPlane == .rebuilt {
+            unmatched.subtract(backup.etcd.members.map(\.name))
+            unmatched.subtract(backup.archives.filter { $0.kind == .master }.compactMap(\.host?.text))
+        }
         found.left = unmatched.sorted()
         return found
     }

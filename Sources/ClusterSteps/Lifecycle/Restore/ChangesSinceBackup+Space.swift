@@ -70,6 +70,13 @@ extension ChangesSinceBackup {
             let flag = try ComponentSettings(manifest: manifest, program: "etcd").flags["quota-backend-bytes"]?.last
             return [(SpaceSinceBackup.quota(flag.flatMap { Int64($0) }), nil)]
         }
+        if controlPlane == .rebuilt, backup.placeOfEtcd(in: facts.cluster) == .units,
+            let saved = try await savedMaster(),
+            let unit = ArchivedUnit("etcd", in: saved.files)
+        {
+            let etcd = try RebuiltEtcdUnit(unit, in: saved.files, of: saved.apiServer.settings)
+            return [(SpaceSinceBackup.quota(etcd.quotaBytes), nil)]
+        }
         var found: [(bytes: Int64, file: String?)] = []
         for member in members {
             let look = await facts.look(at: EtcdInstallation(paths: facts.cluster.paths), on: member.name)

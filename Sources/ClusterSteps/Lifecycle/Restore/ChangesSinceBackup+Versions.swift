@@ -47,7 +47,7 @@ struct VersionsSinceBackup {
                 "backup \(backup) is of Kubernetes \(saved), and \(newer.count) workers have a newer kubelet (\(newest)), "
                     + "which its API servers do not support",
                 next: (fitting.map { "use the backup \($0); or " } ?? "")
-                    + "install the package kubelet \(saved) on \(newer.map(\.host.text).listed), restart it, and plan again"
+                    + "install kubelet \(saved) on \(newer.map(\.host.text).listed), restart it, and plan again"
             )
         }
         guard let present = apiServers.map(\.version).max(), present != saved else { return [] }
@@ -89,6 +89,8 @@ extension ChangesSinceBackup {
             // A static pod gets its old manifest back.
             found.members = await etcdVersions(of: [.unit])
         case .rebuilt:
+            // Only an external etcd is still there.
+            found.members = await etcdVersions(of: [.staticPod, .unit])
             found.kubelets = await kubeletVersions()
         }
         let (apiServers, members, kubelets) = (found.apiServers, found.members, found.kubelets)

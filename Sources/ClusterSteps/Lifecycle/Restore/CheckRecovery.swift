@@ -25,7 +25,8 @@ struct CheckRecovery: RepeatableStep {
             .obstacle(toRestoring: manifest, members: context.cluster.etcdHosts.count)
         try Task.checkCancellation()
         if let restore { try store.note(restore, toRestoring: manifest.id) }
-        let warnings = [restore, manifest.rebuildObstacle(in: context.cluster)].compactMap { $0?.text }
+        let rebuild = await manifest.rebuildObstacle(asking: context.facts)
+        let warnings = [restore, rebuild].compactMap { $0?.text }
         return StepNote(warnings.isEmpty ? nil : warnings.map { "warning: " + $0 }.joined(separator: "; "))
     }
 }

@@ -7,12 +7,15 @@ struct LostControlPlane {
     struct Master {
         /// The master's name in the inventory at the time of the backup.
         let host: HostName
-        /// The name of its Node, which kubeadm also gives to its member of etcd.
-        let node: String
+        /// The name of its Node, which kubeadm also gives to a static pod's member of etcd.
+        var node: String
         let address: String
         let files: ArchivedFiles
         let apiServer: ComponentSettings
-        let etcd: ComponentSettings
+        let kubelet: ArchivedKubelet
+        /// At most one of these two is set.
+        var etcdPod: ComponentSettings?
+        var etcdUnit: RebuiltEtcdUnit?
     }
 
     /// A master of the inventory, and the lost master whose files it gets.
@@ -27,6 +30,7 @@ struct LostControlPlane {
     }
 
     let manifest: Manifest
+    let placeOfEtcd: EtcdOfBackup
     let successions: [Succession]
     /// The Node name and address of every master at the time of the backup, including masters without files in the backup.
     let members: [(node: String, address: String)]
@@ -39,12 +43,16 @@ struct LostControlPlane {
         if let obstacle = manifest.rebuildObstacle(in: facts.cluster) {
             throw OperatorMessage.refusal(obstacle.why, next: obstacle.next)
         }
+        placeOfEtcd = manifest.placeOfEtcd(in: facts.cluster) ?? .staticPods
+        func savedNodes() async throws -> [String: [String]] {
+            try await ChangesSinceBackup(backup, identity: identity, for: .rebuilt, facts, target).snapshot().nodes
+        }
         var lost: [Master] = []
         for archive in manifest.archives where archive.kind == .master {
-            lost +=
-                try Self.master(in: await facts.files(of: archive, in: manifest.id, identity: identity), paths).map {
-                    [$0]
-                } ?? []
+            let files = try await facts.files(of: archive, in: manifest.id, identity: identity)
+            guard var master = try Self.master(in: files, placeOfEtcd, facts.cluster) else { continue }
+            if master.node.isEmpty { master.node = Self.node(of: master, among: try await savedNodes()) }
+            lost.append(master)
         }
         guard let first = lost.first,
             let server = first.files.text(of: paths.kubernetes + "/admin.conf")?.firstMatch(
@@ -55,29 +63,112 @@ struct LostControlPlane {
                 .refused,
                 at: backup,
                 "its manifests lack etcd's --name or the API server's --advertise-address, or its admin.conf names no server",
-                next: "Docs/Recovery.md, \"Clusters that cannot be rebuilt\""
+                next: Obstacle.rebuildByHand
             )
         }
         endpoint = String(server.1)
-        let listed = manifest.etcd.members.map { (node: $0.name, address: $0.peerURLs.first?.hostOfURL ?? "") }
-        members =
-            lost.map { ($0.node, $0.address) }
-            + listed.filter { member in !member.node.isEmpty && !lost.contains { $0.node == member.node } }
+        var others = Self.withoutFiles(beside: lost, manifest, placeOfEtcd, facts.cluster)
+        if placeOfEtcd == .units, !others.isEmpty {
+            // Kubespray calls the members etcd1, etcd2 and so on.
+            let nodes = try await savedNodes()
+            others = others.map { other in
+                (nodes.filter { $0.value.contains(other.address) }.keys.min() ?? other.node, other.address)
+            }
+        }
+        members = lost.map { ($0.node, $0.address) } + others
         successions = Self.pair(target.present(facts.cluster.hosts(in: .master)), with: lost)
+        if placeOfEtcd == .units { try requireOldPlaces(in: facts.cluster) }
     }
 
     /// Returns nil for a master that was in the middle of a repair when the backup was taken.
-    private static func master(in files: ArchivedFiles, _ paths: ClusterPaths) throws -> Master? {
+    ///
+    /// The name of its Node is empty if its files do not tell.
+    private static func master(in files: ArchivedFiles, _ etcd: EtcdOfBackup, _ cluster: Cluster) throws -> Master? {
         func settings(_ program: String) throws -> ComponentSettings? {
-            try files.text(of: "\(paths.kubernetes)/manifests/\(program).yaml").map {
+            try files.text(of: "\(cluster.paths.kubernetes)/manifests/\(program).yaml").map {
                 try ComponentSettings(manifest: $0, program: program)
             }
         }
         guard let host = files.archive.host, let apiServer = try settings("kube-apiserver"),
-            let etcd = try settings("etcd"),
-            let node = etcd.flags["name"]?.last, let address = apiServer.flags["advertise-address"]?.last
+            let address = apiServer.flags["advertise-address"]?.last
         else { return nil }
-        return Master(host: host, node: node, address: address, files: files, apiServer: apiServer, etcd: etcd)
+        let kubelet = ArchivedKubelet(in: files)
+        let named = kubelet.flags.values(of: "hostname-override").filter { !$0.contains("$") && !$0.contains("%") }
+        let node = named.min()?.lowercased() ?? ""
+        var master = Master(
+            host: host,
+            node: node,
+            address: address,
+            files: files,
+            apiServer: apiServer,
+            kubelet: kubelet
+        )
+        switch etcd {
+        case .staticPods:
+            guard let pod = try settings("etcd"), let member = pod.flags["name"]?.last else { return nil }
+            (master.etcdPod, master.node) = (pod, member)
+        case .units:
+            guard cluster.etcdHosts.contains(where: { $0.name == host }), let unit = ArchivedUnit("etcd", in: files)
+            else { break }
+            master.etcdUnit = try RebuiltEtcdUnit(unit, in: files, of: apiServer)
+        case .otherHosts: break
+        }
+        return master
+    }
+
+    /// `nodes` has the addresses of the backup's Nodes, by name.
+    private static func node(of master: Master, among nodes: [String: [String]]) -> String {
+        let name = master.host.text.lowercased()
+        let byAddress = nodes.filter { $0.value.contains(master.address) }.keys.min()
+        return nodes[name] != nil ? name : byAddress ?? nodes.keys.filter { $0.hasPrefix(name + ".") }.min() ?? name
+    }
+
+    /// The masters that the backup knows, but has no files of.
+    private static func withoutFiles(
+        beside lost: [Master],
+        _ backup: Manifest,
+        _ etcd: EtcdOfBackup,
+        _ cluster: Cluster
+    ) -> [(node: String, address: String)] {
+        let members = backup.etcd.members.map { (node: $0.name, address: $0.peerURLs.first?.hostOfURL ?? "") }
+        switch etcd {
+        case .staticPods:
+            return members.filter { member in !member.node.isEmpty && !lost.contains { $0.node == member.node } }
+        case .units:
+            // A member may have an address of its own, so its name counts too.
+            return members.filter { member in
+                let texts = lost.flatMap { $0.etcdUnit?.unit.texts ?? [] }.flatMap(\.lines)
+                let isNamed = texts.contains {
+                    $0.firstMatch(of: /(?:ETCD_NAME=|--name[= ])"?([^\s"]+)/)?.1 == member.node[...]
+                }
+                return !member.node.isEmpty && !isNamed && !lost.contains { $0.address == member.address }
+            }
+        case .otherHosts:
+            let missed = cluster.hosts(in: .master).filter { host in
+                backup.missing.contains { $0.host == host.name } && !lost.contains { $0.host == host.name }
+            }
+            return missed.map { ($0.name.text.lowercased(), $0.clusterAddress) }
+        }
+    }
+
+    /// Another tool has issued the certificates of such an etcd, for these names and addresses.
+    private func requireOldPlaces(in cluster: Cluster) throws(OperatorMessage) {
+        for succession in successions {
+            let (host, old) = (succession.host, succession.old)
+            let lacksUnit = cluster.etcdHosts.contains(host) && old.etcdUnit == nil
+            if !succession.takesItsPlace || lacksUnit && old.host == host.name {
+                throw .refusal(
+                    "etcd ran as a systemd unit, and backup \(manifest.id) has no such unit of \(host.name)",
+                    next:
+                        "choose another backup; or remove \(host.name) from the inventory, and add it with your installer later"
+                )
+            }
+            guard old.host != host.name || !succession.isUnchanged else { continue }
+            throw .refusal(
+                "etcd ran as a systemd unit, whose settings and certificates fit only \(old.host) at \(old.address)",
+                next: "give \(host.name) (\(host.clusterAddress)) that name and that address"
+            )
+        }
     }
 
     /// Pairs new and lost masters by name, then by address, then in their order.

@@ -1,7 +1,33 @@
 package import BackupStore
 package import ClusterModel
+import RunEngine
+
+/// Where etcd ran when a backup was taken.
+enum EtcdOfBackup: Sendable {
+    case staticPods, units, otherHosts
+}
 
 extension Manifest {
+    private func masterArchives(in cluster: Cluster) -> [StoredArchive] {
+        archives.filter {
+            $0.kind == .master && $0.file(at: "\(cluster.paths.kubernetes)/manifests/kube-apiserver.yaml") != nil
+        }
+    }
+
+    /// The archives of the masters that had a static pod of etcd; a master without one may have been in the middle of a repair.
+    private func archivesWithEtcdPod(in cluster: Cluster) -> [StoredArchive] {
+        masterArchives(in: cluster).filter { $0.file(at: "\(cluster.paths.kubernetes)/manifests/etcd.yaml") != nil }
+    }
+
+    /// Nil if the backup and the inventory do not agree, or if only some members ran on masters.
+    func placeOfEtcd(in cluster: Cluster) -> EtcdOfBackup? {
+        let hasPods = !archivesWithEtcdPod(in: cluster).isEmpty
+        guard cluster.etcdHosts.contains(where: { $0.has(.master) }) else { return hasPods ? nil : .otherHosts }
+        guard cluster.etcdHosts.allSatisfy({ $0.has(.master) }) else { return nil }
+        if hasPods { return .staticPods }
+        return masterArchives(in: cluster).contains { ArchivedUnit.path(of: "etcd", in: $0) != nil } ? .units : nil
+    }
+
     /// Why `control-plane-rebuild` could not use this backup; nil if it could.
     ///
     /// The check uses only the names of the archived files, so it needs no key for an encrypted backup.
@@ -9,31 +35,23 @@ extension Manifest {
         func obstacle(_ why: String, next: String) -> RestoreObstacle {
             RestoreObstacle(why: "control-plane-rebuild cannot use backup \(id): \(why)", next: next)
         }
-        let byHand = "Docs/Recovery.md, \"Clusters that cannot be rebuilt\""
-        guard topology == .stacked, cluster.topology == .stacked else {
-            return obstacle(
-                "only a control plane with etcd on its masters, as kubeadm's static pods, can be rebuilt",
-                next: byHand
-            )
-        }
-        let manifests = "\(cluster.paths.kubernetes)/manifests"
-        let masters = archives.filter { $0.kind == .master && $0.file(at: "\(manifests)/kube-apiserver.yaml") != nil }
+        let byHand = Obstacle.rebuildByHand
+        let masters = masterArchives(in: cluster)
         guard !masters.isEmpty else {
             return obstacle(
                 "it has no files from any master",
                 next: "choose one that nightly-backup made: rollbook backups list"
             )
         }
-        // A single master without etcd.yaml may have been in the middle of a repair.
-        let whole = masters.filter { $0.file(at: "\(manifests)/etcd.yaml") != nil }
-        guard !whole.isEmpty else {
+        guard let place = placeOfEtcd(in: cluster) else {
             return obstacle(
-                "etcd is not kubeadm's static pod on this cluster (no master has \(manifests)/etcd.yaml), "
-                    + "as with Kubespray and KubeKey; no other backup will help",
-                next: byHand
+                "etcd must run on all hosts that the inventory names for it, as a static pod or as etcd.service, "
+                    + "and these must be only masters, or no masters; no other backup will help",
+                next: "check etcd: in the inventory; else \(byHand)"
             )
         }
-        for path in Self.filesOfRebuild(cluster.paths) {
+        let whole = place == .staticPods ? archivesWithEtcdPod(in: cluster) : masters
+        for path in Self.filesOfRebuild(cluster.paths, withEtcdCA: place == .staticPods) {
             guard let host = whole.first(where: { $0.file(at: path) == nil })?.host else { continue }
             let isOnNoMaster = whole.allSatisfy { $0.file(at: path) == nil }
             return obstacle(
@@ -44,8 +62,22 @@ extension Manifest {
         return nil
     }
 
-    private static func filesOfRebuild(_ paths: ClusterPaths) -> [String] {
-        let keys = ["ca.key", "front-proxy-ca.key", "etcd/ca.key", "sa.key"]
+    /// The same, with what only the running masters can tell about their units of etcd.
+    func rebuildObstacle(asking facts: any FactReader) async -> RestoreObstacle? {
+        if let known = rebuildObstacle(in: facts.cluster) { return known }
+        guard placeOfEtcd(in: facts.cluster) == .units else { return nil }
+        let answered = facts.cluster.hosts(in: .master).filter { master in archives.contains { $0.host == master.name }
+        }
+        return await ClusterLayout(of: Array(answered.prefix(1)), facts).refusal(of: [.rebuildableEtcd]).map {
+            RestoreObstacle(
+                why: "control-plane-rebuild cannot use backup \(id): \($0.event)",
+                next: Obstacle.rebuildByHand
+            )
+        }
+    }
+
+    private static func filesOfRebuild(_ paths: ClusterPaths, withEtcdCA: Bool) -> [String] {
+        let keys = ["ca.key", "front-proxy-ca.key"] + (withEtcdCA ? ["etcd/ca.key"] : []) + ["sa.key"]
         let ofKubeadm = [
             "admin.conf", "kubelet.conf", "manifests/kube-controller-manager.yaml", "manifests/kube-scheduler.yaml",
         ]

@@ -10,13 +10,15 @@ struct OpenRebuild: ConsequentialStep {
     static let summary = "Verify that a backup can rebuild the control plane, and that no old master serves"
     static let stepClass = StepClass.read
     var losses: [String] {
-        ["pods that were created after the backup: their kubelets stop them, and start the backup's"]
+        restoreEtcd == false
+            ? [] : ["pods that were created after the backup: their kubelets stop them, and start the backup's"]
     }
 
     @Parameter("the backup's id") var backup: String
     @Parameter("the cluster's id, to confirm the rebuild") var confirm = ""
     @Parameter("the age identity file on the admin machine, for an encrypted backup") var identity = ""
     @Parameter("old masters at other addresses that are known to be off") var poweredOff: [String] = []
+    @Parameter("false: an external etcd keeps its data; it must be set for an external etcd") var restoreEtcd: Bool?
 
     func facts(on target: StepTarget) -> [FactRequest] {
         target.present(target.cluster.hosts(in: .master)).map {
@@ -28,7 +30,7 @@ struct OpenRebuild: ConsequentialStep {
                     FactRequest(KubeletServer(target.cluster.paths), on: $0.name),
                     FactRequest(KubernetesPackages(), on: $0.name),
                 ]
-            }
+            } + EtcdOutsideOfMasters.facts(on: target)
     }
 
     private func changes(_ facts: any FactReader, _ target: StepTarget) throws -> ChangesSinceBackup {
@@ -36,12 +38,11 @@ struct OpenRebuild: ConsequentialStep {
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        let plane = try await requireFit(facts, target)
+        let (plane, ofEtcd) = try await requireFit(facts, target)
         let outlook = try facts.view((any RestoreOutlook).self)
         let manifest = plane.manifest
-        var lines = [
-            "- taken \(manifest.started), \(outlook.age(of: manifest.started).brief) ago: all that was written since is lost"
-        ]
+        let taken = "taken \(manifest.started), \(outlook.age(of: manifest.started).brief) ago"
+        var lines = [keepsEtcd ? "  \(taken)" : "- \(taken): all that was written since is lost"] + ofEtcd
         if let why = try outlook.unreadable(manifest.id) {
             lines.append("- the backup failed level 4, with its own keys: \(why)")
         }
@@ -50,12 +51,44 @@ struct OpenRebuild: ConsequentialStep {
         }
         lines.append("  the workers keep using \(plane.endpoint)")
         let changes = try changes(facts, target)
+        if keepsEtcd {
+            return .change([PlannedChange("take the masters' files from backup \(backup)", diff: lines)])
+        }
         lines.append(try await changes.revisions(by: nil).start(with: try await outlook.etcdVersion(for: manifest)))
         lines += try await changes.review()
         return .change([PlannedChange("restore backup \(backup) in a scratch etcd first", diff: lines)])
     }
 
-    private func requireFit(_ facts: any FactReader, _ target: StepTarget) async throws -> LostControlPlane {
+    private var keepsEtcd: Bool { restoreEtcd == false }
+
+    /// Returns the plan's lines about an external etcd, and its members that a restore leaves out.
+    private func requireRightChoice(
+        for plane: LostControlPlane,
+        _ facts: any FactReader,
+        _ target: StepTarget
+    ) async throws -> (lines: [String], leftOut: [(node: String, address: String)]) {
+        guard plane.placeOfEtcd == .otherHosts else {
+            guard keepsEtcd else { return ([], []) }
+            throw OperatorMessage.refusal(
+                "etcd ran on the masters, and is lost with them",
+                next: "leave out --no-restore-etcd"
+            )
+        }
+        // Copies of the released runbook have no stage that stops an external etcd.
+        guard restoreEtcd != nil else {
+            throw OperatorMessage.refusal(
+                "etcd is external, and this runbook does not say whether to restore it",
+                next: "use the built-in control-plane-rebuild"
+            )
+        }
+        let etcd = try await EtcdOutsideOfMasters(try changes(facts, target), identity: identity)
+        return keepsEtcd ? (try await etcd.requireToKeep(), []) : (try await etcd.requireToRestore(), etcd.leftOut)
+    }
+
+    private func requireFit(
+        _ facts: any FactReader,
+        _ target: StepTarget
+    ) async throws -> (plane: LostControlPlane, linesOfEtcd: [String]) {
         let plane = try await LostControlPlane(backup: backup, identity: identity, facts, target)
         if let left = facts.cluster.hosts(in: .master).first(where: { target.without.contains($0.name) }) {
             throw OperatorMessage.refusal(
@@ -64,22 +97,24 @@ struct OpenRebuild: ConsequentialStep {
             )
         }
         try await requireEmptyMasters(plane, facts)
-        try await requireSilence(plane, facts, target)
+        let etcd = try await requireRightChoice(for: plane, facts, target)
+        try await requireSilence(plane, members: etcd.leftOut, facts, target)
         try await requireTrust(in: plane.manifest, facts, target)
         for succession in plane.successions { try requireEncryptionKeys(of: succession.old) }
         try await requireEndpoint(of: plane, facts, target)
+        guard !keepsEtcd else { return (plane, etcd.lines) }
         let outlook = try facts.view((any RestoreOutlook).self)
         do {
             try await outlook.requireRestorable(
                 plane.manifest.id,
-                members: plane.successions.count,
+                members: target.present(facts.cluster.etcdHosts).count,
                 identity: identity.isEmpty ? nil : identity
             )
             try await outlook.requireEtcd(for: plane.manifest)
         } catch let error as BackupError {
             throw error.message
         }
-        return plane
+        return (plane, etcd.lines)
     }
 
     private func requireEmptyMasters(_ plane: LostControlPlane, _ facts: any FactReader) async throws {
@@ -108,81 +143,6 @@ struct OpenRebuild: ConsequentialStep {
         }
     }
 
-    private func requireSilence(_ plane: LostControlPlane, _ facts: any FactReader, _ target: StepTarget) async throws {
-        let cluster = facts.cluster
-        let elsewhere = plane.elsewhere + (await laterMasters(plane, facts, target))
-        if let unknown = poweredOff.first(where: { name in !elsewhere.contains { $0.node == name } }) {
-            throw OperatorMessage(
-                .usage,
-                at: "--powered-off \(unknown)",
-                "the backup has no such master at an address that the inventory lacks",
-                state: "Nothing was changed"
-            )
-        }
-        // The new masters may not have a tool for this check yet.
-        let witnesses = target.present(
-            cluster.hosts(in: .loadBalancer) + cluster.hosts(in: .master) + cluster.hosts(in: .worker).prefix(2)
-        )
-        for old in elsewhere {
-            guard poweredOff.contains(old.node) else {
-                throw OperatorMessage.refusal(
-                    "the old master \(old.node) (\(old.address)) may still be running, and serve the workers",
-                    next:
-                        "switch it off for good, then add --powered-off \(elsewhere.map(\.node).joined(separator: ","))"
-                )
-            }
-            let found = await RemoteAnswer(from: old.address, in: cluster).asked(by: witnesses, facts)
-            if let hearing = found.hearing {
-                throw OperatorMessage.refusal(
-                    "\(old.node) is not powered off: \(hearing.name) gets an answer from \(old.address)"
-                )
-            }
-            guard found.wasAsked else {
-                throw OperatorMessage.refusal(
-                    "no host can tell whether \(old.node) is powered off",
-                    next: "install curl on a master"
-                )
-            }
-        }
-        let endpoint = await RemoteAnswer(behind: plane.endpoint).asked(by: witnesses, facts)
-        guard endpoint.wasAsked else {
-            throw OperatorMessage.refusal(
-                "no host can tell whether \(plane.endpoint) answers",
-                next: "install curl on a master"
-            )
-        }
-        if let hearing = endpoint.hearing {
-            throw OperatorMessage.refusal(
-                "an API server answers \(hearing.name) at \(plane.endpoint)",
-                next: "find that master, and put it into the inventory: rollbook health"
-            )
-        }
-    }
-
-    /// The masters that joined after the backup, which HAProxy lists beside the masters in the backup.
-    private func laterMasters(
-        _ plane: LostControlPlane,
-        _ facts: any FactReader,
-        _ target: StepTarget
-    ) async -> [(node: String, address: String)] {
-        let known = Set(plane.members.map(\.address) + plane.successions.map(\.host.clusterAddress))
-        var later: [String: String] = [:]
-        for balancer in target.present(facts.cluster.hosts(in: .loadBalancer)) {
-            guard
-                case .seen(let state) = await UnboundFacts(facts).look(
-                    at: HAProxyServers(facts.cluster.paths),
-                    on: balancer.name
-                )
-            else { continue }
-            let servers = state.servers.filter { $0.port == facts.cluster.apiPort && IPAddress($0.address) != nil }
-            let pools = Set(servers.filter { known.contains($0.address) }.map(\.backend))
-            for server in servers where pools.contains(server.backend) && !known.contains(server.address) {
-                later[server.address] = server.name
-            }
-        }
-        return later.sorted { $0.key < $1.key }.map { ($0.value, $0.key) }
-    }
-
     /// A worker with another CA would never reach the new API servers, and its pods would be rescheduled while they still run.
     private func requireTrust(in manifest: Manifest, _ facts: any FactReader, _ target: StepTarget) async throws {
         guard let saved = manifest.identity.caFingerprint else { return }
@@ -207,12 +167,16 @@ struct OpenRebuild: ConsequentialStep {
     private func requireEndpoint(of plane: LostControlPlane, _ facts: any FactReader, _ target: StepTarget) async throws
     {
         var addresses = [plane.endpoint.hostOfURL]
+        // With fewer masters at their old addresses, such a proxy only has dead entries.
+        let hasNewAddress = plane.successions.contains { succession in
+            !plane.members.contains { $0.address == succession.host.clusterAddress }
+        }
         for worker in target.present(facts.cluster.hosts(in: .worker)) {
             let look = await facts.look(at: KubeletServer(facts.cluster.paths), on: worker.name)
             guard case .seen(let server) = look else { continue }
             let address = server.hostOfURL
             addresses.append(address)
-            guard !plane.elsewhere.isEmpty, address.isLocalHost else {
+            guard hasNewAddress, !plane.elsewhere.isEmpty, address.isLocalHost else {
                 continue
             }
             throw OperatorMessage.refusal(
@@ -244,13 +208,24 @@ struct OpenRebuild: ConsequentialStep {
     func perform(_ context: StepContext) async throws -> OpenRestore.Output {
         guard confirm == context.cluster.id.text else {
             throw OperatorMessage.refusal(
-                "a rebuild loses all that was written since the backup, and the cluster's name was not typed",
+                "a rebuild loses all \(keepsEtcd ? "changes to the masters' files" : "that was written") since the backup, "
+                    + "and the cluster's name was not typed",
                 next: "add --confirm \(context.cluster.id)"
             )
         }
         let facts = await context.freshFacts(readingAhead: self.facts(on: context.target))
-        let plane = try await requireFit(facts, context.target)
+        let plane = try await requireFit(facts, context.target).plane
         let changes = try changes(facts, context.target)
+        if keepsEtcd {
+            let saved = plane.manifest.bestSnapshot?.facts
+            return OpenRestore.Output(
+                backup: plane.manifest.id.text,
+                revision: saved?.revision ?? 0,
+                keys: saved?.liveKeys ?? 0,
+                leastKeys: nil,
+                etcd: plane.manifest.etcd.version
+            )
+        }
         _ = try await changes.review()
         let revisions = try await changes.revisions(by: nil)
         return try await OpenRestore.prove(

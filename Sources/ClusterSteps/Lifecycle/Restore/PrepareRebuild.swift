@@ -3,6 +3,8 @@ import ClusterModel
 import RunEngine
 
 /// `rebuild.prepare`: `node.prepare` with the versions and the registry that a lost master had, and its runtime's files.
+///
+/// A master that had no packages gets its own unit of the kubelet, and the binaries of Kubernetes and of etcd's unit.
 struct PrepareRebuild: RepeatableStep {
     static let kind = "rebuild.prepare"
     static let summary = "Install the packages and images of a backup's version on an empty master"
@@ -31,6 +33,7 @@ struct PrepareRebuild: RepeatableStep {
             "endpoint": .string(IPAddress(plane.endpoint.hostOfURL) == nil ? plane.endpoint.hostOfURL : ""),
         ])
         step.isRebuild = true
+        step.rebuiltKubelet = old.kubelet.plainBinary(in: target.cluster)
         step.rebuiltDriver = Self.cgroupDriver(of: old)
         step.images = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"].compactMap { pod in
             let manifest = old.files.text(of: "\(target.cluster.paths.kubernetes)/manifests/\(pod).yaml") ?? ""
@@ -41,13 +44,12 @@ struct PrepareRebuild: RepeatableStep {
     }
 
     private static func kubeletConfiguration(of master: LostControlPlane.Master) -> String {
-        master.files.text(of: "/var/lib/kubelet/config.yaml") ?? ""
+        master.files.text(of: master.kubelet.configuration) ?? ""
     }
 
     /// Old releases of kubeadm set the driver with a flag, which overrides the configuration file.
     static func cgroupDriver(of master: LostControlPlane.Master) -> String? {
-        let ofKubeadm = [KubeletUnitFlags.ofKubeadm: master.files.text(of: KubeletUnitFlags.ofKubeadm) ?? ""]
-        return KubeletUnitFlags(among: ofKubeadm, manager: nil).values(of: "cgroup-driver").first
+        master.kubelet.flags.values(of: "cgroup-driver").min()
             ?? BlockYAML(kubeletConfiguration(of: master))["cgroupDriver"]
     }
 
@@ -78,17 +80,34 @@ struct PrepareRebuild: RepeatableStep {
                 next: "give it the old master's runtime; Rollbook installs containerd only"
             )
         }
-        let flags = try files(plane, target).kubeletFlags(
-            beside: try await facts.read(KubeletUnitFlags.files, on: target.name),
-            manager: try await UnboundFacts(facts).read(KubernetesPackages(), on: target.name).manager
-        )
+        var flags = old.kubelet.flags
+        if let program = old.kubelet.plainBinary(in: facts.cluster) {
+            try await old.kubelet.requireRoom(forPlainBinary: program, on: target.name, facts)
+        } else {
+            flags = try files(plane, target).kubeletFlags(
+                beside: try await facts.read(KubeletUnitFlags.files, on: target.name),
+                manager: try await UnboundFacts(facts).read(KubernetesPackages(), on: target.name).manager
+            )
+        }
         let resolver = KubeletResolver(in: Self.kubeletConfiguration(of: old), flags: flags)
         if old.files.text(of: resolver.path) == nil { try await resolver.require(on: target.name, facts) }
         let decision = try await preparation(plane, target).decide(facts, on: target)
-        guard case .change(let changes) = decision, let containerd = try containerd(plane, target) else {
-            return decision
+        guard case .change(var changes) = decision else { return decision }
+        if let containerd = try containerd(plane, target) { changes.append(containerd.change) }
+        if old.kubelet.plainBinary(in: facts.cluster) != nil {
+            changes.append(
+                PlannedChange(
+                    "write the old master's unit of the kubelet",
+                    diff: [
+                        "- no backup has crictl or the CNI binaries: your CNI plugin or your installer must bring them"
+                    ]
+                )
+            )
         }
-        return .change(changes + [containerd.change])
+        if let etcd = old.etcdUnit {
+            changes.append(try await etcd.change(on: target.name, from: plane.manifest, facts))
+        }
+        return .change(changes)
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
@@ -98,6 +117,15 @@ struct PrepareRebuild: RepeatableStep {
             of: RemoteCommand(Script.rebuildFiles, ["keep"]),
             input: RebuiltFiles.packed(try files(plane, context.target).ofRuntime)
         )
+        let old = try plane.succession(of: context.target.name).old
+        if old.kubelet.plainBinary(in: context.cluster) != nil, let unit = old.kubelet.unit {
+            // `rebuild.master` enables it.
+            try await context.output(
+                of: RemoteCommand(Script.rebuildFiles, ["replace"]),
+                input: RebuiltFiles.packed(unit.unitFiles)
+            )
+        }
+        try await old.etcdUnit?.installBinaries(from: plane.manifest, context)
         let note = try await containerd(plane, context.target)?.setAsideIfUnreadable(context)
         _ = try await preparation(plane, context.target).perform(context)
         return note ?? StepNote()

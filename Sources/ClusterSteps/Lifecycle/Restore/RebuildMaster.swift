@@ -35,7 +35,10 @@ struct RebuildMaster: RepeatableStep {
             PlannedChange(
                 "write \(files.own.count) files of \(succession.old.host)\(moved): CAs and keys, kubeconfigs, manifests, the kubelet's settings",
                 diff: files.withExtraFlags.map { "  among them, in place of the host's own: \($0.path)" }
-                    + (files.ofRuntime + files.others).map { "  and if the host has none: \($0.path)" }
+                    + files.optionalPaths.map { "  and if the host has none: \($0)" }
+                    + (succession.old.etcdUnit?.unit.paths ?? []).map {
+                        "  and etcd's unit, which stays stopped: \($0)"
+                    }
                     + files.leftOut.map { "- too large, so not written: \($0)" }
                     + needs.lines(isSameHost: succession.isUnchanged)
             ),
@@ -56,7 +59,7 @@ struct RebuildMaster: RepeatableStep {
         try await context.claim("\(context.attempt)")
         try await context.output(
             of: RemoteCommand(Script.rebuildFiles, ["keep"]),
-            input: RebuiltFiles.packed(files.others)
+            input: RebuiltFiles.packed(folders: files.privateFolders) + RebuiltFiles.packed(files.others)
         )
         try await context.output(
             of: RemoteCommand(Script.rebuildFiles, ["replace"]),
@@ -68,18 +71,18 @@ struct RebuildMaster: RepeatableStep {
                 of: RemoteCommand(Script.rebuildNeeds, [RebuildNeeds.sysctlFile] + needs.scriptValues)
             )
         }
+        try await succession.old.etcdUnit?.installUnit(context)
         context.progress("issues certificates")
         let values = [
             try await configuration(for: succession, in: plane, context), succession.isUnchanged ? "same" : "moved",
+            succession.old.etcdPod == nil ? "" : "etcd/ca",
         ]
         try await context.output(of: paths.command(Script.rebuildCertificates, values), deadline: .minutes(10))
-        let inner = succession.old.etcd.flags["data-dir"]?.last ?? paths.etcdData
-        try await context.output(
-            of: RemoteCommand(
-                Script.rebuildKubelet,
-                [paths.kubernetes, succession.old.etcd.hostPath(of: inner) ?? inner]
-            )
-        )
+        let dataOfPod = succession.old.etcdPod.map { pod in
+            let inner = pod.flags["data-dir"]?.last ?? paths.etcdData
+            return pod.hostPath(of: inner) ?? inner
+        }
+        try await context.output(of: RemoteCommand(Script.rebuildKubelet, [paths.kubernetes, dataOfPod ?? ""]))
         try await context.claim("\(context.attempt) done")
         return StepNote(needs.asksForCertificate ? RebuildNeeds.approval : nil)
     }

@@ -32,20 +32,25 @@ struct RebuildNeeds {
         "kernel.panic_on_oops=1", "vm.overcommit_memory=1", "vm.panic_on_oom=0",
     ]
 
-    private static let kubeletConfiguration = "/var/lib/kubelet/config.yaml"
+    /// The paths of runc that containerd's configuration names; a distribution's package has it elsewhere.
+    private let runtimes: [String]
 
     private let files: ArchivedFiles
 
     init(of old: LostControlPlane.Master, paths: ClusterPaths) {
         files = old.files
+        let ofContainerd = old.files.text(of: "/etc/containerd/config.toml")?.lines.filter(BlockYAML.isCode) ?? []
+        runtimes = ofContainerd.compactMap { $0.firstMatch(of: /BinaryName *= *["'](\/[^"']*\/runc)["']/) }.map {
+            String($0.1)
+        }
         var configuration = JSONValue.null
-        do { configuration = try JSONValue(yaml: old.files.text(of: Self.kubeletConfiguration) ?? "") } catch {
-            unreadable[Self.kubeletConfiguration] = error.event
+        do { configuration = try JSONValue(yaml: old.files.text(of: old.kubelet.configuration) ?? "") } catch {
+            unreadable[old.kubelet.configuration] = error.event
         }
         let texts = Dictionary(
             old.files.archive.entries.map { ($0.absolutePath, old.files.text(of: $0.absolutePath) ?? "") }
         ) { $1 }
-        let units = [PackageTool.apt, .dnf].map { KubeletUnitFlags(among: texts, manager: $0) }
+        let units = [PackageTool.apt, .dnf].map { KubeletUnitFlags(among: texts, manager: $0) } + [old.kubelet.flags]
         func setting(_ key: String, or flag: String) -> [String] {
             let given = units.flatMap { $0.values(of: flag).sorted() }.uniqued
             return given.isEmpty ? [configuration[key]?.stringValue].compactMap(\.self) : given
@@ -74,7 +79,7 @@ struct RebuildNeeds {
     /// The arguments of the script; empty if it has nothing to do.
     var scriptValues: [String] {
         (protectsKernel ? Self.kernelDefaults.map { "sysctl:\($0)" } : []) + folders.map { "folder:\($0)" }
-            + logs.map { "file:\($0)" }
+            + logs.map { "file:\($0)" } + runtimes.map { "runc:\($0)" }
     }
 
     func lines(isSameHost: Bool) -> [String] {
@@ -88,6 +93,7 @@ struct RebuildNeeds {
             + (protectsKernel
                 ? ["+ \(Self.sysctlFile), with the kernel's values that protectKernelDefaults requires"] : [])
             + (folders + logs).map { "  and if the host has none, an empty \($0), which a static pod mounts" }
+            + runtimes.map { "  and if the host has none, a link \($0) to its runc, for containerd's configuration" }
             + (asksForCertificate ? ["- afterwards, \(Self.approval)"] : [])
     }
 

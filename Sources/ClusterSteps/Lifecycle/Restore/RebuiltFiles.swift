@@ -21,6 +21,8 @@ struct RebuiltFiles {
     private(set) var others: [File] = []
     /// The paths of the files that are too large to restore.
     private(set) var leftOut: [String] = []
+    /// The folders that only their owner could read, and which protect the keys in them.
+    private(set) var privateFolders: [String] = []
     /// The file of extra flags that the lost master's unit read, if its drop-ins name exactly one.
     private let readFlags: String?
 
@@ -47,13 +49,19 @@ struct RebuiltFiles {
             "\($0.node)=https://\($0.host.clusterAddress.withPort(Self.peerPort(of: $0.old)))"
         }
         let servingFiles = RebuildNeeds(of: old, paths: paths).servingFiles
+        // A unit may also read a file that the whole host shares, such as /etc/environment.
+        let environment = old.kubelet.unit?.environmentFiles.filter { $0.contains("kubelet") } ?? []
+        let ofKubelet = Self.ofKubelet + [old.kubelet.configuration] + environment
+        let ofEtcd = old.etcdUnit?.namedFiles.filter { $0.contains("etcd") } ?? []
+        privateFolders = old.files.archive.entries.filter { $0.type == .directory && $0.mode & 0o007 == 0 }
+            .map(\.absolutePath)
         for entry in old.files.archive.entries where entry.type != .directory && entry.type != .other {
             let path = entry.absolutePath
             // Packages bring their own units.
             guard !["/usr/lib/", "/lib/"].contains(where: path.hasPrefix) else { continue }
             // The kubelet gets new certificates, except those that its settings name.
             guard !path.hasPrefix("/var/lib/kubelet/pki/") || servingFiles.contains(path) else { continue }
-            // An operator's own unit starts a binary that no backup has, and would override the package's unit.
+            // An operator's own unit would override the package's, so it comes back only together with its binary.
             guard path.wholeMatch(of: #//etc/systemd/system/[^/]+\.service/#) == nil else { continue }
             // A network plugin writes these for its node.
             let isOfOtherNode = path.hasPrefix("/etc/cni/") && succession.node != old.node
@@ -78,14 +86,14 @@ struct RebuiltFiles {
                 file.text = Self.setting("name", to: succession.node, in: file.text)
                 file.text = Self.setting("initial-cluster", to: members.joined(separator: ","), in: file.text)
             }
-            if Self.ofKubelet.contains(path), file.mode != nil {
+            if ofKubelet.contains(path), file.mode != nil {
                 file.text = Self.naming(succession.node, in: file.text, isKubeadms: path == KubeletUnitFlags.ofKubeadm)
             }
             if path == KubeletUnitFlags.ofKubeadm, succession.node != old.node {
                 file.text = Self.adding(Self.registrationTaint, to: file.text)
             }
 
-            if Self.ofKubelet.contains(path)
+            if ofKubelet.contains(path) || ofEtcd.contains(path)
                 || [paths.kubernetes, paths.pki].contains(where: { path.hasPrefix($0 + "/") })
             {
                 own.append(file)
@@ -100,6 +108,17 @@ struct RebuiltFiles {
     /// The files in `own` that an operator may have written on the new host as well.
     var withExtraFlags: [File] {
         own.filter { [KubeletUnitFlags.ofOperator.deb, KubeletUnitFlags.ofOperator.rpm].contains($0.path) }
+    }
+
+    /// The paths of the files that are written only if the host lacks them; a folder with many of them stands for its files.
+    var optionalPaths: [String] {
+        func folder(of path: String) -> String { path.replacing(/[^\/]*$/, with: "") }
+        let paths = (ofRuntime + others).map(\.path)
+        let counts = Dictionary(grouping: paths, by: folder).mapValues(\.count)
+        return paths.map { path in
+            let count = counts[folder(of: path)] ?? 0
+            return count > 5 ? "\(count) files in \(folder(of: path))" : path
+        }.uniqued
     }
 
     /// On a different distribution, also writes the operator's flags to the file that the new kubelet reads.
@@ -124,7 +143,9 @@ struct RebuiltFiles {
     }
 
     private static func peerPort(of master: LostControlPlane.Master) -> Int {
-        master.etcd.flags["initial-advertise-peer-urls"]?.last?.firstMatch(of: /:([0-9]+)(?:,|$)/).flatMap { Int($0.1) }
+        master.etcdPod?.flags["initial-advertise-peer-urls"]?.last?.firstMatch(of: /:([0-9]+)(?:,|$)/).flatMap {
+            Int($0.1)
+        }
             ?? 2380
     }
 
@@ -144,6 +165,9 @@ struct RebuiltFiles {
     }
 
     /// The form that `rebuild-files.sh` reads.
+    static func packed(folders: [String]) -> String { folders.map { "private - \($0)" }.asText }
+
+    /// The same for files.
     static func packed(_ files: [File]) -> String {
         files.map {
             "\($0.mode ?? "link") \($0.text.isEmpty ? "-" : Data($0.text.anyBytes).base64EncodedString()) \($0.path)"

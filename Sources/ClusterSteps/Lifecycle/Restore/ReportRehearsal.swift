@@ -41,7 +41,7 @@ struct ReportRehearsal: RepeatableStep {
         let loss =
             "all that was written in the last \(changes.outlook.age(of: manifest.started).brief)"
             + (writes.map { " (\($0) writes)" } ?? "")
-        let rebuild = manifest.rebuildObstacle(in: context.cluster)
+        let rebuild = await manifest.rebuildObstacle(asking: context.facts)
         let etcd = Duration.milliseconds(opened.milliseconds ?? 0)
         let apiServer = tests.map(\.start).max() ?? .zero
         let outage = Duration.seconds((Self.fixedOutage + etcd + apiServer).components.seconds)

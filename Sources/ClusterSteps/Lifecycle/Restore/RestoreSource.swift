@@ -1,5 +1,6 @@
 package import BackupStore
 package import ClusterModel
+package import RunEngine
 
 /// The read-only view of backups that a restore uses before it changes anything.
 package protocol RestoreOutlook: Sendable {
@@ -18,6 +19,8 @@ package protocol RestoreOutlook: Sendable {
     func requireRestorable(_ id: BackupID, members: Int, identity: String?) async throws
     /// Refuses unless an etcd for this backup is available and runs on this machine.
     func requireEtcd(for manifest: Manifest) async throws
+    /// Whether these binaries are beside the backups.
+    func has(_ programs: KeptPrograms) throws -> Bool
     /// Refuses unless this machine can run binaries that come from a host of that architecture.
     func requireRunnable(architecture: String) async throws
     /// The version of the etcd that would make the members' data.
@@ -53,6 +56,8 @@ package protocol RestoreSource: Sendable {
         identity: String?,
         _ time: any TimeSource
     ) async throws -> PackedMember
+    /// The tar.gz of kept binaries, whose SHA-256 is verified first.
+    func archive(of programs: KeptPrograms) throws -> any ByteSource
 }
 
 /// The admin machine's side of a restore: the store, and the binaries that create data directories.
@@ -107,6 +112,10 @@ package struct RestoreWorkspace: RestoreSource {
         _ time: any TimeSource
     ) async throws -> PackedMember {
         try await store.restoredData(of: id, as: member, request(level: 3, identity: identity, time))
+    }
+
+    package func archive(of programs: KeptPrograms) throws -> any ByteSource {
+        CopySource(file: try store.programs.open(programs))
     }
 
     private func request(level: Int, identity: String?, _ time: any TimeSource) -> VerificationRequest {

@@ -1,8 +1,9 @@
 # Gives a rebuilt master certificates of its own. $1 kubeadm's configuration, $2 `same` or `moved`: whether its name and address are the old ones.
+# $3 is `etcd/ca` if kubeadm has issued etcd's certificates too; those of another etcd stay as they were.
 . Components/Certificates/kubeadm-issuing.sh
 
 # List the CAs here, because the manifests that would show which are in use are parked.
-authorities='ca front-proxy-ca etcd/ca'
+authorities="ca front-proxy-ca $2"
 for leaf in $leaves; do
     is_used "$leaf" || continue
     case $1:$leaf in

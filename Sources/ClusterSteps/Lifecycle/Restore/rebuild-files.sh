@@ -1,4 +1,5 @@
-# Writes files of a backup, which come as lines `MODE BASE64 PATH`; the mode `link` is for a symbolic link.
+# Writes files of a backup, which come as lines `MODE BASE64 PATH`; the mode `link` is for a symbolic link, and
+# `private` for a folder that only root may read.
 #
 # $1 says what to do with a file that the host already has: `keep` it, `replace` it, or `save` a copy of it first.
 . Basics/file-writing.sh
@@ -11,6 +12,8 @@ while read -r mode content file; do
     mkdir -p -- "${file%/*}" || exit 1
     if [ "$mode" = link ]; then
         ln -sfT -- "$(printf %s "$content" | base64 -d)" "$file"
+    elif [ "$mode" = private ]; then
+        mkdir -m 0700 -- "$file"
     elif [ "$content" = - ]; then
         install -m "$mode" /dev/null "$file"
     else

@@ -54,6 +54,14 @@ struct RevertNode: RepeatableStep {
         if now.runningKubelet != kubelet {
             changes.append(PlannedChange("restart the kubelet without a drain, and wait until \(kubelet) runs"))
         }
+        if now.hasPlainBinaries {
+            for (name, version) in Self.differing(record, now) {
+                let lack = try await BinarySource(for: target.name, facts).lack(of: [name], version)
+                changes += try facts.warnings(orRefusal: .packageRepository, lack)
+            }
+            changes += try await facts.require(images: record.manifests.map(\.image), on: target.name)
+            return Self.decision(changes)
+        }
         let repository = try await facts.read(KubernetesRepository(), on: target.name)
         for version in Self.differing(record, now).map(\.version).uniqued {
             changes += try await facts.require(version, from: repository, on: target.name)
@@ -62,7 +70,11 @@ struct RevertNode: RepeatableStep {
         if let version = Self.repositoryVersion(record, repository) {
             changes.append(PlannedChange("take packages from the repository of \(version.release)"))
         }
-        return changes.isEmpty ? .noop("it is as it was before that upgrade") : .change(changes)
+        return Self.decision(changes)
+    }
+
+    private static func decision(_ changes: [PlannedChange]) -> Decision {
+        changes.isEmpty ? .noop("it is as it was before that upgrade") : .change(changes)
     }
 
     private static func differing(
@@ -122,11 +134,11 @@ struct RevertNode: RepeatableStep {
         let images = RemoteCommand(Script.pullImages, record.manifests.map(\.image))
         try await context.guarded(images, part: "images", deadline: .minutes(20))
         let repository = try await facts.read(KubernetesRepository(), on: host)
-        if let version = Self.repositoryVersion(record, repository) {
+        if let version = Self.repositoryVersion(record, repository), try await PlainBinaries(in: context) == nil {
             _ = try await ConfigureRepository(parameters: ["version": version.parameter]).perform(context)
         }
         // Install all packages, whatever is installed now, so that each attempt sends the same commands.
-        try await PackageManager.install(record.packages, in: context)
+        try await context.install(record.packages)
         let files = RemoteCommand(Script.revertKubeletFiles, [paths.kubernetes, run])
         try await context.guarded(files, part: "files", deadline: .minutes(1))
         return kubelet

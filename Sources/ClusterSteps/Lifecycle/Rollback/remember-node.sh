@@ -1,6 +1,7 @@
 # Creates the record of a run atomically. $3, if given, is an earlier run: it and all later runs are marked as rolled back.
 . Lifecycle/Rollback/node-record.sh
 . Access/Packages/package-queries.sh
+. Access/Packages/plain-binaries.sh
 . Basics/shell-basics.sh
 
 umask 077

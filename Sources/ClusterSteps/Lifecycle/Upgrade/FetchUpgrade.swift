@@ -27,8 +27,9 @@ struct FetchUpgrade: RepeatableStep {
             return .noop("its packages are at \(destination)")
         }
         let more = destination == version ? "" : ", and the binaries of \(destination) to test them"
+        let what = found.hasPlainBinaries ? "binaries" : "packages"
         return .change([
-            PlannedChange("download the packages and images of \(version)\(more), in place of earlier downloads")
+            PlannedChange("download the \(what) and images of \(version)\(more), in place of earlier downloads")
         ])
     }
 
@@ -43,6 +44,7 @@ struct FetchUpgrade: RepeatableStep {
         let versions = isMaster ? ([version] + (try LaterMinors(then).versions)).uniqued : tested
 
         context.progress("downloading packages and images")
+        let unfetched = try await fetchPlainBinaries(of: versions, context)
         let arguments = [
             FetchedPrograms.folder, versions.map(\.description).joined(separator: " "),
             images.settings(for: version).configuration, images.toPull(on: host).joined(separator: "|"),
@@ -69,7 +71,23 @@ struct FetchUpgrade: RepeatableStep {
                     "put the image into your registry or onto the node, then: rollbook resume \(context.run) --retry \(context.step)"
             )
         }
-        return note(about: ((try? output.lines("packages")) ?? []) + unpulled, on: host)
+        return note(about: unfetched + ((try? output.lines("packages")) ?? []) + unpulled, on: host)
+    }
+
+    /// Fetches what the script takes out of packages on other nodes, and returns what could not be fetched.
+    private func fetchPlainBinaries(of versions: [KubernetesVersion], _ context: StepContext) async throws -> [String] {
+        guard let binaries = try await PlainBinaries(in: context) else { return [] }
+        var unfetched: [String] = []
+        for one in versions {
+            let needed =
+                one == version ? PlainBinaries.names : one == versions.last ? ["kubeadm", "kubelet"] : ["kubeadm"]
+            do {
+                try await BinarySource.fetch(binaries.differing(from: one).filter(needed.contains), one, in: context)
+            } catch let problem as OperatorMessage {
+                unfetched.append("the binaries of \(one) (\(problem.event))")
+            }
+        }
+        return unfetched
     }
 
     private func note(about missing: [String], on host: Host) -> StepNote {

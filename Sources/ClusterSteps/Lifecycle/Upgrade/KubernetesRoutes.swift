@@ -52,6 +52,13 @@ struct KubernetesRoutes: RouteFinder {
         on master: HostName,
         _ facts: any FactReader
     ) async throws -> KubernetesVersion {
+        if await PlainBinaries(on: master, facts) != nil {
+            do { return try await BinarySource(for: master, facts).newest(ofMinor: minor) } catch let failure
+                as FactFailure
+            {
+                throw failure.message
+            }
+        }
         let repository: KubernetesRepository.Value
         do { repository = try await facts.read(KubernetesRepository(), on: master) } catch { throw error.message }
         let offer = await facts.offer(ofMinor: minor, on: master)

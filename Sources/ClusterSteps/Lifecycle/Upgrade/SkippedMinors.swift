@@ -6,8 +6,10 @@ import RunEngine
 /// Each kubeadm migrates a node's files only from the previous minor version, so none may be skipped.
 struct SkippedMinors {
     let minors: [Int]
+    private let hasPlainBinaries: Bool
 
     init(_ packages: KubernetesPackages.Value, _ state: KubeadmState.Value, toward wanted: KubernetesVersion) {
+        hasPlainBinaries = packages.hasPlainBinaries
         guard let kubeadm = packages.version(of: "kubeadm") else {
             minors = []
             return
@@ -21,11 +23,7 @@ struct SkippedMinors {
     func requireRepositories(on host: HostName, _ facts: any FactReader) async throws -> [PlannedChange] {
         var warnings: [PlannedChange] = []
         for minor in minors {
-            let repository = try await UnboundFacts(facts).read(KubernetesRepository(), on: host)
-            guard !repository.offered.contains(where: { $0.minor == minor }) else { continue }
-            let offer = await facts.offer(ofMinor: minor, on: host)
-            let place = repository.place(ofMinor: minor)
-            guard let reason = offer.lack(of: "1.\(minor)", at: place, { $0.minor == minor }) else { continue }
+            guard let reason = try await lack(ofMinor: minor, on: host, facts) else { continue }
             let lack = Obstacle(
                 "it has missed kubeadm 1.\(minor), and \(reason)",
                 next: "add that minor version to your mirror, or remove the node and join it again"
@@ -33,6 +31,21 @@ struct SkippedMinors {
             warnings += try facts.warnings(orRefusal: .packageRepository, lack)
         }
         return warnings
+    }
+
+    private func lack(ofMinor minor: Int, on host: HostName, _ facts: any FactReader) async throws -> String? {
+        if hasPlainBinaries {
+            let source = BinarySource(for: host, facts)
+            do { return try await source.lack(of: ["kubeadm"], source.newest(ofMinor: minor))?.text } catch let problem
+                as OperatorMessage
+            {
+                return problem.event
+            }
+        }
+        let repository = try await UnboundFacts(facts).read(KubernetesRepository(), on: host)
+        guard !repository.offered.contains(where: { $0.minor == minor }) else { return nil }
+        let offer = await facts.offer(ofMinor: minor, on: host)
+        return offer.lack(of: "1.\(minor)", at: repository.place(ofMinor: minor)) { $0.minor == minor }
     }
 
     var changes: [PlannedChange] {

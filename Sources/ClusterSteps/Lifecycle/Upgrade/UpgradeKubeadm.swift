@@ -110,6 +110,7 @@ struct UpgradeKubeadm: Step {
         guard let manager = seen.packages.manager else {
             return .blocked(OperatorMessage(.refused, "no supported package manager found (apt-get, dnf or zypper)"))
         }
+        try seen.packages.requireReplaceableKubeadm()
         if Self.hasEtcd(target), let lacks = Self.lackOfSpace(seen.state) { return .blocked(lacks) }
         let images = seen.state.images.filter { $0.key.hasPrefix("kube-") }.values.map {
             $0.replacing(/(:[^:\/]*)?(@.*)?$/, with: "", maxReplacements: 1)
@@ -125,7 +126,7 @@ struct UpgradeKubeadm: Step {
                 "install kubeadm \(version)\(old.map { " in place of \($0.version)" } ?? "")"
                     + (old?.isHeld == true ? ", and hold it again" : "")
             )
-            commands = PackageManager.preview(["kubeadm"], version: version.description, manager: manager)
+            commands = seen.packages.preview(["kubeadm"], version, manager: manager)
         }
         if !then.isEmpty, seen.packages.version(of: "kubectl").map({ $0 != version }) == true {
             actions.append("install kubectl \(version)")
@@ -199,7 +200,7 @@ struct UpgradeKubeadm: Step {
         guard let host = context.target.host else { throw StepFault("a step on this machine upgrades nothing") }
         if host.role == .worker { try await catchUp(host, context) }
         if upgradesAddOns(context), addOns.replacesKubeadm { try await addOns.remember(on: host, context) }
-        let before = try await PackageManager.install(packages, version, in: context)
+        let before = try await context.install(packages, version)
         let outcome = try await runKubeadm(on: host, version.description, part: "main", context)
         if host.role == .master, renewCertificates { try await context.restartReaders() }
         if upgradesAddOns(context) { try await addOns.run(context) }
@@ -220,7 +221,7 @@ struct UpgradeKubeadm: Step {
     private func catchUp(_ host: Host, _ context: StepContext) async throws {
         for minor in try await look(context.freshFacts(), at: context.target).skipped?.minors ?? [] {
             context.progress("catching up: kubeadm 1.\(minor)")
-            try await PackageManager.install(["kubeadm=newest"], ofMinor: minor, part: "package-\(minor)", in: context)
+            try await context.installNewestKubeadm(ofMinor: minor)
             _ = try await runKubeadm(on: host, "1.\(minor)", part: "minor-\(minor)", context)
         }
     }

@@ -43,7 +43,7 @@ struct UpgradeKubelet: Step {
             return .blocked(
                 OperatorMessage(
                     .refused,
-                    "no package kubelet is installed",
+                    "its kubelet is neither the package kubelet nor a plain binary",
                     next: "rollbook describe shows where the binaries come from; node-join adds an empty host"
                 )
             )
@@ -69,7 +69,7 @@ struct UpgradeKubelet: Step {
             changes.append(
                 PlannedChange(
                     "install \(old.map { "\($0.name) \(version) in place of \($0.version)" }.joined(separator: ", "))\(held)",
-                    commands: PackageManager.preview(old.map(\.name), version: version.description, manager: manager)
+                    commands: found.preview(old.map(\.name), version, manager: manager)
                 )
             )
         }
@@ -85,7 +85,7 @@ struct UpgradeKubelet: Step {
     }
 
     func perform(_ context: StepContext) async throws -> Output {
-        let before = try await PackageManager.install(Self.installed, version, in: context)
+        let before = try await context.install(Self.installed, version)
         try await Self.restart(to: version, in: context)
         return Output(before, version)
     }
@@ -137,7 +137,7 @@ struct UpgradeKubelet: Step {
         {
             return
         }
-        try await PackageManager.install(output.previous.compactMapValues { KubernetesVersion($0) }, in: context)
+        try await context.install(output.previous.compactMapValues { KubernetesVersion($0) })
         try await Self.restart(to: old, in: context)
     }
 

@@ -56,7 +56,7 @@ fetch_packages() (
     done
 )
 
-if [ "$pm" = apt-get ]; then
+if [ "$pm" = apt-get ] && is_known kubelet; then
     archives=
     eval "$(apt-config shell archives Dir::Cache::archives/d)"
     for version in $versions; do

@@ -83,7 +83,7 @@ package struct FolderPlace: CopyPlace {
 }
 
 /// A local file as the standard input of a command.
-private struct CopySource: ByteSource {
+struct CopySource: ByteSource {
     let file: CopiedFile
 
     func read(upTo limit: Int) throws -> [UInt8] { try file.read(upTo: limit) }

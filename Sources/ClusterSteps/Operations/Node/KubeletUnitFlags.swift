@@ -17,6 +17,9 @@ struct KubeletUnitFlags {
         text = (units + read.compactMap { files[$0] }).flatMap(\.lines).filter(BlockYAML.isCode).asText
     }
 
+    /// For a kubelet whose unit and environment files are known.
+    init(texts: [String]) { text = texts.flatMap(\.lines).filter(BlockYAML.isCode).asText }
+
     /// The fact that reads these files on a host.
     static var files: FileTexts {
         var reading = FileTexts([ofKubeadm, ofOperator.deb, ofOperator.rpm, dropIns], isReliedOn: false)

@@ -21,6 +21,8 @@ struct PrepareNode: RepeatableStep {
     var isRebuild: Bool?
     /// The cgroup driver of the rebuilt master's kubelet, for a containerd that has no configuration.
     var rebuiltDriver: String?
+    /// The path of the rebuilt master's kubelet, if that is a plain binary.
+    var rebuiltKubelet: String?
 
     private static let checks: [any PreflightCheck.Type] = [
         CheckSudo.self, CheckOS.self, CheckHardware.self, CheckIdentity.self, CheckTime.self, CheckDisk.self,
@@ -156,7 +158,13 @@ struct PrepareNode: RepeatableStep {
         if let api {
             try await KubeletResolver(joining: target, through: api, facts).require(on: host.name, facts)
         }
-        if !repository.isEmpty {
+        var installation = "install and hold Kubernetes \(wanted.version)"
+        if let binaries = await plainBinaries(on: host.name, facts) {
+            let source = BinarySource(for: host.name, facts)
+            let lack = try await source.lack(of: binaries.lacking(wanted.version), wanted.version)
+            changes += try facts.warnings(orRefusal: .packageRepository, lack)
+            installation = "install the binaries of Kubernetes \(wanted.version) from \(source.description)"
+        } else if !repository.isEmpty {
             changes += try await facts.require(wanted.version, in: RepositoryURL(repository), on: host.name)
         }
         let own = host.has(.master) ? ["\(wanted.registry)/kube-apiserver:\(wanted.version.tag)"] : []
@@ -164,7 +172,7 @@ struct PrepareNode: RepeatableStep {
         return .change(
             changes + setup.endpoint.changes + [
                 PlannedChange(
-                    "install and hold Kubernetes \(wanted.version), set up containerd unless a runtime is set up, pull images from \(wanted.registry)",
+                    "\(installation), set up containerd unless a runtime is set up, pull images from \(wanted.registry)",
                     diff: furtherImages(of: host).map { "  and \($0)" }
                 )
             ]
@@ -208,7 +216,19 @@ struct PrepareNode: RepeatableStep {
         return StepNote()
     }
 
+    /// A host keeps plain binaries if its operator has set up the kubelet that way.
+    private func plainBinaries(on host: HostName, _ facts: any FactReader) async -> PlainBinaries? {
+        await PlainBinaries(on: host, facts) ?? rebuiltKubelet.map(PlainBinaries.init(kubelet:))
+    }
+
     private func installPackages(_ wanted: KubernetesVersion, _ context: StepContext) async throws {
+        // A rebuild must send the same command when an earlier attempt has already installed the kubelet.
+        var binaries = rebuiltKubelet.map(PlainBinaries.init(kubelet:))
+        if binaries == nil { binaries = try await PlainBinaries(in: context) }
+        if let binaries {
+            _ = try await binaries.install(Self.packages, wanted, in: context)
+            return
+        }
         let own = try await context.facts.read(KubernetesPackages(), on: context.target.name)
         if Self.packages.contains(where: { own.version(of: $0) != wanted }) {
             var url = RepositoryURL(repository)

@@ -34,7 +34,7 @@ images=$(printf '%s\n' "$1" | run_kubeadm 60 config images list --config /dev/st
 images=$(printf '%s\n' "$images" | grep -E "/($2):")
 shift 3
 # dnf's repository file excludes them instead.
-[ "$pm" = dnf ] || hold kubeadm kubelet kubectl || fail 'the packages cannot be held'
+[ "$pm" = dnf ] || ! is_known kubelet || hold kubeadm kubelet kubectl || fail 'the packages cannot be held'
 has_another_runtime || set_up_containerd
 within 30 runtime_answers ||
     fail 'the container runtime does not answer, or its CRI is off: journalctl -u containerd -u crio'

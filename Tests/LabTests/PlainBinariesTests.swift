@@ -1,0 +1,63 @@
+import Foundation
+import TestSupport
+import Testing
+
+extension LabSuite {
+    /// This needs `lab up --layout binaries`.
+    @Suite("a cluster without packages")
+    struct PlainBinariesTests {
+        private let lab = Lab.here
+
+        init() throws { try #require(Lab.layout == "binaries", "lab up --layout binaries") }
+
+        private func sums() async throws -> [String] {
+            var all: [String] = []
+            for node in UpgradeDrill.nodes {
+                all.append(try await lab.shell(node, "cd /usr/local/bin; sha256sum kubeadm kubelet kubectl"))
+            }
+            return all
+        }
+
+        @Test(
+            "a damaged binary stops the upgrade before any change; then it is upgraded from a folder, and rolled back without one"
+        )
+        func upgradedAndRolledBack() async throws {
+            let controller = try Controller()
+            let releases = try await lab.run("releases").trimmingCharacters(in: .newlines)
+            let before = try await sums()
+            let upgrade = ["rolling-upgrade", "--version", Lab.minor(1), "ignorePreflightErrors=SystemVerification"]
+
+            try controller.takeBinaries(from: "http://packages.lab/release")
+            try await controller.run(upgrade, code: 4, saying: "the newest patch of \(Lab.minor(1)) is not known")
+
+            try controller.takeBinaries(from: "copy/")
+            let sum = "copy/v\(UpgradeDrill.new)/bin/linux/*/kubelet.sha256"
+            try #require(try await controller.bash("cp -a \(releases) copy && rm \(sum)").code == 0)
+            try await controller.run(upgrade, code: 4, saying: "kubelet \(UpgradeDrill.new) is not available")
+            let wrong = "cd copy/v\(UpgradeDrill.new)/bin/linux/* && cp kubectl.sha256 kubelet.sha256"
+            try #require(try await controller.bash(wrong).code == 0)
+            try await controller.run(
+                upgrade + ["--no-rehearse"],
+                code: 5,
+                saying: "does not have the SHA-256 in its kubelet.sha256"
+            )
+            #expect(try await sums() == before)
+            try await controller.abandonLast()
+
+            try controller.takeBinaries(from: releases)
+            try await controller.run(upgrade, kills: 3)
+            try await UpgradeDrill.expectNodes(at: UpgradeDrill.new)
+            let official = try await controller.bash(
+                "cd \(Lab.releases)/v\(UpgradeDrill.new); sha256sum kubeadm kubelet kubectl"
+            )
+            #expect(try await Set(sums()) == [official.output])
+            try await controller.expectIdle("rolling-upgrade", "version=\(UpgradeDrill.new)")
+
+            try controller.takeBinaries(from: "/nowhere")
+            try await controller.run(["upgrade-rollback", "--confirm", "lab"])
+            #expect(try await sums() == before)
+            try await controller.waitUntilWell()
+            try await UpgradeDrill.expectNodes(at: UpgradeDrill.old)
+        }
+    }
+}

@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # Stands in for an installer's upgrade of one node. $1 is the folder with the new binaries, $2 their version.
 install -m 0755 "$1/kubeadm" /usr/local/bin/kubeadm
 if [ "$(hostname)" = master1 ]; then

@@ -125,7 +125,15 @@ extension LabSuite {
         @Test("etcd is defragmented, and a master and a worker are patched and rebooted")
         func maintained() async throws {
             let controller = try Controller()
-            let answer = try await controller.run(["etcd-maintenance", "gain=0", "share=0"])
+            // A young database may have no free page, so every member first gets some history to drop.
+            try await lab.shell(
+                "master1",
+                """
+                export KUBECONFIG=/etc/kubernetes/admin.conf; head -c 900000 /dev/urandom >/root/ballast
+                for _ in 1 2 3 4; do kubectl create configmap ballast --from-file=/root/ballast; kubectl delete configmap ballast; done
+                """
+            )
+            let answer = try await controller.run(["etcd-maintenance", "gain=0", "share=0", "keep=1"])
             #expect(answer.errors.ranges(of: "etcd.defragment ok").count == 3, "\(answer)")
 
             let hosts = ["master2", "worker1"]

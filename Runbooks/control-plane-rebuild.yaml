@@ -40,7 +40,7 @@ failures:
   - code: 14
     cause: The API works, but a node is not Ready.
     fix: Run `rollbook health`, then `rollbook resume RUN`.
-rollback: None. The masters were empty before. The old data of an external etcd is kept beside the new data.
+rollback: None for the masters, which were empty before. Until an API server starts, `rollbook abandon RUN` gives an external etcd its old data back.
 seeAlso: Docs/Recovery.md
 
 needs: [kubeadm, rebuildable-etcd, ca-key]
@@ -56,7 +56,7 @@ inputs:
   poweredOff:
     type: strings
     default: []
-    summary: Old masters that you have switched off for good, and whose addresses no new master has.
+    summary: Old masters that you have switched off for good, and whose addresses no new master has; also absent hosts of an external etcd.
   repository:
     shared: true
   restoreEtcd:

@@ -78,7 +78,7 @@ extension StepCatalogue {
             ReleaseTexts(["http://packages.lab/release/stable-1.33.txt", "http://packages.lab/release/stable-1.99.txt"]
             ),
             StoredBinaries(),
-            StoredKubernetesVersion(below: "/registry", paths),
+            StoredCluster(below: "/registry", paths),
             objects,
             LoadBalancerState(paths),
             LocalVolumes(api),

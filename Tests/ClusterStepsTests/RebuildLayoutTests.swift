@@ -95,6 +95,13 @@ struct RebuildLayoutTests {
         var files = Self.ofKubespray
         files[Self.etcdUnit]? += "ExecStop=/usr/bin/docker stop etcd1\n"
         #expect(try await planned(files: files).contains("starts a container"))
+        for path in ["/usr/local/bin/etcd", "/etc/etcd-events.env"] {
+            let text = try await planned(files: Self.ofKubespray.merging([path: "#\n"]) { $1 })
+            #expect(
+                text.contains("control-plane-rebuild cannot use backup"),
+                "health must know, too: \(text.prefix(400))"
+            )
+        }
         let packaged = try await planned {
             $0.hosts["master2"].answers[KubernetesPackages().command] = CommandResult(
                 text: PlainBinariesTests.packages(["kubelet 1.31.14-1.1 held"])
@@ -171,11 +178,11 @@ struct RebuildLayoutTests {
                 change(trial)
             }
         }
-        func answer(version: String, _ trial: EngineTrial) {
-            let question = StoredKubernetesVersion(below: RegistryLayout.root(prefix: "/registry"), cluster.paths)
+        func answer(version: String, key: String = "/registry/namespaces/kube-system", _ trial: EngineTrial) {
+            let question = StoredCluster(below: RegistryLayout.root(prefix: "/registry"), cluster.paths)
                 .command
             trial.hosts["etcd1"].answers[question] = CommandResult(
-                text: "[version]\nkubernetesVersion: \(version)\n[end]\n"
+                text: "[namespace]\n\(key)\n[uids]\n[version]\nkubernetesVersion: \(version)\n[end]\n"
             )
         }
         func wipeTwo(_ trial: EngineTrial) { stopTwo(trial, hasData: false) }
@@ -197,9 +204,11 @@ struct RebuildLayoutTests {
         #expect(try await planned(keeping: true, wipeTwo).contains("etcd has no quorum"))
         #expect(
             try await planned(keeping: false) { stopTwo($0, hasData: true) }.contains(
-                "a majority of the members still has"
+                "a majority of its members still has"
             )
         )
+        let emptied = try await planned(keeping: true) { answer(version: "", key: "", $0) }
+        #expect(emptied.contains("does not have this cluster's namespace"), "\(emptied.prefix(400))")
         func upgrade(_ trial: EngineTrial) { answer(version: "v1.32.13", trial) }
         #expect(try await planned(keeping: true, upgrade).contains("has data of Kubernetes 1.32.13"))
         #expect(try await planned(keeping: false, upgrade).contains("etcd1.etcd.set-aside"))

@@ -167,6 +167,13 @@ struct RepairChoiceTests {
         #expect(commands(served) == [] && commands(onWorkers) == [])
     }
 
+    @Test("lost masters beside an external etcd that works are rebuilt without a restore")
+    func besideExternalEtcd() throws {
+        var scene = try scene("bbb")
+        (scene.topology, scene.etcd) = (.external, "Lvv")
+        #expect(commands(scene) == ["control-plane-rebuild --backup \(Self.id) --confirm sample --no-restore-etcd"])
+    }
+
     @Test("masters are not to be reinstalled unless a backup can rebuild them")
     func onlyCopy() throws {
         var scene = try scene("aaa")

@@ -7,9 +7,10 @@ extension LabSuite {
     struct PodAddressTests {
         private let lab = Lab.here
 
-        /// Gives every pod of a node a new network, as a reboot does.
+        /// Gives every pod of a node a new network, as a reboot does; the lab's pause image runs `sleep`.
         private static let newNetworks = """
-            for pid in $(pgrep -x pause); do [ "$(readlink /proc/$pid/ns/net)" = "$(readlink /proc/1/ns/net)" ] || kill -9 "$pid"; done
+            pids=$(pgrep -x sleep)
+            for pid in $pids; do [ "$(readlink /proc/$pid/ns/net)" = "$(readlink /proc/1/ns/net)" ] || kill -9 "$pid"; done
             """
 
         @Test("of two nodes whose pods got new addresses, the one is named whose leases were in the restored data")

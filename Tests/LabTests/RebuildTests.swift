@@ -183,16 +183,16 @@ extension LabSuite {
             try await controller.backup()
             try await lab.kubectl("create configmap after-the-backup")
             try await lab.run("reinstall", "master1", "master2", "master3")
-            for member in ["etcd2", "etcd3"] {
-                try await lab.shell(member, "systemctl stop etcd; rm -r /var/lib/etcd/member")
-            }
-
             let inputs = ["control-plane-rebuild", "backup=latest", "confirm=lab", repository]
+            for member in ["etcd2", "etcd3"] { try await lab.shell(member, "systemctl stop etcd") }
+            try await controller.run(inputs, code: 4, saying: "a majority of its members still has the data")
+
+            for member in ["etcd2", "etcd3"] { try await lab.shell(member, "rm -r /var/lib/etcd/*/member") }
             try await controller.run(inputs + ["--no-restore-etcd"], code: 4, saying: "etcd has no quorum")
             try await controller.run(inputs)
             try await expectServing(nodes: UpgradeDrill.nodes)
             #expect(try await !lab.kubectl("get configmaps -o name").contains("after-the-backup"))
-            try await lab.shell("etcd1", "ls -d /var/lib/etcd/.before-*/member || ls -d /var/lib/etcd.before-*/member")
+            try await lab.shell("etcd1", "ls -d /var/lib/etcd/*.before-*/member")
         }
     }
 }

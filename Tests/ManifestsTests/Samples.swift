@@ -40,7 +40,7 @@ func describe(inventory bytes: [UInt8], path: String) -> String {
     do {
         let inventory = try InventoryLoader.load(bytes, path: path, context: .sample)
         return
-            (inventory.warnings.map(\.rendered) + describe(inventory.cluster) + describeTimes(inventory.cluster)
+            (inventory.warnings.map(\.rendered) + describe(inventory.cluster) + describeOptions(inventory.cluster)
             + describe(inventory.notify))
             .joined(separator: "\n") + "\n"
     } catch {
@@ -68,9 +68,10 @@ private func describe(_ cluster: Cluster) -> [String] {
         } + cluster.hosts.map(describe) + (cluster.ingress ?? []).map(describe)
 }
 
-private func describeTimes(_ cluster: Cluster) -> [String] {
+private func describeOptions(_ cluster: Cluster) -> [String] {
     let drills = cluster.drills.map { "drills \($0.budget) kept \($0.keptBudget) limit \($0.limit)" }
-    return [drills, cluster.timeZone.map { "time zone \($0)" }].compactMap(\.self)
+    return [drills, cluster.timeZone.map { "time zone \($0)" }, cluster.binaries.map { "binaries \($0)" }]
+        .compactMap(\.self)
 }
 
 private func describe(_ entry: IngressPort) -> String {

@@ -14,7 +14,9 @@ extension RepairChoice {
         let masters = observations.filter { $0.host.has(.master) }
         guard masters.allSatisfy(isGone) else { return nil }
         let silent = masters.filter(\.isSilent).map(\.host.name.text)
-        let (advice, command) = save(members) ?? rebuild(afterReinstalling: !silent.isEmpty)
+        let keepsEtcd = members.quorum == .held && !cluster.etcdHosts.contains { $0.has(.master) }
+        let saving = keepsEtcd ? nil : save(members)
+        let (advice, command) = saving ?? rebuild(afterReinstalling: !silent.isEmpty, keepingEtcd: keepsEtcd)
         guard silent.isEmpty else {
             return Repair(
                 scope: Repair.Scope(
@@ -35,7 +37,7 @@ extension RepairChoice {
         )
     }
 
-    private func rebuild(afterReinstalling: Bool) -> Remedy {
+    private func rebuild(afterReinstalling: Bool, keepingEtcd: Bool) -> Remedy {
         guard let backup = means.bestForRebuild else {
             let unusable =
                 "This user can read no backup from which the masters can be rebuilt; see rollbook backups list"
@@ -49,8 +51,10 @@ extension RepairChoice {
         }
         let flags =
             means.flags(toRestore: backup, on: cluster) + (damage.mirror.map { ["--package-repository", $0] } ?? [])
+            + (keepingEtcd ? ["--no-restore-etcd"] : [])
         let advice = afterReinstalling ? "Reinstall all masters, and rebuild them" : "Rebuild the masters"
-        return ("\(advice) from the backup; writes after it are lost", means.command("control-plane-rebuild", flags))
+        let loss = keepingEtcd ? "the external etcd keeps all writes" : "writes after it are lost"
+        return ("\(advice) from the backup; \(loss)", means.command("control-plane-rebuild", flags))
     }
 
     func lostQuorum(_ members: MemberStates) -> Repair? {

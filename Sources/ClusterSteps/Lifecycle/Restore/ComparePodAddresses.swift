@@ -59,14 +59,16 @@ struct ComparePodAddresses: RepeatableStep {
     ) async throws -> PodAddressComparison {
         let outlook = try context.service((any RestoreOutlook).self)
         let taken = try outlook.backup(backup).manifest.started
-        // Networks that are younger than this run have their leases from the restored data.
-        let (ofRun, ofBackup) = (outlook.age(of: try BackupID(context.run).moment), outlook.age(of: taken))
+        // Networks that are younger than the first restored API server have their leases from the restored data.
+        let ofServers = reading.known.filter { $0.host.has(.master) }.compactMap(\.value.apiServerSeconds).max()
+        let ofRun = outlook.age(of: try BackupID(context.run).moment)
+        let (ofRestore, ofBackup) = (min(ofRun, ofServers.map { .seconds($0) } ?? ofRun), outlook.age(of: taken))
         let api = try await KubernetesAPI.chosen(facts)
         return PodAddressComparison(
             reading.known.map { ($0.host.name, $0.value) },
             recorded: try await facts.read(RecordedPodAddresses(api), on: api.master.name),
             backup: taken,
-            forgotten: min(ofRun, ofBackup)..<ofBackup
+            forgotten: min(ofRestore, ofBackup)..<ofBackup
         )
     }
 }

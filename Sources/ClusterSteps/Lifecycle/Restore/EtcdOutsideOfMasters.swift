@@ -10,8 +10,8 @@ struct EtcdOutsideOfMasters {
     private let changes: ChangesSinceBackup
     private let identity: String
     private let health: EtcdHealth
-    /// Why the backup's masters cannot run on the present data; nil if they can.
-    private var defect: String?
+    /// Why the backup's masters cannot run on the present data, and how that data could still be kept; nil if they can.
+    private var defect: Obstacle?
 
     static func facts(on target: StepTarget) -> [FactRequest] {
         target.present(target.cluster.etcdHosts).filter { !$0.has(.master) }.flatMap {
@@ -31,29 +31,60 @@ struct EtcdOutsideOfMasters {
     private var savedRevision: Int64 { changes.backup.bestSnapshot?.facts.revision ?? 0 }
     private var hasQuorum: Bool { Quorum.holds(healthy: health.healthyVoters, of: health.voters) }
 
-    private func findDefect() async throws -> String? {
-        guard hasQuorum, let member = health.healthy.first?.host else { return "has no quorum" }
-        if let alarm = health.alarms.first(where: { !$0.isOutOfSpace }) { return "has the alarm \(alarm)" }
-        if Set(health.healthy.map(\.status.clusterID)).count > 1 { return "has members of different clusters" }
-        if health.highestRevision < savedRevision {
-            return "has lost data: it is at revision \(health.highestRevision), before the backup's \(savedRevision)"
+    private func findDefect() async throws -> Obstacle? {
+        guard hasQuorum, let member = health.healthy.first?.host else {
+            return Obstacle("has no quorum", next: "start its members, and check their certificates and their network")
+        }
+        let ofOneMember =
+            "if only one member is damaged: stop it, remove it with etcdctl, disarm any alarm, and name it in --without"
+        if let alarm = health.alarms.first(where: { !$0.isOutOfSpace }) {
+            return Obstacle("has the alarm \(alarm)", next: ofOneMember)
+        }
+        if Set(health.healthy.map(\.status.clusterID)).count > 1 {
+            return Obstacle("has members of different clusters", next: ofOneMember)
+        }
+        let prefix = try await changes.savedMaster()?.apiServer.settings.flags["etcd-prefix"]?.last ?? "/registry"
+        let fact = StoredCluster(below: RegistryLayout.root(prefix: prefix), changes.facts.cluster.paths)
+        let stored = try await changes.facts.read(fact, on: member)
+        let isOtherCluster = changes.backup.identity.kubeSystemUID.map {
+            !stored.uids.isEmpty && !stored.uids.contains($0)
+        }
+        let checkInventory = "check that the inventory names the right etcd hosts"
+        guard stored.exists, isOtherCluster != true else {
+            return Obstacle("does not have this cluster's namespace kube-system", next: checkInventory)
+        }
+        guard health.highestRevision >= savedRevision else {
+            return Obstacle(
+                "has lost data: it is at revision \(health.highestRevision), before the backup's \(savedRevision)",
+                next: checkInventory
+            )
         }
         let versions = try await changes.versions()
-        let prefix = try await changes.savedMaster()?.apiServer.settings.flags["etcd-prefix"]?.last ?? "/registry"
-        let fact = StoredKubernetesVersion(below: RegistryLayout.root(prefix: prefix), changes.facts.cluster.paths)
-        let stored = try await changes.facts.read(fact, on: member).version
-        guard let saved = versions.saved, let newest = (versions.kubelets.map(\.version) + [stored ?? saved]).max(),
+        guard let saved = versions.saved,
+            let newest = (versions.kubelets.map(\.version) + [stored.version ?? saved]).max(),
             newest.minor > saved.minor
         else { return nil }
-        return "has data of Kubernetes \(newest), which the backup's \(saved) may be unable to read"
+        return Obstacle(
+            "has data of Kubernetes \(newest), which the backup's \(saved) may be unable to read",
+            next: "choose a backup from after that upgrade"
+        )
     }
 
-    /// The members of the backup that a restore would not stop, and that the API servers would still use.
-    var leftOut: [(node: String, address: String)] {
-        changes.backup.etcd.members.map { (node: $0.name, address: $0.peerURLs.first?.hostOfURL ?? "") }
-            .filter { member in
-                !changes.members.contains { $0.hasAddress(member.address) || $0.isCalled(member.address) }
-            }
+    /// The etcd hosts and members that a restore would not stop, and that the API servers might still use.
+    func leftOut() async throws -> [(node: String, address: String)] {
+        let cluster = changes.facts.cluster
+        var peers: [String] = []
+        for host in changes.members {
+            let found = try await changes.facts.read(EtcdInstallation(paths: cluster.paths), on: host.name)
+            peers += found.peerURL.split(separator: ",").map { String($0).hostOfURL }
+        }
+        let saved = changes.backup.etcd.members.map { (node: $0.name, address: $0.peerURLs.first?.hostOfURL ?? "") }
+        let unlisted = saved.filter { member in
+            !peers.contains(member.address)
+                && !cluster.etcdHosts.contains { $0.hasAddress(member.address) || $0.isCalled(member.address) }
+        }
+        let absent = cluster.etcdHosts.filter { changes.target.without.contains($0.name) }
+        return absent.map { ($0.name.text, $0.clusterAddress) } + unlisted
     }
 
     /// Refuses unless the data can be kept, and returns the plan's lines.
@@ -61,9 +92,8 @@ struct EtcdOutsideOfMasters {
         if let defect {
             try requireKnownState()
             throw OperatorMessage.refusal(
-                "the external etcd \(defect)",
-                next: (hasQuorum ? "check that this is the newest backup" : "start its members")
-                    + "; to replace its data with the backup's, leave out --no-restore-etcd"
+                "the external etcd \(defect.text)",
+                next: "\(defect.next). To replace its data with the backup's, leave out --no-restore-etcd"
             )
         }
         guard !health.isOutOfSpace else {
@@ -88,7 +118,8 @@ struct EtcdOutsideOfMasters {
         }
         try await requireInstalledAndBeyondRepair()
         try requireKnownState()
-        var lines = ["- the external etcd \(defect): its members are stopped, and their data is set aside"]
+        var lines = ["- the external etcd \(defect.text): its members are stopped, and their data is set aside"]
+        if hasQuorum { lines.append("  to keep its data with --no-restore-etcd instead: \(defect.next)") }
         if !hasQuorum,
             let newer = health.statuses.first(where: { $0.status.answers && $0.status.revision > savedRevision })
         {
@@ -116,14 +147,13 @@ struct EtcdOutsideOfMasters {
             }
             if found.hasData { withData.append((host.name, found)) }
         }
-        let stopped = withData.filter { !$0.etcd.isRunning }
-        guard !hasQuorum, let first = stopped.first,
+        guard !hasQuorum, let first = withData.first,
             Quorum.holds(healthy: withData.count, of: changes.facts.cluster.etcdHosts.count)
         else { return }
         throw OperatorMessage.refusal(
-            "etcd does not run on \(stopped.map(\.host.text).listed), but a majority of the members still has its data",
-            next: "start etcd there, and add --no-restore-etcd. "
-                + "If that data is damaged, move \(first.etcd.dataDirectory)/member away on those hosts first"
+            "the external etcd has no quorum, but a majority of its members still has the data: \(withData.map(\.host.text).listed)",
+            next: "start them, check their certificates and their network, and add --no-restore-etcd. "
+                + "If that data is damaged, stop etcd and move \(first.etcd.dataDirectory)/member away on those hosts"
         )
     }
 

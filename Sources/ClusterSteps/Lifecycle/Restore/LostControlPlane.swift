@@ -67,14 +67,7 @@ struct LostControlPlane {
             )
         }
         endpoint = String(server.1)
-        var others = Self.withoutFiles(beside: lost, manifest, placeOfEtcd, facts.cluster)
-        if placeOfEtcd == .units, !others.isEmpty {
-            // Kubespray calls the members etcd1, etcd2 and so on.
-            let nodes = try await savedNodes()
-            others = others.map { other in
-                (nodes.filter { $0.value.contains(other.address) }.keys.min() ?? other.node, other.address)
-            }
-        }
+        let others = try await Self.withoutFiles(beside: lost, manifest, placeOfEtcd, facts.cluster, savedNodes)
         members = lost.map { ($0.node, $0.address) } + others
         successions = Self.pair(target.present(facts.cluster.hosts(in: .master)), with: lost)
         if placeOfEtcd == .units { try requireOldPlaces(in: facts.cluster) }
@@ -128,26 +121,39 @@ struct LostControlPlane {
         beside lost: [Master],
         _ backup: Manifest,
         _ etcd: EtcdOfBackup,
-        _ cluster: Cluster
-    ) -> [(node: String, address: String)] {
+        _ cluster: Cluster,
+        _ savedNodes: () async throws -> [String: [String]]
+    ) async throws -> [(node: String, address: String)] {
         let members = backup.etcd.members.map { (node: $0.name, address: $0.peerURLs.first?.hostOfURL ?? "") }
         switch etcd {
         case .staticPods:
             return members.filter { member in !member.node.isEmpty && !lost.contains { $0.node == member.node } }
         case .units:
             // A member may have an address of its own, so its name counts too.
-            return members.filter { member in
+            let others = members.filter { member in
                 let texts = lost.flatMap { $0.etcdUnit?.unit.texts ?? [] }.flatMap(\.lines)
                 let isNamed = texts.contains {
                     $0.firstMatch(of: /(?:ETCD_NAME=|--name[= ])"?([^\s"]+)/)?.1 == member.node[...]
                 }
                 return !member.node.isEmpty && !isNamed && !lost.contains { $0.address == member.address }
             }
-        case .otherHosts:
-            let missed = cluster.hosts(in: .master).filter { host in
-                backup.missing.contains { $0.host == host.name } && !lost.contains { $0.host == host.name }
+            guard !others.isEmpty else { return [] }
+            // Kubespray calls the members etcd1, etcd2 and so on.
+            let nodes = try await savedNodes()
+            return others.map { other in
+                (nodes.filter { $0.value.contains(other.address) }.keys.min() ?? other.node, other.address)
             }
-            return missed.map { ($0.name.text.lowercased(), $0.clusterAddress) }
+        case .otherHosts:
+            let missed = backup.missing.map(\.host).uniqued.filter { name in
+                !lost.contains { $0.host == name } && cluster.host(named: name)?.has(.master) != false
+            }
+            guard !missed.isEmpty else { return [] }
+            // Of the hosts that the inventory no longer has, only a master has both a Node and files to back up.
+            let nodes = try await savedNodes()
+            return missed.compactMap { name in
+                let node = name.text.lowercased()
+                return (nodes[node]?.first ?? cluster.host(named: name)?.clusterAddress).map { (node, $0) }
+            }
         }
     }
 

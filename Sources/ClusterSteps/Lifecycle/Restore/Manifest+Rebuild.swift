@@ -50,6 +50,13 @@ extension Manifest {
                 next: "check etcd: in the inventory; else \(byHand)"
             )
         }
+        // A backup has no binaries, so a program of that name is a script; the other file is Kubespray's.
+        let paths = masters.flatMap(\.entries).filter { $0.type == .file }.map(\.absolutePath)
+        let ofUnit = Obstacle(
+            toRebuildingEtcdInContainer: paths.contains { $0.hasSuffix("/bin/etcd") },
+            withSecondEtcd: paths.contains("/etc/etcd-events.env")
+        )
+        if place == .units, let ofUnit { return obstacle(ofUnit.text, next: ofUnit.next) }
         let whole = place == .staticPods ? archivesWithEtcdPod(in: cluster) : masters
         for path in Self.filesOfRebuild(cluster.paths, withEtcdCA: place == .staticPods) {
             guard let host = whole.first(where: { $0.file(at: path) == nil })?.host else { continue }

@@ -16,7 +16,9 @@ extension OpenRebuild {
                 .usage,
                 at: "--powered-off \(unknown)",
                 "the backup has no such master at an address that the inventory lacks",
-                state: "Nothing was changed"
+                state: "Nothing was changed",
+                next: elsewhere.isEmpty
+                    ? "leave out --powered-off" : "use --powered-off \(elsewhere.map(\.node).joined(separator: ","))"
             )
         }
         // The new masters may not have a tool for this check yet.

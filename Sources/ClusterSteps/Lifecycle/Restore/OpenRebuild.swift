@@ -17,7 +17,8 @@ struct OpenRebuild: ConsequentialStep {
     @Parameter("the backup's id") var backup: String
     @Parameter("the cluster's id, to confirm the rebuild") var confirm = ""
     @Parameter("the age identity file on the admin machine, for an encrypted backup") var identity = ""
-    @Parameter("old masters at other addresses that are known to be off") var poweredOff: [String] = []
+    @Parameter("old masters at other addresses, and absent etcd hosts, that are known to be off") var poweredOff:
+        [String] = []
     @Parameter("false: an external etcd keeps its data; it must be set for an external etcd") var restoreEtcd: Bool?
 
     func facts(on target: StepTarget) -> [FactRequest] {
@@ -82,7 +83,8 @@ struct OpenRebuild: ConsequentialStep {
             )
         }
         let etcd = try await EtcdOutsideOfMasters(try changes(facts, target), identity: identity)
-        return keepsEtcd ? (try await etcd.requireToKeep(), []) : (try await etcd.requireToRestore(), etcd.leftOut)
+        return keepsEtcd
+            ? (try await etcd.requireToKeep(), []) : (try await etcd.requireToRestore(), try await etcd.leftOut())
     }
 
     private func requireFit(
@@ -138,7 +140,9 @@ struct OpenRebuild: ConsequentialStep {
             throw OperatorMessage.refusal(
                 "\(host.name) is not an empty host: it has \(files.prefix(3).listed)",
                 next:
-                    "while a master is left, use etcd-restore and master-replace (Docs/Recovery.md); otherwise reinstall it"
+                    keepsEtcd
+                    ? "resume the rebuild that wrote them; while a master works, use master-replace; otherwise reinstall it"
+                    : "while a master is left, use etcd-restore and master-replace (Docs/Recovery.md); otherwise reinstall it"
             )
         }
     }

@@ -19,6 +19,8 @@ struct PodNetworks: ChangingFact {
         /// The IPAM plugin, if it is one that keeps its leases in the cluster; `host-local` keeps them on the node.
         let ipamInCluster: String?
         let pods: [Pod]
+        /// For how long its API server has been running; nil without one.
+        var apiServerSeconds: Int64?
     }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {
@@ -27,7 +29,11 @@ struct PodNetworks: ChangingFact {
             let addresses = row.dropFirst(2).compactMap { IPAddress($0)?.description }
             return Pod(uid: row[0], seconds: Int64(row[1]) ?? 0, addresses: addresses)
         }
-        return Value(ipamInCluster: try output.lines("ipam").first, pods: pods)
+        return Value(
+            ipamInCluster: try output.lines("ipam").first,
+            pods: pods,
+            apiServerSeconds: try output.rows("api-server").compactMap { $0.first.flatMap { Int64($0) } }.min()
+        )
     }
 }
 

@@ -10,7 +10,9 @@ struct RebuildMaster: RepeatableStep {
     static let kind = "rebuild.master"
     static let summary = "Give an empty master the files of a lost master, and new certificates"
     static let stepClass = StepClass.idempotent
-    static let reversal = Reversal.irreversible(reason: "the host is no longer empty; etcd-restore can finish it")
+    static let reversal = Reversal.irreversible(
+        reason: "the host is no longer empty; resume the run, or reinstall the host"
+    )
 
     @Parameter("the backup's id") var backup: String
     @Parameter("the age identity file on the admin machine, for an encrypted backup") var identity = ""

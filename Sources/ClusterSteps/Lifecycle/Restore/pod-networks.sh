@@ -3,12 +3,15 @@ own=$(readlink /proc/1/ns/net)
 processes=$(ps -e -o pid=,etimes=) || exit 1
 
 echo '[ipam]'
-# The container runtime uses the first of these files.
+# The container runtime uses the first of these files, and Multus passes the work on to the next.
 for file in "/etc/cni/net.d"/*; do
     case $file in *.conf | *.conflist | *.json) ;; *) continue ;; esac
     tr -d ' \t\r\n' <"$file" | grep -Eo '"type":"(calico-ipam|whereabouts|kube-ovn|spiderpool)"' | cut -d'"' -f4
-    break
+    grep -q multus "$file" || break
 done
+
+echo '[api-server]'
+ps -C kube-apiserver -o etimes=
 
 echo '[pods]'
 # The oldest process in a pod's network is as old as that network. CRI-O's conmon is older, but stays in the host's network.

@@ -23,4 +23,4 @@ processes() { for d in /proc/[0-9]*; do
         { tr '\0' ' ' <"$d/cmdline"; echo; tr '\0' '\n' <"$d/environ"; echo; } 2>/dev/null ;;
     esac
 done | names; }
-etcd() { printf 't %s\n' "$pki" /etc/etcd /etc/etcd.env; units etcd; processes etcd; }
+etcd() { printf 't %s\n' "$pki" /etc/etcd /etc/etcd.env /etc/etcd-events.env; units etcd; processes etcd; }

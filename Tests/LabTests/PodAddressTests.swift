@@ -9,7 +9,7 @@ extension LabSuite {
 
         /// Gives every pod of a node a new network, as a reboot does; the lab's pause image runs `sleep`.
         private static let newNetworks = """
-            pids=$(pgrep -x sleep)
+            pids=$(pgrep -fx 'sleep 2147483647')
             for pid in $pids; do [ "$(readlink /proc/$pid/ns/net)" = "$(readlink /proc/1/ns/net)" ] || kill -9 "$pid"; done
             """
 

@@ -77,7 +77,7 @@ struct RebuildLayoutTests {
         let text = try await planned()
         for words in [
             "install etcd 3.5.16, which is kept beside the backups", "the binaries of Kubernetes 1.31.14 from",
-            "which stays stopped", "protectKernelDefaults requires",
+            "which stays stopped", "protectKernelDefaults requires", "in place of the host's own: /etc/etcd.env",
         ] {
             #expect(text.contains(words), "\(words): \(text.prefix(400))")
         }

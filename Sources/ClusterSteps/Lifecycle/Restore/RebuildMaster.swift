@@ -32,11 +32,13 @@ struct RebuildMaster: RepeatableStep {
         let files = try await files(for: succession, in: plane, facts)
         let needs = RebuildNeeds(of: succession.old, paths: facts.cluster.paths)
         try await needs.require(on: target.name, facts)
+        let ofEtcd = succession.old.etcdUnit?.namedFiles ?? []
+        let replacing = (files.withExtraFlags + files.own.filter { ofEtcd.contains($0.path) }).map(\.path)
         let moved = succession.isUnchanged ? "" : ", as \(succession.node) at \(succession.host.clusterAddress)"
         return .change([
             PlannedChange(
                 "write \(files.own.count) files of \(succession.old.host)\(moved): CAs and keys, kubeconfigs, manifests, the kubelet's settings",
-                diff: files.withExtraFlags.map { "  among them, in place of the host's own: \($0.path)" }
+                diff: replacing.map { "  among them, in place of the host's own: \($0)" }
                     + files.optionalPaths.map { "  and if the host has none: \($0)" }
                     + (succession.old.etcdUnit?.unit.paths ?? []).map {
                         "  and etcd's unit, which stays stopped: \($0)"

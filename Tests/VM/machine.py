@@ -73,7 +73,7 @@ def free_port() -> int:
 class Machine:
     """Boots on entering `with`, and is gone with all its files on leaving it.
 
-    `memory` is in MiB. `disks` become /dev/vdb and so on: a number is an empty disk of so many MiB, and a path is a
+    `memory` is in MiB. `disks` become /dev/vda and so on: a number is an empty disk of so many MiB, and a path is a
     raw image, which is never written to.
     """
 
@@ -162,7 +162,7 @@ ssh:
   become: sudo
   {ssh}
 masters:
-  - {{ name: vm, address: 127.0.0.1 }}
+  - {{ name: vm, address: 127.0.0.1, clusterAddress: 10.0.2.15 }}
 {rest}
 """)
         return path
@@ -204,5 +204,7 @@ masters:
             overlay = self.folder / f"disk{number}.qcow2"
             content = ["-b", str(disk.resolve()), "-F", "raw"] if isinstance(disk, Path) else ["-o", f"size={disk}M"]
             subprocess.run(["qemu-img", "create", "-q", "-f", "qcow2", *content, overlay], check=True, timeout=60)
-            command += ["-drive", f"file={overlay},format=qcow2,if=virtio,cache=unsafe"]
+            device = "virtio-blk-pci" if number else "nvme,serial=root,bootindex=1"
+            command += ["-drive", f"file={overlay},format=qcow2,if=none,id=disk{number},cache=unsafe"]
+            command += ["-device", f"{device},drive=disk{number}"]
         return command

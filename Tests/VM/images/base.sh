@@ -4,30 +4,38 @@
 inputs() { sed -e 's/#.*//' "$HERE/../../.ci/lab-packages"; }
 
 customise() {
+    local name
     printf 'path-exclude=/usr/share/%s/*\n' man locale info | put /etc/dpkg/dpkg.cfg.d/small
     guest_apt update
-    guest_apt install initramfs-tools zstd
-    # A small initramfs is quick to load and to unpack.
-    printf 'MODULES=list\nCOMPRESS=zstd\nCOMPRESSLEVEL=1\nRESUME=none\nFSTYPE=ext4\n' | put /etc/initramfs-tools/conf.d/vm
-    printf '%s\n' virtio_pci virtio_blk | put /etc/initramfs-tools/modules
-    echo 'LABEL=root / ext4 defaults 0 0' | put /etc/fstab
+    echo '/dev/nvme0n1 / ext4 defaults 0 0' | put /etc/fstab
+    # The kernel's package wants a maker of initramfs; the usual one would take minutes when a test installs a kernel.
+    guest_apt install tiny-initramfs
     # shellcheck disable=SC2046 # one word for each package
     guest_apt install linux-image-cloud-amd64 grub-common grub-pc-bin systemd-sysv dbus udev kmod e2fsprogs fdisk \
-        openssh-server sudo ca-certificates netbase nftables iptables less bubblewrap age $(inputs)
+        openssh-server sudo ca-certificates netbase nftables iptables less bubblewrap age zstd $(inputs)
     add_boot_loader
     add_network
     add_logins
-    guest systemctl mask apt-daily.timer apt-daily-upgrade.timer dpkg-db-backup.timer e2scrub_all.timer e2scrub_reap.service \
+    # None of these has anything to do here, and each costs seconds of every boot.
+    guest systemctl mask grub-common.service modprobe@.service systemd-logind.service systemd-pstore.service ldconfig.service \
+        sys-{kernel-{config,debug,tracing},fs-fuse-connections}.mount dev-hugepages.mount systemd-hwdb-update.service \
+        systemd-journal-catalog-update.service systemd-network-generator.service systemd-sysusers.service \
+        apt-daily.timer apt-daily-upgrade.timer dpkg-db-backup.timer e2scrub_all.timer e2scrub_reap.service \
         fstrim.timer getty.target serial-getty@.service systemd-networkd-wait-online.service systemd-firstboot.service
+    mkdir -p "$ROOT/etc/systemd/system-generators"
+    for name in debug getty hibernate-resume import run ssh system-update sysv tpm2; do
+        ln -s /dev/null "$ROOT/etc/systemd/system-generators/systemd-$name-generator"
+    done
     printf '[Manager]\nDefaultTimeoutStartSec=600\nDefaultDeviceTimeoutSec=600\n' | put /etc/systemd/system.conf.d/slow.conf
 }
 
 # QEMU starts GRUB, at each reboot too, and GRUB reads the disk. Debian's kernel packages keep /vmlinuz on the newest kernel.
+# The disk is NVMe, whose driver is built in, so no initramfs has to be loaded.
 add_boot_loader() {
     put /boot/grub/grub.cfg <<'TEXT'
 source /boot/grub/options.cfg
-linux /vmlinuz root=/dev/vda rw console=ttyS0 quiet net.ifnames=0 mitigations=off no_timer_check tsc=reliable cryptomgr.notests $options
-initrd /initrd.img
+linux /vmlinuz root=/dev/nvme0n1 rootwait rw console=ttyS0 quiet net.ifnames=0 \
+    nvme_core.io_timeout=600 mitigations=off no_timer_check tsc=reliable cryptomgr.notests $options
 boot
 TEXT
     echo 'set options=""' | put /boot/grub/options.cfg

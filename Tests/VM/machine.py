@@ -16,6 +16,8 @@ from typing import Self
 
 HERE = Path(__file__).resolve().parent
 BOOT_SECONDS = 900
+# The kernel ends such a command even if its parent is killed.
+DIES_WITH_PARENT = ("setpriv", "--pdeathsig", "KILL")
 
 # The runner ends a part with SIGTERM; like Ctrl-C, that must unwind every `with`.
 signal.signal(signal.SIGTERM, signal.default_int_handler)
@@ -90,8 +92,9 @@ class Machine:
         with contextlib.ExitStack() as stack:
             self.folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="rollbook-vm.")))
             self._write_ssh_files()
-            # The kernel ends QEMU even if this process is killed.
-            command = ["setpriv", "--pdeathsig", "KILL", *self._qemu_command()]
+            # After a warm reset GRUB can hang, so a reboot ends QEMU, and the loop starts it again on the same disks.
+            loop = ["sh", "-c", 'while "$@"; do :; done', "sh"]
+            command = [*DIES_WITH_PARENT, *loop, *DIES_WITH_PARENT, *self._qemu_command(), "-no-reboot"]
             self._qemu = stack.enter_context(subprocess.Popen(command, stdin=subprocess.DEVNULL))
             stack.callback(self._qemu.kill)
             stack.callback(self._disconnect)
@@ -197,7 +200,10 @@ masters:
     def _qemu_command(self) -> list[str]:
         command = ["qemu-system-x86_64", "-accel", "tcg", "-cpu", "Nehalem", "-nodefaults", "-display", "none"]
         command += ["-m", str(self.memory), "-smp", str(self.processors), "-kernel", str(self.image / "grub")]
-        command += ["-serial", f"file:{self.folder}/console.log", "-device", "virtio-rng-pci"]
+        # Without graphics, the firmware and GRUB write to the serial console too.
+        command += ["-machine", "graphics=off"]
+        command += ["-chardev", f"file,id=console,path={self.folder}/console.log,append=on", "-serial", "chardev:console"]
+        command += ["-device", "virtio-rng-pci"]
         command += ["-netdev", f"user,id=net,restrict=on,hostfwd=tcp:127.0.0.1:{self.port}-:22"]
         command += ["-device", "virtio-net-pci,netdev=net,romfile="]
         for number, disk in enumerate(self.disks):

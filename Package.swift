@@ -17,6 +17,9 @@ let language: [SwiftSetting] = [
 /// What every Swift target is built with.
 let strict = language + (fuzzes ? [.unsafeFlags(["-sanitize=fuzzer,address"])] : [])
 
+/// For the large modules that only wait for hosts and operators: a smaller program matters more there than a faster one.
+let small = strict + [.unsafeFlags(["-Osize"], .when(configuration: .release))]
+
 let crypto: Target.Dependency = "Cryptography"
 let system: Target.Dependency = .product(name: "SystemPackage", package: "swift-system")
 let subprocess: Target.Dependency = .product(name: "Subprocess", package: "swift-subprocess")
@@ -24,17 +27,21 @@ let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
 let nioCore: Target.Dependency = .product(name: "NIOCore", package: "swift-nio")
 let nioPosix: Target.Dependency = .product(name: "NIOPosix", package: "swift-nio")
 let nioEmbedded: Target.Dependency = .product(name: "NIOEmbedded", package: "swift-nio")
-let mustache: Target.Dependency = .product(name: "Mustache", package: "swift-mustache")
 let argumentParser: Target.Dependency = .product(name: "ArgumentParser", package: "swift-argument-parser")
 
 /// A library target; the arrows between targets are explained in Sources/README.md and held by ArchitectureTests.
-func library(_ name: String, _ dependencies: [Target.Dependency] = [], embedding files: [String] = []) -> Target {
+func library(
+    _ name: String,
+    _ dependencies: [Target.Dependency] = [],
+    embedding files: [String] = [],
+    settings: [SwiftSetting] = strict
+) -> Target {
     .target(
         name: name,
         dependencies: dependencies,
         exclude: documents[name] ?? [],
         resources: files.map { .embedInCode($0) },
-        swiftSettings: strict
+        swiftSettings: settings
     )
 }
 
@@ -72,14 +79,16 @@ let package = Package(
     products: [
         .executable(name: "rollbook", targets: ["rollbook"])
     ],
+    // Exact versions, also of the two that only swift-nio uses, so that a commit always builds the same program.
+    // None may import all of Foundation, which contains ICU: see Packaging/compile.
     dependencies: [
-        .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
-        .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
-        .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
-        .package(url: "https://github.com/apple/swift-system", from: "1.8.1"),
-        .package(url: "https://github.com/hummingbird-project/swift-mustache", from: "2.1.1"),
-        .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
-        .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2"),
+        .package(url: "https://github.com/apple/swift-argument-parser", exact: "1.8.2"),
+        .package(url: "https://github.com/apple/swift-atomics", exact: "1.3.0"),
+        .package(url: "https://github.com/apple/swift-collections", exact: "1.6.0"),
+        .package(url: "https://github.com/apple/swift-log", exact: "1.16.2"),
+        .package(url: "https://github.com/apple/swift-nio", exact: "2.101.2"),
+        .package(url: "https://github.com/apple/swift-system", exact: "1.8.1"),
+        .package(url: "https://github.com/swiftlang/swift-subprocess", exact: "1.0.2"),
     ],
     targets: [
         // Product
@@ -91,12 +100,14 @@ let package = Package(
                 "LocalFiles", "Manifests",
                 "RemoteShell", "RunEngine", "SSHTransport", "ShippedRunbooks", argumentParser, logging, crypto, system,
                 subprocess,
-            ]
+            ],
+            settings: small
         ),
         library(
             "HTMLReport",
-            ["BackupStore", "ClusterModel", "ClusterSteps", "Journal", "RunEngine", mustache],
-            embedding: ["bundle.mustache", "page.css", "page.mustache", "step.mustache"]
+            ["BackupStore", "ClusterModel", "ClusterSteps", "Journal", "RunEngine"],
+            embedding: ["bundle.mustache", "page.css", "page.mustache", "step.mustache"],
+            settings: small
         ),
         .target(
             name: "ShippedRunbooks",
@@ -115,13 +126,14 @@ let package = Package(
             dependencies: [
                 "BackupStore", "ClusterModel", "EtcdSnapshot", "RemoteShell", "RunEngine", "YAMLParser", crypto,
             ],
-            swiftSettings: strict,
+            swiftSettings: small,
             plugins: ["EmbedFiles"]
         ),
         .plugin(name: "EmbedFiles", capability: .buildTool()),
         library("EtcdSnapshot", [crypto]),
         library("Manifests", ["ClusterModel", "LocalFiles", "RunEngine", "YAMLParser", crypto, system]),
-        library("YAMLParser", [.product(name: "Yams", package: "Yams")]),
+        .systemLibrary(name: "CLibYAML", pkgConfig: "yaml-0.1", providers: [.apt(["libyaml-dev"])]),
+        library("YAMLParser", ["CLibYAML"]),
 
         // Engine
         .systemLibrary(name: "CLibCrypto", pkgConfig: "libcrypto", providers: [.apt(["libssl-dev"])]),
@@ -139,6 +151,8 @@ let package = Package(
             [
                 "CLibSSH2", "ClusterModel", "LocalFiles", "RemoteShell", crypto, logging, nioCore,
                 nioPosix, system,
+                // Only NIO imports it, but SwiftPM warns of a package that no target names.
+                .product(name: "Atomics", package: "swift-atomics"),
             ]
         ),
 

@@ -2,6 +2,9 @@
 #define ROLLBOOK_CLIBSSH2_SHIM_H
 
 #include <libssh2.h>
+/* The libraries that libssh2 uses, for their versions. */
+#include <openssl/crypto.h>
+#include <zlib.h>
 
 /* libssh2 takes callbacks as untyped pointers; these give them their types back. */
 typedef ssize_t (*rollbook_ssh2_receive)(libssh2_socket_t, void *, size_t, int, void **);

@@ -1,6 +1,5 @@
 package import ClusterModel
 package import ClusterSteps
-import Mustache
 
 /// The first page of a bundle: the verdict, each host's first error, and one timeline of all hosts.
 package struct BundlePage {
@@ -47,11 +46,7 @@ package struct BundlePage {
 
     /// - Throws: only if the built-in template cannot be read.
     package var html: String {
-        get throws {
-            _ = PageContentType.registration
-            return try MustacheTemplate(string: String(decoding: PackageResources.bundle_mustache, as: UTF8.self))
-                .render(fields)
-        }
+        get throws { try PageTemplate(PackageResources.bundle_mustache).render(fields) }
     }
 
     private var fields: Fields {

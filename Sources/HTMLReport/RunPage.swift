@@ -1,11 +1,7 @@
 import ClusterModel
 import ClusterSteps
 import Journal
-import Mustache
 package import RunEngine
-
-/// What the template sees: names and values; a value that is absent is `false`, never missing.
-typealias Fields = [String: any Sendable]
 
 /// One run as one self-contained page: no network, no script, every text from outside escaped.
 ///
@@ -28,11 +24,8 @@ package struct RunPage {
     /// - Throws: only if the built-in template cannot be read.
     package var html: String {
         get throws {
-            _ = PageContentType.registration
-            var library = MustacheLibrary()
-            try library.register(Self.text(PackageResources.step_mustache), named: "step")
-            try library.register(Self.text(PackageResources.page_mustache), named: "page")
-            return library.render(fields, withTemplate: "page") ?? ""
+            let step = try PageTemplate(PackageResources.step_mustache)
+            return try PageTemplate(PackageResources.page_mustache, including: ["step": step]).render(fields)
         }
     }
 

@@ -1,6 +1,5 @@
-// The parser of Yams is used below its tree: the tree expands aliases, drops where a key stands, and meets nesting with
-// recursion, before anyone can refuse. The module is part of the Yams package.
-import CYaml
+// libyaml's events are used, not its tree: the tree expands aliases before anyone can refuse them.
+import CLibYAML
 
 /// What the YAML parser meets, in the order of the file.
 package enum YAMLEvent {

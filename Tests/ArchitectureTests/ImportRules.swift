@@ -17,14 +17,14 @@ struct ImportRules {
             "BackupStore", "ClusterModel", "Cryptography", "EtcdSnapshot", "RemoteShell", "RunEngine", "YAMLParser",
         ],
         "Manifests": ["ClusterModel", "LocalFiles", "RunEngine", "YAMLParser", "Cryptography", "SystemPackage"],
-        "YAMLParser": ["CYaml"],
+        "YAMLParser": ["CLibYAML"],
         "SSHTransport": [
             "CLibSSH2", "ClusterModel", "LocalFiles", "RemoteShell", "Cryptography", "Logging",
             "NIOConcurrencyHelpers",
             "NIOCore",
             "NIOPosix", "SystemPackage",
         ],
-        "HTMLReport": ["BackupStore", "ClusterModel", "ClusterSteps", "Journal", "RunEngine", "Mustache"],
+        "HTMLReport": ["BackupStore", "ClusterModel", "ClusterSteps", "Journal", "RunEngine"],
         "RollbookCLI": [
             "BackupStore", "ClusterModel", "LocalFiles", "ClusterSteps", "EtcdSnapshot", "HTMLReport", "Journal",
             "Manifests",

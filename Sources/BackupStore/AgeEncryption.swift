@@ -37,7 +37,7 @@ package struct AgeEncryption: Sendable {
             }
         }
         guard let program = tools.find("age") else {
-            throw .encryptionRefused(why: "the binary age is not installed", next: "apt-get install age")
+            throw .encryptionRefused(why: OptionalProgram.age.absence, next: tools.installCommand("age"))
         }
         let encryption = AgeEncryption(recipients: policy.recipients, program: program, deadline: deadline)
         let trial = try await ChildProcess(

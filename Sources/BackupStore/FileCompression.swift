@@ -63,9 +63,7 @@ struct PlainText {
         to target: FileDescriptor
     ) async throws(BackupError) -> String? {
         guard let identity else { return "cannot be decrypted without a key" }
-        guard let age = tools.find("age") else {
-            throw .toolMissing("the binary age is not installed", next: "apt-get install age")
-        }
+        let age = try tools.require(.age)
         try Directory.requirePrivateKey(at: identity)
         let child = ChildProcess(program: age, arguments: ["-d", "-i", identity], deadline: deadline)
         let result = try await child.run(from: source, to: target, time: time)
@@ -95,7 +93,8 @@ struct PlainText {
     func program(undoing compression: FileCompression) throws(BackupError) -> String {
         let name = compression.rawValue
         guard let program = tools.find(name) else {
-            throw .toolMissing("the binary \(name) is not installed", next: "apt-get install \(name)")
+            let why = "the binary \(name) is not installed, and this backup is compressed with it"
+            throw .toolMissing(why, next: tools.installCommand(name))
         }
         return program
     }

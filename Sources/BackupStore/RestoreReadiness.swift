@@ -53,7 +53,7 @@ extension BackupStore {
             try await EtcdChoice(shelf: programs, manifest: manifest, purpose: .makingData, tools: tools, time: time)
                 .requireStartable()
             runbook = "objects-restore"
-            try tools.require("curl")
+            try tools.require(.curl)
             let architecture = manifest.apiServer?.architecture ?? ToolPath.ownArchitecture
             try await UnpackedPrograms.requireRunnable(architecture: architecture, tools: tools, time: time)
             return nil

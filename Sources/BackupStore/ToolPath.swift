@@ -14,13 +14,6 @@ package struct ToolPath: Sendable, Hashable {
         directories.lazy.compactMap { Self.executable(name, in: $0) }.first
     }
 
-    /// Refuses unless the binary is installed; its Debian package must have the same name.
-    package func require(_ name: String) throws(BackupError) {
-        if find(name) == nil {
-            throw .toolMissing("the binary \(name) is not installed", next: "apt-get install \(name)")
-        }
-    }
-
     static func executable(_ name: String, in directory: String) -> String? {
         let path = directory + "/" + name
         return Directory.isExecutableFile(path) ? path : nil

@@ -17,9 +17,7 @@ extension BackupStore {
         progress: (_ path: String, _ bytes: Int64) -> Void
     ) async throws(BackupError) -> PublishedBackup {
         try Directory.requirePrivateKey(at: identity)
-        guard let age = tools.find("age") else {
-            throw .toolMissing("the binary age is not installed", next: "apt-get install age")
-        }
+        let age = try tools.require(.age)
         let needed = record.files.reduce(64 << 20) { $0 + $1.stored.bytes }
         let free = try folder.freeBytes()
         guard free >= needed else { throw .noSpace(path: folder.path, needed: needed, free: free) }

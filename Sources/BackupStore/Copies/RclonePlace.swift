@@ -19,9 +19,7 @@ package struct RclonePlace: CopyPlace {
         environment: [String: String] = [:],
         time: any TimeSource
     ) throws(BackupError) {
-        guard let program = tools.find("rclone") else {
-            throw .toolMissing("the binary rclone is not installed", next: "apt-get install rclone")
-        }
+        let program = try tools.require(.rclone)
         do throws(BackupError) { try Directory.requirePrivateKey(at: configuration) } catch .noIdentity {
             throw .toolMissing(
                 "rclone's configuration \(configuration) does not exist",

@@ -65,7 +65,7 @@ extension ToolPath {
         if let qemu = find("qemu-\(architecture)") ?? find("qemu-\(architecture)-static") { return [qemu] }
         throw .toolMissing(
             "the cluster's binaries are for \(architecture), this machine is \(Self.ownArchitecture), and QEMU is not installed",
-            next: "apt-get install qemu-user"
+            next: installCommand("qemu-user")
         )
     }
 }

@@ -29,7 +29,7 @@ package final class WorkroomDoor: Sendable {
         _ access: SnapshotAccess,
         _ work: @escaping @Sendable (WorkroomDoor) async throws -> Value
     ) async throws(BackupError) -> Value {
-        try access.tools.require("socat")
+        try access.tools.require(.socat)
         let staged = try store.beginStaging(scratch)
         defer { try? staged.discard() }
         let folder = staged.directory

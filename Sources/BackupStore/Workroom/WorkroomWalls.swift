@@ -87,7 +87,7 @@ struct WorkroomWalls: Sendable {
         if let program = tools.find("bwrap") { return program }
         throw .toolMissing(
             "the cluster's own binaries run here only in isolation, and bubblewrap is not installed",
-            next: "apt-get install bubblewrap"
+            next: tools.installCommand("bubblewrap")
         )
     }
 

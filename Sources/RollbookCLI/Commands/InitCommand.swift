@@ -58,13 +58,14 @@ struct InitCommand: AsyncParsableCommand {
 
         var found = try await discover(address, login, hosts)
         if let id { found.draft.id = id }
-        _ = try hosts.inventory(of: found.draft)
+        let inventory = try hosts.inventory(of: found.draft)
         let file = output ?? "\(finder.ownFolder)/\(found.draft.id).yaml"
         let comment = "Made by `rollbook init` from \(address). After an edit: rollbook inventory check"
         try write(InventoryText(found.draft, comment: comment).text, to: surroundings.absolute(file))
 
         let needsFlag = (try? finder.find(nil)).map(surroundings.absolute) != surroundings.absolute(file)
         Terminal.answer(DiscoveryView(found: found, file: file, needsFlag: needsFlag).text)
+        LocalProgramCheck(for: inventory.cluster, in: surroundings.etcdTools).warn()
         if !found.problems.isEmpty { throw CommandEnding(code: .partial) }
     }
 

@@ -31,6 +31,7 @@ struct InventoryCheckCommand: ParsableCommand {
         for path in paths {
             do {
                 let inventory = try ClusterContext.loadInventory(path, surroundings)
+                LocalProgramCheck(for: inventory.cluster, in: surroundings.etcdTools).warn()
                 let hosts = inventory.cluster.hosts
                 let counts = Role.allCases.compactMap { role in
                     let count = hosts.count { $0.has(role) }

@@ -21,6 +21,8 @@ struct VersionCommand: ParsableCommand {
             ("plan", Plan.formatVersion), ("journal", 1), ("backup", Manifest.currentFormat), ("commandFrame", 1),
             ("inventory", 1), ("runbook", 1),
         ]
+        let tools = try Surroundings.current().etcdTools
+        let missing = OptionalProgram.allCases.filter { !tools.has($0) }
         if format == .json {
             return try JSONAnswer.print(
                 .object([
@@ -28,6 +30,7 @@ struct VersionCommand: ParsableCommand {
                     "commit": Version.commit.map { .string($0) } ?? .null,
                     "libraries": .object(libraries.reduce(into: [:]) { $0[$1.0] = .string($1.1) }),
                     "formats": .object(formats.reduce(into: [:]) { $0[$1.0] = .integer(Int64($1.1)) }),
+                    "missingPrograms": .array(missing.map { .string($0.rawValue) }),
                 ])
             )
         }
@@ -35,6 +38,7 @@ struct VersionCommand: ParsableCommand {
         Terminal.answer("  commit \(Version.commit ?? "unknown: built outside of git")")
         for (name, version) in libraries { Terminal.answer("  \(name) \(version)") }
         Terminal.answer("  formats: " + formats.map { "\($0.0) \($0.1)" }.joined(separator: ", "))
+        for program in missing { Terminal.answer("  not installed: \(program.rawValue), for \(program.use)") }
     }
 
     private static var swift: String {

@@ -43,6 +43,7 @@ struct JobConditions {
             return found + ["there is no inventory \(inventory) here, so the job's inputs were not checked"]
         }
         return found + [aboutAgent(cluster), aboutVariables(cluster), aboutPath, aboutShare].compactMap(\.self)
+            + LocalProgramCheck(for: cluster, in: surroundings.etcdTools).warnings
     }
 
     private func aboutAgent(_ cluster: Cluster) -> String? {

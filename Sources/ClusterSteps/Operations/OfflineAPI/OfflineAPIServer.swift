@@ -45,7 +45,7 @@ package struct OfflineAPIServer {
         door: WorkroomDoor? = nil,
         _ work: @escaping @Sendable (OfflineAPIServer) async throws -> Value
     ) async throws -> Value {
-        try access.tools.require("curl")
+        try access.tools.require(.curl)
         let settings = try await ArchivedAPIServer.all(in: id, of: store, access)[0]
         return try await LiveBackup.open(id, in: store, access, door: door) { backup in
             try await work(try await OfflineAPIServer(on: backup, settings, withSecrets: withSecrets))

@@ -32,7 +32,7 @@ package struct ReadTest: Sendable, Hashable {
         in store: BackupStore,
         _ access: SnapshotAccess
     ) async throws -> ReadTest {
-        try access.tools.require("curl")
+        try access.tools.require(.curl)
         return try await LiveBackup.open(id, in: store, access) { try await run(on: $0, server) }
     }
 

@@ -104,7 +104,7 @@ struct BootSettingsTests {
         let live = wanted.map { "\($0) \($0.hasPrefix("net.ipv6") ? 0 : 1)" }
         let files = wanted.map { "/etc/sysctl.d/k8s.conf \($0) = 1" }
         let text =
-            "[live]\n\(live.joined(separator: "\n"))\n[files]\n\(files.joined(separator: "\n"))\n[advertised]\n\(advertised)\n[end]\n"
+            "[live]\n\(live.joined(separator: "\n"))\n[files]\n\(files.joined(separator: "\n"))\n[manual]\n[loader]\n[advertised]\n\(advertised)\n[end]\n"
         trial.hosts["worker1"].answers[SysctlState(in: trial.cluster).command] = CommandResult(text: text)
         let facts = FactCache(cluster: trial.cluster, connections: trial.hosts, parallel: 1)
         let host = try #require(trial.cluster.hosts.first)

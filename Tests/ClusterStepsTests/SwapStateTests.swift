@@ -10,7 +10,7 @@ import Testing
 struct SwapStateTests {
     /// A host without swap, but for these sections of its answer.
     private func state(_ sections: [String: String]) throws -> SwapState.Value {
-        let names = ["active", "target", "fstab", "units", "masked", "zram", "agent", "kubelet", "end"]
+        let names = ["active", "target", "fstab", "units", "masked", "zram", "agent", "scripts", "kubelet", "end"]
         let text = names.map { "[\($0)]\n\(sections[$0] ?? "")\n" }.joined()
         return try SwapState().parse(ProbeBatch.Answer(exitCode: 0, output: Array(text.utf8)))
     }

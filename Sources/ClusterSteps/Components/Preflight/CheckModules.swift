@@ -23,8 +23,28 @@ struct CheckModules: FixingCheck {
                 remedy: "install the modules of the running kernel, or boot one that has them"
             )
         }
+        let blocks = kernel.blocks ?? []
+        // containerd's unit loads overlay with modprobe, which a blacklist does not stop.
+        func isHarmless(_ block: ModuleBlock) -> Bool {
+            block.kind == .blacklist && block.module == "overlay" && !absent.contains("overlay")
+        }
+        let harmful = blocks.filter { !isHarmless($0) }
+        guard harmful.isEmpty else {
+            return .fail(
+                harmful.map(\.finding).joined(separator: "; "),
+                remedy: harmful.map(\.remedy).joined(separator: "; ") + "; then \(Self.fixing(host))"
+            )
+        }
+        if !absent.isEmpty, kernel.isLoadingDisabled == true {
+            return .fail(
+                "\(absent.joined(separator: ", ")) cannot be loaded until the next boot: kernel.modules_disabled is 1",
+                remedy:
+                    "write the lines \(KernelModules.wanted.joined(separator: " and ")) into \(Self.file), and reboot"
+            )
+        }
         let forgotten = KernelModules.wanted.filter { !kernel.builtIn.contains($0) && !kernel.atBoot.contains($0) }
         guard !absent.isEmpty || !forgotten.isEmpty else {
+            if let block = blocks.first { return .warn(block.finding, remedy: block.remedy) }
             return .ok("\(KernelModules.wanted.joined(separator: ", ")) are there, and will be after the next boot")
         }
         var changes: [PlannedChange] = []
@@ -55,49 +75,4 @@ struct CheckModules: FixingCheck {
 
     private static let file = "/etc/modules-load.d/90-rollbook.conf"
 
-}
-
-/// Which of the wanted kernel features a host has.
-struct KernelModules: Fact {
-    static let name = "host.kernel-modules"
-    static let wanted = ["overlay", "br_netfilter"]
-
-    init() {}
-
-    struct Value: Codable, Sendable, Hashable {
-        let release: String
-        /// Loaded, built in, or shown by the kernel in another way.
-        let present: [String]
-        /// Part of the kernel, so nothing has to be loaded at boot.
-        let builtIn: [String]
-        /// A file for them exists.
-        let loadable: [String]
-        /// Named in a file of modules-load.d that counts.
-        let atBoot: [String]
-    }
-
-    var command: RemoteCommand {
-        RemoteCommand(
-            Script.kernelModules,
-            as: .root
-        )
-    }
-
-    func parse(_ answer: ProbeBatch.Answer) throws -> Value {
-        let output = try SectionedOutput(complete: answer)
-        func words(_ section: String) throws -> Set<String> {
-            Set(try output.rows(section).compactMap(\.first).map { $0.replacing("-", with: "_") })
-        }
-        let (loaded, features, builtIn) = (try words("loaded"), try words("features"), try words("builtin"))
-        // A feature without a loaded module of that name is part of the kernel itself.
-        let inherent = builtIn.union(features.subtracting(loaded))
-        let (loadable, boot) = (try words("loadable"), try words("boot"))
-        return Value(
-            release: try output.line("release"),
-            present: Self.wanted.filter { loaded.contains($0) || inherent.contains($0) },
-            builtIn: Self.wanted.filter(inherent.contains),
-            loadable: Self.wanted.filter { loadable.contains($0) || inherent.contains($0) },
-            atBoot: Self.wanted.filter(boot.contains)
-        )
-    }
 }

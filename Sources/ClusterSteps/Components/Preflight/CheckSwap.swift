@@ -24,6 +24,12 @@ struct CheckSwap: FixingCheck {
                 remedy: "take the load off \(host.name) first (kubectl drain), then \(Self.fixing(host))"
             )
         }
+        if let scripts = state.scripts?.joined(separator: ", ") {
+            return .fail(
+                "swapon is called in \(scripts), so swap would come back",
+                remedy: "remove swapon from \(scripts); then \(Self.fixing(host))"
+            )
+        }
         let changes = Self.changes(for: state)
         guard !changes.isEmpty else { return .ok("no swap, and nothing that would turn it on") }
         let now = state.active.isEmpty ? "swap is off" : "swap is on (\(state.active.joined(separator: ", ")))"

@@ -39,6 +39,12 @@ struct CheckSysctl: FixingCheck {
             }
             return .fail("the kernel has no \(missing.joined(separator: ", "))", remedy: Self.remedy(missing))
         }
+        if state.isLoaderMasked == true {
+            return .fail(
+                "systemd-sysctl.service is masked, so no kernel setting is applied at boot",
+                remedy: "systemctl unmask systemd-sysctl.service; then \(Self.fixing(host))"
+            )
+        }
         let live = wanted.filter { state.live[$0.name] != "1" }
         let now = BootSettings(state.files)
         let fixed = now.adding(wanted.flatMap(\.names))
@@ -57,7 +63,14 @@ struct CheckSysctl: FixingCheck {
                 )
             }
         }
-        guard !live.isEmpty || !boot.isEmpty else { return .ok("all set, now and after the next boot") }
+        guard !live.isEmpty || !boot.isEmpty else {
+            guard let line = state.manual?.first else { return .ok("all set, now and after the next boot") }
+            // Unlike the boot, these two commands read that file last.
+            return .warn(
+                "\(line.file) sets \(line.key) = \(line.value ?? ""), which the next `sysctl --system` or `sysctl -p` applies",
+                remedy: "set \(line.key) to 1 in \(line.file), or remove that line"
+            )
+        }
         let finding = (live.map { "\($0.name) = \(state.live[$0.name] ?? "")" } + boot.map { String($0.dropFirst(2)) })
             .joined(separator: "; ")
         let turnsForwardingOn =
@@ -108,6 +121,10 @@ struct SysctlState: Fact {
         let files: [BootSettings.Line]
         /// Interfaces whose IPv6 default route is lost when the host begins to forward.
         let advertised: [String]
+        /// Lines of `/etc/sysctl.conf` that turn one of these settings off; nil for none.
+        let manual: [BootSettings.Line]?
+        /// True if systemd-sysctl is masked; else nil.
+        let isLoaderMasked: Bool?
     }
 
     var command: RemoteCommand {
@@ -125,10 +142,16 @@ struct SysctlState: Fact {
             guard let space = line.firstIndex(of: " ") else { return nil }
             return BootSettings.Line(line[line.index(after: space)...], in: String(line[..<space]))
         }
+        let written = BootSettings(
+            try output.lines("manual").compactMap { BootSettings.Line($0[...], in: "/etc/sysctl.conf") }
+        )
+        let manual = switches.compactMap(written.last).filter { $0.value != "1" }
         return Value(
             live: live,
             files: files.filter { line in switches.contains { $0.names.contains(where: line.matches) } },
-            advertised: try output.lines("advertised")
+            advertised: try output.lines("advertised"),
+            manual: manual.isEmpty ? nil : manual,
+            isLoaderMasked: try output.line("loader").hasPrefix("masked") ? true : nil
         )
     }
 }

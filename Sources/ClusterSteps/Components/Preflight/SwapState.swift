@@ -67,6 +67,8 @@ struct SwapState: Fact {
         let units: [Unit]
         /// Configuration of Azure's agent, where it makes swap at boot.
         let agent: String?
+        /// rc.local and cron files that call `swapon`; nil for none.
+        let scripts: [String]?
         let kubeletAllowsSwap: Bool
         /// Nil where the host does not report it, and in what a plan relies on: it changes all the time.
         var memory: Memory?
@@ -103,11 +105,13 @@ struct SwapState: Fact {
             units.removeAll { $0.name == unit }
             if !masked.contains(unit) { units.append(Unit(unit, .zram, source: file)) }
         }
+        let scripts = try output.lines("scripts")
         return Value(
             active: try output.lines("active"),
             fstab: isTargetMasked ? [] : try output.lines("fstab"),
             units: units.filter { !isTargetMasked || !$0.name.hasSuffix(".swap") },
             agent: try output.lines("agent").first,
+            scripts: scripts.isEmpty ? nil : scripts,
             kubeletAllowsSwap: Self.allowsSwap(try output.lines("kubelet")),
             memory: memory.count == 2 ? Memory(swapped: memory[1] << 10, available: memory[0] << 10) : nil
         )

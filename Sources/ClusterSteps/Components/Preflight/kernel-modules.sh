@@ -16,4 +16,19 @@ for f in $(ls /etc/modules-load.d /run/modules-load.d /usr/local/lib/modules-loa
     done
 done
 [ -r /etc/modules ] && grep -v "^[[:space:]]*#" /etc/modules
+echo '[depends]'
+# modules.dep has a module's file, a colon, and the files of all that it needs, also indirectly.
+grep -sE '^[^ ]*/(overlay|br_netfilter)\.ko[^ ]*:' "/lib/modules/$(uname -r)/modules.dep" | sed -E 's#[^ ]*/([^ /]*)\.ko[^ ]*#\1#g'
+echo '[rules]'
+for f in $(ls /etc/modprobe.d /run/modprobe.d /usr/local/lib/modprobe.d /usr/lib/modprobe.d /lib/modprobe.d 2>/dev/null |
+    grep '\.conf$' | sort -u); do
+    for d in /etc /run /usr/local/lib /usr/lib /lib; do
+        [ -e "$d/modprobe.d/$f" ] || continue
+        awk '$1 == "install" || $1 == "blacklist" || $1 == "alias" { print FILENAME, $0 }' "$d/modprobe.d/$f"
+        break
+    done
+done
+echo '[command-line]'; tr ' ' '\n' </proc/cmdline | grep blacklist=
+echo '[disabled]'; cat /proc/sys/kernel/modules_disabled 2>/dev/null
+echo '[loader]'; systemctl is-enabled systemd-modules-load.service 2>/dev/null
 echo '[end]'

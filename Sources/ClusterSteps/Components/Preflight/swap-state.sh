@@ -33,6 +33,15 @@ for file in /etc/systemd/zram-generator.conf /usr/local/lib/systemd/zram-generat
     [ ! -e "$file" ] || { echo "file $file"; sed 's/^/line /' "$file"; }
 done
 echo '[agent]'; grep -ls '^ResourceDisk.EnableSwap=y' /etc/waagent.conf
+# Without a device, swapon only lists swap, or turns on what fstab has.
+echo '[scripts]'
+for file in /etc/rc.local /etc/rc.d/rc.local /etc/crontab /etc/cron.d/* /var/spool/cron/crontabs/root /var/spool/cron/root; do
+    case $file in
+    */rc.local) [ -x "$file" ] || continue ;;
+    *.dpkg-* | *.rpm* | *~) continue ;;
+    esac
+    grep -qsE "^[^#]*swapon([[:space:]]+(-[^[:space:]]+|[0-9]+))*[[:space:]]+([/\$\"']|(PART)?(LABEL|UUID)=|-[LU])" "$file" && readlink -f "$file"
+done | sort -u
 echo '[kubelet]'
 kubelet_setting failSwapOn | sed 's/^/failSwapOn: /'
 all_kubelet_lines | grep -oE -- '--fail-swap-on(=[A-Za-z0-9]+)?' | tail -n 1

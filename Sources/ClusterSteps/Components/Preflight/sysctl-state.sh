@@ -21,6 +21,8 @@ if systemctl is-enabled --quiet systemd-networkd 2>/dev/null; then
             sed -e 's/= \(yes\|true\|on\)$/= 1/' -e 's/= \(no\|false\|off\)$/= 0/'
     done
 fi
+echo '[manual]'; grep -sE 'forward|bridge' /etc/sysctl.conf
+echo '[loader]'; systemctl is-enabled systemd-sysctl.service 2>/dev/null
 echo '[advertised]'
 ip -6 route show default proto ra 2>/dev/null | sed -n 's/.* dev \([^ ]*\).*/\1/p' | sort -u | while read -r link; do
     [ "$(cat "/proc/sys/net/ipv6/conf/$link/accept_ra" 2>/dev/null)" = 2 ] || echo "$link"

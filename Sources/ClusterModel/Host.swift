@@ -103,6 +103,8 @@ package struct SSHSettings: Sendable, Hashable {
     package var become: Become
     /// Limit for TCP connect, and again for handshake and login.
     package var connectTimeout: Duration
+    /// Multiplies the timeouts of what Rollbook reads on this host.
+    package var timeoutFactor: Int
 
     package init(
         address: String,
@@ -115,7 +117,8 @@ package struct SSHSettings: Sendable, Hashable {
         jump: [JumpHop] = [],
         proxyCommand: String? = nil,
         become: Become = .no,
-        connectTimeout: Duration = .seconds(10)
+        connectTimeout: Duration = .seconds(10),
+        timeoutFactor: Int = 1
     ) {
         self.address = address
         self.port = port
@@ -128,6 +131,7 @@ package struct SSHSettings: Sendable, Hashable {
         self.proxyCommand = proxyCommand
         self.become = become
         self.connectTimeout = connectTimeout
+        self.timeoutFactor = timeoutFactor
     }
 }
 

@@ -61,7 +61,7 @@ extension SSHIdentity: Codable {
 extension SSHSettings: Codable {
     private enum Field: String, CodingKey {
         case address, port, user, identities, identityAgent, knownHosts, hostKeyAlias, jump, proxyCommand, become
-        case connectTimeoutMs
+        case connectTimeoutMs, timeoutFactor
     }
 
     package init(from decoder: any Decoder) throws {
@@ -77,8 +77,12 @@ extension SSHSettings: Codable {
             jump: try fields.decode([JumpHop].self, forKey: .jump),
             proxyCommand: try fields.decodeIfPresent(String.self, forKey: .proxyCommand),
             become: try fields.decode(Become.self, forKey: .become),
-            connectTimeout: .milliseconds(try fields.decode(Int64.self, forKey: .connectTimeoutMs))
+            connectTimeout: .milliseconds(try fields.decode(Int64.self, forKey: .connectTimeoutMs)),
+            timeoutFactor: try fields.decodeIfPresent(Int.self, forKey: .timeoutFactor) ?? 1
         )
+        guard TimeoutFactor.range.contains(timeoutFactor) else {
+            throw DecodingError.dataCorruptedError(forKey: .timeoutFactor, in: fields, debugDescription: "out of range")
+        }
     }
 
     package func encode(to encoder: any Encoder) throws {
@@ -94,6 +98,7 @@ extension SSHSettings: Codable {
         try fields.encodeIfPresent(proxyCommand, forKey: .proxyCommand)
         try fields.encode(become, forKey: .become)
         try fields.encode(connectTimeout.milliseconds, forKey: .connectTimeoutMs)
+        if timeoutFactor != 1 { try fields.encode(timeoutFactor, forKey: .timeoutFactor) }
     }
 }
 

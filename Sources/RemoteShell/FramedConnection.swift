@@ -6,6 +6,7 @@ package struct FramedConnection: HostConnection {
     private let transport: any ExecTransport
     private let become: Become
     private let password: Secret?
+    private let timeoutFactor: Int
     private let makeNonce: @Sendable () -> String
 
     /// Frames the commands of one transport.
@@ -15,11 +16,13 @@ package struct FramedConnection: HostConnection {
         _ transport: any ExecTransport,
         become: Become,
         password: Secret? = nil,
+        timeoutFactor: Int = 1,
         makeNonce: @escaping @Sendable () -> String = { randomNonce() }
     ) {
         self.transport = transport
         self.become = become
         self.password = password
+        self.timeoutFactor = timeoutFactor
         self.makeNonce = makeNonce
     }
 
@@ -58,7 +61,8 @@ package struct FramedConnection: HostConnection {
         output: any ByteSink,
         limits: CommandLimits
     ) async throws(TransportError) -> (exitCode: Int, errorOutput: CapturedBytes) {
-        let frame = CommandFrame(nonce: makeNonce(), command: command, become: become)
+        let timeoutFactor = limits.isFixed ? 1 : timeoutFactor
+        let frame = CommandFrame(nonce: makeNonce(), command: command.allowing(timeoutFactor), become: become)
         let wire = frame.wire(password: password)
         let framed = FrameSink(nonce: frame.nonce, downstream: output)
         let errors = CaptureSink()
@@ -67,8 +71,8 @@ package struct FramedConnection: HostConnection {
             input: FrameSource.joining(wire.prefix, input),
             output: framed,
             errorOutput: errors,
-            deadline: limits.deadline,
-            idleLimit: limits.idle
+            deadline: limits.deadline * timeoutFactor,
+            idleLimit: limits.idle.map { $0 * timeoutFactor }
         )
         var failure: TransportError?
         do { _ = try await transport.exec(request) } catch { failure = error }
@@ -95,7 +99,9 @@ package struct FramedConnection: HostConnection {
                 said.isEmpty ? "sudo refused" : "sudo refused: \(said)",
                 next: SudoRefusal.next(after: said)
             )
-        case .unfinished:
+        case .unfinished(let rest):
+            // The last bytes show how far a slow command came; its timeout is the error, whatever the sink says.
+            if failure?.isOfSlowHost == true { try? output.write(unsafe rest.span.bytes) }
             if failure == nil, let said = framed.noise {
                 throw TransportError(
                     .noShell,

@@ -48,8 +48,11 @@ package enum CommandInput: Sendable {
 package struct CommandLimits: Sendable, Hashable {
     package let deadline: Duration
     package let idle: Duration?
+    /// Whether an operator chose the deadline, so that a slow host's factor leaves it alone.
+    package let isFixed: Bool
 
-    package init(deadline: Duration, idle: Duration? = nil) {
+    package init(deadline: Duration, idle: Duration? = nil, isFixed: Bool = false) {
+        self.isFixed = isFixed
         self.deadline = deadline
         self.idle = idle
     }

@@ -33,6 +33,24 @@ package struct RemoteCommand: Sendable, Hashable {
         self.privilege = privilege
     }
 
+    /// The same command, in whose script each `timeout SECONDS` allows `factor` times as long.
+    ///
+    /// A script multiplies other timeouts by `${timeout_factor:-1}`. A shell function and a variable do that, so it reaches
+    /// neither a changing operation nor an operator's own script: those start a new shell.
+    func allowing(_ factor: Int) -> RemoteCommand {
+        guard factor != 1 else { return self }
+        let prelude = """
+            timeout_factor=\(factor)
+            timeout() {
+                case $1 in *[!0-9]*) command timeout "$@"; return ;; esac
+                timeout_seconds=$(($1 * timeout_factor)); shift
+                command timeout "$timeout_seconds" "$@"
+            }
+
+            """
+        return RemoteCommand(joined: prelude + script, arguments, as: privilege)
+    }
+
     package var script: String {
         switch source {
         case .fixed(let text): text.description

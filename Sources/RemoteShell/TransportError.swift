@@ -45,14 +45,27 @@ package struct TransportError: Error, Sendable, Hashable, CustomStringConvertibl
         case .hostKeyUnknown, .hostKeyChanged, .hostKeyRevoked, .wrongMachine, .localFile: .security
         case .becomeRefused, .noShell: .refused
         case .localStream: .storage
-        case .deadline, .idle, .lost, .cancelled: commandMayHaveStarted ? .outcomeUnknown : .unreachable
+        case .deadline, .idle: commandMayHaveStarted ? .outcomeUnknown : .deadline
+        case .lost, .cancelled: commandMayHaveStarted ? .outcomeUnknown : .unreachable
         default: .unreachable
         }
     }
 
+    /// Whether the login worked and a command took too long; a dead link ends earlier, as `lost`, when sshd misses its keepalives.
+    package var isOfSlowHost: Bool { kind == .deadline || kind == .idle }
+
+    /// Whether the host did not answer, or not in time, so that a later attempt may work.
+    package var mayPass: Bool { isOfSlowHost || exitCode == .unreachable || exitCode == .outcomeUnknown }
+
     package var message: OperatorMessage {
-        let state = commandMayHaveStarted ? "The command may have run; its outcome is not known" : "Nothing was sent"
-        return OperatorMessage(exitCode, at: host.text, event, state: state, next: next)
+        let unchanged = isOfSlowHost ? "Nothing was changed" : "Nothing was sent"
+        return OperatorMessage(
+            exitCode,
+            at: host.text,
+            isOfSlowHost ? "the host answers over SSH, but is slow: \(event)" : event,
+            state: commandMayHaveStarted ? "The command may have run; its outcome is not known" : unchanged,
+            next: next ?? (isOfSlowHost ? TimeoutFactor.advice : nil)
+        )
     }
 
     package var description: String { message.description }

@@ -58,7 +58,7 @@ final class ExecChannel: SessionChannel {
     private func checkIdle(_ limit: Duration) {
         let rest = TimeAmount(limit) - (session.loop.now - lastActivity)
         if rest > .nanoseconds(0) { return watchIdle(limit, in: rest) }
-        abandon(.idle, "nothing came or went for \(limit.text)")
+        abandon(.idle, "the command printed nothing for \(limit.text)")
     }
 
     /// Gives the command up: answers at once, and closes the channel behind the caller's back.

@@ -89,7 +89,7 @@ extension SSHSession {
             "no algorithm in common with the server: libssh2 \(LibSSH2.version) cannot use RSA-only host keys, "
                 + "-etm MACs or AEAD ciphers (\(endpoint.text))",
             next: "on the host add an ed25519 host key (ssh-keygen -A) and allow aes128-ctr and hmac-sha2-256 in "
-                + "sshd_config; or run Rollbook with libssh2 1.11 or later",
+                + "sshd_config; or run Rollbook with libssh2 1.11 or later, as in its archive",
             isLackOfCommonAlgorithm: true
         )
     }

@@ -154,7 +154,7 @@ extension SSHSession {
         return LinkFault(
             .handshakeTimeout,
             "connected, but \(phaseText) within \(limit.text) (\(endpoint.text))",
-            next: portHint
+            next: "\(portHint); if the host is only slow, raise ssh.connectTimeout in the inventory"
         )
     }
 

@@ -106,6 +106,16 @@ struct EtcdMemberGateTests {
         #expect(silent.closed == nil)
     }
 
+    @Test("a host that is slow is not taken for a lost one")
+    func slow() async throws {
+        let member = HostName("master2")
+        let gate = try await gate("etcd.removable", ["member": .string("master2")]) { trial, etcd in
+            stop("master2")(trial, etcd)
+            trial.hosts.inject { $0.host == member && $0.kind != .connect ? .late : nil }
+        }
+        #expect(gate.closed?.code == .deadline)
+    }
+
     @Test("one that was taken off the list before is put back")
     func gone() async throws {
         let gate = try await replaceable("dead") { trial, etcd in

@@ -114,7 +114,7 @@ struct RebootHost: Step {
     }
 
     private static func isAway(_ error: TransportError) -> Bool {
-        error.kind != .cancelled && (error.exitCode == .unreachable || error.exitCode == .outcomeUnknown)
+        error.kind != .cancelled && error.mayPass
     }
 
     /// Called only if the operation's record vanished without a reboot.

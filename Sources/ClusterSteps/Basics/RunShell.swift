@@ -113,7 +113,10 @@ struct RunShell: Step {
     }
 
     private func read(_ context: StepContext) async throws -> Output {
-        let result = try await place(context).connection.run(command(script), limits: CommandLimits(deadline: timeout))
+        let result = try await place(context).connection.run(
+            command(script),
+            limits: CommandLimits(deadline: timeout, isFixed: true)
+        )
         guard result.succeeded else {
             throw OperatorMessage(
                 .stepFailed,

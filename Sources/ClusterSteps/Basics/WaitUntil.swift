@@ -55,7 +55,7 @@ struct WaitUntil: Step {
                 let failure = "it ended with \(result.exitCode)" + (reason.isEmpty ? "" : ": \(reason)")
                 problem = result.succeeded ? "it printed '\(Self.brief(answer))'" : failure
             } catch let error as TransportError
-                where error.exitCode == .unreachable || error.exitCode == .outcomeUnknown
+                where error.mayPass
             {
                 guard error.kind != .cancelled else { throw error }
                 await context.reconnect()

@@ -53,7 +53,8 @@ struct HostResolution {
             hostKeyAlias: own.hostKeyAlias ?? entry.hostKeyAlias,
             proxyCommand: entry.proxyCommand,
             become: become(own, user: user),
-            connectTimeout: own.connectTimeout ?? defaults.connectTimeout ?? .seconds(10)
+            connectTimeout: own.connectTimeout ?? defaults.connectTimeout ?? .seconds(10),
+            timeoutFactor: own.timeoutFactor ?? defaults.timeoutFactor ?? 1
         )
     }
 

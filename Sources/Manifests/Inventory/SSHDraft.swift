@@ -16,6 +16,7 @@ struct SSHDraft {
     var become: Located<BecomeWord>?
     var becomePasswordFile: String?
     var connectTimeout: Duration?
+    var timeoutFactor: Int?
     var hostKeyAlias: String?
 
     init() {}
@@ -69,6 +70,7 @@ struct SSHDraft {
             )
         }
         connectTimeout = section.duration("connectTimeout", in: .seconds(1)...(.seconds(300)))?.value
+        timeoutFactor = section.integer("timeoutFactor", in: TimeoutFactor.range)?.value
         if isHost, let alias = section.string("hostKeyAlias") {
             if isDNSName(alias.value) || IPAddress(alias.value) != nil {
                 hostKeyAlias = alias.value
@@ -87,7 +89,7 @@ extension SSHDraft {
             user?.value, port.map { String($0.value) }, identityFiles?.joined(separator: "\n"), passphraseFile,
             agent.map { "\($0)" }, knownHosts?.joined(separator: "\n"),
             jump?.map(\.value).joined(separator: "\n"), become?.value.rawValue, becomePasswordFile,
-            connectTimeout.map { "\($0)" }, hostKeyAlias,
+            connectTimeout.map { "\($0)" }, timeoutFactor.map { "\($0)" }, hostKeyAlias,
         ]
     }
 

@@ -126,6 +126,11 @@ enum InventorySchema {
         SchemaField("become", words(BecomeWord.self), "How to become root."),
         SchemaField("becomePasswordFile", .text, "Contains the password for sudo."),
         SchemaField("connectTimeout", .duration, "Timeout for connecting, and again for login; by default 10s."),
+        SchemaField(
+            "timeoutFactor",
+            .number(TimeoutFactor.range),
+            "Multiplies the timeouts of what Rollbook reads on a slow host; by default 1."
+        ),
     ]
 
     static let paths = [

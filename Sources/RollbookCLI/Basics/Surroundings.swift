@@ -58,6 +58,21 @@ struct Surroundings: Sendable {
         return home + "/.local/state/rollbook"
     }
 
+    /// The factor that the environment sets for all hosts; nil if it sets none.
+    func timeoutFactor() throws(OperatorMessage) -> Int? {
+        guard let text = environment[TimeoutFactor.variable], !text.isEmpty else { return nil }
+        let range = TimeoutFactor.range
+        guard let factor = Int(text), range.contains(factor) else {
+            throw OperatorMessage(
+                .usage,
+                at: TimeoutFactor.variable,
+                "'\(text)' is not a whole number from \(range.lowerBound) to \(range.upperBound)",
+                next: "set it to a number such as 4, or unset it"
+            )
+        }
+        return factor
+    }
+
     func absolute(_ path: String) -> String { path.hasPrefix("/") ? path : workingDirectory + "/" + path }
 
     private static func account(_ id: uid_t) -> (name: String?, home: String?) {

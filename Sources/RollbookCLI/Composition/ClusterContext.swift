@@ -35,10 +35,14 @@ struct ClusterContext: Sendable {
         for path in copies where !files.contains(path) { files.append(path) }
         hostKeys = try KnownHostsStore(paths: files)
         for warning in hostKeys.diagnostics { Terminal.error(warning.rendered) }
-        connections = Self.connections(hostKeys, surroundings, parallel: parallel)
+        connections = try Self.connections(hostKeys, surroundings, parallel: parallel)
     }
 
-    static func connections(_ keys: KnownHostsStore, _ surroundings: Surroundings, parallel: Int) -> SSHConnections {
+    static func connections(
+        _ keys: KnownHostsStore,
+        _ surroundings: Surroundings,
+        parallel: Int
+    ) throws -> SSHConnections {
         var logger = Logger(label: "rollbook.ssh") { _ in SwiftLogNoOpLogHandler() }
         logger.logLevel = .critical
         let options = SSHOptions(
@@ -46,7 +50,10 @@ struct ClusterContext: Sendable {
             agentSocketPath: surroundings.environment["SSH_AUTH_SOCK"].flatMap { $0.isEmpty ? nil : $0 },
             environment: surroundings.environment
         )
-        return SSHConnections(SSHTransport(options: options, hostKeys: keys, logger: logger))
+        return SSHConnections(
+            SSHTransport(options: options, hostKeys: keys, logger: logger),
+            timeoutFactor: try surroundings.timeoutFactor()
+        )
     }
 
     static func loadInventory(_ path: String, _ surroundings: Surroundings) throws -> Inventory {

@@ -8,8 +8,13 @@ import SSHTransport
 struct SSHConnections: HostConnections {
     private let transport: SSHTransport
     private let passwords = PasswordFiles()
+    /// Nil leaves each host its own.
+    private let timeoutFactor: Int?
 
-    init(_ transport: SSHTransport) { self.transport = transport }
+    init(_ transport: SSHTransport, timeoutFactor: Int?) {
+        self.transport = transport
+        self.timeoutFactor = timeoutFactor
+    }
 
     var executor: (any TaskExecutor)? { transport.executor }
 
@@ -18,7 +23,12 @@ struct SSHConnections: HostConnections {
         if case .sudoWithPassword(let file) = host.ssh.become {
             password = try await passwords.password(in: file, for: host.name)
         }
-        return FramedConnection(try await transport.connect(to: host), become: host.ssh.become, password: password)
+        return FramedConnection(
+            try await transport.connect(to: host),
+            become: host.ssh.become,
+            password: password,
+            timeoutFactor: timeoutFactor ?? host.ssh.timeoutFactor
+        )
     }
 
     /// Does nothing, because the transport drops lost connections automatically.

@@ -24,6 +24,7 @@ enum ManualText {
     static let environment: [(String, String)] = [
         ("ROLLBOOK_INVENTORY", "The inventory file, if --inventory is not given."),
         ("ROLLBOOK_STATE_DIR", "The folder of runs, locks and backups, if --state-dir is not given."),
+        ("ROLLBOOK_TIMEOUT_FACTOR", "Allows all hosts this many times the usual time, in place of ssh.timeoutFactor."),
         ("NO_COLOR", "If not empty: no colours, and plain progress unless --progress live is given."),
         ("TERM", "If dumb or not set: plain progress."),
         ("SSH_AUTH_SOCK", "The ssh-agent whose keys are offered to hosts."),

@@ -8,6 +8,8 @@ package protocol Fact: Sendable, Hashable {
     associatedtype Value: Codable & Sendable & Hashable
     /// Permanent dotted name, used in plans and messages.
     static var name: String { get }
+    /// Whether `parse` accounts for programs that ran into their timeout; by default such a fact counts as not read.
+    static var reportsSlowPrograms: Bool { get }
     /// Read-only.
     var command: RemoteCommand { get }
     /// Pure; tested on recorded outputs. Errors are for people: say what was expected.
@@ -19,6 +21,8 @@ package protocol Fact: Sendable, Hashable {
 }
 
 extension Fact {
+    package static var reportsSlowPrograms: Bool { false }
+
     package func bound(_ value: Value) throws -> JSONValue? { try JSONValue(encoding: value) }
 }
 

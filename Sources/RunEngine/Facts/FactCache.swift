@@ -82,7 +82,9 @@ package actor FactCache {
     func value<F: Fact>(of fact: F, on host: HostName) async throws -> F.Value {
         let request = FactRequest(fact, on: host)
         if let known = values[request], known.fact as? F == fact, let value = known.value as? F.Value { return value }
-        let value = try fact.parse(try await answer(to: request))
+        let answer = try await answer(to: request)
+        if !F.reportsSlowPrograms, let slow = answer.slowPrograms.first { throw slow.message }
+        let value = try fact.parse(answer)
         values[request] = (fact, value)
         return value
     }
@@ -136,7 +138,13 @@ package actor FactCache {
         let output = CollectingSink(limit: longestAnswer, time: time)
         // Take the time after connecting, because logging in may take seconds.
         let asked = time?.uptime
-        let result = try await connection.download(batch.command, to: output, limits: timeouts)
+        let result: CommandResult
+        do { result = try await connection.download(batch.command, to: output, limits: timeouts) } catch {
+            // The probes run in their order, so the first one without an answer is the slow one.
+            let answers = batch.answers(output: output.bytes, errorOutput: [])
+            guard error.isOfSlowHost, let slow = answers.firstIndex(of: nil) else { throw error }
+            throw TransportError(error.kind, host: host.name, "\(error.event), while it read \(requests[slow].name)")
+        }
         return batch.answers(output: output.bytes, errorOutput: result.errorOutput.bytes) { end in
             guard let asked, let come = output.arrival(of: end), asked <= come else { return nil }
             return asked...come

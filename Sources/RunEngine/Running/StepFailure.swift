@@ -27,7 +27,7 @@ struct StepFailure: Error {
         case let error as FactFailure:
             message = error.message.completed(place: place)
             outcomeIsUnknown = false
-            isOfLink = error.message.code == .unreachable
+            isOfLink = [.unreachable, .deadline].contains(error.message.code)
         case let error as any OperatorMessageConvertible:
             message = error.operatorMessage.completed(place: place)
             outcomeIsUnknown = false

@@ -11,6 +11,7 @@ said=$(api_server_flag secure-port); port=${said:-$port}
 case $address in *:*) address="[$address]" ;; esac
 server=https://$address:$port; named=
 request_timeout=20; [ "$limit" -ge 20 ] || request_timeout=$limit
+request_timeout=$((request_timeout * ${timeout_factor:-1}))
 conf=$kubernetes/admin.conf; own=
 if [ ! -r "$conf" ]; then
     if [ -r "$kubernetes/super-admin.conf" ]; then conf=$kubernetes/super-admin.conf

@@ -23,8 +23,8 @@ quick_get() {
     printf '%s\n' "$client_key" | {
         printf '%s\n' "$client_certificate" | {
             printf '%s\n' "$authority" |
-                curl -q --silent --fail --location --max-redirs 0 --globoff --max-time "$limit" --user-agent rollbook \
-                    --capath /dev/null --cacert /dev/stdin --cert /dev/fd/3 --key /dev/fd/4 "$server$1"
+                curl -q --silent --fail --location --max-redirs 0 --globoff --max-time "$((limit * ${timeout_factor:-1}))" \
+                    --user-agent rollbook --capath /dev/null --cacert /dev/stdin --cert /dev/fd/3 --key /dev/fd/4 "$server$1"
         } 3<&0
     } 4<&0
 }

@@ -1,4 +1,5 @@
 # Read-only: the fact `node.layout`, parsed by NodeLayout. $1 kubeadm's folder, $2 the folder of certificates.
+. Basics/time-limit.sh
 kubernetes=$1
 pki=$2
 . Access/Kubernetes/kubelet-files.sh
@@ -11,7 +12,7 @@ existing() { for path; do [ ! -e "$path" ] || echo "$path"; done; }
 # A run that has stopped a static pod keeps its manifest in another folder.
 manifest_of() { existing "$kubernetes/manifests/$1.yaml" "/var/lib/rollbook-host/parked/$1.yaml" | head -n 1; }
 server_of() { sed -n 's/^ *server: *//p' "$kubernetes/$1" 2>/dev/null | tr -d "\"'\r" | head -n 1; }
-has_unit() { [ "$(timeout 3 systemctl show --value -p LoadState "$1.service" 2>/dev/null)" = loaded ]; }
+has_unit() { [ "$(limited 10 systemctl show --value -p LoadState "$1.service" 2>/dev/null)" = loaded ]; }
 
 api_server=$(manifest_of kube-apiserver)
 echo '[static-pods]'
@@ -20,7 +21,7 @@ echo '[static-pods]'
 echo '[units]'
 for unit in etcd kube-apiserver; do ! has_unit "$unit" || echo "$unit"; done
 echo '[etcd-container]'
-etcd=$(timeout 3 systemctl show --value -p ExecStart etcd.service 2>/dev/null | sed -n 's/^{ path=\([^ ]*\) .*/\1/p' | tail -n 1)
+etcd=$(limited 10 systemctl show --value -p ExecStart etcd.service 2>/dev/null | sed -n 's/^{ path=\([^ ]*\) .*/\1/p' | tail -n 1)
 [ -z "$etcd" ] || { [ "${etcd##*/}" = etcd ] && [ "$(head -c 2 -- "$etcd")" != '#!' ]; } || echo "$etcd"
 echo '[api-server]'
 [ -z "$api_server" ] || manifest_flags "$api_server" | grep -E '^--(etcd-servers|etcd-servers-overrides|encryption-provider-config)='

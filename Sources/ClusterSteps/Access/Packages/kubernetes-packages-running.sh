@@ -2,13 +2,14 @@
 #
 # The binary is run through `/proc`, because the file on disk may be newer. If an interpreter or a wrapper runs the kubelet, the file is run
 # instead, unless it was replaced after the process started.
+. Basics/time-limit.sh
 running_version() {
-    said=$(timeout 2 "/proc/$1/exe" --version 2>/dev/null)
+    said=$(limited 10 "/proc/$1/exe" --version 2>/dev/null)
     case $said in 'Kubernetes v'*) echo "$said"; return ;; esac
     file=$(tr '\0' '\n' <"/proc/$1/cmdline" 2>/dev/null | grep -m1 '/kubelet$') || { echo "$said"; return; }
     age=$(ps -o etimes= -p "$1" 2>/dev/null | tr -d ' ')
     if [ -n "$age" ] && [ "$(stat -c %Z "$file" 2>/dev/null || date +%s)" -le "$(($(date +%s) - age + 1))" ]; then
-        timeout 2 "$file" --version 2>/dev/null
+        limited 10 "$file" --version 2>/dev/null
     else
         echo "older than $file"
     fi

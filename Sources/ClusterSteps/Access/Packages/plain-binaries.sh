@@ -3,6 +3,7 @@
 # Include it after package-queries.sh. On such a node, `binary_path NAME` prints the file, and `installed NAME` its version.
 # shellcheck disable=SC2154 # package-queries.sh sets `pm`
 # shellcheck disable=SC2317 # the including script calls `installed`
+. Basics/time-limit.sh
 . Access/Kubernetes/kubelet-unit.sh
 
 is_owned() {
@@ -18,9 +19,9 @@ is_plain_binary() { [ "$(head -c 4 -- "$1" 2>/dev/null | tail -c 3)" = ELF ] && 
 # NAME FILE
 version_of_binary() {
     case $1 in
-    kubeadm) timeout 20 "$2" version -o short ;;
-    kubelet) timeout 20 "$2" --version ;;
-    kubectl) timeout 20 "$2" version --client ;;
+    kubeadm) limited 20 "$2" version -o short ;;
+    kubelet) limited 20 "$2" --version ;;
+    kubectl) limited 20 "$2" version --client ;;
     esac 2>/dev/null | grep -Eo '[0-9]+\.[0-9]+\.[0-9]+' | head -n 1
 }
 

@@ -11,6 +11,7 @@
 # `v1.31`), and so are the repositories that were frozen in 2023.
 # shellcheck disable=SC2013,SC2086 # lists are split into words on purpose
 # shellcheck disable=SC2154 # uses variables of the script that includes it
+. Basics/time-limit.sh
 . Access/Packages/package-queries.sh
 
 time_limit=
@@ -102,8 +103,8 @@ entries_among() {
 }
 sources_of_kubeadm() {
     case $pm in
-    apt-get) timeout 4 apt-cache madison kubeadm | awk -F'|' '{ split($3, word, " "); print word[1] }' ;;
-    dnf) timeout 5 dnf -q --cacheonly "$all" repoquery --installed --qf '%{from_repo}\n' kubeadm ;;
+    apt-get) limited 20 apt-cache madison kubeadm | awk -F'|' '{ split($3, word, " "); print word[1] }' ;;
+    dnf) limited 20 dnf -q --cacheonly "$all" repoquery --installed --qf '%{from_repo}\n' kubeadm ;;
     esac 2>/dev/null | sort -u | tr '\n' ' '
 }
 # Of two entries for one minor version, callers use the first.

@@ -34,6 +34,11 @@ struct RemovableGate: Gate {
             }
         } catch  where error.message.code == .unreachable {
             // Only an unreachable host counts as lost. A different host key or an unreadable answer means that a machine is there.
+        } catch  where error.message.code == .deadline {
+            let next = "if it hangs for good, switch it off and try again; else \(TimeoutFactor.advice)"
+            return .closed(
+                OperatorMessage(.deadline, at: member, error.message.event, state: "Nothing was changed", next: next)
+            )
         } catch {
             return .closed(error.message)
         }

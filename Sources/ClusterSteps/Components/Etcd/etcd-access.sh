@@ -214,9 +214,9 @@ if [ -n "$pki" ]; then
         echo "etcd runs, but no etcdctl can be found to ask it: install etcdctl on the host" >&2
         exit 45
     fi
-    LIMIT=5s
+    LIMIT=$((5 * ${timeout_factor:-1}))s
     E() {
-        set -- "${inner:-etcdctl}" --endpoints="$url" --dial-timeout=3s --command-timeout="$LIMIT" \
+        set -- "${inner:-etcdctl}" --endpoints="$url" --dial-timeout=$((3 * ${timeout_factor:-1}))s --command-timeout="$LIMIT" \
             ${ca:+--cacert="$ca"} ${ca:+--cert="$cert"} ${ca:+--key="$key"} "$@"
         [ -z "$inner" ] || set -- nsenter -t "$pid" -m -n -r -w -- "$@"
         if [ -n "$cid" ]; then crictl exec "$cid" "$@"; else env -i PATH="$PATH" ETCDCTL_API=3 "$@"; fi

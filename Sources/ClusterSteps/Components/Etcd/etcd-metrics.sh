@@ -6,7 +6,7 @@
 address=$(flag listen-metrics-urls | tr , '\n' | sed -n 's#^http://##p' | head -n 1); address=${address:-127.0.0.1:2381}
 etcd_metrics() {
     if command -v curl >/dev/null; then
-        curl -gs --noproxy '*' --max-time 3 "http://$address/metrics" 2>/dev/null
+        curl -gs --noproxy '*' --max-time $((3 * ${timeout_factor:-1})) "http://$address/metrics" 2>/dev/null
     elif command -v bash >/dev/null; then
         # shellcheck disable=SC2016 # expanded by bash
         timeout 3 env -u BASH_ENV bash --norc -c 'exec 3<>"/dev/tcp/${0%:*}/${0##*:}" && printf "GET /metrics HTTP/1.0\r\n\r\n" >&3 && cat <&3' \

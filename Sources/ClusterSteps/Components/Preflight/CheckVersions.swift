@@ -54,13 +54,19 @@ struct CheckVersions: PreflightCheck {
             }
         }
         if !own.unclear.isEmpty {
-            verdict.notes.append("no version can be read of \(own.unclear.joined(separator: ", "))")
+            let why = own.slow.map { ": \($0.joined(separator: ", "))" } ?? ""
+            verdict.notes.append("no version can be read of \(own.unclear.joined(separator: ", "))\(why)")
         }
         let remark = all.remark
         if let first = verdict.failures.first {
             return .fail(verdict.failures.map(\.finding).joined(separator: "; ") + remark, remedy: first.remedy)
         }
-        guard verdict.notes.isEmpty else { return .warn(verdict.notes.joined(separator: "; ") + remark) }
+        guard verdict.notes.isEmpty else {
+            return .warn(
+                verdict.notes.joined(separator: "; ") + remark,
+                remedy: own.slow == nil ? nil : TimeoutFactor.advice
+            )
+        }
         let said = own.said
         return .ok((said.isEmpty ? "no Kubernetes binaries are installed yet" : said) + remark)
     }
@@ -194,73 +200,5 @@ struct CheckVersions: PreflightCheck {
                 )
             }
         }
-    }
-}
-
-/// The versions of the Kubernetes components on a host; nil for a component that is missing or reports no version.
-struct InstalledVersions: Fact {
-    static let name = "host.versions"
-    private let kubernetes: String
-
-    init(_ paths: ClusterPaths) { kubernetes = paths.kubernetes }
-
-    struct Value: Codable, Sendable, Hashable {
-        let kubelet: ProgramVersion?
-        let kubeadm: ProgramVersion?
-        let kubectl: ProgramVersion?
-        /// By the image of its manifest.
-        let apiserver: ProgramVersion?
-        /// By the image of its manifest, and without a manifest by the binary.
-        let etcd: ProgramVersion?
-        let containerd: ProgramVersion?
-        let crio: ProgramVersion?
-        /// Components that are installed but report no version.
-        let unclear: [String]
-        /// Files that compete with the manifests; nil when there are none.
-        let copies: [ManifestCopy]?
-
-        var said: String {
-            let all: [(String, ProgramVersion?)] = [
-                ("kubelet", kubelet), ("kubeadm", kubeadm), ("kubectl", kubectl), ("apiserver", apiserver),
-                ("etcd", etcd),
-                ("containerd", containerd), ("CRI-O", crio),
-            ]
-            return all.compactMap { name, version in version.map { "\(name) \($0)" } }.joined(separator: ", ")
-        }
-    }
-
-    /// `$1` is kubeadm's folder.
-    ///
-    /// Nothing is asked of a server; a binary that hangs costs a second or two.
-    var command: RemoteCommand {
-        RemoteCommand(
-            Script.installedVersions,
-            [kubernetes]
-        )
-    }
-
-    func parse(_ answer: ProbeBatch.Answer) throws -> Value {
-        let output = try SectionedOutput(complete: answer)
-        func version(_ section: String) throws -> ProgramVersion? {
-            try output.lines(section).lazy.compactMap(ProgramVersion.init(in:)).first
-        }
-        let image = try version("etcd-image")
-        let sections = [
-            "kubelet", "kubeadm", "kubectl", "kube-apiserver-image", "etcd-image", "etcd", "containerd", "crio",
-        ]
-        return Value(
-            kubelet: try version("kubelet"),
-            kubeadm: try version("kubeadm"),
-            kubectl: try version("kubectl"),
-            apiserver: try version("kube-apiserver-image"),
-            etcd: try image ?? version("etcd"),
-            containerd: try version("containerd"),
-            crio: try version("crio"),
-            unclear: try sections.filter { section in
-                let isThere = try !output.lines(section).isEmpty
-                return try isThere && version(section) == nil && !(section == "etcd" && image != nil)
-            },
-            copies: ManifestCopy.copies(in: output)
-        )
     }
 }

@@ -100,7 +100,7 @@ struct ContainerRuntime: Fact {
                 path: path,
                 kind: kind,
                 wasAsked: row != nil,
-                complaint: isSilent ? (reply.isEmpty ? "no answer within 2 s" : Self.message(reply)) : nil,
+                complaint: isSilent ? (reply.isEmpty ? "no answer in time" : Self.message(reply)) : nil,
                 lacksCRI: row?[1] == "without-cri" ? true : nil,
                 version: (isSilent ? nil : ProgramVersion(in: reply)) ?? versions[kind].flatMap { $0 },
                 driver: drivers[kind].flatMap { $0 }

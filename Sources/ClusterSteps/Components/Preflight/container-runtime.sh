@@ -1,7 +1,8 @@
 # Read-only: the fact `host.runtime`, parsed by ContainerRuntime.
 # shellcheck disable=SC2086 # lists are split into words on purpose
+. Basics/time-limit.sh
 . Access/Kubernetes/kubelet-files.sh
-echo '[kubelet]'; command -v kubelet >/dev/null && { echo installed; timeout 1 kubelet --version 2>/dev/null; }
+echo '[kubelet]'; command -v kubelet >/dev/null && { echo installed; limited 10 kubelet --version 2>/dev/null; }
 echo '[configuration]'; [ -e /var/lib/kubelet/config.yaml ] && echo present
 for key in containerRuntimeEndpoint cgroupDriver; do kubelet_setting "$key" | sed "s/^/$key: /"; done
 echo '[flags]'
@@ -14,7 +15,7 @@ echo '[sockets]'; for s in $sockets; do echo "$s"; done
 echo '[crictl]'
 set -- $sockets
 [ $# -le 2 ] && command -v crictl >/dev/null && for s in $sockets; do
-    if said=$(timeout 2 crictl --runtime-endpoint "unix://$s" --timeout 2s version 2>&1); then
+    if said=$(limited 10 crictl --runtime-endpoint "unix://$s" --timeout $((2 * ${timeout_factor:-1}))s version 2>&1); then
         echo "$s answers $(echo "$said" | sed -n 's/^RuntimeVersion:[[:space:]]*//p')"
     else
         echo "$s silent $(echo "$said" | tail -n 1)"
@@ -23,7 +24,7 @@ done
 # Without crictl, containerd's own client tells whether its CRI plugin has loaded.
 s=/run/containerd/containerd.sock
 if ! command -v crictl >/dev/null && [ -S "$s" ] && command -v ctr >/dev/null; then
-    if ! said=$(timeout 3 ctr --address "$s" --connect-timeout 2s plugins list 2>&1); then
+    if ! said=$(timeout 10 ctr --address "$s" --connect-timeout $((2 * ${timeout_factor:-1}))s plugins list 2>&1); then
         echo "$s silent $(echo "$said" | tail -n 1)"
     elif echo "$said" | grep -Eq '^io\.containerd\.grpc\.v1 +cri .* ok *$'; then
         echo "$s answers"
@@ -32,13 +33,13 @@ if ! command -v crictl >/dev/null && [ -S "$s" ] && command -v ctr >/dev/null; t
     fi
 fi
 echo '[units]'
-timeout 1 systemctl show kubelet.service containerd.service crio.service cri-docker.service \
+limited 10 systemctl show kubelet.service containerd.service crio.service cri-docker.service \
     -p Id,LoadState,ActiveState,UnitFileState 2>/dev/null | awk 'BEGIN { RS = "" } { gsub(/\n/, " "); print }'
 echo '[containerd]'
-command -v containerd >/dev/null && { timeout 1 containerd --version; timeout 1 containerd config dump |
+command -v containerd >/dev/null && { limited 10 containerd --version; limited 10 containerd config dump |
     grep -E 'runtimes\.[^.]*\.options\]|SystemdCgroup|default_runtime_name' | sed 's/^/: /'; } 2>/dev/null
 echo '[crio]'
-command -v crio >/dev/null && { timeout 1 crio --version | sed -n 1,3p
+command -v crio >/dev/null && { limited 10 crio --version | sed -n 1,3p
     cat /etc/crio/crio.conf /etc/crio/crio.conf.d/* | grep -E '^[[:space:]]*cgroup_manager[[:space:]]*='; } 2>/dev/null
 echo '[docker]'; command -v docker >/dev/null && timeout 1 docker info -f '{{.CgroupDriver}}' 2>/dev/null
 echo '[end]'

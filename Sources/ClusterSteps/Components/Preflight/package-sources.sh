@@ -1,5 +1,6 @@
 # Read-only: the fact `host.repository`, parsed by PackageSources.
 # shellcheck disable=SC2013 # lists are split into words on purpose
+. Basics/time-limit.sh
 . Access/Packages/package-queries.sh
 
 echo '[manager]'; echo "$pm"
@@ -29,7 +30,7 @@ for f in $files; do
     for k in $(sed -n -e 's/.*signed-by=\([^] ]*\).*/\1/p' -e 's/^[Ss]igned-[Bb]y:[[:space:]]*\(\/.*\)/\1/p' "$f" | sort -u); do
         [ -e "$k" ] || { echo "missing $k"; continue; }
         command -v gpg >/dev/null || { echo "unread $k"; continue; }
-        timeout 2 gpg --homedir /proc/self --lock-never --no-options --no-keyring --batch --list-packets "$k" 2>/dev/null |
+        limited 10 gpg --homedir /proc/self --lock-never --no-options --no-keyring --batch --list-packets "$k" 2>/dev/null |
             awk -v k="$k" -v now="$(date +%s)" 'function out() { if (n && (!best || best >= now)) good = 1; best = 0 }
                 function part(u, x) { if (!match(s, "[0-9]+" u)) return 0; x = substr(s, RSTART, RLENGTH - 1); return x + 0 }
                 /^:public key packet/ { out(); n++; below = 0; fresh = 1 }
@@ -42,11 +43,11 @@ for f in $files; do
 done
 echo '[offered]'
 if command -v apt-cache >/dev/null; then
-    timeout 3 apt-cache madison kubeadm 2>/dev/null | awk -F'|' '{ print $2 }'
+    limited 20 apt-cache madison kubeadm 2>/dev/null | awk -F'|' '{ print $2 }'
 elif command -v dnf >/dev/null; then
-    timeout 4 dnf -q --cacheonly "$lenient" "$all" list --showduplicates kubeadm 2>/dev/null | awk '$1 ~ /^kubeadm\./ { print $2 }'
+    limited 20 dnf -q --cacheonly "$lenient" "$all" list --showduplicates kubeadm 2>/dev/null | awk '$1 ~ /^kubeadm\./ { print $2 }'
 elif command -v zypper >/dev/null; then
-    timeout 4 zypper --non-interactive --no-refresh se -s --match-exact kubeadm 2>/dev/null |
+    limited 20 zypper --non-interactive --no-refresh se -s --match-exact kubeadm 2>/dev/null |
         awk -F'|' '$2 ~ /kubeadm/ && $3 ~ /package/ { print $4 }'
 fi | sed 's/^[[:space:]]*//; s/^[0-9]*://' | sort -rV | uniq
 echo '[installed]'
@@ -63,7 +64,7 @@ echo '[automatic]'
 apt-config dump APT::Periodic::Unattended-Upgrade 2>/dev/null | grep -q '"[1-9]' && command -v unattended-upgrade >/dev/null &&
     echo unattended-upgrades
 for u in dnf-automatic.timer dnf-automatic-install.timer dnf5-automatic.timer; do
-    timeout 1 systemctl is-active --quiet "$u" 2>/dev/null && echo "$u"
+    limited 10 systemctl is-active --quiet "$u" 2>/dev/null && echo "$u"
 done
 echo '[unheld]'
 command -v dpkg-query >/dev/null && dpkg-query -W -f '${db:Status-Abbrev}|${Package}\n' kubelet kubeadm kubectl 2>/dev/null |

@@ -218,8 +218,8 @@ package struct ClusterHealth: Sendable {
         case .well: return .done
         case .unknown: return ExitCode.mostSevere(failures)
         case .down: return failures.contains(.security) ? .security : .refused
-        // A sudo refusal has exit code 4, which here would mean that the cluster is down.
-        case .degraded: return ExitCode.mostSevere(failures.filter { $0 != .refused } + [.partial])
+        // A sudo refusal has exit code 4, which here would mean that the cluster is down; and a slow host is one more finding.
+        case .degraded: return ExitCode.mostSevere(failures.filter { $0 != .refused && $0 != .deadline } + [.partial])
         }
     }
 

@@ -24,8 +24,8 @@ package struct HostObservation: Sendable, Hashable {
         case balancer = "load balancer"
     }
 
-    /// Whether the host is reachable but Rollbook has no access: its host key has changed, or sudo refuses.
-    package var isClosed: Bool { failure.map { $0.code == .security || $0.code == .refused } ?? false }
+    /// Whether the host is reachable but Rollbook cannot read it: its host key has changed, sudo refuses, or it is too slow.
+    package var isClosed: Bool { failure.map { [.security, .refused, .deadline].contains($0.code) } ?? false }
 
     /// Whether nothing is known about this part, although the host is reachable.
     func isUnseen(_ part: Part) -> Bool { isClosed || unseen[part] != nil }

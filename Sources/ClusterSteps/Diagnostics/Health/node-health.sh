@@ -1,10 +1,11 @@
 # Read-only: the fact `node.health`, parsed by NodeHealth. $1 kubeadm's folder.
+. Basics/time-limit.sh
 . Access/Kubernetes/control-plane-processes.sh
 . Access/Kubernetes/manifest-flags.sh
 kubernetes=$1
 
 echo '[units]'
-timeout 5 systemctl show -p Id,LoadState,ActiveState,UnitFileState kubelet containerd crio 2>/dev/null |
+limited 10 systemctl show -p Id,LoadState,ActiveState,UnitFileState kubelet containerd crio 2>/dev/null |
     awk -F = 'NF { is[$1] = $2 } ++seen % 5 == 4 && is["LoadState"] != "not-found" { print is["Id"], is["ActiveState"], is["UnitFileState"] }'
 echo '[running]'
 for process in /proc/[0-9]*; do

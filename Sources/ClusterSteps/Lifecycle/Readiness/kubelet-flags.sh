@@ -1,4 +1,5 @@
 # Read-only: the fact `kubelet.flags`, parsed by KubeletFlags. $1 kubeadm's folder, $2 a kubelet that checks the flags, if it exists.
+. Basics/time-limit.sh
 . Access/Kubernetes/kubelet-files.sh
 
 # FILE, with its lines on standard input. The kubelet treats an underscore as a dash.
@@ -17,7 +18,7 @@ echo '[unknown]'
 if [ -x "$2" ]; then
     # With --version before it, and no value after it, no flag can make the kubelet start.
     for name in $(printf '%s\n' "$found" | sed 's/[ =].*//' | sort -u); do
-        ! timeout 5 "$2" --version "--$name" 2>&1 | grep -qF "unknown flag: --$name" || echo "$name"
+        ! limited 10 "$2" --version "--$name" 2>&1 | grep -qF "unknown flag: --$name" || echo "$name"
     done
 fi
 echo '[dependent]'

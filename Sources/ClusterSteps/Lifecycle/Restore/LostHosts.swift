@@ -56,16 +56,19 @@ struct LostHosts {
             + (all.isEmpty ? "" : " --powered-off \(all.joined(separator: ","))")
     }
 
-    /// The error for an unreachable host that the operator has not left out; nil if all hosts are reachable.
+    /// The error for an unreachable or hanging host that the operator has not left out; nil if all hosts answer.
     func unreachable(_ facts: any FactReader, restoring backup: String) async -> OperatorMessage? {
         for host in target.present(Self.serving(target.cluster)) {
             do throws(FactFailure) { _ = try await facts.read(HostIdentity(), on: host.name) } catch {
-                guard error.message.code == .unreachable else { continue }
+                // A master with a dying disk accepts the login, and then hangs.
+                let isSlow = error.message.code == .deadline
+                guard isSlow || error.message.code == .unreachable else { continue }
+                let wayBack = isSlow ? "allow it more time with ssh.timeoutFactor" : "bring it back"
                 return OperatorMessage(
-                    .unreachable,
+                    error.message.code,
                     at: host.name.text,
                     "\(error.message.event); it may still serve the old cluster",
-                    next: "bring it back; or, if it is gone for good, switch it off, then: "
+                    next: "\(wayBack); or, if it is gone for good, switch it off, then: "
                         + command(backup, losing: host)
                 )
             }

@@ -3,7 +3,7 @@ address=$1; shift
 if command -v curl >/dev/null 2>&1; then
     case $address in *:*) host="[$address]" ;; *) host=$address ;; esac
     is_open() {
-        curl -sk --noproxy '*' --max-time 3 -o /dev/null "https://$host:$1/"
+        curl -sk --noproxy '*' --max-time $((3 * ${timeout_factor:-1})) -o /dev/null "https://$host:$1/"
         case $? in 6 | 7 | 28 | 127) return 1 ;; esac
     }
 elif command -v bash >/dev/null 2>&1; then

@@ -10,18 +10,19 @@ export ROLLBOOK_LAB_KUBERNETES := $(abspath $(KUBERNETES))
 endif
 RELEASE := .build/release/rollbook
 STATE := $(CURDIR)/.rollbook
-# C sources keep their file names for assertions. These start at this folder, so that the program does not contain its path.
-PLACELESS := -Xcc -ffile-prefix-map=$(CURDIR)/= -Xcxx -ffile-prefix-map=$(CURDIR)/=
+DIST := .build/dist
 
 .PHONY: help build release test test-long unit-test crash-test kubeadm-test release-test ansible-test download-test lab-test kubernetes-test lint format demo \
-	deb deb-test editor-test bench endurance fuzz lab-up lab-down clean
+	deb deb-test dist dist-test vm-test editor-test bench endurance fuzz lab-up lab-down clean
 
 help:
 	@echo "make demo       install, build, boot the practice cluster, back it up, destroy its etcd, restore it"
 	@echo "make test       install, build with warnings as errors, lint, unit tests, everyday jobs on the practice cluster"
 	@echo "make test-long [SUITE=NAME]  all other tests on the practice cluster, or one suite (Tests/Lab/suites.toml)"
-	@echo "make release    the program, including the Swift runtime: $(RELEASE)"
-	@echo "make deb        its Debian package, in .build; make deb-test tries it on a bare Debian (Docs/Install.md)"
+	@echo "make release    the self-contained program: $(RELEASE)"
+	@echo "make dist       archive, deb, rpm and SHA256SUMS in $(DIST); make dist-test tries them (Docs/Install.md)"
+	@echo "make deb        only the Debian package, in .build; make deb-test tries it"
+	@echo "make vm-test [PART=NAME]  tests on a virtual machine; part of make test-long (Tests/VM/README.md)"
 	@echo "make editor-test  tries the schemas in a YAML language server (Docs/Tutorial.md)"
 	@echo "make bench      speed, compared with other tools (Benchmarks/README.md)"
 	@echo "make endurance  500 kills, 10,000 runs with faults, 100 silent connections (Docs/Measurements.md)"
@@ -35,18 +36,35 @@ build:
 
 release:
 	@.ci/install packages
-	swift build -c release --static-swift-stdlib --disable-local-rpath -Xlinker -s $(PLACELESS) --product rollbook
+	Packaging/compile
 
-deb: release
-	@.ci/install deb-packages
+deb:
+	@.ci/install packages dist-packages
+	Packaging/compile --system-libraries
 	@rm -f .build/rollbook_*.deb
-	@Packaging/build $(RELEASE) .build >.build/deb
-	@cat .build/deb
+	@Packaging/build deb $(RELEASE) .build
 
 # The package on a bare Debian, from apt-get install to purge.
 deb-test: deb
 	@.ci/install lab-packages
-	@Packaging/try "$$(cat .build/deb)"
+	@Packaging/try .build/rollbook_*.deb
+
+# The deb's program and the self-contained one are linked from the same objects, one after the other.
+# libssh2 is fetched again, for its security fixes.
+dist: deb
+	@rm -rf .build/libssh2
+	Packaging/compile
+	@rm -rf $(DIST) && mkdir $(DIST) && cp .build/rollbook_*.deb $(DIST)
+	@Packaging/build rpm $(RELEASE) $(DIST)
+	@Packaging/build archive $(RELEASE) $(DIST)
+	@cd $(DIST) && LC_ALL=C && sha256sum rollbook* | tee SHA256SUMS
+
+# Both packages from installation to removal; then the archive's program backs up the practice cluster from bare systems.
+dist-test: dist
+	@.ci/install lab-packages
+	Packaging/try $(DIST)/*.deb
+	Packaging/try $(DIST)/*.rpm
+	$(LAB) up && Packaging/try-archive $(DIST)/*.tar.gz; tried=$$?; $(LAB) down && exit $$tried
 
 # Opens every runbook and inventory, and mistakes in them, in a real YAML language server with the schemas.
 editor-test: build
@@ -108,6 +126,12 @@ lab-test: build
 test-long: build $(if $(SUITE),,ansible-test)
 	@.ci/install lab-packages monitoring-packages
 	$(SUITES) $(SUITE)
+	$(if $(SUITE),,@$(MAKE) --no-print-directory vm-test)
+
+# The virtual machine gets the program that users get. It may not run beside the practice cluster.
+vm-test: release
+	@.ci/install lab-packages vm-packages
+	ROLLBOOK_BINARY=$(abspath $(RELEASE)) Tests/VM/run $(PART)
 
 kubernetes-test: lab-test test-long
 

@@ -14,7 +14,7 @@ declare -rA ADDON_TITLES=(
 
 # kubeadm starts CoreDNS with a Corefile that cannot work here, and puts both pods on the only node there is by then.
 adapt_coredns() {
-    lab_kubectl replace -f - <"$LAB_HOME/seed/coredns.yaml" &&
+    lab_kubectl replace -f - <"$LAB_HOME/seed/coredns.yaml" && make_coredns_patient &&
         lab_kubectl -n kube-system rollout restart deployment/coredns
 }
 
@@ -55,9 +55,11 @@ apply_sample() {
 }
 
 apply_seed() { # NAME…
-    local name
+    local name fewer=()
+    # With nowhere to move a pod to, more of the same would only cost time.
+    has_workers || fewer=(-e 's/replicas: [0-9]*/replicas: 1/' -e 's/minAvailable: [0-9]*/maxUnavailable: 1/')
     for name in "$@"; do
-        sed -e "s|@CERTIFICATE@|$(base64 -w0 "$LAB_STATE/webhook.crt")|" -e "s|@ETCD_TAG@|$(newest_tag etcd)|" \
+        sed "${fewer[@]}" -e "s|@CERTIFICATE@|$(base64 -w0 "$LAB_STATE/webhook.crt")|" -e "s|@ETCD_TAG@|$(newest_tag etcd)|" \
             -e "s|@KEY@|$(base64 -w0 "$LAB_STATE/webhook.key")|" "$LAB_HOME/seed/$name.yaml"
         printf -- '---\n'
     done | lab_kubectl apply -f -
@@ -110,7 +112,7 @@ check_dns() {
 
 check_service() {
     expect_answer '^hello$' \
-        lab_kubectl -n demo exec daemonset/agent -- timeout 5 wget -qO- http://hello.sample.svc.cluster.local/
+        lab_kubectl -n demo exec daemonset/agent -- timeout "$(patient 5)" wget -qO- http://hello.sample.svc.cluster.local/
 }
 
 # Client-side apply repeats the secret in an annotation, where a tool that prints objects can give it away.

@@ -33,6 +33,7 @@ prepare_host() { # NAME
     etcd) if runs_containers "$name"; then prepare_node "$name" "$root"; else prepare_etcd "$name" "$root"; fi ;;
     loadbalancer)
         install_tree loadbalancer "$name" "$root"
+        ((${#LAB_MASTERS[@]} > 1)) || sed -i '/server master[23] /d' "$root/etc/haproxy/conf.d/10-kubernetes-api.cfg"
         enable_units "$root" haproxy keepalived
         if [[ $name == "$LAB_REPOSITORY" ]]; then
             enable_units "$root" packages
@@ -40,6 +41,7 @@ prepare_host() { # NAME
         fi
         ;;
     esac
+    make_host_patient "$name" "$root"
 }
 
 prepare_node() { # NAME ROOT: what masters and workers have in common

@@ -37,13 +37,13 @@ ssh:
   port: 22
   identityFile: $LAB_STATE/id_ed25519
   knownHosts: $LAB_STATE/known_hosts
-  become: sudo
+  become: sudo$(patient_ssh_settings)
 masters:
 TEXT
     for name in "${LAB_MASTERS[@]}"; do printf '  - { name: %s, address: %s }\n' "$name" "${LAB_ADDRESS[$name]}"; done
     [[ $LAB_TOPOLOGY == stacked ]] || printf 'etcd:\n'
     for name in "${LAB_ETCD[@]}"; do printf '  - { name: %s, address: %s }\n' "$name" "${LAB_ADDRESS[$name]}"; done
-    printf 'workers:\n'
+    ! has_workers || printf 'workers:\n'
     for name in "${LAB_WORKERS[@]}"; do
         printf '  - name: %s\n    address: %s\n    ssh:\n      jump: [%s]\n' "$name" "${LAB_ADDRESS[$name]}" "$jump"
     done
@@ -78,7 +78,7 @@ Host *
     GlobalKnownHostsFile /dev/null
     StrictHostKeyChecking yes
     BatchMode yes
-    ConnectTimeout 5
+    ConnectTimeout $(patient 5)
     LogLevel ERROR
 TEXT
     } >"$LAB_STATE/ssh_config"
@@ -104,7 +104,7 @@ command_env() {
     printf 'export PATH=%q:"$PATH"\n' "$LAB_CACHE/bin"
 }
 
-answers_ssh() { timeout 15 ssh -F "$LAB_STATE/ssh_config" "$1" true </dev/null >/dev/null 2>&1 9>&-; }
+answers_ssh() { timeout "$(patient 15)" ssh -F "$LAB_STATE/ssh_config" "$1" true </dev/null >/dev/null 2>&1 9>&-; }
 
 wait_for_ssh() { on_all_hosts wait_for_ssh_of; }
 
@@ -131,7 +131,7 @@ lab_etcdctl() {
     done
     ! is_kubespray || pki=$LAB_STATE/etcd-client
     "$LAB_CACHE/bin/etcdctl" --endpoints="$(etcd_endpoints)" --cacert="$pki/ca.crt" --cert="$pki/healthcheck-client.crt" \
-        --key="$pki/healthcheck-client.key" --dial-timeout=2s --command-timeout=5s "$@" 9>&-
+        --key="$pki/healthcheck-client.key" --dial-timeout="$(patient 2)s" --command-timeout="$(patient 5)s" "$@" 9>&-
 }
 
 command_etcdctl() { lab_etcdctl "$@" || exit $?; }
@@ -153,7 +153,7 @@ first_master() { # that was not removed or reinstalled
 
 lab_kubectl() {
     enter_host "$(first_master)" kubectl --kubeconfig /etc/kubernetes/admin.conf --cache-dir /run/rollbook-lab/kubectl \
-        --request-timeout=10s "$@" 9>&-
+        --request-timeout="$(patient 10)s" "$@" 9>&-
 }
 
 command_kubectl() {
@@ -164,17 +164,17 @@ command_kubectl() {
 wait_for_nodes() {
     local deadline=$((SECONDS + LAB_WAIT_NODES)) nodes=$((${#LAB_MASTERS[@]} + ${#LAB_WORKERS[@]}))
     until [[ $(lab_kubectl get nodes --no-headers 2>/dev/null | awk '$2 ~ /^Ready/' | wc -l) == "$nodes" ]]; do
-        ((SECONDS < deadline)) || fail "not all of $nodes nodes are Ready after $LAB_WAIT_NODES s" "$(lab_kubectl get nodes 2>&1 | tail -n6)" "lab exec worker1 journalctl -u kubelet -n 30"
+        ((SECONDS < deadline)) || fail "not all of $nodes nodes are Ready after $LAB_WAIT_NODES s" "$(lab_kubectl get nodes 2>&1 | tail -n6)" "lab exec ${LAB_WORKERS[0]:-master1} journalctl -u kubelet -n 30"
         sleep 0.3
     done
 }
 
-vip_answer() { curl --silent --max-time 3 --cacert "$(host_dir "$(first_master)")/root$(certificates_folder)/ca.crt" "https://$LAB_VIP:6443/readyz" 9>&- || true; }
+vip_answer() { curl --silent --max-time "$(patient 3)" --cacert "$(host_dir "$(first_master)")/root$(certificates_folder)/ca.crt" "https://$LAB_VIP:6443/readyz" 9>&- || true; }
 
 wait_for_vip() {
     local deadline=$((SECONDS + LAB_WAIT_VIP))
     until [[ $(vip_answer) == ok ]]; do
-        ((SECONDS < deadline)) || fail "https://$LAB_VIP:6443/readyz does not answer ok after $LAB_WAIT_VIP s" "lb1, lb2" "lab exec lb1 journalctl -u haproxy -u keepalived -n 30"
+        ((SECONDS < deadline)) || fail "https://$LAB_VIP:6443/readyz does not answer ok after $LAB_WAIT_VIP s" "${LAB_BALANCERS[*]}" "lab exec lb1 journalctl -u haproxy -u keepalived -n 30"
         sleep 0.3
     done
 }

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The life of one host: an overlay over the cached root, systemd-nspawn on it, a cgroup of its own, and how to enter and end it.
+# The life of one host: an overlay over the cached root, systemd-nspawn on it, and how to enter and end it.
 
 host_dir() { printf '%s/%s\n' "$LAB_RUNTIME" "$1"; }
 
@@ -19,43 +19,6 @@ mount_host() { # NAME
             "ROLLBOOK_LAB_STATE=/a/folder/on/ext4 lab up"
 }
 
-# Every host gets a group of its own in all cgroup hierarchies, which also makes its processes findable whatever became of their parents.
-cgroup_bases() {
-    awk '$3 == "cgroup2" || $3 == "cgroup" { print $2 }' /proc/mounts
-}
-
-join_cgroup() { # NAME: the calling process
-    local base
-    while read -r base; do
-        mkdir -p "$base/$LAB_CGROUP"
-        if [[ -e $base/cpuset.cpus && -e $base/cgroup.clone_children ]]; then # nobody gets in without processors and memory
-            cat "$base/cpuset.cpus" >"$base/$LAB_CGROUP/cpuset.cpus"
-            cat "$base/cpuset.mems" >"$base/$LAB_CGROUP/cpuset.mems"
-            printf '1\n' >"$base/$LAB_CGROUP/cgroup.clone_children"
-        fi
-        # By default all hosts together would get the processor time of one busy process of the controller.
-        [[ ! -e $base/cpu.shares ]] || echo $((1024 * ${#LAB_HOSTS[@]})) >"$base/$LAB_CGROUP/cpu.shares"
-        mkdir -p "$base/$LAB_CGROUP/$1"
-        printf '%s\n' "$BASHPID" >"$base/$LAB_CGROUP/$1/cgroup.procs"
-    done < <(cgroup_bases)
-}
-
-cgroup_processes() { # [NAME]: every process of a host, or of the lab
-    local base
-    while read -r base; do
-        [[ -d $base/$LAB_CGROUP/${1-} ]] || continue
-        find "$base/$LAB_CGROUP/${1-}" -name cgroup.procs -exec cat {} + 2>/dev/null || true
-    done < <(cgroup_bases) | { grep -vx 0 || true; } | sort -un
-}
-
-remove_cgroups() { # [NAME]
-    local base
-    while read -r base; do
-        [[ -d $base/$LAB_CGROUP/${1-} ]] || continue
-        find "$base/$LAB_CGROUP/${1-}" -depth -type d -exec rmdir {} + 2>/dev/null || true
-    done < <(cgroup_bases)
-}
-
 nspawn_pid() { # NAME: nothing when the host is off. Looked up in the process table, so no pid file can be stale
     { pgrep -ax systemd-nspawn || true; } | awk -v own=" --directory=$LAB_RUNTIME/$1/root " '!found && index($0, own) { print $1; found = 1 }'
 }
@@ -68,7 +31,7 @@ leader_pid() { # NAME: the host's own systemd
 }
 
 start_host() { # NAME
-    local name=$1 dir options=(--system-call-filter="@swap @module") part fd
+    local name=$1 dir options=(--system-call-filter="@swap @module") nspawn=(systemd-nspawn) part fd
     [[ -z $(nspawn_pid "$name") ]] || return 0
     kill_host "$name" # what is left when only nspawn was killed
     mount_host "$name"
@@ -82,6 +45,7 @@ start_host() { # NAME
     else
         unset SYSTEMD_SECCOMP SYSTEMD_NSPAWN_API_VFS_WRITABLE
     fi
+    ! has_cgroup2_alone || nspawn=("$LAB_HOME/lib/in-new-cgroup" "$(boot_cgroup "$name")" systemd-nspawn)
     # nspawn with --keep-unit ends with 133 when the host wants to reboot, for somebody else to start it again: that is the loop.
     (
         # Nothing that the caller holds open (the lab's lock, a lock of its own) may live on in a host.
@@ -91,7 +55,7 @@ start_host() { # NAME
         done
         join_cgroup "$name"
         # shellcheck disable=SC2016 # expanded by the inner shell
-        exec setsid bash -c 'until "$@" || (($? != 133)); do :; done' "lab-host-$name" systemd-nspawn --quiet --register=no --keep-unit --boot --directory="$dir/root" \
+        exec setsid bash -c 'until "$@" || (($? != 133)); do :; done' "lab-host-$name" "${nspawn[@]}" --quiet --register=no --keep-unit --boot --directory="$dir/root" \
             --machine="$LAB_PREFIX$name" --hostname="$name" --network-bridge="$LAB_BRIDGE" --link-journal=no --resolv-conf=off \
             --timezone=off --console=read-only "${options[@]}" \
             -- --log-target=journal --show-status=no >>"$dir/console.log" 2>&1 </dev/null
@@ -110,7 +74,7 @@ start_hosts() {
 }
 
 wait_for_leader() { # NAME
-    local deadline=$((SECONDS + 60))
+    local deadline=$((SECONDS + LAB_WAIT_BOOT))
     until [[ -n $(leader_pid "$1") ]]; do
         ((SECONDS < deadline)) || fail "$1 did not start: $(tail -n1 "$(host_dir "$1")/console.log")" "$(host_dir "$1")/console.log" "lab up"
         sleep 0.1
@@ -120,7 +84,7 @@ wait_for_leader() { # NAME
 # As if the power went: nothing inside is told. Everything in the host's cgroup is killed, for a host outlives its nspawn.
 kill_host() { # NAME
     local left tries
-    for ((tries = 0; tries < 100; tries++)); do
+    for ((tries = 0; tries < 100 * LAB_PATIENCE; tries++)); do
         left=$(nspawn_pid "$1" && cgroup_processes "$1")
         [[ -n $left ]] || break
         # shellcheck disable=SC2086 # a list of process ids
@@ -144,12 +108,16 @@ stop_hosts() {
 }
 
 enter_host() { # NAME COMMAND…: as root, without the network
-    local leader
+    local leader inside
     leader=$(leader_pid "$1")
     [[ -n $leader ]] || fail "$1 is off" "no systemd of it runs" "lab fault power on $1"
-    shift
-    nsenter --target "$leader" --mount --uts --ipc --net --pid --root --wd -- \
-        /usr/bin/env -i PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LC_ALL=C.UTF-8 TERM="${TERM:-dumb}" "$@"
+    inside=(--target "$leader" --mount --uts --ipc --net --pid --root --wd --
+        /usr/bin/env -i PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LC_ALL=C.UTF-8 TERM="${TERM:-dumb}" "${@:2}")
+    if has_cgroup2_alone; then
+        (join_running_host "$1" && exec nsenter --cgroup "${inside[@]}")
+    else
+        nsenter "${inside[@]}"
+    fi
 }
 
 command_exec() { # HOST COMMAND…
@@ -164,5 +132,6 @@ remove_state() {
     [[ -e $LAB_STATE ]] || return 0
     while read -r mount; do umount -l "$mount"; done < <(mounts_under "$LAB_STATE")
     [[ -e $LAB_STATE/.rollbook-lab ]] || return 0
+    restore_kernel
     discard_tree "$LAB_STATE"
 }

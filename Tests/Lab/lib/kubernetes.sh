@@ -2,6 +2,8 @@
 # The cluster that kubeadm makes of the lab's hosts. From the releases (lib/releases.sh) come the packages (lib/packages.sh) and the
 # images (lib/images.sh).
 
+has_workers() { ((${#LAB_WORKERS[@]} > 0)); }
+
 form_cluster() {
     local joining
     if [[ $LAB_TOPOLOGY == external ]] || is_kubespray; then phase "external etcd has three healthy members" wait_for_etcd; fi
@@ -17,7 +19,7 @@ form_cluster() {
 run_kubeadm() { # NAME ARGUMENT…
     local name=$1 log=$LAB_STATE/kubeadm-$1.log tries=1
     shift
-    until enter_host "$name" kubeadm "$@" --ignore-preflight-errors=SystemVerification >>"$log" 2>&1 9>&-; do
+    until enter_host "$name" kubeadm "$@" --ignore-preflight-errors=SystemVerification,NumCPU >>"$log" 2>&1 9>&-; do
         ((tries++ < 3)) || fail "kubeadm $1 failed on $name: $(grep ^error "$log" | tail -n1)" "$log" "lab down"
         start_over "$name" >>"$log" 2>&1 # on a busy machine something did not answer in time
     done
@@ -30,10 +32,11 @@ start_over() { # NAME
 }
 
 join_nodes() { # ARGUMENTS: masters one after another, as etcd takes them; then all workers
-    local name words
+    local name words patches=()
     read -ra words <<<"$1"
+    ! is_patient || patches=(--patches="$KUBEADM_PATCHES")
     for name in "${LAB_MASTERS[@]:1}"; do
-        run_kubeadm "$name" "${words[@]}" --control-plane --apiserver-advertise-address="${LAB_ADDRESS[$name]}"
+        run_kubeadm "$name" "${words[@]}" "${patches[@]}" --control-plane --apiserver-advertise-address="${LAB_ADDRESS[$name]}"
     done
     on_hosts join_worker "${LAB_WORKERS[@]}"
 }
@@ -45,18 +48,22 @@ etcd_configuration() {
     if is_kubespray; then
         files=("$KUBESPRAY_ETCD"/{ca.pem,node-master1.pem,node-master1-key.pem})
     elif [[ $LAB_TOPOLOGY == stacked ]]; then
-        printf '{ local: { imageTag: "%s" } }\n' "$(pinned_tag etcd)"
+        printf '{ local: { imageTag: "%s"%s } }\n' "$(pinned_tag etcd)" "$(patient_etcd_settings)"
         return
     fi
     printf '{ external: { endpoints: ["%s"], caFile: %s, certFile: %s, keyFile: %s } }\n' \
         "$(etcd_endpoints | sed 's/,/", "/g')" "${files[@]}"
 }
 
+master_registration() { has_workers || printf 'nodeRegistration: { taints: [] }\n'; }
+
 cluster_configuration() { # MASTER VERSION
     cat <<TEXT
 apiVersion: kubeadm.k8s.io/v1beta4
 kind: InitConfiguration
 localAPIEndpoint: { advertiseAddress: ${LAB_ADDRESS[$1]} }
+$(master_registration)
+$(patient_init_configuration)
 ---
 apiVersion: kubeadm.k8s.io/v1beta4
 kind: ClusterConfiguration
@@ -67,6 +74,7 @@ certificatesDir: $(certificates_folder)
 networking: { podSubnet: 10.244.0.0/16 }
 etcd: $(etcd_configuration)
 dns: { imageTag: "$(pinned_tag coredns)" }
+$(patient_cluster_configuration)
 apiServer:
   certSANs: [$(further_api_names)]
   extraArgs:
@@ -84,6 +92,7 @@ kind: KubeletConfiguration
 cgroupDriver: cgroupfs
 failCgroupV1: false
 localStorageCapacityIsolation: false
+$(patient_kubelet_configuration)
 ---
 apiVersion: kubeproxy.config.k8s.io/v1alpha1
 kind: KubeProxyConfiguration

@@ -57,13 +57,6 @@ need_root() {
     [[ $(id -u) == 0 ]] || fail "the lab makes network devices and mounts, so it must run as root" "$(id -un)" "sudo lab …"
 }
 
-need_programs() {
-    local program missing=()
-    for program in "$@"; do command -v "$program" >/dev/null || missing+=("$program"); done
-    ((${#missing[@]} == 0)) || fail "programs are missing on this machine: ${missing[*]}" "$(uname -n)" \
-        "apt-get install \$(grep -v '^#' .ci/lab-packages)"
-}
-
 known_host() { # NAME
     [[ -n ${1-} && " ${LAB_HOSTS[*]} " == *" $1 "* ]] || fail "no such host in the lab: '${1-}'" "hosts: ${LAB_HOSTS[*]}" "lab status"
 }

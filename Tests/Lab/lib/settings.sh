@@ -19,17 +19,19 @@ readonly LAB_RUNTIME=$LAB_STATE/hosts
 readonly LAB_FAULTS=$LAB_STATE/faults
 # The folder of Kubernetes' releases when none is given: the lab fills it itself.
 readonly LAB_RELEASES=$LAB_CACHE/releases
-# What `lab up` was asked for stays until `lab down`: the folder of the releases, where etcd runs, and the layout.
+# What `lab up` was asked for stays until `lab down`: the folder of the releases, where etcd runs, the layout, and how many masters.
 if [[ -d $LAB_STATE ]]; then
     LAB_KUBERNETES=$(cat "$LAB_STATE/kubernetes" 2>/dev/null || true)
     LAB_TOPOLOGY=$(cat "$LAB_STATE/topology" 2>/dev/null || true)
     LAB_LAYOUT=$(cat "$LAB_STATE/layout" 2>/dev/null || echo standard)
+    LAB_MASTER_COUNT=$(cat "$LAB_STATE/masters" 2>/dev/null || echo 3)
 else
     LAB_KUBERNETES=${ROLLBOOK_LAB_KUBERNETES:-$LAB_RELEASES}
     LAB_TOPOLOGY=${ROLLBOOK_LAB_TOPOLOGY:-stacked}
     LAB_LAYOUT=${ROLLBOOK_LAB_LAYOUT:-standard}
+    LAB_MASTER_COUNT=${ROLLBOOK_LAB_MASTERS:-3}
 fi
-readonly LAB_KUBERNETES LAB_TOPOLOGY LAB_LAYOUT
+readonly LAB_KUBERNETES LAB_TOPOLOGY LAB_LAYOUT LAB_MASTER_COUNT
 readonly LAB_LAYOUTS=(standard kubespray binaries named-endpoint)
 # What is being downloaded, until it is whole.
 readonly LAB_DOWNLOAD=$LAB_CACHE/download.building
@@ -43,11 +45,15 @@ readonly LAB_JUMP=lb1
 # Serves the packages of Kubernetes as http://packages.lab/
 readonly LAB_REPOSITORY=lb1
 
-readonly LAB_MASTERS=(master1 master2 master3)
+# The small lab has only what a cluster cannot do without: lb1 has the VIP, and serves the images.
+if [[ $LAB_MASTER_COUNT == 1 ]]; then
+    LAB_MASTERS=(master1) LAB_BALANCERS=(lb1) usual_workers=0
+else
+    LAB_MASTERS=(master1 master2 master3) LAB_BALANCERS=(lb1 lb2) usual_workers=2
+fi
 # Up to ten; the tests expect two. Set it for every command of that lab.
-mapfile -t LAB_WORKERS < <(seq -f worker%g "${ROLLBOOK_LAB_WORKERS:-2}")
-readonly LAB_WORKERS
-readonly LAB_BALANCERS=(lb1 lb2)
+mapfile -t LAB_WORKERS < <(seq -f worker%g "${ROLLBOOK_LAB_WORKERS:-$usual_workers}")
+readonly LAB_MASTERS LAB_WORKERS LAB_BALANCERS
 # The hosts that run nothing but etcd, as a systemd unit; and the hosts of etcd's members, whichever they are.
 if [[ $LAB_TOPOLOGY == external ]]; then
     LAB_ETCD=(etcd1 etcd2 etcd3) LAB_MEMBERS=("${LAB_ETCD[@]}")
@@ -73,10 +79,18 @@ declare -A LAB_ROLE=(
 for worker in "${LAB_WORKERS[@]}"; do LAB_ADDRESS[$worker]=$LAB_NET.$((20 + ${worker#worker})) LAB_ROLE[$worker]=worker; done
 readonly LAB_ADDRESS LAB_ROLE
 
+# How many times as long everything may take, on a slow machine (lib/patience.sh). Set it for every command of that lab.
+readonly LAB_PATIENCE=${ROLLBOOK_LAB_PATIENCE:-1}
+if [[ ! $LAB_PATIENCE =~ ^([1-9]|1[0-9]|20)$ ]]; then
+    printf 'lab: not a factor for the waits: %s\n  where: ROLLBOOK_LAB_PATIENCE\n  next:  set 1 to 20\n' "$LAB_PATIENCE" >&2
+    exit 1
+fi
+
 # Seconds that `lab up` waits for each thing before it says what is missing. Generous: the machine may be busy.
-readonly LAB_WAIT_SSH=120
-readonly LAB_WAIT_ETCD=60
-readonly LAB_WAIT_VIP=60
-readonly LAB_WAIT_NODES=60
-readonly LAB_WAIT_PODS=180
-readonly LAB_WAIT_DOWNLOAD=600
+readonly LAB_WAIT_BOOT=$((60 * LAB_PATIENCE))
+readonly LAB_WAIT_SSH=$((120 * LAB_PATIENCE))
+readonly LAB_WAIT_ETCD=$((60 * LAB_PATIENCE))
+readonly LAB_WAIT_VIP=$((60 * LAB_PATIENCE))
+readonly LAB_WAIT_NODES=$((60 * LAB_PATIENCE))
+readonly LAB_WAIT_PODS=$((180 * LAB_PATIENCE))
+readonly LAB_WAIT_DOWNLOAD=$((600 * LAB_PATIENCE))

@@ -52,7 +52,7 @@ host_state() { # NAME: down | remains (processes without the nspawn that holds t
         printf 'down\n'
         return
     fi
-    answer=$(timeout 5 "$LAB_HOME/lab" exec "$1" systemctl is-system-running 2>/dev/null || true)
+    answer=$(timeout "$(patient 5)" "$LAB_HOME/lab" exec "$1" systemctl is-system-running 2>/dev/null || true)
     case $answer in
     running) printf 'up\n' ;;
     degraded | stopping | maintenance) printf '%s\n' "$answer" ;;
@@ -68,7 +68,7 @@ host_detail() { # NAME
             printf 'etcd on %s' "${LAB_ETCD[*]}"
         elif is_kubespray; then
             printf 'etcd %s' "$(enter_host "$name" systemctl is-active etcd || echo '(unhealthy)')"
-        elif enter_host "$name" curl -s --max-time 3 http://127.0.0.1:2381/readyz 2>/dev/null | grep -qx ok; then
+        elif enter_host "$name" curl -s --max-time "$(patient 3)" http://127.0.0.1:2381/readyz 2>/dev/null | grep -qx ok; then
             printf 'etcd healthy'
         else
             printf 'etcd unhealthy'

@@ -202,8 +202,8 @@ masters:
         command += ["-m", str(self.memory), "-smp", str(self.processors), "-kernel", str(self.image / "grub")]
         # Without graphics, the firmware and GRUB write to the serial console too.
         command += ["-machine", "graphics=off"]
-        command += ["-chardev", f"file,id=console,path={self.folder}/console.log,append=on", "-serial", "chardev:console"]
-        command += ["-device", "virtio-rng-pci"]
+        command += ["-chardev", f"file,id=console,path={self.folder}/console.log,append=on"]
+        command += ["-serial", "chardev:console", "-device", "virtio-rng-pci"]
         command += ["-netdev", f"user,id=net,restrict=on,hostfwd=tcp:127.0.0.1:{self.port}-:22"]
         command += ["-device", "virtio-net-pci,netdev=net,romfile="]
         for number, disk in enumerate(self.disks):

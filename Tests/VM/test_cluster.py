@@ -34,7 +34,7 @@ class Cluster(unittest.TestCase):
         self.assertEqual(self.machine.output("stat --file-system --format %T /sys/fs/cgroup"), "cgroup2fs")
         self.create("precious")
         self.rollbook("run", "nightly-backup", "--yes")
-        self.assertIn("level 3", self.rollbook("backups", "verify", "--level", "3").out)
+        self.assertIn("level 3 reached", self.rollbook("backups", "verify", "--level", "3").out)
         cluster.keep_state(self.rollbook)
 
     def test_2_maintenance_reboots_into_a_newer_kernel(self) -> None:

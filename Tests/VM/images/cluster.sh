@@ -40,8 +40,8 @@ install_kubernetes() { # LAB_ROOT: the release that the lab starts on
     sed 's/@NUMBER@/0/' "$HERE/../Lab/host/kubernetes/etc/cni/net.d/10-lab.conflist" | put /etc/cni/net.d/10-lab.conflist
     put /etc/containerd/config.toml <"$HERE/images/cluster/containerd.toml"
     guest systemctl enable kubelet
-    # Less collecting of garbage, and less of a busy processor for the kubelet than for the pods.
-    printf '[Manager]\nDefaultEnvironment=GOGC=400\n' | put /etc/systemd/system.conf.d/go.conf
+    # Fewer collections of garbage and timer interrupts, and less of a busy processor for the kubelet than for the pods.
+    printf '[Manager]\nDefaultEnvironment=GOGC=400\nTimerSlackNSec=10ms\n' | put /etc/systemd/system.conf.d/go.conf
     echo GOGC=400 | put /etc/environment
     printf '[Slice]\nCPUWeight=25\n' | put /etc/systemd/system/system.slice.d/weight.conf
 }

@@ -14,8 +14,9 @@ declare -rA ADDON_TITLES=(
 
 # kubeadm starts CoreDNS with a Corefile that cannot work here, and puts both pods on the only node there is by then.
 adapt_coredns() {
-    lab_kubectl replace -f - <"$LAB_HOME/seed/coredns.yaml" && make_coredns_patient &&
-        lab_kubectl -n kube-system rollout restart deployment/coredns
+    lab_kubectl replace -f - <"$LAB_HOME/seed/coredns.yaml" || return
+    has_workers || lab_kubectl -n kube-system scale deployment/coredns --replicas=1 || return
+    make_coredns_patient && lab_kubectl -n kube-system rollout restart deployment/coredns
 }
 
 # A test may have made the cluster again, without them.
@@ -45,7 +46,7 @@ wait_until() { # WHAT COMMAND…: its last output is in WAIT_ANSWER
     until WAIT_ANSWER=$("${@:2}" 2>&1); do
         ((SECONDS < deadline)) ||
             fail "still not true after $LAB_WAIT_PODS s: $1" "${WAIT_ANSWER##*$'\n'}" "lab kubectl get pods -A -o wide"
-        sleep 1
+        sleep "$(patient 1)"
     done
 }
 

@@ -12,6 +12,7 @@ form_cluster() {
     phase "kubeadm init on ${LAB_MASTERS[0]}" run_kubeadm "${LAB_MASTERS[0]}" init --config=/run/kubeadm.yaml
     joining=$(enter_host "${LAB_MASTERS[0]}" kubeadm token create --print-join-command 2>/dev/null)
     phase "kubeadm join on the others" join_nodes "${joining#kubeadm }"
+    on_hosts favour_runtime "${LAB_MASTERS[@]}"
     finish_layout
     wait_until "CoreDNS has the lab's Corefile" adapt_coredns
 }
@@ -107,6 +108,6 @@ wait_for_pods() { # all that are meant to run, as a test that begins expects it
     until pods=$(lab_kubectl get pods --all-namespaces --no-headers 2>&1) &&
         waiting=$(awk '{ split($3, ready, "/") } $4 != "Running" || ready[1] != ready[2]' <<<"$pods") && [[ -z $waiting ]]; do
         ((SECONDS < deadline)) || fail "not all pods are ready after $LAB_WAIT_PODS s" "$(tail -n5 <<<"${waiting:-$pods}")" "lab kubectl get pods -A"
-        sleep 1
+        sleep "$(patient 1)"
     done
 }

@@ -33,12 +33,17 @@ make_host_patient() { # NAME ROOT
 favour_api_server() { # ROOT
     local units=$1/etc/systemd/system
     mkdir -p "$units"/{system.slice,init.scope}.d "$1$KUBEADM_PATCHES"
-    printf '[Slice]\nCPUWeight=10\n' >"$units/system.slice.d/lab.conf"
+    printf '[Slice]\nCPUWeight=10\n' >"$units/system.slice.d/10-lab.conf"
     printf '[Scope]\nCPUWeight=5\n' >"$units/init.scope.d/lab.conf"
     write_patch "$1" kube-apiserver 500m
     write_patch "$1" etcd 150m
     write_patch "$1" kube-controller-manager 75m
     write_patch "$1" kube-scheduler 50m
+}
+
+# Once the API server runs: containerd gives a container that has ended only ten seconds, and else begins again.
+favour_runtime() { # NAME
+    ! is_patient || enter_host "$1" systemctl set-property --runtime system.slice CPUWeight=100
 }
 
 write_patch() { # ROOT COMPONENT REQUEST

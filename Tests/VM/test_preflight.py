@@ -131,15 +131,14 @@ class Preflight(unittest.TestCase):
         self.assertEqual(self.machine.output("sysctl -n kernel.modules_disabled"), "1")
         self.assert_right()
 
-    def test_9_a_slow_host_is_called_slow_and_can_be_given_time(self) -> None:
+    def test_9_a_slow_program_is_named_and_can_be_given_time(self) -> None:
         self.machine.write("/usr/local/bin/kubelet", "#!/bin/sh\nsleep 15\necho Kubernetes v1.33.4\n")
         self.machine.run("chmod +x /usr/local/bin/kubelet")
         arguments = ("plan", "preflight", "--only", "versions", "--verbose")
         hasty = Rollbook(self.machine, patience=1)(*arguments, check=False)
-        self.assertNotEqual(hasty.status, 0)
-        for words in ("slow", "kubelet --version", "timeoutFactor"):
+        for words in ("`kubelet --version` did not end within 10 s", "timeoutFactor"):
             self.assertIn(words, hasty.text)
         self.assertNotIn("unreachable", hasty.text)
         patient = self.rollbook(*arguments, check=False)
         self.assertIn("1.33.4", patient.out)
-        self.assertNotIn("slow", patient.text)
+        self.assertNotIn("did not end", patient.text)

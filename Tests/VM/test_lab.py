@@ -125,6 +125,7 @@ class Lab(unittest.TestCase):
         self.need_lab()
         self.shell("lab fault power off master1")
         self.assertEqual(self.machine.run("pgrep -x 'kubelet|etcd|containerd.*'", check=False).out, "")
+        self.shell("lab fault power off lb1; lab fault power on lb1")
         self.shell("lab exec lb1 touch /run/old-boot")
         self.shell("lab exec lb1 systemctl reboot", check=False)
         is_back = "lab ssh lb1 test ! -e /run/old-boot"

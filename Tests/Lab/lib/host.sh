@@ -96,6 +96,7 @@ kill_host() { # NAME
     ip link del "$(host_device "$1")" 2>/dev/null || true
     # What nspawn removes itself when it ends in peace.
     rm -rf --one-file-system "/run/systemd/nspawn/propagate/$LAB_PREFIX$1"
+    discard_tree "/run/systemd/nspawn/unix-export/$LAB_PREFIX$1" # a mount of newer versions, which refuse to start over it
     rm -f "/run/systemd/nspawn/locks/inode-$(stat -c %d:%i "$(host_dir "$1")/root" 2>/dev/null || true)"
 }
 

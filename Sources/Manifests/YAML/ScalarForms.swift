@@ -38,9 +38,11 @@ enum ScalarForms {
     /// The shortest text that `duration` reads as this duration, cut to whole seconds.
     static func text(_ duration: Duration) -> String {
         let seconds = duration.components.seconds
-        for (scale, unit) in [(86400, "d"), (3600, "h"), (60, "m")] as [(Int64, String)] {
-            if seconds >= scale, seconds.isMultiple(of: scale) { return "\(seconds / scale)\(unit)" }
-        }
+        // Swift 6.3 compiles a loop over pairs of scale and unit to different bytes each time, and releases must be reproducible.
+        func isWhole(_ scale: Int64) -> Bool { seconds >= scale && seconds.isMultiple(of: scale) }
+        if isWhole(86400) { return "\(seconds / 86400)d" }
+        if isWhole(3600) { return "\(seconds / 3600)h" }
+        if isWhole(60) { return "\(seconds / 60)m" }
         return "\(seconds)s"
     }
 

@@ -103,7 +103,10 @@ class Preflight(unittest.TestCase):
 
     def test_6_ufw(self) -> None:
         file = "/etc/ufw/sysctl.conf"
-        self.machine.run(f"echo net/ipv4/ip_forward=0 >>{file}; sed -i s/^ENABLED=no/ENABLED=yes/ /etc/ufw/ufw.conf")
+        self.machine.run(f"echo net/ipv4/ip_forward=0 >>{file}")
+        # While ufw is off, it applies nothing.
+        self.assertNotIn(file, self.rollbook("plan", "preflight", "--only", "sysctl", "--verbose").text)
+        self.machine.run("sed -i s/^ENABLED=no/ENABLED=yes/ /etc/ufw/ufw.conf")
         self.machine.run("systemctl restart ufw")
         self.assertFalse(self.forwards())
         self.follow(self.refusal("sysctl", file))

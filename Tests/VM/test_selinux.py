@@ -27,7 +27,9 @@ class SELinux(unittest.TestCase):
         return self.machine.output(f"restorecon -Rnv {' '.join(files)}")
 
     def test_1_preflight_fixes_and_keeps_labels(self) -> None:
-        self.assertIn("SELinux is enforcing", self.rollbook("plan", "preflight", "--only", "firewall", "--verbose").out)
+        found = self.rollbook("plan", "preflight", "--only", "firewall", "--verbose").out
+        self.assertIn("SELinux is enforcing", found)
+        self.assertNotIn("container-selinux", found)  # Debian's policy has that module, and no such package
         self.assertIn("/var/swap", self.machine.output("cat /proc/swaps"))
         before = self.labels("/etc/fstab")
         self.rollbook("run", "preflight", *CHECKS, "--fix", "--yes")

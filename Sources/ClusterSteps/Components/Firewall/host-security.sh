@@ -46,6 +46,8 @@ fi
 echo '[selinux]'; cat /sys/fs/selinux/enforce 2>/dev/null && echo
 echo '[boot]'; sed -n 's/^SELINUX=//p' /etc/selinux/config 2>/dev/null
 echo '[policy]'; [ -d /sys/fs/selinux/booleans ] && rpm -q container-selinux 2>/dev/null | grep '^container-selinux'
+# Debian has no such package: its policy includes the module.
+[ ! -d /sys/fs/selinux/booleans ] || ls -d /var/lib/selinux/*/active/modules/*/container 2>/dev/null
 echo '[haproxy]'; cut -d' ' -f1 /sys/fs/selinux/booleans/haproxy_connect_any 2>/dev/null && echo
 echo '[apparmor]'; cat /sys/module/apparmor/parameters/enabled 2>/dev/null
 echo '[parser]'; command -v apparmor_parser

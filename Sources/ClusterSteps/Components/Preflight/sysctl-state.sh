@@ -12,7 +12,8 @@ for f in $(ls /etc/sysctl.d /run/sysctl.d /usr/local/lib/sysctl.d /usr/lib/sysct
         [ -e "$d/sysctl.d/$f" ] && { sed "s#^#$d/sysctl.d/$f #" "$d/sysctl.d/$f"; break; }
     done
 done
-if systemctl is-enabled --quiet ufw 2>/dev/null && [ -r /etc/ufw/sysctl.conf ]; then
+# Ubuntu enables the unit on every host, and it does nothing until `ufw enable`.
+if grep -qsi '^ENABLED=.\?yes' /etc/ufw/ufw.conf && systemctl is-enabled --quiet ufw 2>/dev/null && [ -r /etc/ufw/sysctl.conf ]; then
     sed "s#^#/etc/ufw/sysctl.conf #" /etc/ufw/sysctl.conf
 fi
 if systemctl is-enabled --quiet systemd-networkd 2>/dev/null; then

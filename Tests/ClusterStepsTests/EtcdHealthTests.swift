@@ -84,6 +84,13 @@ struct EtcdHealthTests {
         check(health.degradations, degradation)
     }
 
+    @Test("more time is suggested only if an etcd runs and does not answer")
+    func silentMembers() {
+        #expect(Members.health("xxx").refusals.text == "etcd does not answer on any of 3 hosts")
+        let silent = Members.health("xxx") { $0[1].via = "container" }
+        check(silent.refusals, "although it runs on m2 (if hosts are only slow, raise ssh.timeoutFactor)")
+    }
+
     private func check(_ problems: [EtcdProblem], _ expected: String) {
         let found = problems.map(\.description)
         if expected.isEmpty {

@@ -31,7 +31,8 @@ struct InventoryCheckCommand: ParsableCommand {
         for path in paths {
             do {
                 let inventory = try ClusterContext.loadInventory(path, surroundings)
-                LocalProgramCheck(for: inventory.cluster, in: surroundings.etcdTools).warn()
+                let programs = LocalProgramCheck(for: inventory.cluster, in: surroundings.etcdTools)
+                programs.warn()
                 let hosts = inventory.cluster.hosts
                 let counts = Role.allCases.compactMap { role in
                     let count = hosts.count { $0.has(role) }
@@ -39,7 +40,7 @@ struct InventoryCheckCommand: ParsableCommand {
                 }
                 Terminal.answer(
                     "\(path): ok, cluster \(inventory.cluster.id), \(counts.joined(separator: ", ")), "
-                        + "\(counted(inventory.warnings.count, "warning"))"
+                        + counted(inventory.warnings.count + programs.warnings.count, "warning")
                 )
             } catch is CommandEnding {
                 failed = true

@@ -89,7 +89,7 @@ package struct EtcdHealth: Sendable, Hashable {
         if isQuorumUnknown {
             found.append(.couldNotLook(unasked.map(\.host), why: unasked.first?.status.problem ?? ""))
         } else if answering.isEmpty {
-            found.append(.noAnswer(hosts: statuses.count))
+            found.append(.noAnswer(hosts: statuses.count, runsOn: statuses.filter(\.status.runs).map(\.host)))
         } else if healthy.isEmpty {
             found.append(.noLeader(answering: answering.count, of: statuses.count))
         } else if !Quorum.holds(healthy: healthyVoters, of: voters) {

@@ -3,7 +3,8 @@ import RunEngine
 
 /// Something that is wrong with an etcd cluster; decisions look at the case, and only output uses the description.
 package enum EtcdProblem: Sendable, Hashable, CustomStringConvertible {
-    case noAnswer(hosts: Int)
+    /// With the hosts where its process runs all the same.
+    case noAnswer(hosts: Int, runsOn: [HostName])
     /// Quorum depends on the members of these hosts, which could not be asked; the reason is that of the first host.
     case couldNotLook([HostName], why: String)
     case noLeader(answering: Int, of: Int)
@@ -40,7 +41,10 @@ package enum EtcdProblem: Sendable, Hashable, CustomStringConvertible {
 
     package var description: String {
         switch self {
-        case .noAnswer(let hosts): "etcd does not answer on any of \(hosts) hosts"
+        case .noAnswer(let hosts, []): "etcd does not answer on any of \(hosts) hosts"
+        case .noAnswer(let hosts, let running):
+            "etcd does not answer on any of \(hosts) hosts, although it runs on \(running.map(\.text).listed) "
+                + "(if hosts are only slow, raise ssh.timeoutFactor)"
         case .couldNotLook(let hosts, let why):
             "whether etcd has quorum cannot be determined on \(hosts.map(\.text).listed): \(why)"
         case .noLeader(let answering, let all): "etcd has no leader (\(answering) of \(all) members answer)"

@@ -50,6 +50,8 @@ package struct EtcdStatus: Fact {
 
         package var isLeader: Bool { leader != 0 && leader == memberID }
         package var answers: Bool { problem == nil }
+        /// Whether its process was found.
+        var runs: Bool { !via.isEmpty }
     }
 
     /// The script's exit code when there is no etcd process.
@@ -148,7 +150,6 @@ extension EtcdStatus.Value: TroubleReporting {
     /// A member that runs may have missed one request, or may be in an election.
     package var trouble: Trouble? {
         if answers, leader != 0 { return nil }
-        let runs = !via.isEmpty
         return runs ? .passing : .lasting
     }
 }

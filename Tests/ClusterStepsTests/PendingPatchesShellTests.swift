@@ -13,6 +13,42 @@ struct PendingPatchesShellTests {
             .joined()
     }
 
+    private static func pending(in tree: HostTree, from suites: [String]) async throws -> PendingPatches.Value {
+        try tree.write("/apt/sources.list", suites.map { "deb [trusted=yes] file:@/\($0) ./" }.asText)
+        try tree.write(
+            "/apt.conf",
+            #"Dir::Etc "@/apt"; Dir::State::status "@/dpkg/status"; APT::Sandbox::User "root";"# + "\n"
+        )
+        for program in ["apt-get", "apt-cache", "apt-config", "apt-mark"] {
+            try tree.program(program, #"APT_CONFIG=@/apt.conf exec /usr/bin/\#(program) "$@""#)
+        }
+        try tree.program("dpkg-query", #"exec /usr/bin/dpkg-query --admindir @/dpkg "$@""#)
+        // This machine's own lists are not needed.
+        try tree.program("cp", "exit 0")
+        return try PendingPatches().parse(try await tree.run(PendingPatches().command))
+    }
+
+    @Test("a security update that `apt-get upgrade` keeps back is installed, or else named")
+    func keptBack() async throws {
+        let tree = try HostTree(try #require(HostName("worker1")))
+        defer { tree.remove() }
+        let free = ["kernel": "1", "base": "1", "clashing": "1", "victim": "1", "dependent": "1"]
+        try tree.write(
+            "/dpkg/status",
+            Self.packages(free, more: "Status: install ok installed")
+                + Self.packages(["frozen": "1"], more: "Status: hold ok installed")
+        )
+        let relations = [
+            "kernel": "Depends: kernel-2", "kernel-2": "Recommends: missing", "base": "Section: x",
+            "clashing": "Conflicts: victim", "dependent": "Depends: frozen (>= 2)", "frozen": "Section: x",
+        ]
+        let offers = relations.map { Self.packages([$0: "2"], more: "\($1)\nFilename: x.deb\nSize: 1") }
+        try tree.write("/trixie-security/Packages", offers.joined())
+        let found = try await Self.pending(in: tree, from: ["trixie-security"])
+        #expect(found.packages == ["base 2", "kernel 2"])
+        #expect(found.blocked == ["clashing 2", "dependent 2"])
+    }
+
     @Test(
         "a security update counts behind a later ordinary one, and containerd neither changes its major nor skips a minor",
         arguments: ["1.7.2", "2.0.5"]
@@ -29,18 +65,7 @@ struct PendingPatchesShellTests {
         for (suite, versions) in suites {
             try tree.write("/\(suite)/Packages", Self.packages(versions, more: "Filename: x.deb\nSize: 1"))
         }
-        try tree.write("/apt/sources.list", suites.keys.map { "deb [trusted=yes] file:@/\($0) ./" }.asText)
-        try tree.write(
-            "/apt.conf",
-            #"Dir::Etc "@/apt"; Dir::State::status "@/dpkg/status"; APT::Sandbox::User "root";"# + "\n"
-        )
-        for program in ["apt-get", "apt-cache", "apt-config", "apt-mark"] {
-            try tree.program(program, #"APT_CONFIG=@/apt.conf exec /usr/bin/\#(program) "$@""#)
-        }
-        try tree.program("dpkg-query", #"exec /usr/bin/dpkg-query --admindir @/dpkg "$@""#)
-        // This machine's own lists are not needed.
-        try tree.program("cp", "exit 0")
-        let found = try PendingPatches().parse(try await tree.run(PendingPatches().command))
+        let found = try await Self.pending(in: tree, from: Array(suites.keys))
         #expect(found.packages == ["hidden 1.2", "runc 1.3"] && found.withheld == ["containerd 2.2.1"])
         #expect(found.hasSecuritySource)
     }

@@ -14,6 +14,8 @@ struct PendingPatches: ChangingFact {
         let actors: [String]
         /// Container runtimes that are too far ahead to be a patch, as `NAME VERSION`.
         let withheld: [String]
+        /// Security updates that apt installs only if it may remove a package or change a held one, as `NAME VERSION`.
+        let blocked: [String]
         /// Whether a repository says which of its updates are for security.
         let hasSecuritySource: Bool
     }
@@ -21,10 +23,14 @@ struct PendingPatches: ChangingFact {
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         let output = try SectionedOutput(succeeded: answer)
         let rows = try output.rows("packages")
+        func packages(marked mark: String?) -> [String] {
+            rows.filter { $0.count >= 2 && $0.dropFirst(2).first == mark }.map { $0.prefix(2).joined(separator: " ") }
+        }
         return Value(
-            packages: rows.filter { $0.count == 2 }.map { $0.joined(separator: " ") },
+            packages: packages(marked: nil),
             actors: try output.lines("actors"),
-            withheld: rows.filter { $0.count > 2 }.map { $0.prefix(2).joined(separator: " ") },
+            withheld: packages(marked: "withheld"),
+            blocked: packages(marked: "blocked"),
             hasSecuritySource: try output.line("security") == "yes"
         )
     }
@@ -46,6 +52,10 @@ struct PatchHost: RepeatableStep {
         var warnings = pending.withheld.map { offer in
             let runbook = offer.hasPrefix("containerd") ? ": runtime-upgrade does that" : ""
             return "\(offer) is more than a patch, and is not installed\(runbook)"
+        }
+        warnings += pending.blocked.map { offer in
+            "the security update \(offer) is not installed, because of a conflict or a held package: "
+                + "see apt-get --simulate install \(offer.prefix { $0 != " " })"
         }
         if !pending.hasSecuritySource {
             warnings.append("none of its repositories marks security updates, so it may lack some")

@@ -4,7 +4,7 @@
 . Access/Kubernetes/runtime-client.sh
 finish_interrupted || exit 1
 names=$(patches -y) || exit 1
-names=$(printf '%s\n' "$names" | awk '$3 != "withheld" { print $1 }')
+names=$(printf '%s\n' "$names" | awk 'NF == 2 { print $1 }')
 [ -n "$names" ] || exit 0
 had_runtime=no
 if runtime_answers; then had_runtime=yes; fi

@@ -2,6 +2,7 @@
 #
 # A new major version of the container runtime does not count as a patch, because it may reject the old configuration. Nor does a containerd
 # that skips a minor version, which is unsupported. Both are printed as `NAME VERSION withheld`.
+# A security update that would remove a package, or change a held one, is printed as `NAME VERSION blocked`.
 . Access/Packages/package-manager.sh
 . Access/Packages/update-lists.sh
 export LC_ALL=C
@@ -24,19 +25,36 @@ has_security_update() (
     done
     exit 1
 )
+# UPGRADE_OUTPUT OPTION…: `apt-get upgrade` also keeps back what `install` can do, such as a kernel that recommends a missing package.
+kept_back_patches() (
+    names=$(printf '%s\n' "$1" | sed -n '/^The following packages have been kept back/,/^[^ ]/s/^ //p')
+    shift
+    for name in $names; do
+        policy=$(apt-cache "$@" policy "$name")
+        installed=$(printf '%s\n' "$policy" | sed -n 's/^ *Installed: //p')
+        version=$(printf '%s\n' "$policy" | sed -n 's/^ *Candidate: //p')
+        has_security_update "$name" "$installed" "$@" || continue
+        if apt-get "$@" -s -y --no-remove --only-upgrade install "$name" >/dev/null 2>&1; then
+            echo "$name $version"
+        else
+            echo "$name $version blocked"
+        fi
+    done
+)
 patches() {
     case $pm in
     apt-get)
         update_lists "$@"
-        all=$(apt-get "$@" -s --with-new-pkgs upgrade) || exit 1
-        all=$(printf '%s\n' "$all" | sed -En 's/^Inst ([^ ]+) \[([^]]+)\] \(([^ ]+) /\1 \2 \3 /p' |
+        upgrade=$(apt-get "$@" -s --with-new-pkgs upgrade) || exit 1
+        all=$(printf '%s\n' "$upgrade" | sed -En 's/^Inst ([^ ]+) \[([^]]+)\] \(([^ ]+) /\1 \2 \3 /p' |
             while read -r name installed version origins; do
                 case $origins in
                 *-[Ss]ecurity*) ;;
                 *) is_runtime "$name" || has_security_update "$name" "$installed" "$@" || continue ;;
                 esac
                 echo "$name $version"
-            done)
+            done
+            kept_back_patches "$upgrade" "$@")
         ;;
     dnf)
         query() { dnf -q repoquery "$@" --refresh --upgrades --latest-limit 1 --qf '%{name} %{evr}\n'; }
@@ -48,13 +66,13 @@ patches() {
         ;;
     *) fail 'patches are installed with apt-get or dnf only' ;;
     esac
-    printf '%s\n' "$all" | sort -u | while read -r name version; do
+    printf '%s\n' "$all" | sort -u | while read -r name version blocked; do
         case $name in '' | kubeadm | kubelet | kubectl) continue ;; esac
         if is_held "$name"; then continue; fi
         if is_runtime "$name" && is_too_far "$name" "$(version_of "$name")" "$version"; then
             echo "$name $version withheld"
         else
-            echo "$name $version"
+            echo "$name $version${blocked:+ $blocked}"
         fi
     done
 }

@@ -109,6 +109,16 @@ package struct StateDirectory: Sendable, Hashable {
         return String(decoding: digits, as: UTF8.self)
     }
 
+    /// Stores the text of a script that is sent to hosts, unless it is there already.
+    package func keep(script: [UInt8], as digest: String) throws(JournalError) {
+        let folder = path.appending("scripts")
+        guard case .none = try? Stat(folder.appending(digest), followTargetSymlink: false) else { return }
+        try ensurePrivateFolder(folder)
+        do throws(Errno) { try publishNew(script, as: digest, in: folder, mode: .readOnlyFile) } catch {
+            throw .writing(folder, "keep a script for sudo's log", error, state: "The script was sent all the same")
+        }
+    }
+
     /// The lock of a cluster.
     package func lock(of cluster: ClusterID) -> FilePath { locksPath.appending("cluster-\(cluster).lock") }
 

@@ -5,65 +5,79 @@ package struct CommandFrame: Sendable {
     /// 32 hexadecimal digits, new for every attempt.
     let nonce: String
     let command: RemoteCommand
+    /// `no` for a command that needs no root.
     let become: Become
+    /// The words for sudo's log, such as `run=…`; nothing on the host reads them.
+    let labels: [String]
 
+    /// The exit code of a shell that sudo has started, and that cannot read its script.
+    static let cannotReadScript = 9
     /// Longest command line with a script in it; libssh2 sends an exec request as one packet of at most 34 KB.
     private static let longestInlineLine = 32_000
 
     /// The exec request, and what has to precede the command's own input on standard input.
     package func wire(password: Secret?) -> (line: String, prefix: [UInt8]) {
-        let elevated = command.privilege == .root
-        var prefix: [UInt8] = []
-        let outer: StaticString
-        switch elevated ? become : .no {
-        case .no: outer = Self.plain
-        case .sudo: outer = Self.sudo
-        case .sudoWithPassword:
-            outer = Self.sudoWithPassword
-            password?.withBytes { span in
-                for index in span.byteOffsets { prefix.append(span.unsafeLoadByte(at: index)) }
-            }
-            prefix += Array("\nRB1 \(nonce) INPUT\n".utf8)
+        if become == .no {
+            let inline = line("(\(script)\n)")
+            if inline.utf8.count <= Self.longestInlineLine { return (inline, []) }
         }
-        let arguments = command.arguments.map { " " + quotedForShell($0) }.joined()
-        let inline = line(outer: outer.description, length: "0", script: command.script, arguments)
-        guard inline.utf8.count > Self.longestInlineLine else { return (inline, prefix) }
-        // Its arguments go with it: one of them may be the script of an operation, and what is long.
-        let script = Array("set --\(arguments)\n\(command.script)".utf8)
-        return (line(outer: outer.description, length: String(script.count), script: "", ""), script + prefix)
+        let sent = Array(guardedScript.utf8)
+        // head may read more than it prints, and would take the start of the command's own input.
+        var reader =
+            "s=$(/bin/dd bs=\(sent.count) count=1 iflag=fullblock status=none) || exit \(Self.cannotReadScript); "
+        reader += #"eval "$s""#
+        guard case .sudoWithPassword = become else { return (line(shell(running: reader)), sent) }
+        // A password that sudo did not ask for must not be taken for the script.
+        let mark = "RB1 \(nonce) INPUT"
+        let skip = #"while read -r s && [ "$s" != "\#(mark)" ]; do :; done; "#
+        return (line(shell(running: skip + reader)), Self.line(of: password) + Array((mark + "\n").utf8) + sent)
     }
 
-    /// The command's script travels in a word of its own, where its quotes need no quotes.
-    private func line(outer: String, length: String, script: String, _ arguments: String) -> String {
-        let start = "s=$(printf '%b.' \"$2\"); set -- \(nonce) \(length) \"${s%.}\"\(arguments)\n"
-        return lineForAnyShell(start + outer, script)
+    /// A request that leaves out the command and only begins, with nothing behind the password.
+    ///
+    /// After a wrong password, sudo tries each further line, and three failures can lock the account.
+    func passwordCheck(_ password: Secret?) -> (line: String, prefix: [UInt8]) {
+        (line(shell(running: beginLine)), Self.line(of: password))
     }
 
-    /// `$1` nonce, `$2` bytes of script on standard input (0: none), `$3` script, then the command's arguments.
-    private static let plain: StaticString = """
-        n=$1; s=$3; [ "$2" -eq 0 ] || { s=$(head -c "$2"; printf x); s=${s%x}; }; shift 3
-        LC_ALL=C; PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin; export LC_ALL PATH
-        printf '\\nRB1 %s BEGIN\\n' "$n"
-        (umask 077; eval "$s")
-        printf '\\nRB1 %s rc=%d END\\n' "$n" "$?"
-        """
+    private var beginLine: String { #"printf "\nRB1 %s BEGIN\n" \#(nonce)"# }
 
-    private static let sudo: StaticString = """
-        n=$1; s=$3; [ "$2" -eq 0 ] || { s=$(head -c "$2"; printf x); s=${s%x}; }; shift 3
-        sudo -n -- /bin/sh -c 'n=$1; s=$2; shift 2
-        LC_ALL=C; PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin; export LC_ALL PATH
-        printf "\\nRB1 %s BEGIN\\n" "$n"; umask 077; eval "$s"' rollbook "$n" "$s" "$@"
-        printf '\\nRB1 %s rc=%d END\\n' "$n" "$?"
+    /// The command with its values, in the environment that all scripts expect.
+    private var script: String {
         """
+        LC_ALL=C; PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin; export LC_ALL PATH; umask 077
+        \(beginLine)
+        set --\(command.arguments.map { " " + quotedForShell($0) }.joined())
+        \(command.script)
+        """
+    }
 
-    private static let sudoWithPassword: StaticString = """
-        n=$1; s=$3; [ "$2" -eq 0 ] || { s=$(head -c "$2"; printf x); s=${s%x}; }; shift 3
-        sudo -S -p '' -- /bin/sh -c 'n=$1; s=$2; shift 2
-        while IFS= read -r l; do [ "$l" = "RB1 $n INPUT" ] && break; done
-        LC_ALL=C; PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin; export LC_ALL PATH
-        printf "\\nRB1 %s BEGIN\\n" "$n"; umask 077; eval "$s"' rollbook "$n" "$s" "$@"
-        printf '\\nRB1 %s rc=%d END\\n' "$n" "$?"
-        """
+    /// A lost connection can cut the script anywhere, also within a path, so its first line looks for its last one.
+    private var guardedScript: String {
+        "case $s in *'# RB1 \(nonce)') ;; *) exit 1 ;; esac\n\(script)\n# RB1 \(nonce)"
+    }
+
+    private func shell(running text: String) -> String {
+        let sudo =
+            switch become {
+            case .no: ""
+            case .sudo: "sudo -n -- "
+            case .sudoWithPassword: "sudo -S -p '' -- "
+            }
+        return sudo + "/bin/sh -c " + ([text, "rollbook"] + labels).map(quotedForShell).joined(separator: " ")
+    }
+
+    private func line(_ command: String) -> String {
+        lineForAnyShell(command + "\n" + #"printf '\nRB1 %s rc=%d END\n' \#(nonce) "$?""#)
+    }
+
+    private static func line(of password: Secret?) -> [UInt8] {
+        var bytes: [UInt8] = []
+        password?.withBytes { span in
+            for index in span.byteOffsets { bytes.append(span.unsafeLoadByte(at: index)) }
+        }
+        return bytes + [UInt8(ascii: "\n")]
+    }
 }
 
 extension RawSpan {

@@ -7,6 +7,7 @@ package struct FramedConnection: HostConnection {
     private let become: Become
     private let password: Secret?
     private let timeoutFactor: Int
+    private let archive: (any ScriptArchive)?
     private let makeNonce: @Sendable () -> String
 
     /// Frames the commands of one transport.
@@ -17,12 +18,14 @@ package struct FramedConnection: HostConnection {
         become: Become,
         password: Secret? = nil,
         timeoutFactor: Int = 1,
+        archive: (any ScriptArchive)? = nil,
         makeNonce: @escaping @Sendable () -> String = { randomNonce() }
     ) {
         self.transport = transport
         self.become = become
         self.password = password
         self.timeoutFactor = timeoutFactor
+        self.archive = archive
         self.makeNonce = makeNonce
     }
 
@@ -55,16 +58,47 @@ package struct FramedConnection: HostConnection {
         )
     }
 
+    /// Tries sudo's password once; with a command's script behind it, a wrong one would count as three failures.
+    package func checkPassword() async throws(TransportError) {
+        let labels = CommandOrigin.labels + ["password-check"]
+        let frame = CommandFrame(nonce: makeNonce(), command: RemoteCommand(""), become: become, labels: labels)
+        do {
+            let wire = frame.passwordCheck(password)
+            _ = try await exchange(wire, nonce: frame.nonce, input: .none, output: CaptureSink(), limits: .short)
+        } catch {
+            throw TransportError(error.kind, host: host, error.event, next: error.next)
+        }
+    }
+
+    private func timeoutFactor(of limits: CommandLimits) -> Int { limits.isFixed ? 1 : timeoutFactor }
+
     private func exchange(
-        _ command: RemoteCommand,
+        _ plain: RemoteCommand,
         input: CommandInput,
         output: any ByteSink,
         limits: CommandLimits
     ) async throws(TransportError) -> (exitCode: Int, errorOutput: CapturedBytes) {
-        let timeoutFactor = limits.isFixed ? 1 : timeoutFactor
-        let frame = CommandFrame(nonce: makeNonce(), command: command.allowing(timeoutFactor), become: become)
+        let command = plain.allowing(timeoutFactor(of: limits))
+        let become = command.privilege == .root ? become : .no
+        let labels = become == .no ? [] : CommandOrigin.labels + digests(of: command).map { "script=\($0)" }
+        let frame = CommandFrame(nonce: makeNonce(), command: command, become: become, labels: labels)
         let wire = frame.wire(password: password)
-        let framed = FrameSink(nonce: frame.nonce, downstream: output)
+        return try await exchange(wire, nonce: frame.nonce, input: input, output: output, limits: limits)
+    }
+
+    private func digests(of command: RemoteCommand) -> [String] {
+        archive.map { command.scripts.map($0.keep) } ?? []
+    }
+
+    private func exchange(
+        _ wire: (line: String, prefix: [UInt8]),
+        nonce: String,
+        input: CommandInput,
+        output: any ByteSink,
+        limits: CommandLimits
+    ) async throws(TransportError) -> (exitCode: Int, errorOutput: CapturedBytes) {
+        let timeoutFactor = timeoutFactor(of: limits)
+        let framed = FrameSink(nonce: nonce, downstream: output)
         let errors = CaptureSink()
         let request = ExecRequest(
             commandLine: wire.line,
@@ -91,14 +125,8 @@ package struct FramedConnection: HostConnection {
             // A link that broke behind the end line took nothing away, but a sink that failed did.
             if let failure, failure.kind == .localStream { throw failure }
             return (exitCode, errors.finished)
-        case .neverBegan:
-            let said = errors.finished.text.split(separator: "\n").first.map(String.init) ?? ""
-            throw TransportError(
-                .becomeRefused,
-                host: host,
-                said.isEmpty ? "sudo refused" : "sudo refused: \(said)",
-                next: SudoRefusal.next(after: said)
-            )
+        case .neverBegan(let exitCode):
+            throw SudoRefusal.error(exitCode: exitCode, errorOutput: errors.finished.text, host: host)
         case .unfinished(let rest):
             // The last bytes show how far a slow command came; its timeout is the error, whatever the sink says.
             if failure?.isOfSlowHost == true { try? output.write(unsafe rest.span.bytes) }

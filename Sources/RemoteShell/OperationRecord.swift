@@ -42,7 +42,8 @@ package struct OperationRecord: Sendable, Hashable {
         RemoteCommand(
             joined: Self.prologue + Self.claim + Self.wait,
             [id, String(timeout), commandDigest, epoch.map(String.init) ?? "-", command.script] + command.arguments,
-            as: .root
+            as: .root,
+            carrying: command.script
         )
     }
 

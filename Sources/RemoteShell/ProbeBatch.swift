@@ -6,18 +6,23 @@ package struct ProbeBatch: Sendable {
 
     /// Composes the batch.
     ///
-    /// Probes run one after another, each in a subshell of its own; root if any needs it.
-    package init(_ probes: [RemoteCommand], nonce: String = randomNonce()) {
+    /// Probes run one after another, each in a subshell of its own; root if any needs it. The nonce and the probes' values are
+    /// arguments, so the same probes give the same script, and the same digest in sudo's log. `names` become comments for its readers.
+    package init(_ probes: [RemoteCommand], names: [String] = [], nonce: String = randomNonce()) {
         // One end mark and the next begin mark are printed together: what is written at once travels in one packet.
-        var script = "q() { printf '\\nRBP1 \(nonce) %s\\n' \"$@\"; printf '\\nRBP1 \(nonce) %s\\n' \"$@\" >&2; }\n"
+        var script = #"q() { printf "\nRBP1 $probe_nonce %s\n" "$@"; printf "\nRBP1 $probe_nonce %s\n" "$@" >&2; }"#
+        script += "\nprobe_nonce=$1\n"
+        var arguments = [nonce]
         if !probes.isEmpty { script += "q '0 BEGIN'\n" }
         for (index, probe) in probes.enumerated() {
-            let arguments = probe.arguments.map { " " + quotedForShell($0) }.joined()
+            let own = probe.arguments.indices.map { " \"${\(arguments.count + $0 + 1)}\"" }.joined()
+            arguments += probe.arguments
             let next = index + 1 < probes.count ? " '\(index + 1) BEGIN'" : ""
-            script += "(set --\(arguments)\n\(probe.script)\n) </dev/null; q \"\(index) rc=$? END\"\(next)\n"
+            if index < names.count { script += "# fact \(names[index])\n" }
+            script += "(set --\(own)\n\(probe.script)\n) </dev/null; q \"\(index) rc=$? END\"\(next)\n"
         }
         let privilege: RemoteCommand.Privilege = probes.contains { $0.privilege == .root } ? .root : .login
-        command = RemoteCommand(joined: script, [], as: privilege)
+        command = RemoteCommand(joined: script, arguments, as: privilege)
         self.nonce = nonce
         count = probes.count
     }

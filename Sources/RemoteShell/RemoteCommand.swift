@@ -15,6 +15,8 @@ package struct RemoteCommand: Sendable, Hashable {
     private let source: Source
     package let arguments: [String]
     package let privilege: Privilege
+    /// A fixed script that is one of the arguments, and that this one starts.
+    private var carried: String?
 
     /// Composes a command.
     ///
@@ -27,8 +29,9 @@ package struct RemoteCommand: Sendable, Hashable {
     }
 
     /// Joins fixed scripts into one, each with its own arguments: how all facts of a host become one round trip.
-    init(joined script: String, _ arguments: [String], as privilege: Privilege) {
+    init(joined script: String, _ arguments: [String], as privilege: Privilege, carrying carried: String? = nil) {
         source = .joined(script)
+        self.carried = carried
         self.arguments = arguments
         self.privilege = privilege
     }
@@ -48,7 +51,7 @@ package struct RemoteCommand: Sendable, Hashable {
             }
 
             """
-        return RemoteCommand(joined: prelude + script, arguments, as: privilege)
+        return RemoteCommand(joined: prelude + script, arguments, as: privilege, carrying: carried)
     }
 
     package var script: String {
@@ -58,8 +61,19 @@ package struct RemoteCommand: Sendable, Hashable {
         }
     }
 
+    /// All of Rollbook's own text that the command runs.
+    var scripts: [String] { [script] + (carried.map { [$0] } ?? []) }
+
     package static func == (left: Self, right: Self) -> Bool {
-        left.arguments == right.arguments && left.privilege == right.privilege && left.script == right.script
+        left.arguments == right.arguments && left.privilege == right.privilege && left.hasScript(of: right)
+    }
+
+    /// Every read of a fact compares its command, so the text is not compared with itself.
+    private func hasScript(of other: Self) -> Bool {
+        if case (.fixed(let own), .fixed(let theirs)) = (source, other.source), own.isSameLiteral(as: theirs) {
+            return true
+        }
+        return script == other.script
     }
 
     /// The length stands for the script, which may have tens of kilobytes.
@@ -74,5 +88,12 @@ package struct RemoteCommand: Sendable, Hashable {
     /// What an operator may paste into a root shell on the host to do the same.
     package var preview: String {
         (["sh", "-c", quotedForShell(script), "rollbook"] + arguments.map(quotedForShell)).joined(separator: " ")
+    }
+}
+
+extension StaticString {
+    fileprivate func isSameLiteral(as other: StaticString) -> Bool {
+        guard hasPointerRepresentation, other.hasPointerRepresentation else { return false }
+        return unsafe utf8Start == other.utf8Start && utf8CodeUnitCount == other.utf8CodeUnitCount
     }
 }

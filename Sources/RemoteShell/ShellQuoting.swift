@@ -17,10 +17,9 @@ package func quotedForShell(_ text: String) -> String {
 /// The command line that has `/bin/sh` run `script`, whatever the login shell is.
 ///
 /// Quotes, backslashes, exclamation marks and line breaks mean different things to csh, fish and the shells of POSIX.
-/// Here they are octal numbers between single quotes, which all of them pass on as they are. `script` has `text` as its
-/// second argument in the same form, for `printf %b`.
-func lineForAnyShell(_ script: String, _ text: String) -> String {
-    #"exec /bin/sh -c 'eval "$(printf %b "$1")"' rollbook '"# + octal(script) + "' '" + octal(text) + "'"
+/// Here they are octal numbers between single quotes, which all of them pass on as they are.
+func lineForAnyShell(_ script: String) -> String {
+    #"exec /bin/sh -c 'eval "$(printf %b "$1")"' rollbook '"# + octal(script) + "'"
 }
 
 private func octal(_ text: String) -> String {

@@ -1,8 +1,25 @@
+import ClusterModel
+
 /// What an operator must add to sudo's rules on a host, by what sudo said when it refused.
 ///
 /// Everything that needs root is run by one `/bin/sh`, with text that differs each time, so rules for single other commands never
 /// suffice, and a rule for `/bin/sh` is one for everything. Source: sudo(8), sudoers(5).
 enum SudoRefusal {
+    /// Why a command did not begin.
+    static func error(exitCode: Int, errorOutput: String, host: HostName) -> TransportError {
+        let said = errorOutput.split(separator: "\n").first.map(String.init) ?? ""
+        let reason = said.isEmpty ? "" : ": \(said)"
+        guard exitCode == CommandFrame.cannotReadScript else {
+            return TransportError(.becomeRefused, host: host, "sudo refused\(reason)", next: next(after: said))
+        }
+        return TransportError(
+            .becomeRefused,
+            host: host,
+            "the root shell cannot start other programs, as with sudo's NOEXEC\(reason)",
+            next: "remove NOEXEC or noexec from the login user's rules with visudo"
+        )
+    }
+
     /// The next action for sudo's first line on standard error; `%sudo` and such are left to the person.
     static func next(after said: String) -> String {
         let lower = said.lowercased()

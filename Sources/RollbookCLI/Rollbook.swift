@@ -1,5 +1,6 @@
 import ArgumentParser
 import ClusterModel
+import RemoteShell
 
 /// The program: parses the command line, runs one command, and ends with a documented exit code.
 package enum Rollbook {
@@ -25,7 +26,8 @@ package enum Rollbook {
             try RootCommand.checkName(in: arguments)
             var command = try RootCommand.parseAsRoot(line?.forParser ?? arguments)
             if var asynchronous = command as? any AsyncParsableCommand {
-                try await asynchronous.run()
+                let name = type(of: asynchronous).configuration.commandName
+                try await CommandOrigin.$command.withValue(name) { try await asynchronous.run() }
             } else {
                 try command.run()
             }

@@ -21,7 +21,7 @@ enum SentCommand {
     init(_ command: RemoteCommand) {
         let arguments = command.arguments
         if command.script.hasPrefix("q() {") {
-            self = Self.batch(in: command.script)
+            self = Self.batch(in: command)
         } else if command.script.hasPrefix("base=/var/lib/rollbook-host; op=$1") {
             if command.script.has("rollbook-operation") {
                 let inner = RemoteCommandText(script: arguments[4], arguments: Array(arguments.dropFirst(5)))
@@ -67,36 +67,20 @@ enum SentCommand {
         }
     }
 
-    /// Takes a probe batch apart: its nonce, and each probe's script with its arguments unquoted.
-    private static func batch(in script: String) -> SentCommand {
-        let nonce = script.firstRange(of: "RBP1 ").map { String(script[$0.upperBound...].prefix { $0 != " " }) } ?? ""
+    /// Takes a probe batch apart: its nonce, and each probe's script with its arguments.
+    private static func batch(in command: RemoteCommand) -> SentCommand {
         var probes: [RemoteCommandText] = []
+        var arguments = command.arguments.dropFirst()
         // Each part ends with a probe, and all but the first begin with the end mark of the one before.
-        for part in script.parts(between: "\n) </dev/null; q \"").dropLast() {
+        for part in command.script.parts(between: "\n) </dev/null; q \"").dropLast() {
             guard let open = part.firstRange(of: "(set --") else { continue }
-            let (arguments, body) = words(part[open.upperBound...])
-            probes.append(RemoteCommandText(script: body, arguments: arguments))
+            let references = part[open.upperBound...].prefix { $0 != "\n" }
+            let count = references.count { $0 == "$" }
+            let script = String(part[references.endIndex...].dropFirst())
+            probes.append(RemoteCommandText(script: script, arguments: Array(arguments.prefix(count))))
+            arguments = arguments.dropFirst(count)
         }
-        return .batch(nonce: nonce, probes)
-    }
-
-    /// Reads ` 'one' 'it'\''s'` up to the newline behind it, as a shell would.
-    private static func words(_ text: Substring) -> (words: [String], rest: String) {
-        var words: [String] = []
-        var rest = text
-        while rest.hasPrefix(" '") {
-            rest = rest.dropFirst(2)
-            var word = ""
-            while let quote = rest.firstIndex(of: "'") {
-                word += rest[..<quote]
-                rest = rest[rest.index(after: quote)...]
-                guard rest.hasPrefix("\\''") else { break }
-                word += "'"
-                rest = rest.dropFirst(3)
-            }
-            words.append(word)
-        }
-        return (words, String(rest.dropFirst()))
+        return .batch(nonce: command.arguments[0], probes)
     }
 }
 

@@ -12,10 +12,7 @@ extension PreflightFailure {
             "sudo's commands may start no others",
             "sudo",
             "keep /etc/sudoers.d/ops; echo 'ops ALL=(ALL) NOPASSWD:NOEXEC: ALL' >/etc/sudoers.d/ops",
-            finds: [
-                "worker1 preflight.sudo BLOCKED: sudo lets ops's commands start no others (NOEXEC)"
-                    + " Next: echo 'ops ALL=(root) NOPASSWD: ALL' >/etc/sudoers.d/rollbook && visudo -c"
-            ],
+            finds: ["host worker1: the root shell cannot start other programs, as with sudo's NOEXEC"],
             codes: [4]
         ),
         Self(

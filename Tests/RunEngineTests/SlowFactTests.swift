@@ -20,7 +20,7 @@ private struct StallingHost: HostConnections, ExecTransport {
     }
 
     func exec(_ request: ExecRequest) async throws(TransportError) -> ChannelEnd {
-        let nonce = request.commandLine.firstMatch(of: /RBP1 ([0-9a-f]{32})/)?.1 ?? ""
+        let nonce = request.commandLine.firstMatch(of: /set -- \\0047([0-9a-f]{32})/)?.1 ?? ""
         let marks = ["0 BEGIN", "0 rc=0 END", "1 BEGIN"].map { "\nRBP1 \(nonce) \($0)\n" }
         let printed = Array(("\nRB1 n BEGIN\n" + marks.joined()).utf8)
         try? request.output.write(unsafe printed.span.bytes)

@@ -35,7 +35,7 @@ struct BackupsFetchCommand: AsyncParsableCommand {
         let surroundings = try Surroundings.current()
         let (copy, known) = try place(surroundings)
         let hostKeys = try KnownHostsStore(paths: copy.ssh?.knownHosts ?? [])
-        let connections = try ClusterContext.connections(hostKeys, surroundings, parallel: 1)
+        let connections = try ClusterContext.connections(hostKeys, surroundings, parallel: 1, state: state.stateDir)
         do {
             let source = try BackupPlaces(connections: connections, surroundings: surroundings).open(copy)
             try await fetch(from: source, copy, try await clusterID(at: source, copy, known), surroundings)

@@ -79,7 +79,12 @@ struct HealthCommand: AsyncParsableCommand {
     private func load(_ path: String, _ surroundings: Surroundings) -> ClusterContext? {
         do {
             let inventory = try ClusterContext.loadInventory(path, surroundings)
-            return try ClusterContext(inventory: inventory, surroundings: surroundings, parallel: cluster.parallel)
+            return try ClusterContext(
+                inventory: inventory,
+                surroundings: surroundings,
+                parallel: cluster.parallel,
+                state: cluster.state.stateDir
+            )
         } catch let failure as any OperatorMessageConvertible {
             Terminal.error(failure.operatorMessage.description)
             return nil

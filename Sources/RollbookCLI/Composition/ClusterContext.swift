@@ -23,10 +23,16 @@ struct ClusterContext: Sendable {
     ) throws -> ClusterContext {
         let path = try InventoryFinder(surroundings).find(options.inventory)
         let inventory = try loadInventory(path, surroundings)
-        return try ClusterContext(inventory: inventory, surroundings: surroundings, parallel: options.parallel)
+        return try ClusterContext(
+            inventory: inventory,
+            surroundings: surroundings,
+            parallel: options.parallel,
+            state: options.state.stateDir
+        )
     }
 
-    init(inventory: Inventory, surroundings: Surroundings, parallel: Int) throws {
+    /// `state` is the option as it was typed.
+    init(inventory: Inventory, surroundings: Surroundings, parallel: Int, state: String?) throws {
         self.inventory = inventory
         self.surroundings = surroundings
         self.parallel = parallel
@@ -35,13 +41,14 @@ struct ClusterContext: Sendable {
         for path in copies where !files.contains(path) { files.append(path) }
         hostKeys = try KnownHostsStore(paths: files)
         for warning in hostKeys.diagnostics { Terminal.error(warning.rendered) }
-        connections = try Self.connections(hostKeys, surroundings, parallel: parallel)
+        connections = try Self.connections(hostKeys, surroundings, parallel: parallel, state: state)
     }
 
     static func connections(
         _ keys: KnownHostsStore,
         _ surroundings: Surroundings,
-        parallel: Int
+        parallel: Int,
+        state: String?
     ) throws -> SSHConnections {
         var logger = Logger(label: "rollbook.ssh") { _ in SwiftLogNoOpLogHandler() }
         logger.logLevel = .critical
@@ -52,7 +59,8 @@ struct ClusterContext: Sendable {
         )
         return SSHConnections(
             SSHTransport(options: options, hostKeys: keys, logger: logger),
-            timeoutFactor: try surroundings.timeoutFactor()
+            timeoutFactor: try surroundings.timeoutFactor(),
+            scripts: SentScripts(state: surroundings.stateDirectory(state))
         )
     }
 

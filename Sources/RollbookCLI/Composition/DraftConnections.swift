@@ -36,7 +36,8 @@ final class DraftConnections: DraftHosts {
         let context = try ClusterContext(
             inventory: try inventory(of: draft),
             surroundings: surroundings,
-            parallel: Self.parallel
+            parallel: Self.parallel,
+            state: nil
         )
         current.withLock { $0 = context }
         let cluster = context.cluster

@@ -10,8 +10,10 @@ struct SSHConnections: HostConnections {
     private let passwords = PasswordFiles()
     /// Nil leaves each host its own.
     private let timeoutFactor: Int?
+    private let scripts: SentScripts
 
-    init(_ transport: SSHTransport, timeoutFactor: Int?) {
+    init(_ transport: SSHTransport, timeoutFactor: Int?, scripts: SentScripts) {
+        self.scripts = scripts
         self.transport = transport
         self.timeoutFactor = timeoutFactor
     }
@@ -23,12 +25,15 @@ struct SSHConnections: HostConnections {
         if case .sudoWithPassword(let file) = host.ssh.become {
             password = try await passwords.password(in: file, for: host.name)
         }
-        return FramedConnection(
+        let connection = FramedConnection(
             try await transport.connect(to: host),
             become: host.ssh.become,
             password: password,
-            timeoutFactor: timeoutFactor ?? host.ssh.timeoutFactor
+            timeoutFactor: timeoutFactor ?? host.ssh.timeoutFactor,
+            archive: scripts
         )
+        if password != nil { try await passwords.check(with: connection) }
+        return connection
     }
 
     /// Does nothing, because the transport drops lost connections automatically.
@@ -43,11 +48,19 @@ struct SSHConnections: HostConnections {
 /// Reads each sudo password once, from a file that only its owner may read.
 private actor PasswordFiles {
     private var known: [String: Secret] = [:]
+    private var accepting: Set<HostName> = []
 
     func password(in file: String, for host: HostName) throws(TransportError) -> Secret {
         if let secret = known[file] { return secret }
         let secret = try PasswordFile.read(file, for: host)
         known[file] = secret
         return secret
+    }
+
+    /// A refusal is not remembered: a host that has just booted may not reach its directory server yet.
+    func check(with connection: FramedConnection) async throws(TransportError) {
+        guard !accepting.contains(connection.host) else { return }
+        try await connection.checkPassword()
+        accepting.insert(connection.host)
     }
 }

@@ -100,7 +100,8 @@ extension Executor {
         }
         var executor = self
         executor.retry = [closing.id]
-        guard let failure = try await executor.turn(for: closing).take(from: journal.state[closing.id]) else {
+        let state = journal.state[closing.id]
+        guard let failure = try await executor.turn(for: closing).named({ try await $0.take(from: state) }) else {
             return nil
         }
         guard journal.state[closing.id]?.phase == .failed else {
@@ -128,7 +129,7 @@ extension Executor {
         for step in plan.steps {
             guard let state = journal.state[step.id], state.needsProbe else { continue }
             let turn = try turn(for: step)
-            if case .settled(let failure?) = try await turn.recover(attempt: state.attempt),
+            if case .settled(let failure?) = try await turn.named({ try await $0.recover(attempt: state.attempt) }),
                 journal.state[step.id]?.needsProbe ?? false
             {
                 problems.append(failure)
@@ -155,7 +156,8 @@ extension Executor {
         }
         var turn = try turn(for: planned)
         turn.undoing = try outputs.output(of: known) ?? .null
-        guard let failure = try await turn.perform(attempt: (state?.attempt ?? 0) + 1) else { return nil }
+        let attempt = (state?.attempt ?? 0) + 1
+        guard let failure = try await turn.named({ try await $0.perform(attempt: attempt) }) else { return nil }
         if failure.code == .partial { return failure }
         return OperatorMessage(
             .outcomeUnknown,

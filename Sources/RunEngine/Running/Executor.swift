@@ -104,6 +104,10 @@ package struct Executor: Sendable {
 
     /// Owns the hosts while `work` runs, and detaches at once when cancelled.
     func session(_ work: () async throws -> Ending) async throws -> Ending {
+        try await CommandOrigin.$run.withValue(run) { try await owningHosts(work) }
+    }
+
+    private func owningHosts(_ work: () async throws -> Ending) async throws -> Ending {
         do {
             if let fence, !fence.hosts.isEmpty {
                 do { try await fence.claimAll(epoch: journal.state.epoch ?? 0) } catch let message as OperatorMessage {

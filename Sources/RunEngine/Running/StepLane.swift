@@ -42,7 +42,7 @@ struct StepLane {
                 place: place,
                 link: VerifiedConnections(executor.connections, plan: executor.plan)
             )
-            if let failure = try await turn.take(from: state) { return failure }
+            if let failure = try await turn.named({ try await $0.take(from: state) }) { return failure }
         }
         return nil
     }
@@ -99,6 +99,11 @@ struct StepAttempt {
     }
 
     var mayRepeat: Bool { planned.stepClass == .read || planned.stepClass == .idempotent }
+
+    /// Sends the commands of `work` in the name of this step.
+    func named<Value>(_ work: (StepAttempt) async throws -> Value) async rethrows -> Value {
+        try await CommandOrigin.$step.withValue(planned.id) { try await work(self) }
+    }
 
     /// Brings the step to its end, or returns why not.
     func take(from state: StepState?) async throws -> OperatorMessage? {

@@ -23,7 +23,7 @@ struct RepositoryURL: Sendable, Hashable, Codable, CustomStringConvertible, Cust
     var description: String { withLogin.withLoginsMasked }
     var customMirror: Mirror { Mirror(self, children: []) }
 
-    /// For the arguments of a command, which sudo logs.
+    /// For the arguments of a command, which the process list of a host can show.
     var withoutLogin: String { description.replacing("://***@", with: "://") }
 
     /// The URL with another minor in the place of each `1.NN` in its path.

@@ -20,9 +20,6 @@ struct CheckSudo: PreflightCheck {
         let user = access.login ?? host.ssh.user
         let rule = "\(user) ALL=(root) NOPASSWD: ALL"
         let remedy = "echo '\(rule)' >/etc/sudoers.d/rollbook && visudo -c"
-        guard access.startsPrograms else {
-            return .fail("sudo lets \(user)'s commands start no others (NOEXEC)", remedy: remedy)
-        }
         guard access.user == 0 else {
             return .fail("commands run as user \(access.user), not as root", remedy: remedy)
         }
@@ -57,8 +54,6 @@ struct RootAccess: Fact {
     init() {}
 
     struct Value: Codable, Sendable, Hashable {
-        /// Whether the shell could start another program; if not, nothing else is known.
-        let startsPrograms: Bool
         /// The effective user id.
         let user: Int
         /// Who logged in, if they became root through sudo.
@@ -67,17 +62,6 @@ struct RootAccess: Fact {
         let rules: [String]
         let isInputRecorded: Bool
         let missingCapabilities: [String]
-
-        static func withoutPrograms(login: String?) -> Self {
-            Self(
-                startsPrograms: false,
-                user: 0,
-                login: login,
-                rules: [],
-                isInputRecorded: false,
-                missingCapabilities: []
-            )
-        }
     }
 
     /// Without these, loading modules, mounting, firewalls or services do not work.
@@ -98,15 +82,12 @@ struct RootAccess: Fact {
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         let output = try SectionedOutput(complete: answer)
         let login = try output.line("login")
-        // Under NOEXEC the shell runs, and its own `echo`, but neither id nor sudo.
-        guard try !output.lines("user").isEmpty else { return .withoutPrograms(login: login.isEmpty ? nil : login) }
         guard let user = Int(try output.line("user")) else { throw IncompleteAnswer(section: "user") }
         guard let effective = UInt64(try output.line("capabilities"), radix: 16) else {
             throw IncompleteAnswer(section: "capabilities")
         }
         let listing = Listing(try output.lines("sudo"))
         return Value(
-            startsPrograms: true,
             user: user,
             login: login.isEmpty ? nil : login,
             rules: listing.rules + (listing.defaults.contains("!authenticate") ? ["!authenticate"] : []),

@@ -83,7 +83,8 @@ package struct Cluster: Sendable, Hashable, Codable {
     private enum CodingKeys: String, CodingKey {
         case id, topology, isEtcdShared, vip, endpoint, apiPort
         case balancerPort = "loadBalancerPort"
-        case networks, paths, backup, preflight, drills, timeZone, binaries, settleTimeoutMs, ingress, hooks, hosts
+        case networks, paths, backup, preflight, drills, timeZone, binaries, settleTimeoutMs, ingress, hooks
+        case list = "hosts"
     }
 
     package let id: ClusterID
@@ -114,7 +115,7 @@ package struct Cluster: Sendable, Hashable, Codable {
     package var ingress: [IngressPort]?
     /// In the order of the inventory; nil for none.
     package var hooks: [HostHook]?
-    package private(set) var hosts: [Host]
+    private var list: HostList
 
     package init(
         id: ClusterID,
@@ -137,8 +138,16 @@ package struct Cluster: Sendable, Hashable, Codable {
         self.paths = paths
         self.backup = backup
         self.preflight = preflight
-        self.hosts = hosts
+        list = HostList(hosts)
     }
+
+    package var hosts: [Host] { list.all }
+
+    /// The masters and workers.
+    package var nodes: [Host] { list.nodes }
+
+    /// Whether the hosts know any host by an IPv6 address.
+    package var hasIPv6Address: Bool { list.hasIPv6Address }
 
     /// The port at which clients come to the API: that of the VIP and of the load balancers.
     package var loadBalancerPort: Int { balancerPort ?? apiPort }
@@ -147,7 +156,7 @@ package struct Cluster: Sendable, Hashable, Codable {
     package var settleTimeout: Duration { .milliseconds(settleTimeoutMs ?? 300_000) }
 
     /// The hosts that have a role, whatever else they do.
-    package func hosts(in role: Role) -> [Host] { hosts.filter { $0.has(role) } }
+    package func hosts(in role: Role) -> [Host] { list.byRole[role] ?? [] }
 
     /// The hosts that run etcd members: those with the etcd role, else the masters when stacked.
     package var etcdHosts: [Host] {
@@ -164,7 +173,7 @@ package struct Cluster: Sendable, Hashable, Codable {
         guard !found.isEmpty else { return self }
         let all = known.union(found.map(\.name))
         var cluster = self
-        cluster.hosts = hosts.map { all.contains($0.name) ? $0.adding(.etcd) : $0 }
+        cluster.list = HostList(hosts.map { all.contains($0.name) ? $0.adding(.etcd) : $0 })
         return cluster
     }
 
@@ -174,14 +183,21 @@ package struct Cluster: Sendable, Hashable, Codable {
         let members = Set(etcdHosts.map(\.name))
         var cluster = self
         cluster.topology = new
-        cluster.hosts = hosts.map { members.contains($0.name) ? $0.adding(.etcd) : $0 }
+        cluster.list = HostList(hosts.map { members.contains($0.name) ? $0.adding(.etcd) : $0 })
         return cluster
     }
 
     package func policy(of check: String) -> CheckPolicy { preflight?[check] ?? CheckPolicy() }
 
-    package func host(named name: HostName) -> Host? { hosts.first { $0.name == name } }
+    package func host(named name: HostName) -> Host? { list.byName[name].map { hosts[$0] } }
 
+    /// The host that an operator means by a name, as in `Host.isCalled`.
+    package func host(called name: String) -> Host? { list.byAnyName[name.lowercased()].map { hosts[$0] } }
+
+    /// Those of the names that are hosts, in the order of the inventory.
+    package func hosts(named names: some Sequence<HostName>) -> [Host] {
+        Set(names.compactMap { list.byName[$0] }).sorted().map { hosts[$0] }
+    }
 }
 
 extension Host {

@@ -172,6 +172,11 @@ package struct Host: Sendable, Hashable {
 
     package func has(_ role: Role) -> Bool { self.role == role || otherRoles.contains(role) }
 
+    package var isNode: Bool { has(.master) || has(.worker) }
+
+    /// All that the inventory calls it, the main name first.
+    package var names: [HostName] { [name] + otherNames }
+
     /// Whether an operator means this host by a name; capitals make no difference, as in DNS.
     package func isCalled(_ text: String) -> Bool {
         let name = text.lowercased()

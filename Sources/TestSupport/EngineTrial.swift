@@ -161,7 +161,7 @@ extension Cluster {
         func hosts(_ count: Int, _ name: String, _ role: Role, _ net: Int) -> [Host] {
             (0..<count).compactMap { index in
                 HostName("\(name)\(index + 1)").map {
-                    Host(name: $0, role: role, ssh: SSHSettings(address: "10.0.\(net).\(index + 1)"))
+                    Host(name: $0, role: role, ssh: SSHSettings(address: "10.\(index / 250).\(net).\(index % 250 + 1)"))
                 }
             }
         }

@@ -161,7 +161,7 @@ struct LoadBalancerShellTests {
         let plan = DialPlan(of: worker, in: cluster)
         let value = try DialledPorts(plan).parse(try await answer(DialledPorts(plan)))
         #expect(value.missing == nil)
-        #expect(plan.dials.map { value.outcome(of: $0) } == [.refused])
+        #expect(value.outcomes(of: plan) == [.refused])
         #expect(!FileManager.default.fileExists(atPath: folder.path + "/start-files"))
     }
 }

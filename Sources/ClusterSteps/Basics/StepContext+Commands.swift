@@ -47,14 +47,6 @@ extension StepTarget {
     var otherMasters: [Host] { present(cluster.hosts(in: .master)).filter { $0.name != name } }
 }
 
-extension Host {
-    var isNode: Bool { has(.master) || has(.worker) }
-}
-
-extension Cluster {
-    var nodes: [Host] { hosts.filter(\.isNode) }
-}
-
 extension OperatorMessage {
     /// A refusal before any change; thrown in `decide`, it blocks the step.
     static func refusal(_ event: String, next: String? = nil) -> Self {

@@ -105,7 +105,7 @@ struct ScopeOptions: ParsableArguments {
     func left(of cluster: Cluster) throws(OperatorMessage) -> [HostName] {
         var names: [HostName] = []
         for text in without {
-            guard let host = cluster.hosts.first(where: { $0.isCalled(text) }) else {
+            guard let host = cluster.host(called: text) else {
                 let hint =
                     nearest(to: text, among: cluster.hosts.map(\.name.text)).map { "; did you mean '\($0)'?" } ?? ""
                 throw OperatorMessage(

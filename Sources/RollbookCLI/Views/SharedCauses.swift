@@ -80,7 +80,10 @@ struct SharedCauses {
 
     /// The message without its place and without what is the host's own: its names, its addresses, and its keys.
     func cause(of message: OperatorMessage) -> OperatorMessage {
-        withoutNames(message).mapping { $0.replacing(#/SHA256:[A-Za-z0-9+\/=]+/#, with: "SHA256:…") }
+        withoutNames(message).mapping { text in
+            // A regular expression is compiled at each use, and a plan can have a message for each of 100,000 steps.
+            text.contains("SHA256:") ? text.replacing(#/SHA256:[A-Za-z0-9+\/=]+/#, with: "SHA256:…") : text
+        }
     }
 
     private func withoutNames(_ message: OperatorMessage) -> OperatorMessage {

@@ -62,6 +62,7 @@ package protocol FactReader: Sendable {
     /// Read-only views of the admin machine (free space, the catalogue of backups) that the composition root provides.
     func view<View>(_ type: View.Type) throws -> View
     func read<F: Fact>(_ fact: F, on host: HostName) async throws(FactFailure) -> F.Value
+    func survey<S: Survey>(_ type: S.Type) async -> S
 }
 
 /// A fact the plan relies on: the step is refused when it reads differently just before its turn.

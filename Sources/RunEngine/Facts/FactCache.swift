@@ -11,6 +11,7 @@ package actor FactCache {
     private var answers: [FactRequest: Result<ProbeBatch.Answer, FactFailure>] = [:]
     /// Parsed answers, each with its fact: checks that compare hosts read the same answer once for every host.
     private var values: [FactRequest: (fact: any Fact, value: any Sendable)] = [:]
+    private var surveys: [ObjectIdentifier: any Survey] = [:]
 
     /// Begins without any answer; `parallel` is how many hosts are read at the same time.
     ///
@@ -35,7 +36,7 @@ package actor FactCache {
             wanted[request.host, default: []].append(request)
         }
         guard !wanted.isEmpty else { return }
-        let hosts = cluster.hosts.filter { wanted[$0.name] != nil }
+        let hosts = cluster.hosts(named: wanted.keys)
         await withTaskGroup(of: [(FactRequest, Result<ProbeBatch.Answer, FactFailure>)].self) { group in
             var waiting = hosts.makeIterator()
             func startNext() {
@@ -89,6 +90,13 @@ package actor FactCache {
         return value
     }
 
+    func survey<S: Survey>(_ type: S.Type, of cluster: Cluster) async -> S {
+        if let known = surveys[ObjectIdentifier(type)] as? S { return known }
+        let survey = await S(reader(of: cluster))
+        surveys[ObjectIdentifier(type)] = survey
+        return survey
+    }
+
     /// The value of a fact that was read before; nil if it was never requested, or could not be read.
     package func known<F: Fact>(_ fact: F, on host: HostName) async -> F.Value? {
         guard answers[FactRequest(fact, on: host)] != nil else { return nil }
@@ -133,7 +141,7 @@ package actor FactCache {
         over connections: any HostConnections,
         _ time: (any TimeSource)?
     ) async throws(TransportError) -> [ProbeBatch.Answer?] {
-        let batch = ProbeBatch(requests.map(\.command))
+        let batch = ProbeBatch(requests.map(\.command), names: requests.map(\.name))
         let connection = try await connections.connection(to: host)
         let output = CollectingSink(limit: longestAnswer, time: time)
         // Take the time after connecting, because logging in may take seconds.

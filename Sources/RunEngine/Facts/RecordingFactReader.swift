@@ -18,8 +18,10 @@ final class RecordingFactReader: FactReader {
 
     func view<View>(_ type: View.Type) throws -> View { try views.get(type) }
 
+    func survey<S: Survey>(_ type: S.Type) async -> S { await cache.survey(type, of: cluster) }
+
     /// What was read, each fact once, in the order of reading.
-    var preconditions: [Precondition] { recorded.withLock { $0 } }
+    var preconditions: [Precondition] { recorded.withLock { $0.uniqued } }
 
     /// What could not be read, in the order of asking.
     var failures: [FactFailure] { failed.withLock { $0 } }
@@ -36,7 +38,7 @@ final class RecordingFactReader: FactReader {
             let value = try await cache.value(of: fact, on: host)
             if let bound = try fact.bound(value) {
                 let precondition = Precondition(host: host, fact: F.name, value: bound.withLoginsMasked)
-                recorded.withLock { if !$0.contains(precondition) { $0.append(precondition) } }
+                recorded.withLock { $0.append(precondition) }
             }
             return value
         } catch let failure as FactFailure {

@@ -168,7 +168,7 @@ package struct Planner: Sendable {
 
     private func hostsLeftOut(by inputs: InputValues) throws -> [HostName] {
         try inputs.leftOut.map { name, input in
-            if let host = cluster.hosts.first(where: { $0.isCalled(name) }) { return host.name }
+            if let host = cluster.host(called: name) { return host.name }
             let hint = nearest(to: name, among: cluster.hosts.map(\.name.text)).map { "; did you mean '\($0)'?" } ?? ""
             throw OperatorMessage(.usage, at: inputs.place(of: input), "the inventory has no host \(name)\(hint)")
         }

@@ -149,7 +149,7 @@ struct StageDraft {
             var batches: [[HostName]] = []
             let groups = hosts.reduce(into: [HostName: String]()) { $0[$1.name] = $1.labels[stage.groupLabel ?? ""] }
             let totals = Dictionary(grouping: names) { groups[$0] }.mapValues(\.count)
-            var rest = names
+            var rest = names[...]
             var remaining = sizes[...]
             while !rest.isEmpty {
                 let share = remaining.popFirst() ?? sizes.last ?? .count(1)
@@ -163,7 +163,11 @@ struct StageDraft {
                     if batch.count >= share.hosts(of: names.count) { break }
                 }
                 batches.append(batch)
-                rest.removeAll(where: Set(batch).contains)
+                let taken = Set(batch)
+                // Most batches are the next hosts in order; a search of all others for each would be quadratic.
+                rest =
+                    rest.starts(with: batch)
+                    ? rest.dropFirst(batch.count) : ArraySlice(rest.filter { !taken.contains($0) })
             }
             return (batches, 0)
         }

@@ -75,7 +75,7 @@ package struct HostSelector: Sendable, Hashable {
         case "loadBalancers": base = cluster.hosts(in: .loadBalancer)
         case "etcd": base = cluster.etcdHosts
         default:
-            guard let host = cluster.hosts.first(where: { $0.isCalled(term.base) }) else {
+            guard let host = cluster.host(called: term.base) else {
                 let known = cluster.hosts.map(\.name.text) + Self.groups
                 let hint = nearest(to: term.base, among: known).map { "; did you mean '\($0)'?" } ?? ""
                 throw Problem(

@@ -124,7 +124,7 @@ package enum InputForm: Sendable, Hashable {
         mayBeGone: Bool,
         in cluster: Cluster
     ) -> String? {
-        if let host = cluster.hosts.first(where: { $0.isCalled(name) }) {
+        if let host = cluster.host(called: name) {
             return stranger(in: [host], to: among, cluster)
         }
         if HostSelector.groups.contains(name) { return "'\(name)' is a group; name one host" }

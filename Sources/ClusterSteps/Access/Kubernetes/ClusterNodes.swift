@@ -39,7 +39,12 @@ struct ClusterNodes: Fact {
     }
 
     struct Value: Codable, Sendable, Hashable {
-        var nodes: [NodeEntry]
+        private enum CodingKeys: String, CodingKey {
+            case list = "nodes"
+            case leases, clock, leaders
+        }
+
+        private var list: NodeList
         /// Leases of controller manager and scheduler by name.
         var leases: [String: UTCMoment]
         /// By the clock of the master that was asked.
@@ -47,10 +52,19 @@ struct ClusterNodes: Fact {
         /// The host names of the holders of these leases; nil for none.
         var leaders: [String: String]?
 
-        /// The node of a host, matched by name or else by address.
-        func node(of host: Host) -> NodeEntry? {
-            nodes.first { host.isCalled($0.name) } ?? nodes.first { $0.addresses.contains(where: host.hasAddress) }
+        init(nodes: [NodeEntry], leases: [String: UTCMoment], clock: UTCMoment, leaders: [String: String]? = nil) {
+            list = NodeList(nodes)
+            self.leases = leases
+            self.clock = clock
+            self.leaders = leaders
         }
+
+        var nodes: [NodeEntry] {
+            get { list.all }
+            set { list = NodeList(newValue) }
+        }
+
+        func node(of host: Host) -> NodeEntry? { list.node(of: host) }
 
         /// Like `node(of:)`, but throws if the host has no node.
         func entry(of host: Host) throws(OperatorMessage) -> NodeEntry {

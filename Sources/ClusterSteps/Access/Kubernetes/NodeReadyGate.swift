@@ -22,7 +22,7 @@ struct NodeReadyGate: Gate {
         let batch =
             occasion.batch
             ?? facts.cluster.hosts.filter { !occasion.without.contains($0.name) && !occasion.spares($0) }.map(\.name)
-        let hosts = facts.cluster.hosts.filter { batch.contains($0.name) && ($0.role == .master || $0.role == .worker) }
+        let hosts = facts.cluster.hosts(named: batch).filter(\.isNode)
         let api = try await KubernetesAPI.chosen(facts, avoiding: batch.count == 1 ? batch.first : nil, orItself: true)
         let seen = try await facts.read(ClusterNodes(api), on: api.master.name)
         let later = try LaterMinors(then)

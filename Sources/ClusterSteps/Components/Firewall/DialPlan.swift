@@ -27,7 +27,8 @@ struct DialPlan: Sendable, Hashable {
 
     let dials: [Dial]
 
-    init(of host: Host, in cluster: Cluster) {
+    /// With `workers`, the plan leaves out all other workers.
+    init(of host: Host, in cluster: Cluster, workers: [Host]? = nil) {
         func dial(_ hosts: [Host], _ port: Int, _ purpose: String) -> [Dial] {
             hosts.filter { $0.name != host.name }.map {
                 Dial(host: $0.name, address: $0.clusterAddress, port: port, purpose: purpose)
@@ -48,7 +49,7 @@ struct DialPlan: Sendable, Hashable {
         if etcd.contains(where: { $0.name == host.name }) { dials += dial(etcd, 2380, "etcd peers") }
         if host.role == .master || host.role == .worker { dials += api }
         if host.role == .master {
-            dials += dial(masters, 10250, "kubelet") + dial(cluster.hosts(in: .worker), 10250, "kubelet")
+            dials += dial(masters, 10250, "kubelet") + dial(workers ?? cluster.hosts(in: .worker), 10250, "kubelet")
         }
         if host.has(.loadBalancer) {
             dials += dial(masters, cluster.apiPort, "API server").filter { server in
@@ -70,11 +71,11 @@ extension DialPlan {
     static func callers(of host: Host, in cluster: Cluster) -> [(port: Int, addresses: [IPAddress])] {
         let mayHoldVIP = holders(in: cluster).contains(host)
         var callers: [Int: [IPAddress]] = [:]
-        for other in cluster.hosts where other.name != host.name {
-            // Workers do not dial each other, and there may be thousands.
-            guard host.roles != [.worker] || other.roles != [.worker] else { continue }
+        // Only masters dial workers, and there may be thousands of those.
+        let others = host.roles == [.worker] ? cluster.hosts(in: .master) : cluster.hosts
+        for other in others where other.name != host.name {
             guard let address = IPAddress(other.clusterAddress) else { continue }
-            let dials = DialPlan(of: other, in: cluster).dials
+            let dials = DialPlan(of: other, in: cluster, workers: host.has(.worker) ? [host] : []).dials
             for dial in dials where dial.host == host.name || dial.host == nil && mayHoldVIP {
                 if callers[dial.port]?.last != address { callers[dial.port, default: []].append(address) }
             }

@@ -19,9 +19,7 @@ struct CheckIdentity: PreflightCheck {
 
     func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
         let own = try await facts.read(MachineIdentity(), on: host.name)
-        let others = await SharedReading(facts, of: facts.cluster.hosts.filter { $0.name != host.name }) { _ in
-            MachineIdentity()
-        }
+        let others = await facts.survey(IdentitySurvey.self)
         var findings = Findings()
         Self.checkMachineID(own, &findings)
         Self.checkName(own, host, facts.cluster, &findings)
@@ -52,9 +50,6 @@ struct CheckIdentity: PreflightCheck {
         }
     }
 
-    /// Whether a name and ids are of importance to Kubernetes there.
-    private static func isNode(_ host: Host) -> Bool { host.role == .master || host.role == .worker }
-
     private static func rename(_ host: Host) -> String { "hostnamectl set-hostname \(host.name)" }
 
     private static func checkMachineID(_ own: MachineIdentity.Value, _ findings: inout Findings) {
@@ -82,7 +77,7 @@ struct CheckIdentity: PreflightCheck {
         _ findings: inout Findings
     ) {
         let name = own.nodeName ?? own.hostname.lowercased()
-        guard !isNode(host) || isNodeName(name) else {
+        guard !host.isNode || isNodeName(name) else {
             findings.failures.append(
                 ("'\(name)' cannot be the name of a node (letters, digits, '-' and '.', not localhost)", rename(host))
             )
@@ -99,7 +94,7 @@ struct CheckIdentity: PreflightCheck {
             findings.tell(
                 "it is called \(own.hostname), but \(own.staticName) after the next boot",
                 "hostnamectl set-hostname \(own.hostname)",
-                isInUse: !isNode(host)
+                isInUse: !host.isNode
             )
         }
     }
@@ -112,14 +107,14 @@ struct CheckIdentity: PreflightCheck {
         _ findings: inout Findings
     ) {
         let finding = "it calls itself \(own.nodeName ?? own.hostname), the inventory \(host.name)"
-        if let other = cluster.hosts.first(where: { $0.isCalled(name) }) {
+        if let other = cluster.host(called: name) {
             findings.failures.append(
                 (
                     "it calls itself \(other.name), which is another host of the inventory",
                     "compare the addresses of \(host.name) and \(other.name) in the inventory"
                 )
             )
-        } else if name.hasPrefix(host.name.text.lowercased() + ".") || !isNode(host) {
+        } else if name.hasPrefix(host.name.text.lowercased() + ".") || !host.isNode {
             findings.doubts.append(finding)
         } else if own.hasJoined {
             findings.doubts.append("\(finding); it has joined a cluster, so change the inventory, not the host")
@@ -134,28 +129,17 @@ struct CheckIdentity: PreflightCheck {
     private static func checkShared(
         _ own: MachineIdentity.Value,
         _ host: Host,
-        _ others: SharedReading<MachineIdentity.Value>,
+        _ others: IdentitySurvey,
         _ findings: inout Findings
     ) {
-        func isInUse(_ host: Host, _ value: MachineIdentity.Value) -> Bool { value.hasJoined || !isNode(host) }
-        func sharing(
-            _ what: String,
-            _ value: String,
-            _ same: (MachineIdentity.Value) -> Bool
-        ) -> (
-            text: String, isInUse: Bool
-        )? {
-            let found = others.known.filter { same($0.value) }
-            guard !found.isEmpty else { return nil }
-            return (
-                "the \(what) \(value) is also that of \(found.map(\.host.name.text).joined(separator: ", "))",
-                isInUse(host, own) && found.allSatisfy { isInUse($0.host, $0.value) }
-            )
+        func sharing(_ what: String, _ identifier: IdentitySurvey.Identifier) -> (text: String, isInUse: Bool)? {
+            guard let owners = others.owners[identifier], let names = owners.others(than: host.name) else { return nil }
+            return ("the \(what) is also that of \(names)", owners.areInUse)
         }
-        if let found = sharing("host name", own.hostname, { $0.hostname.lowercased() == own.hostname.lowercased() }) {
+        if let found = sharing("host name \(own.hostname)", .hostname(own.hostname.lowercased())) {
             findings.tell(found.text, rename(host), isInUse: found.isInUse)
         }
-        if let found = sharing("machine id", own.machineID, { $0.machineID == own.machineID }) {
+        if let found = sharing("machine id \(own.machineID)", .machineID(own.machineID)) {
             findings.tell(
                 found.text,
                 "on the copy, drained first if it has joined: rm -f /etc/machine-id /var/lib/dbus/machine-id && systemd-machine-id-setup && reboot",
@@ -163,7 +147,7 @@ struct CheckIdentity: PreflightCheck {
             )
         }
         if let product = own.comparableProduct,
-            let found = sharing("product_uuid", product, { $0.comparableProduct == product })
+            let found = sharing("product_uuid \(product)", .product(product))
         {
             if found.isInUse {
                 findings.notes.append(found.text)
@@ -174,13 +158,7 @@ struct CheckIdentity: PreflightCheck {
             }
         }
         for nic in own.nics {
-            guard
-                let found = sharing(
-                    "MAC of \(nic.name)",
-                    nic.address,
-                    { $0.nics.contains { $0.address == nic.address } }
-                )
-            else { continue }
+            guard let found = sharing("MAC of \(nic.name) \(nic.address)", .mac(nic.address)) else { continue }
             findings.tell(
                 found.text,
                 "give the copied virtual machine a MAC of its own in the hypervisor",

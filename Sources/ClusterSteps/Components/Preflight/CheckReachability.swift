@@ -30,7 +30,7 @@ struct CheckReachability: PreflightCheck {
         let names = Set(plan.dials.compactMap(\.host))
         let isVIP = plan.dials.contains { $0.host == nil }
         let holders = isVIP ? Set(DialPlan.holders(in: cluster).map(\.name)) : []
-        return cluster.hosts.filter { names.contains($0.name) || holders.contains($0.name) }
+        return cluster.hosts(named: names.union(holders))
     }
 
     func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
@@ -45,12 +45,14 @@ struct CheckReachability: PreflightCheck {
         }
         let others = await SharedReading(facts, of: Self.dialled(plan, in: facts.cluster)) { _ in PortListeners() }
         let vip = await Self.holder(of: facts.cluster.vip, facts)
+        let listening = Dictionary(uniqueKeysWithValues: others.known.map { ($0.host.name, $0.value.listeners) })
+        let unasked = Set(others.silent)
         var findings = Findings()
-        for dial in plan.dials {
+        for (dial, outcome) in zip(plan.dials, own.outcomes(of: plan)) {
             let name = dial.host ?? vip.holder
-            let listeners = others.known.first { $0.host.name == name }?.value.listeners.filter { $0.port == dial.port }
+            let listeners = name.flatMap { listening[$0] }?.filter { $0.port == dial.port }
             let open = listeners?.first { $0.answers(on: dial.address) }
-            switch own.outcome(of: dial) {
+            switch outcome {
             case .connected: findings.connected += 1
             case .refused:
                 if let open {
@@ -63,12 +65,12 @@ struct CheckReachability: PreflightCheck {
                 }
             case .untried: findings.doubtful(dial, "not tried, too many others gave no answer")
             case .silent, .failed:
-                if let name = dial.host, others.silent.contains(name) {
+                if let name = dial.host, unasked.contains(name) {
                     findings.doubtful(dial, "no answer, and the host could not be asked over SSH either")
                 } else if dial.host == nil, vip.holder == nil {
                     let text = "no answer, and no host that was asked holds the VIP, see preflight.vip"
                     if vip.isMissing { findings.closed(dial, text) } else { findings.doubtful(dial, text) }
-                } else if case .failed(let reason) = own.outcome(of: dial) {
+                } else if case .failed(let reason) = outcome {
                     findings.closed(dial, reason)
                 } else {
                     findings.closed(dial, "no answer within 3 s")

@@ -18,7 +18,7 @@ struct CheckSysctl: FixingCheck {
 
     private static func usesIPv6(_ cluster: Cluster) -> Bool {
         let networks = [cluster.networks.nodes, cluster.networks.pods, cluster.networks.services].compactMap { $0 }
-        return (networks + cluster.hosts.map(\.clusterAddress)).contains { $0.contains(":") }
+        return cluster.hasIPv6Address || networks.contains { $0.contains(":") }
     }
 
     func facts(on target: StepTarget) -> [FactRequest] {

@@ -25,10 +25,8 @@ struct CheckTime: PreflightCheck {
 
     func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
         let own = try await facts.read(HostClock(), on: host.name)
-        let others = await SharedReading(facts, of: facts.cluster.hosts.filter { $0.name != host.name }) { _ in
-            HostClock()
-        }
-        if let problem = Self.difference(of: own, from: others, atLeast: Self.failFrom) {
+        let clocks = await facts.survey(ClockSurvey.self)
+        if let problem = Self.difference(of: own, from: clocks, atLeast: Self.failFrom) {
             return .fail(problem, remedy: Self.setting(own))
         }
         if own.container == nil, !own.isSynchronised {
@@ -41,7 +39,7 @@ struct CheckTime: PreflightCheck {
                     ? "chronyc -n sources" : "systemctl status \(service)"
             )
         }
-        if let problem = Self.difference(of: own, from: others, atLeast: Self.warnFrom) { return .warn(problem) }
+        if let problem = Self.difference(of: own, from: clocks, atLeast: Self.warnFrom) { return .warn(problem) }
         if own.container == nil, !own.running.isEmpty, own.enabled.isEmpty {
             return .warn("the clock is synchronised, but \(own.running[0]) would not start at the next boot")
         }
@@ -56,7 +54,7 @@ struct CheckTime: PreflightCheck {
         } else {
             basis = "synchronised by a service of another name"
         }
-        return .ok(basis + Self.agreement(of: own, with: others) + others.remark)
+        return .ok(basis + Self.agreement(of: own, with: clocks) + clocks.remark)
     }
 
     private static func starting(_ own: HostClock.Value) -> String {
@@ -77,34 +75,27 @@ struct CheckTime: PreflightCheck {
     /// With half of them on each side, it is unknown which half is wrong, so all are named.
     private static func difference(
         of own: HostClock.Value,
-        from others: SharedReading<HostClock.Value>,
+        from clocks: ClockSurvey,
         atLeast limit: Duration
     ) -> String? {
         guard let mine = own.offset else { return nil }
-        let known = others.known.compactMap { other in other.value.offset.map { (other.host.name.text, $0) } }
-        let apart = known.compactMap { name, theirs in
-            mine.certainlyAhead(of: theirs).map { (name: name, ahead: $0) }
-        }.filter { $0.ahead >= limit || $0.ahead <= .zero - limit }
-        guard let first = apart.first, 2 * apart.count > known.count else { return nil }
+        let apart = clocks.count(apartFrom: mine, atLeast: limit)
+        guard 2 * apart > clocks.others, let first = clocks.first(apartFrom: mine, atLeast: limit) else { return nil }
         let amount = first.ahead < .zero ? .zero - first.ahead : first.ahead
         let direction = first.ahead < .zero ? "behind" : "ahead of"
-        let rest = apart.count == 1 ? "" : " and \(apart.count - 1) more"
-        let doubt = known.count == 1 ? "; one of the two is wrong" : ""
-        return "its clock is at least \(amount.brief) \(direction) that of \(first.name)\(rest)\(doubt)\(others.remark)"
+        let rest = apart == 1 ? "" : " and \(apart - 1) more"
+        let doubt = clocks.others == 1 ? "; one of the two is wrong" : ""
+        return "its clock is at least \(amount.brief) \(direction) that of \(first.host)\(rest)\(doubt)\(clocks.remark)"
     }
 
     /// With how many of the others it agrees, as far as that can be measured.
-    private static func agreement(of own: HostClock.Value, with others: SharedReading<HostClock.Value>) -> String {
+    private static func agreement(of own: HostClock.Value, with clocks: ClockSurvey) -> String {
         guard let mine = own.offset else { return "; not compared with the others" }
-        let known = others.known.compactMap(\.value.offset)
-        guard !known.isEmpty else { return "" }
-        let near = known.count { theirs in
-            guard let ahead = mine.certainlyAhead(of: theirs) else { return true }
-            return ahead < warnFrom && ahead > .zero - warnFrom
-        }
-        return near == known.count
+        guard clocks.others > 0 else { return "" }
+        let near = clocks.others - clocks.count(apartFrom: mine, atLeast: warnFrom)
+        return near == clocks.others
             ? "; it agrees with the other \(near == 1 ? "host" : "\(near) hosts")"
-            : "; it agrees with \(near) of \(known.count) others"
+            : "; it agrees with \(near) of \(clocks.others) others"
     }
 }
 

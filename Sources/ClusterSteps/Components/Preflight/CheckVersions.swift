@@ -21,7 +21,7 @@ struct CheckVersions: PreflightCheck {
 
     /// The hosts that every other one is compared with: those with an API server or an etcd member.
     private static func asked(_ cluster: Cluster) -> [Host] {
-        cluster.hosts.filter { $0.has(.master) || $0.has(.etcd) }
+        cluster.hosts(named: (cluster.hosts(in: .master) + cluster.hosts(in: .etcd)).map(\.name))
     }
 
     func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {

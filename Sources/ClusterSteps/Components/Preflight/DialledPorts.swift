@@ -33,8 +33,11 @@ struct DialledPorts: Fact {
         /// A required binary that is missing.
         let missing: String?
 
-        func outcome(of dial: DialPlan.Dial) -> Outcome {
-            dialled.first { $0.address == dial.address && $0.port == dial.port }?.outcome ?? .untried
+        /// One for each dial of the plan.
+        func outcomes(of plan: DialPlan) -> [Outcome] {
+            let byAddress = Dictionary(grouping: dialled, by: \.address)
+            return plan.dials.map { dial in byAddress[dial.address]?.first { $0.port == dial.port }?.outcome ?? .untried
+            }
         }
     }
 

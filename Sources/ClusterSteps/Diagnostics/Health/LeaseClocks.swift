@@ -15,7 +15,9 @@ extension ClusterNodes.Value {
         let before = Dictionary(earlier.nodes.map { ($0.name, $0.renewed) }) { first, _ in first }
         let behind = staleNodes.filter { before[$0.name] != $0.renewed }.map(\.name)
         let programs = stalePrograms.filter { earlier.leases[$0] != leases[$0] }
-        for index in nodes.indices where behind.contains(nodes[index].name) { nodes[index].renewed = clock }
+        var credited = nodes
+        for index in credited.indices where behind.contains(credited[index].name) { credited[index].renewed = clock }
+        nodes = credited
         for program in programs { leases[program] = clock }
         return (behind + programs.compactMap { leaders?[$0] }).uniqued
     }

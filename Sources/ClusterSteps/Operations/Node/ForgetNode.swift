@@ -25,7 +25,7 @@ struct ForgetNode: RepeatableStep {
         _ facts: any FactReader,
         _ target: StepTarget
     ) async throws -> [String] {
-        guard drained, let known = facts.cluster.hosts.first(where: { $0.isCalled(host) }) else { return [] }
+        guard drained, let known = facts.cluster.host(called: host) else { return [] }
         let departure = Departure(host: known, membership: found, facts: UnboundFacts(facts))
         let claims = try await departure.strandedClaims()
         let loss =
@@ -49,7 +49,7 @@ struct ForgetNode: RepeatableStep {
     }
 
     private func membership(_ facts: any FactReader, _ target: StepTarget) async throws -> Membership {
-        let known = facts.cluster.hosts.first { $0.isCalled(host) }
+        let known = facts.cluster.host(called: host)
         if drained, known.map(facts.cluster.nodes.contains) != true {
             throw OperatorMessage(.usage, "'\(host)' is not one master or worker of the inventory")
         }

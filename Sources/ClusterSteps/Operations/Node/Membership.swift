@@ -12,7 +12,7 @@ struct Membership {
     private let etcd: EtcdHealth?
 
     init(of name: String, _ facts: any FactReader) async throws {
-        let host = facts.cluster.hosts.first { $0.isCalled(name) }
+        let host = facts.cluster.host(called: name)
         api = try await KubernetesAPI.chosen(facts, avoiding: host?.name)
         let nodes = try await facts.read(ClusterNodes(api), on: api.master.name)
         node = host.map(nodes.node) ?? nodes.nodes.first { $0.name == name }

@@ -32,7 +32,10 @@ struct PendingPatchesShellTests {
     func keptBack() async throws {
         let tree = try HostTree(try #require(HostName("worker1")))
         defer { tree.remove() }
-        let free = ["kernel": "1", "base": "1", "clashing": "1", "victim": "1", "dependent": "1"]
+        let free = [
+            "kernel": "1", "base": "1", "clashing": "1", "victim": "1", "dependent": "1", "tool": "1", "kubelet": "1",
+            "docker": "1", "containerd": "1",
+        ]
         try tree.write(
             "/dpkg/status",
             Self.packages(free, more: "Status: install ok installed")
@@ -41,12 +44,27 @@ struct PendingPatchesShellTests {
         let relations = [
             "kernel": "Depends: kernel-2", "kernel-2": "Recommends: missing", "base": "Section: x",
             "clashing": "Conflicts: victim", "dependent": "Depends: frozen (>= 2)", "frozen": "Section: x",
+            "tool": "Depends: kubelet (>= 2)", "kubelet": "Section: x", "docker": "Depends: containerd (>= 2)",
+            "containerd": "Section: x",
         ]
         let offers = relations.map { Self.packages([$0: "2"], more: "\($1)\nFilename: x.deb\nSize: 1") }
         try tree.write("/trixie-security/Packages", offers.joined())
         let found = try await Self.pending(in: tree, from: ["trixie-security"])
         #expect(found.packages == ["base 2", "kernel 2"])
-        #expect(found.blocked == ["clashing 2", "dependent 2"])
+        #expect(
+            found.blocked == ["clashing 2", "dependent 2", "docker 2", "tool 2"] && found.withheld == ["containerd 2"]
+        )
+
+        // The run asks apt with other options than the plan, and has to find the same.
+        try tree.write("/apt/lists/partial/empty", "")
+        try tree.write("/apt/apt.conf.d/lists", #"Dir::State::lists "@/apt/lists"; Dir::Cache "@/apt";"# + "\n")
+        try tree.program(
+            "apt-get",
+            #"case $* in *Lock::Timeout*) echo "$*" ;; *) APT_CONFIG=@/apt.conf exec /usr/bin/apt-get "$@" ;; esac"#
+        )
+        try tree.program("crictl", "exit 0")
+        let run = try await tree.run(RemoteCommand(Script.patchHost))
+        #expect(run.exitCode == 0 && run.text.hasSuffix(" install base kernel\n"), "\(run.text)")
     }
 
     @Test(
@@ -96,7 +114,7 @@ struct PendingPatchesShellTests {
         try tree.program("dpkg-query", "echo 1.7.2")
         try tree.program(
             "apt-get",
-            "case $* in *' -s '*) echo 'Inst containerd [1.7.2] (1.7.9 stable [all])' ;; *install*) : >@/patched ;; esac"
+            "case \" $* \" in *' -s '*) echo 'Inst containerd [1.7.2] (1.7.9 stable [all])' ;; *install*) : >@/patched ;; esac"
         )
         try tree.program("systemctl", "exit 0")
         try tree.program("crictl", comesBack ? "exit 0" : "[ ! -e @/patched ]")

@@ -14,7 +14,7 @@ struct PendingPatches: ChangingFact {
         let actors: [String]
         /// Container runtimes that are too far ahead to be a patch, as `NAME VERSION`.
         let withheld: [String]
-        /// Security updates that apt installs only if it may remove a package or change a held one, as `NAME VERSION`.
+        /// Updates that apt installs only if it may remove a package, or change one that has to stay, as `NAME VERSION`.
         let blocked: [String]
         /// Whether a repository says which of its updates are for security.
         let hasSecuritySource: Bool
@@ -54,7 +54,7 @@ struct PatchHost: RepeatableStep {
             return "\(offer) is more than a patch, and is not installed\(runbook)"
         }
         warnings += pending.blocked.map { offer in
-            "the security update \(offer) is not installed, because of a conflict or a held package: "
+            "\(offer) is not installed, because it would remove a package, or change one that has to stay: "
                 + "see apt-get --simulate install \(offer.prefix { $0 != " " })"
         }
         if !pending.hasSecuritySource {

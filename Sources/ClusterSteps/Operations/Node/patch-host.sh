@@ -3,7 +3,9 @@
 . Operations/Node/patch-list.sh
 . Access/Kubernetes/runtime-client.sh
 finish_interrupted || exit 1
-names=$(patches -y) || exit 1
+# dnf needs -y to accept the key of a repository's index; apt-cache refuses that option.
+if [ "$pm" = dnf ]; then set -- -y; else set --; fi
+names=$(patches "$@") || exit 1
 names=$(printf '%s\n' "$names" | awk 'NF == 2 { print $1 }')
 [ -n "$names" ] || exit 0
 had_runtime=no

@@ -2,7 +2,7 @@
 #
 # A new major version of the container runtime does not count as a patch, because it may reject the old configuration. Nor does a containerd
 # that skips a minor version, which is unsupported. Both are printed as `NAME VERSION withheld`.
-# A security update that would remove a package, or change a held one, is printed as `NAME VERSION blocked`.
+# An update that would remove a package, or change a held one, Kubernetes or such a runtime, is printed as `NAME VERSION blocked`.
 . Access/Packages/package-manager.sh
 . Access/Packages/update-lists.sh
 export LC_ALL=C
@@ -33,13 +33,20 @@ kept_back_patches() (
         policy=$(apt-cache "$@" policy "$name")
         installed=$(printf '%s\n' "$policy" | sed -n 's/^ *Installed: //p')
         version=$(printf '%s\n' "$policy" | sed -n 's/^ *Candidate: //p')
-        has_security_update "$name" "$installed" "$@" || continue
-        if apt-get "$@" -s -y --no-remove --only-upgrade install "$name" >/dev/null 2>&1; then
-            echo "$name $version"
-        else
-            echo "$name $version blocked"
-        fi
+        if has_security_update "$name" "$installed" "$@"; then echo "$name $version"; fi
     done
+)
+# NAMES OPTION…: whether apt installs these together, and brings along nothing that a patch must leave alone.
+can_install() (
+    names=$1
+    shift
+    # shellcheck disable=SC2086 # the list is split into words on purpose
+    steps=$(apt-get "$@" -s -y --no-remove --only-upgrade install $names 2>/dev/null) || exit 1
+    printf '%s\n' "$steps" | sed -En 's/^Inst ([^ ]+) \[([^]]+)\] \(([^ ]+) .*/\1 \2 \3/p' |
+        while read -r name installed version; do
+            case $name in kubeadm | kubelet | kubectl) exit 1 ;; esac
+            if is_runtime "$name" && is_too_far "$name" "$installed" "$version"; then exit 1; fi
+        done
 )
 patches() {
     case $pm in
@@ -66,13 +73,23 @@ patches() {
         ;;
     *) fail 'patches are installed with apt-get or dnf only' ;;
     esac
-    printf '%s\n' "$all" | sort -u | while read -r name version blocked; do
+    all=$(printf '%s\n' "$all" | sort -u | while read -r name version; do
         case $name in '' | kubeadm | kubelet | kubectl) continue ;; esac
         if is_held "$name"; then continue; fi
         if is_runtime "$name" && is_too_far "$name" "$(version_of "$name")" "$version"; then
             echo "$name $version withheld"
         else
-            echo "$name $version${blocked:+ $blocked}"
+            echo "$name $version"
         fi
+    done)
+    [ -n "$all" ] || return 0
+    wanted=$(printf '%s\n' "$all" | awk 'NF == 2 { print $1 }')
+    if [ "$pm" != apt-get ] || [ -z "$wanted" ] || can_install "$wanted" "$@"; then
+        printf '%s\n' "$all"
+        return 0
+    fi
+    printf '%s\n' "$all" | while read -r name version mark; do
+        [ -n "$mark" ] || can_install "$name" "$@" </dev/null || mark=blocked
+        echo "$name $version${mark:+ $mark}"
     done
 }

@@ -130,9 +130,8 @@ command_exec() { # HOST COMMAND…
 # Deletes the state folder only if it is one: the marker is written first of all.
 remove_state() {
     local mount
-    [[ -e $LAB_STATE ]] || return 0
-    while read -r mount; do umount -l "$mount"; done < <(mounts_under "$LAB_STATE")
     [[ -e $LAB_STATE/.rollbook-lab ]] || return 0
+    while read -r mount; do umount -l "$mount"; done < <(mounts_under "$LAB_STATE")
     restore_kernel
     discard_tree "$LAB_STATE"
 }

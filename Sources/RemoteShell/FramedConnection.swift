@@ -58,7 +58,7 @@ package struct FramedConnection: HostConnection {
         )
     }
 
-    /// Tries sudo's password once; with a command's script behind it, a wrong one would count as three failures.
+    /// Tries sudo's password alone; after a wrong one, sudo would try the lines of a command's script too.
     package func checkPassword() async throws(TransportError) {
         let labels = CommandOrigin.labels + ["password-check"]
         let frame = CommandFrame(nonce: makeNonce(), command: RemoteCommand(""), become: become, labels: labels)

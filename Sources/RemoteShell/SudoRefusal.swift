@@ -15,8 +15,8 @@ enum SudoRefusal {
         return TransportError(
             .becomeRefused,
             host: host,
-            "the root shell cannot start other programs, as with sudo's NOEXEC\(reason)",
-            next: "remove NOEXEC or noexec from the login user's rules with visudo"
+            "the root shell cannot run /bin/dd\(reason)",
+            next: "if sudo -l shows NOEXEC or noexec, remove it with visudo; else check /bin/dd on the host"
         )
     }
 
@@ -28,7 +28,10 @@ enum SudoRefusal {
         }
         let rule = "add 'USER ALL=(root) NOPASSWD: ALL' to /etc/sudoers.d/rollbook for the login user, then visudo -c"
         if lower.contains("not found") { return "install sudo on the host, or log in as root" }
-        if lower.contains("try again") { return "put the login user's password into its becomePasswordFile" }
+        if lower.contains("try again") {
+            return
+                "put the login user's password into its becomePasswordFile; if the account is locked: faillock --user USER --reset"
+        }
         // The last is how sudo-rs says it.
         if ["not allowed to execute", "may not run", "sudoers", "can't do that"].contains(where: lower.contains) {
             return "\(rule); rules for single commands do not suffice, /bin/sh is what is run"

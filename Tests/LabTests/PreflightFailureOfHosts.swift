@@ -12,7 +12,7 @@ extension PreflightFailure {
             "sudo's commands may start no others",
             "sudo",
             "keep /etc/sudoers.d/ops; echo 'ops ALL=(ALL) NOPASSWD:NOEXEC: ALL' >/etc/sudoers.d/ops",
-            finds: ["host worker1: the root shell cannot start other programs, as with sudo's NOEXEC"],
+            finds: ["host worker1: the root shell cannot run /bin/dd"],
             codes: [4]
         ),
         Self(

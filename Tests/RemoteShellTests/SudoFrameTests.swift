@@ -170,7 +170,7 @@ struct SudoFrameTests {
         #expect(host.lines(of: "log").count == 1 && host.lines(of: "ran").isEmpty)
     }
 
-    @Test("the check of a wrong password counts as one failure")
+    @Test("after a wrong password, the check gives sudo no other line to try")
     func wrongPassword() async throws {
         let host = try SudoHost()
         defer { host.remove() }
@@ -187,6 +187,6 @@ struct SudoFrameTests {
         defer { host.remove() }
         let connection = FramedConnection(try host.transport(replacing: [("/bin/dd", "/dev/null")]), become: .sudo)
         let error = await #expect(throws: TransportError.self) { try await connection.run(RemoteCommand("true")) }
-        #expect(error?.exitCode == .refused && error?.event.contains("NOEXEC") == true)
+        #expect(error?.exitCode == .refused && error?.next?.contains("NOEXEC") == true)
     }
 }

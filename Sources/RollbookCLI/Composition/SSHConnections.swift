@@ -49,6 +49,7 @@ struct SSHConnections: HostConnections {
 private actor PasswordFiles {
     private var known: [String: Secret] = [:]
     private var accepting: Set<HostName> = []
+    private var refusals: [HostName: TransportError] = [:]
 
     func password(in file: String, for host: HostName) throws(TransportError) -> Secret {
         if let secret = known[file] { return secret }
@@ -57,10 +58,14 @@ private actor PasswordFiles {
         return secret
     }
 
-    /// A refusal is not remembered: a host that has just booted may not reach its directory server yet.
+    /// A host that has refused is not asked again, because a few failures can lock the account.
     func check(with connection: FramedConnection) async throws(TransportError) {
         guard !accepting.contains(connection.host) else { return }
-        try await connection.checkPassword()
+        if let refusal = refusals[connection.host] { throw refusal }
+        do { try await connection.checkPassword() } catch {
+            if error.kind == .becomeRefused { refusals[connection.host] = error }
+            throw error
+        }
         accepting.insert(connection.host)
     }
 }

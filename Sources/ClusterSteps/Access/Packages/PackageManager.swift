@@ -93,7 +93,8 @@ enum PackageManager {
 
     /// The progress text: which process holds the lock, or what the package manager is doing.
     static func news(_ line: String) -> String? {
-        guard let holder = lockHolder(in: line) else { return line.isEmpty ? nil : line }
+        // dpkg writes to a terminal of apt's, which ends each line with a carriage return.
+        guard let holder = lockHolder(in: line) else { return line.isEmpty ? nil : line.trimmingSuffix("\r") }
         return "waits for the package manager's lock: \(holder)"
     }
 

@@ -20,6 +20,7 @@ struct UncordonNode: Step {
 
     /// A node without a run's cordon may have one when its turn comes, because this run drains it first.
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        if await Self.ownAPIProblem(facts, target) != nil { return .unknown(until: DrainNode.kind) }
         let (_, node) = try await NodeFacts.node(facts, target, orItself: true)
         if node.isCordoned, let run = node.cordonedBy {
             return .change([
@@ -33,10 +34,25 @@ struct UncordonNode: Step {
     }
 
     func perform(_ context: StepContext) async throws -> Output {
+        try await context.wait(
+            within: context.cluster.settleTimeout,
+            every: .seconds(3),
+            failure: "the only master is not back",
+            next: Diagnosis.log(of: "kube-apiserver", on: context.target.name)
+        ) { await Self.ownAPIProblem(context.freshFacts(), context.target) }
         let (api, node) = try await NodeFacts.node(context.freshFacts(), context.target, orItself: true)
         let done = try await NodeCordon.uncordon(node.name, onlyOwn: false, in: context, api)
         if done == .kept { context.progress("an operator's cordon stays") }
         return Output(uncordoned: done == .uncordoned, kept: done == .kept)
+    }
+
+    /// With a single master, the API is down from that host's reboot until some time after the host is back.
+    private static func ownAPIProblem(_ facts: any FactReader, _ target: StepTarget) async -> String? {
+        guard let host = target.host, target.cluster.hosts(in: .master) == [host] else { return nil }
+        switch await facts.look(at: APIServerReadiness(of: host, in: target.cluster), on: host.name) {
+        case .seen(let server): return server.problem
+        case .couldNotLook(let why): return why.event
+        }
     }
 
     func probe(_ context: StepContext) async throws -> Probe<Output> {

@@ -8,7 +8,7 @@ extension LabSuite {
             let last = try await Lab.here.shell("master1", "journalctl -q -n 0 --show-cursor | sed 's/^-- cursor: //'")
             try await work()
             let script = #"journalctl --sync; journalctl -q --all -o cat -t sudo --after-cursor "$1""#
-            return try await Lab.here.shell("master1", script, last.trimmed).split(separator: "\n")
+            return try await Lab.here.shell("master1", script, last.filter { !$0.isNewline }).split(separator: "\n")
         }
 
         @Test("each command has one short line, whose digest leads to the script's text")

@@ -7,7 +7,9 @@ import ClusterModel
 enum SudoRefusal {
     /// Why a command did not begin.
     static func error(exitCode: Int, errorOutput: String, host: HostName) -> TransportError {
-        let said = errorOutput.split(separator: "\n").first.map(String.init) ?? ""
+        // sudo warns first if the host's own name is not in /etc/hosts, and that is never why it refuses.
+        let lines = errorOutput.split(separator: "\n").filter { !$0.contains("unable to resolve host") }
+        let said = lines.first.map(String.init) ?? ""
         let reason = said.isEmpty ? "" : ": \(said)"
         guard exitCode == CommandFrame.cannotReadScript else {
             return TransportError(.becomeRefused, host: host, "sudo refused\(reason)", next: next(after: said))

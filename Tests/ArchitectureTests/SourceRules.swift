@@ -3,6 +3,14 @@ import Testing
 
 @Suite("What sources must not contain")
 struct SourceRules {
+    /// Tests link all of Foundation, where the cast of a file's size to Int works; in the program it gives nil.
+    @Test("a file's attributes come from Stat, with their types")
+    func untypedAttributes() {
+        for file in SourceTree.sources where file.module != "TestSupport" {
+            #expect(!file.code.contains { $0.contains("attributesOfItem") }, "Sources/\(file.path)")
+        }
+    }
+
     @Test("below the command line nothing prints or reads arguments, environment or clock")
     func surroundings() {
         let words = ["print(", "CommandLine.", "ProcessInfo", "getenv(", "Date()", "ContinuousClock", "clock_gettime"]

@@ -14,6 +14,7 @@ private struct SudoHost {
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: false)
         let script = """
             printf '%s\\n' "$*" >>\(folder)/log
+            echo 'sudo: unable to resolve host here: Name or service not known' >&2
             [ ! -e \(folder)/refuses ] || exit 1
             if [ "$1" = -S ] && \(asksForPassword); then
                 for try in 1 2 3 4; do
@@ -177,7 +178,7 @@ struct SudoFrameTests {
         try await host.connection(password: "right").checkPassword()
         let wrong = try host.connection(password: "wrong")
         let error = await #expect(throws: TransportError.self) { try await wrong.checkPassword() }
-        #expect(error?.kind == .becomeRefused && error?.next?.contains("becomePasswordFile") == true)
+        #expect(error?.kind == .becomeRefused && error?.event == "sudo refused: Sorry, try again.")
         #expect(host.lines(of: "failures").count == 1)
     }
 

@@ -2,6 +2,7 @@ import ArgumentParser
 import ClusterModel
 import FoundationEssentials
 import Manifests
+import SystemPackage
 
 /// `inventory import FILE`: converts an Ansible or Kubespray inventory, and lists on stderr what was not imported.
 struct InventoryImportCommand: ParsableCommand {
@@ -52,8 +53,8 @@ struct InventoryImportCommand: ParsableCommand {
 
     /// Accepts an empty file, which ManifestFile would refuse with advice that fits only Rollbook's own files.
     private static func read(_ path: String) throws(OperatorMessage) -> [UInt8] {
-        let attributes = try? FileManager.default.attributesOfItem(atPath: path)
-        let isEmpty = attributes?[.type] as? FileAttributeType == .typeRegular && attributes?[.size] as? Int == 0
+        let status = try? Stat(FilePath(path), followTargetSymlink: true)
+        let isEmpty = status?.type == .regular && status?.size == 0
         return isEmpty ? [] : try ManifestFile.read(path)
     }
 

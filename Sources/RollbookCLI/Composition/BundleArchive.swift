@@ -66,7 +66,7 @@ struct BundleArchive {
             // A USB stick's file system may support neither modes nor links. The move fails if the file was created meanwhile.
             try? FileManager.default.setAttributes([.posixPermissions: 0o600], ofItemAtPath: packed.string)
             try FileManager.default.moveItem(atPath: packed.string, toPath: path)
-            return Int64(try FileManager.default.attributesOfItem(atPath: path)[.size] as? Int ?? 0)
+            return try Stat(FilePath(path), followTargetSymlink: false).size
         } catch {
             throw error as? OperatorMessage ?? OperatorMessage(.storage, at: path, "cannot write it: \(error)")
         }

@@ -3,6 +3,7 @@ import ClusterModel
 import ClusterSteps
 import FoundationEssentials
 import RunEngine
+import SystemPackage
 
 /// Files that steps name: beside their runbook, or in the current folder when the name comes from the command line.
 struct RunbookFolder: RunbookFiles {
@@ -22,12 +23,10 @@ struct RunbookFolder: RunbookFiles {
     func exists(_ path: String) -> Bool { FileManager.default.fileExists(atPath: path) }
 
     func read(_ path: String) throws -> [UInt8] {
-        var isFolder = false
-        guard FileManager.default.fileExists(atPath: path, isDirectory: &isFolder), !isFolder,
-            let attributes = try? FileManager.default.attributesOfItem(atPath: path),
-            let size = attributes[.size] as? Int
-        else { throw OperatorMessage(.invalidInput, at: path, "there is no such file") }
-        guard size <= PutFile.longestFile else {
+        guard let status = try? Stat(FilePath(path), followTargetSymlink: true), status.type != .directory else {
+            throw OperatorMessage(.invalidInput, at: path, "there is no such file")
+        }
+        guard status.size <= PutFile.longestFile else {
             throw OperatorMessage(.invalidInput, at: path, "it has more than \(PutFile.longestFile >> 10) KiB")
         }
         guard let data = FileManager.default.contents(atPath: path) else {

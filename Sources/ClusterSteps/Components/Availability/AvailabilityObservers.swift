@@ -51,12 +51,13 @@ extension StepContext {
             return count
         }
         guard let host = cluster.host(named: name) else { return lost("it is not in the inventory") }
-        if case .couldNotLook(let why) = await freshFacts(readingAhead: []).look(
-            at: AvailabilityProbe(cluster),
-            on: name
-        ) {
-            return lost(why.event)
+        // After one refused connection the count would be lost, and the measurement would go on until its limit.
+        var look = await freshFacts(readingAhead: []).look(at: AvailabilityProbe(cluster), on: name)
+        if case .couldNotLook = look {
+            try await time.sleep(for: .seconds(2))
+            look = await freshFacts(readingAhead: []).look(at: AvailabilityProbe(cluster), on: name)
         }
+        if case .couldNotLook(let why) = look { return lost(why.event) }
         let result = try await action.run(on: host, in: self)
         guard result.succeeded, let count = AvailabilityCount(result.output.text, at: time.now) else {
             return lost(result.errorOutput.lastLine)

@@ -24,6 +24,13 @@ lsns --noheadings --type pid --output ns
 swapon --noheadings --show=NAME
 sysctl fs.inotify.max_user_instances kernel.panic kernel.panic_on_oops vm.overcommit_memory
 """
+# For the log, because the machine is gone when the part ends.
+EVIDENCE = """
+set +e
+top -b -n 2 -d 20 | tac | sed '/^top/q' | tac | head -n 30
+lab kubectl get pods -A
+lab exec master1 sh -c 'tail -n 15 /var/log/pods/kube-system_kube-proxy*/*/* /var/log/pods/kube-system_coredns*/*/*'
+"""
 END_CONTROL_PLANE = """
 for pid in $(cat /sys/fs/cgroup/rblab/master1/boot/payload/kubepods/burstable/*/*/cgroup.procs); do
     [[ $(cat /proc/$pid/comm) != kube-* ]] || kill -KILL $pid
@@ -102,7 +109,11 @@ class Lab(unittest.TestCase):
         self.assertIn("next:  iptables --insert FORWARD -i rblab0 -o rblab0 -j ACCEPT", refusal.err)
 
     def test_4_the_lab_comes_up(self) -> None:
-        said = self.shell("lab up; touch /run/lab-is-up", timeout=5400).err
+        started = self.shell("lab up; touch /run/lab-is-up", timeout=5400, check=False)
+        if started.status != 0:
+            self.shell(EVIDENCE, check=False)
+        self.assertEqual(started.status, 0, started.err)
+        said = started.err
         self.assertIn("kernel module br_netfilter loaded", said)
         self.assertIn("lab is up", said)
         self.assertEqual(self.shell("lab exec master1 cat /proc/self/cgroup").out, "0::/init.scope\n")

@@ -16,7 +16,7 @@ declare -rA ADDON_TITLES=(
 adapt_coredns() {
     lab_kubectl replace -f - <"$LAB_HOME/seed/coredns.yaml" || return
     has_workers || lab_kubectl -n kube-system scale deployment/coredns --replicas=1 || return
-    make_coredns_patient && lab_kubectl -n kube-system rollout restart deployment/coredns
+    make_addons_patient && lab_kubectl -n kube-system rollout restart deployment/coredns
 }
 
 # A test may have made the cluster again, without them.
@@ -51,6 +51,8 @@ wait_until() { # WHAT COMMAND…: its last output is in WAIT_ANSWER
 }
 
 apply_sample() {
+    # On a slow machine, ten pods that start at once would starve the two that they all need.
+    ! is_patient || wait_until "${ADDON_TITLES[dns]}" check_dns
     [[ -e $LAB_STATE/webhook.crt ]] || make_webhook_certificate
     wait_until "the objects of seed/ are applied" apply_seed workload sample webhook
 }

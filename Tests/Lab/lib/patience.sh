@@ -29,13 +29,13 @@ make_host_patient() { # NAME ROOT
 }
 
 # The API server gives up if its start takes a minute, and no flag changes that. Meanwhile all that waits for it asks
-# again and again, so it gets the largest share of the processors. The requests leave room for CoreDNS on a single one.
+# again and again, so it gets the largest share of the processors. On a single one, the requests leave room for the add-ons.
 favour_api_server() { # ROOT
     local units=$1/etc/systemd/system
     mkdir -p "$units"/{system.slice,init.scope}.d "$1$KUBEADM_PATCHES"
     printf '[Slice]\nCPUWeight=10\n' >"$units/system.slice.d/10-lab.conf"
     printf '[Scope]\nCPUWeight=5\n' >"$units/init.scope.d/lab.conf"
-    write_patch "$1" kube-apiserver 500m
+    write_patch "$1" kube-apiserver 400m
     write_patch "$1" etcd 150m
     write_patch "$1" kube-controller-manager 75m
     write_patch "$1" kube-scheduler 50m
@@ -103,8 +103,10 @@ patient_ssh_settings() { # for the inventory, each after a line break
     ! is_patient || printf '\n  connectTimeout: %ds\n  timeoutFactor: %d' "$(patient 10)" "$LAB_PATIENCE"
 }
 
-make_coredns_patient() {
+# kube-proxy requests no processor time, so a busy machine gives it almost none. CoreDNS reaches the API only through its rules.
+make_addons_patient() {
     is_patient || return 0
+    lab_kubectl -n kube-system set resources daemonset/kube-proxy --requests=cpu=100m || return
     lab_kubectl -n kube-system patch deployment coredns --patch "
 spec: { template: { spec: { containers: [{ name: coredns,
   livenessProbe: { failureThreshold: $(patient 5) }, readinessProbe: { timeoutSeconds: $(patient 1) } }] } } }"

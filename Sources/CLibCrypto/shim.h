@@ -7,8 +7,10 @@
 #include <openssl/hmac.h>
 #include <openssl/param_build.h>
 #include <openssl/pem.h>
+#include <openssl/x509.h>
 
 /* Swift does not import a macro that is made of other macros. */
 static const int rollbook_key_pair = EVP_PKEY_KEYPAIR;
+static const unsigned long rollbook_one_line_name = XN_FLAG_ONELINE;
 
 #endif

@@ -1,4 +1,5 @@
 import ClusterModel
+import Foundation
 import RemoteShell
 import RunEngine
 import TestSupport
@@ -12,25 +13,62 @@ struct PreflightFactShellTests {
 
     init() throws { tree = try HostTree(try #require(HostName("master1"))) }
 
-    /// What openssl says of a certificate whose text is a year.
-    private static let openssl = """
-        case $1 in
-        s_client) [ "$3" = 127.0.0.1:6444 ] && echo 2027; exit 0 ;;
-        esac
-        read -r year || exit 1
-        [ "$year" -gt 0 ] 2>/dev/null || exit 1
-        printf 'notBefore=Nov 21 06:55:16 2026 GMT\\nnotAfter=Jan  2 03:04:05 %s GMT\\n' "$year"
-        printf 'sha256 Fingerprint=%s\\nissuer=CN = kubernetes\\n' "$year"
-        """
+    /// A certificate that ends on 2 January of that year.
+    private static func certificate(_ year: Int) -> String {
+        String(decoding: Fixtures.bytes("shell/certificates/\(year).pem") ?? [], as: UTF8.self)
+    }
+
+    @Test(
+        "a key in the same file or kubeconfig never leaves the host",
+        arguments: ["-----END CERTIFICATE-----\n", "-----END CERTIFICATE-----", ""]
+    )
+    func keysStay(end: String) async throws {
+        defer { tree.remove() }
+        let key = "-----BEGIN EC PRIVATE KEY-----\nSECRETSECRET\n-----END EC PRIVATE KEY-----\n"
+        let text = key + Self.certificate(2027).replacing("-----END CERTIFICATE-----\n", with: end) + key
+        let encoded = Data(text.utf8).base64EncodedString()
+        try tree.write("/pki/apiserver.crt", text)
+        try tree.write("/kubernetes/admin.conf", "    client-certificate-data: \(encoded)\n")
+        var paths = ClusterPaths()
+        paths.pki = tree.root + "/pki"
+        paths.kubernetes = tree.root + "/kubernetes"
+        let fact = HostCertificates(paths: paths, address: "")
+        let answer = try await tree.run(fact.command)
+
+        #expect(!answer.text.contains("SECRET") && !answer.text.contains(encoded.prefix(80)))
+        let isWhole = end.hasSuffix("\n")
+        #expect(try fact.parse(answer).certificates.map { $0.notAfter != nil } == [isWhole, isWhole])
+    }
+
+    @Test(
+        "a certificate is read in the forms that OpenSSL loads, and not when it is indented",
+        arguments: [
+            ("-----BEGIN", "\u{FEFF}-----BEGIN", true), ("\n", "\r\n", true),
+            ("CERTIFICATE", "TRUSTED CERTIFICATE", true),
+            ("-----BEGIN", "subject=CN = test\n-----BEGIN", true), ("-----BEGIN", "  -----BEGIN", false),
+        ]
+    )
+    func forms(old: String, new: String, isRead: Bool) async throws {
+        defer { tree.remove() }
+        try tree.write("/pki/apiserver.crt", Self.certificate(2027).replacing(old, with: new))
+        var paths = ClusterPaths()
+        paths.pki = tree.root + "/pki"
+        paths.kubernetes = tree.root + "/kubernetes"
+        let fact = HostCertificates(paths: paths, address: "")
+        let found = try fact.parse(try await tree.run(fact.command)).certificates
+
+        #expect(found.map { $0.notAfter?.date } == [isRead ? "2027-01-02" : nil])
+    }
 
     @Test("certificates are read in files, in kubeconfigs, and as the manifest's port serves them")
     func certificates() async throws {
         defer { tree.remove() }
-        try tree.program("openssl", Self.openssl)
-        try tree.write("/pki/ca.crt", "2036\n")
+        try tree.write("/served", "CONNECTED\n" + Self.certificate(2027) + "Master-Key: 00\n")
+        try tree.program("openssl", #"[ "$1 $3" != "s_client 127.0.0.1:6444" ] || cat @/served"#)
+        try tree.write("/pki/ca.crt", Self.certificate(2036))
         try tree.write("/pki/ca.key", "key")
-        try tree.write("/pki/own.crt", "2028\n")
-        try tree.write("/pki/etcd/server.crt", "2029\n")
+        try tree.write("/pki/own.crt", Self.certificate(2028))
+        try tree.write("/pki/etcd/server.crt", Self.certificate(2029))
         try tree.write("/pki/etcd/peer.crt", "")
         let own = tree.root + "/pki/own.crt"
         try tree.write(
@@ -38,7 +76,8 @@ struct PreflightFactShellTests {
             "    - --tls-cert-file=\(own)\n    - --secure-port=6444\n"
         )
         try tree.write("/kubernetes/manifests/etcd.yaml", "    - --peer-cert-file=/nowhere/peer.crt\n")
-        try tree.write("/kubernetes/admin.conf", "    client-certificate-data: MjAzMAo=\n")
+        let embedded = Data(Self.certificate(2030).utf8).base64EncodedString()
+        try tree.write("/kubernetes/admin.conf", "    client-certificate-data: \(embedded)\n")
         try tree.write("/kubernetes/kubelet.conf", "    client-certificate: \"/nowhere/current.pem\"\n")
         // It began 1000 s after the boot, 500 s ago, and its kubeconfig was written just now.
         try tree.write("/kubernetes/scheduler.conf", "")

@@ -149,7 +149,7 @@ enum ShippedHosts {
     /// What a master tells of its certificates: those that were renewed end a year later.
     private static func certificates(_ host: SimulatedHost, _ output: [UInt8]) -> [UInt8] {
         guard let state = host.values["certificates"] else { return output }
-        let text = String(decoding: output, as: UTF8.self).replacing(" 2027 GMT", with: " 2028 GMT")
+        let text = Fixtures.answer(HostCertificates.name, "renewed").text
         let isUnfinished = state.hasSuffix("unfinished")
         return Array((isUnfinished ? text.replacing("[clients]", with: "[unfinished]\nrun\n[clients]") : text).utf8)
     }

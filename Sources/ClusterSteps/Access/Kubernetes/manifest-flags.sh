@@ -5,6 +5,7 @@
 #   api_server_flag NAME           the same, of this master's API server
 #   api_server_etcd                prints the API server's etcd servers, each with a comma behind it
 # shellcheck disable=SC2154 # the including script sets `kubernetes`
+. Basics/lines.sh
 manifest_flags() {
     # A value may also be the next item of the list, so the item before is kept in the hold space.
     sed -n -E "
@@ -18,7 +19,10 @@ manifest_flags() {
         /^-/!{ H; x; s/^(--[a-z0-9-]+)\n/\1=/p; x; }
         h" "$1" 2>/dev/null
 }
-manifest_flag() { manifest_flags "$1" | sed -n "s/^--$2=//p" | tail -n 1; }
+manifest_flag() {
+    pick "$(manifest_flags "$1")" "--$2="
+    [ -z "$picked" ] || printf '%s\n' "$picked"
+}
 api_server_flag() { manifest_flag "$kubernetes/manifests/kube-apiserver.yaml" "$1"; }
 # This flag is a list, which grows each time that it is given.
 api_server_etcd() {

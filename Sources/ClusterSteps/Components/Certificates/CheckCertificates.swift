@@ -29,10 +29,6 @@ struct CheckCertificates: PreflightCheck {
     func assess(_ facts: any FactReader, on host: Host) async throws -> Assessment {
         let value = try await facts.read(Self.fact(host, facts.cluster), on: host.name)
         let told = value.certificates
-        guard value.hasOpenSSL else {
-            return told.isEmpty
-                ? .ok("there are no certificates yet") : .warn("openssl is missing: its certificates cannot be read")
-        }
         let renewal = Renewal(value, facts.cluster.paths)
         if let gone = value.missing.min(by: { $0.key < $1.key }) {
             return .fail("\(gone.value) names \(gone.key), which does not exist", remedy: Renewal.recover)
@@ -59,6 +55,11 @@ struct CheckCertificates: PreflightCheck {
         }
         guard let first = told.filter({ $0.place != .served }).compactMap(\.notAfter).min() else {
             return .ok("there are no certificates yet")
+        }
+        guard value.hasOpenSSL else {
+            return .warn(
+                "openssl is missing: the certificate files are valid, but the served certificates were not checked"
+            )
         }
         let files = Set(told.filter { $0.place == .file }.map(\.path))
         let same = told.filter { files.contains($0.path) }.compactMap(\.port).map(String.init).joined(separator: ", ")

@@ -1,4 +1,5 @@
 package import ClusterModel
+import Cryptography
 package import RunEngine
 
 /// Every certificate of a host that Kubernetes or etcd uses, both in files and as served.
@@ -52,6 +53,7 @@ package struct HostCertificates: Fact {
     }
 
     package struct Value: Codable, Sendable, Hashable {
+        /// Without openssl, no server was asked for its certificate.
         package let hasOpenSSL: Bool
         /// The host's own clock, which its processes use to check validity.
         package let now: UTCMoment
@@ -69,7 +71,7 @@ package struct HostCertificates: Fact {
         package var others: [Certificate]?
     }
 
-    /// Servers are asked all at once and for 4 s at most; each answer is printed in one piece.
+    /// Servers are asked all at once and for 4 s at most. Only the certificate blocks of a file leave the host.
     package var command: RemoteCommand {
         RemoteCommand(
             Script.hostCertificates,
@@ -112,51 +114,53 @@ package struct HostCertificates: Fact {
         return found.values.sorted { $0.process < $1.process }
     }
 
-    /// Parses headings (`file PATH`, `kubeconfig PATH`, `served PORT PATH` and so on), each followed by openssl's output, if any.
+    /// Parses headings (`file PATH`, `kubeconfig PATH`, `served PORT PATH` and so on), each followed by its certificates in PEM, if any.
     private static func certificates(_ lines: [String]) -> [Certificate] {
-        var found: [Certificate] = []
-        var head: (place: Certificate.Place, path: String, port: Int?)?
-        var fields: [Substring: String] = [:]
-        func close() {
-            guard let head else { return }
-            found.append(
-                Certificate(
-                    place: head.place,
-                    path: head.path,
-                    port: head.port,
-                    notBefore: fields["notBefore"].flatMap(moment),
-                    notAfter: fields["notAfter"].flatMap(moment),
-                    fingerprint: fields.first { $0.key.hasSuffix("ingerprint") }?.value ?? "",
-                    issuer: fields["issuer"] ?? ""
-                )
-            )
-        }
+        var texts: [(heading: Heading, blocks: [String])] = []
         for line in lines {
-            let words = line.split(separator: " ", maxSplits: 1)
-            if words.count == 2, let place = Certificate.Place(rawValue: String(words[0])) {
-                close()
-                fields = [:]
-                let rest = words[1].split(separator: " ", maxSplits: 1)
-                head =
-                    place == .served && rest.count == 2
-                    ? (place, String(rest[1]), Int(rest[0])) : (place, String(words[1]), nil)
-            } else if let equals = line.firstIndex(of: "=") {
-                fields[line[..<equals]] = String(line[line.index(after: equals)...])
+            if let heading = Heading(line) {
+                texts.append((heading, []))
+            } else if let last = texts.indices.last {
+                if line.contains("-----BEGIN") { texts[last].blocks.append("") }
+                guard let block = texts[last].blocks.indices.last else { continue }
+                texts[last].blocks[block] += "\(line)\n"
             }
         }
-        close()
-        return found
+        return texts.flatMap { heading, blocks -> [Certificate] in
+            let chain = heading.place == .file ? Array(blocks.dropFirst()) : []
+            return [heading.certificate(blocks.first ?? "", as: heading.place)]
+                + chain.map { heading.certificate($0, as: .chain) }
+        }
     }
 
-    /// OpenSSL's form of a time: `Nov 21 06:55:16 2027 GMT`, the day with a space in front when it has one digit.
-    static func moment(_ text: String) -> UTCMoment? {
-        let months = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"]
-        let words = text.split(separator: " ")
-        guard words.count == 5, words[4] == "GMT", let month = months.firstIndex(of: String(words[0])) else {
-            return nil
+    private struct Heading {
+        let place: Certificate.Place
+        let path: String
+        let port: Int?
+
+        init?(_ line: String) {
+            let words = line.split(separator: " ", maxSplits: 1)
+            guard words.count == 2, let place = Certificate.Place(rawValue: String(words[0])) else { return nil }
+            let rest = words[1].split(separator: " ", maxSplits: 1)
+            let hasPort = place == .served && rest.count == 2
+            self.place = place
+            path = String(hasPort ? rest[1] : words[1])
+            port = hasPort ? Int(rest[0]) : nil
         }
-        func padded(_ text: Substring) -> String { text.count < 2 ? "0\(text)" : String(text) }
-        return UTCMoment("\(words[3])-\(padded("\(month + 1)"))-\(padded(words[1]))T\(words[2])Z")
+
+        func certificate(_ pem: String, as place: Certificate.Place) -> Certificate {
+            let read = X509Certificate(pem: pem)
+            let pairs = (read?.fingerprint ?? []).map { ($0 < 16 ? "0" : "") + String($0, radix: 16, uppercase: true) }
+            return Certificate(
+                place: place,
+                path: path,
+                port: port,
+                notBefore: read.map { UTCMoment(seconds: $0.notBefore) },
+                notAfter: read.map { UTCMoment(seconds: $0.notAfter) },
+                fingerprint: pairs.joined(separator: ":"),
+                issuer: read?.issuer ?? ""
+            )
+        }
     }
 
     /// Plans are not bound to this fact: no change is based on it, and its clock differs at every reading.

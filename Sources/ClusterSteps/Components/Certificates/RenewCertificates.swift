@@ -47,7 +47,7 @@ package struct RenewCertificates: Step {
             return .blocked(
                 OperatorMessage(
                     .refused,
-                    "openssl is missing: its certificates cannot be read",
+                    "openssl is missing, and the renewal verifies the new certificates with it",
                     state: "Nothing was changed",
                     next: "apt-get install -y openssl, or dnf install -y openssl"
                 )

@@ -58,7 +58,7 @@ struct RepairChoice {
     /// A member also fails if its certificate is missing, damaged, or not valid by its host's clock; its data is then intact.
     private func unusableCertificates(_ members: MemberStates) -> Repair? {
         let hosts = observations.filter { seen in
-            guard let value = seen.certificates, value.hasOpenSSL, members.states[seen.host.name] == .failing else {
+            guard let value = seen.certificates, members.states[seen.host.name] == .failing else {
                 return false
             }
             let isUnusable = value.certificates.contains { certificate in

@@ -158,8 +158,7 @@ struct ClusterLayoutTests {
             """
             case $* in
             *LoadState*etcd.service) echo loaded ;;
-            *FragmentPath) echo @/kubelet.service ;;
-            *EnvironmentFiles) echo '@/k/kubelet.env (ignore_errors=yes)' ;;
+            *FragmentPath*) echo 'EnvironmentFiles=@/k/kubelet.env (ignore_errors=yes)'; echo FragmentPath=@/kubelet.service ;;
             *ExecStart) echo '{ path=/usr/local/bin/kubelet ; argv[]=/usr/local/bin/kubelet }' ;;
             esac
             """

@@ -20,8 +20,7 @@ struct KubeletFilesShellTests {
             "systemctl",
             """
             case $* in
-            *FragmentPath) echo @/kubelet.service ;;
-            *EnvironmentFiles) echo '@/env (ignore_errors=yes)' ;;
+            *FragmentPath*) echo 'EnvironmentFiles=@/env (ignore_errors=yes)'; echo FragmentPath=@/kubelet.service ;;
             *MainPID) echo 41 ;;
             esac
             """

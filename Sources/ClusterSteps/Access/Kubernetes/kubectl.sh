@@ -6,8 +6,9 @@
 . Access/Kubernetes/manifest-flags.sh
 kubernetes=$1; address=$2; port=$3; limit=$4; shift 4
 unset http_proxy https_proxy all_proxy no_proxy HTTP_PROXY HTTPS_PROXY ALL_PROXY NO_PROXY
-said=$(api_server_flag advertise-address); address=${said:-$address}
-said=$(api_server_flag secure-port); port=${said:-$port}
+said=$(manifest_flags "$kubernetes/manifests/kube-apiserver.yaml")
+pick "$said" --advertise-address=; address=${picked:-$address}
+pick "$said" --secure-port=; port=${picked:-$port}
 case $address in *:*) address="[$address]" ;; esac
 server=https://$address:$port; named=
 request_timeout=20; [ "$limit" -ge 20 ] || request_timeout=$limit

@@ -16,8 +16,6 @@
 # `copy PATH VERSION KIND FILE` writes the objects to a file as a `List`, without their `managedFields`.
 . Access/Kubernetes/quick-request.sh
 
-eol='
-'
 # Records end at quotes, so that structure and texts take turns; a quote behind an odd number of backslashes is part of its text.
 # `left` is the depth at which a skipped value begins. The change of depth is cached for each piece of structure, since most repeat.
 common='

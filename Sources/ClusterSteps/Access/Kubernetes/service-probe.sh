@@ -11,9 +11,9 @@ in_bash() { timeout 1 ${network_of:+nsenter -t "$network_of" -n} bash --norc -c 
 # One attempt may reach a terminating pod, so try three times.
 connects() {
     for _ in 1 2 3; do
-        if in_bash 'exec 3<>"/dev/tcp/$0/$1"' "$1" "$2"; then echo yes; return; fi
+        if in_bash 'exec 3<>"/dev/tcp/$0/$1"' "$1" "$2"; then printf 'service\tyes\n'; return; fi
     done
-    echo no
+    printf 'service\tno\n'
 }
 # NAME: a DNS query for its address, as printf escapes (RFC 1035, section 4.1).
 question() (
@@ -22,35 +22,38 @@ question() (
     for label in $1; do printf '\\%03o%s' "${#label}" "$label"; done
     printf '%s' '\000\000\001\000\001'
 )
-# ADDRESS/PORT: prints the code of the answer to `query`, or `none`. dd makes one datagram of what bash would send line by line.
+# ADDRESS/PORT WORD: prints a row with the code of the answer to `query`, or `none`.
+# dd makes one datagram of what bash would send line by line.
 resolves() {
     for _ in 1 2 3; do
         code=$(in_bash 'exec 3<>"/dev/udp/$0" && printf "$1" | dd ibs=1 obs=512 >&3 && exec dd bs=512 count=1 <&3' \
             "$1" "$query" | od -An -tu1 -j 3 -N 1 2>/dev/null)
-        [ -z "$code" ] || { echo $((code % 16)); return; }
+        [ -z "$code" ] || break
     done
-    echo none
+    code=${code:+$((code % 16))}
+    printf '%s\t%s\t%s\n' "$2" "${1%/*}" "${code:-none}"
 }
 # Prints the kubelet's first name server, a blank, and the cluster's domain.
 kubelet_settings() {
-    # The last file wins, and awk takes the first value.
-    kubelet_files | tac | while IFS= read -r file; do cat "$file"; echo; done | awk '
+    # The last file wins, and in each file the first value.
+    with_lines "$(kubelet_files)" awk '
+        FNR == 1 { key = ""; split("", isSet) }
         { sub(/#.*/, "") }
         /^[a-zA-Z]+:/ { key = substr($0, 1, index($0, ":") - 1); $0 = substr($0, length(key) + 2) }
-        !(key in first) && match($0, /[0-9A-Za-z:][0-9A-Za-z:.-]*/) { first[key] = substr($0, RSTART, RLENGTH) }
-        END { print first["clusterDNS"], first["clusterDomain"] }'
+        !(key in isSet) && match($0, /[0-9A-Za-z:][0-9A-Za-z:.-]*/) { isSet[key]; value[key] = substr($0, RSTART, RLENGTH) }
+        END { print value["clusterDNS"], value["clusterDomain"] }' </dev/null
 }
 
 command -v bash >/dev/null 2>&1 || { echo end; exit; }
-[ -z "$1" ] || printf 'service\t%s\n' "$(connects "$1" "$2")" &
+[ -z "$1" ] || connects "$1" "$2" &
 shift 2
 settings=$(kubelet_settings)
 server=${settings% *}
 domain=${settings#* }
 if [ -n "$server" ]; then
     query=$(question "kubernetes.default.svc.${domain:-cluster.local}")
-    for pod; do printf 'dns-pod\t%s\t%s\n' "${pod%/*}" "$(resolves "$pod")" & done
-    printf 'dns\t%s\t%s\n' "$server" "$(resolves "$server/53")"
+    for pod; do resolves "$pod" dns-pod & done
+    resolves "$server/53" dns
 fi
 wait
 echo end

@@ -24,11 +24,9 @@
 pki=$1; shift; if [ -n "$pki" ]; then kubernetes=${pki%/*}; else kubernetes=$1; shift; fi
 if [ -n "$pki" ] && [ ! -d "$kubernetes/manifests" ] && [ -d /etc/kubernetes/manifests ]; then kubernetes=/etc/kubernetes; fi
 parked=/var/lib/rollbook-host/parked/etcd.yaml; form=none; source=; unit=; args=; envs=; root=; folder=; version=; fixed=
-eol='
-'
 # Sets `told` to what etcd takes from `args` and `envs`: a configuration file alone, else flags before variables.
 tell() {
-    told=$({ printf '%s\n' "$envs" --; printf '%s\n' "$args"; } | awk '
+    told=$(printf '%s\n' "$envs" -- "$args" | awk '
         function flag(word) {
             for (left = 20; left && match(word, /[$][{][A-Za-z0-9_]+[}]/); left--)
                 word = substr(word, 1, RSTART - 1) value[substr(word, RSTART + 2, RLENGTH - 3)] substr(word, RSTART + RLENGTH)
@@ -45,9 +43,8 @@ tell() {
         /^[$][A-Za-z_][A-Za-z0-9_]*$/ { n = split(value[substr($0, 2)], part); for (i = 1; i <= n; i++) flag(part[i]); next }
         { flag($0) }
         END { for (i = 1; i <= count; i++) print flags[i] }') || exit 9
-    told=$eol$told$eol
     setting config-file; conf=$v; [ -n "$conf" ] || return 0
-    told=$eol; [ -r "$root$conf" ] || return 0
+    told=; [ -r "$root$conf" ] || return 0
     told=$(awk '
         /^[^ #]/ { section = $1 }
         /^ / && section != "client-transport-security:" { next }
@@ -56,10 +53,9 @@ tell() {
             if (seen[$1]++) next; name = $1
             $0 = substr($0, RLENGTH + 1); gsub(/["\047]/, ""); print substr(name, 1, length(name) - 1) "=" $0
         }' "$root$conf") || exit 9
-    told=$eol$told$eol
 }
 # Sets `v`.
-setting() { case $told in *"$eol$1="*) v=${told##*"$eol$1="}; v=${v%%"$eol"*} ;; *) v= ;; esac; }
+setting() { pick "$told" "$1="; v=$picked; }
 flag() { setting "$1"; printf '%s' "$v"; }
 
 for f in "$kubernetes/manifests/etcd.yaml" "$parked"; do
@@ -71,13 +67,14 @@ if [ "$form" = static-pod ]; then
         /^ *- *name: *ETCD_/ { name = $NF; next }
         name != "" && /^ *value: / { sub(/^ *value: */, ""); gsub(/["\047]/, ""); print name "=" $0 }
         { name = "" }' "$source") || exit 9
-    version=$(sed -n 's/^ *image: *[^ ]*etcd:v*\([^ "]*\)"*$/\1/p' "$source" | head -n 1)
+    version=$(sed -n '/^ *image: *[^ ]*etcd:v*\([^ "]*\)"*$/{s//\1/p;q;}' "$source")
 else
     shown=$(systemctl show -p LoadState -p FragmentPath -p WorkingDirectory -p ExecStart -p Environment -p EnvironmentFiles \
         etcd.service 2>/dev/null)
-    shown() { printf '%s\n' "$shown" | sed -n "s/^$1=//p"; }
-    if [ "$(shown LoadState)" = loaded ]; then
-        form=unit; unit=$(shown FragmentPath); source=$unit; folder=$(shown WorkingDirectory)
+    pick "$shown" LoadState=
+    if [ "$picked" = loaded ]; then
+        shown() { printf '%s\n' "$shown" | sed -n "s/^$1=//p"; }
+        form=unit; pick "$shown" FragmentPath=; unit=$picked; source=$unit; pick "$shown" WorkingDirectory=; folder=$picked
         args=$(shown ExecStart | sed -n 's/.*argv\[\]=\(.*\) ; ignore_errors.*/\1/p' | tr ' ' '\n'); [ -n "$args" ] || exit 9
         envs=$(shown Environment | tr ' ' '\n')
         for f in $(shown EnvironmentFiles | sed 's/ (ignore_errors=.*//'); do
@@ -87,8 +84,8 @@ $(grep -v '^[[:space:]]*#' "$f" | sed "s/=[\"']\(.*\)[\"']\$/=\1/")"; }
     fi
 fi
 tell; [ -z "$conf" ] || [ "$form" = static-pod ] || source=$conf
-name=$(flag name); data=$(flag data-dir); wal=$(flag wal-dir)
-peer=$(flag initial-advertise-peer-urls); client=$(flag advertise-client-urls)
+setting name; name=$v; setting data-dir; data=$v; setting wal-dir; wal=$v
+setting initial-advertise-peer-urls; peer=$v; setting advertise-client-urls; client=$v
 case $form:$data in
 unit:/*) ;;
 unit:*)
@@ -99,8 +96,9 @@ data=${data%/}; wal=${wal%/}; [ ! -L "$data" ] || data=$(readlink -f -- "$data")
 [ ! -L "$wal" ] || wal=$(readlink -f -- "$wal"); [ "$wal" != "$data/member/wal" ] || wal=
 case $form in
 static-pod)
+    setting initial-cluster
     if [ -n "$conf" ]; then fixed="its manifest takes --initial-cluster from the file $conf"
-    elif [ -z "$(flag initial-cluster)" ]; then fixed="its manifest has no --initial-cluster"; fi ;;
+    elif [ -z "$v" ]; then fixed="its manifest has no --initial-cluster"; fi ;;
 unit)
     if [ -n "$conf" ]; then [ -f "$conf" ] || fixed="its configuration file $conf is missing"
     elif printf '%s\n' "$args" | grep -Eq '^--?initial-cluster(-state)?(=|$)'; then
@@ -109,11 +107,10 @@ unit)
 esac
 # Like `tell`, for a running process.
 of() { root=$1/root; args=$(tr '\0' '\n' <"$1/cmdline"); envs=$(tr '\0' '\n' <"$1/environ"); tell; } 2>/dev/null
-# Prints the process of this installation: it has this host's data directory, or else the member's own peer URL. Where nothing is
+# Sets `pid` to the process of this installation: it has this host's data directory, or else the member's own peer URL. Where nothing is
 # installed in a way that is known: the only etcd in the host's own network that listens where the API server is configured to connect.
-process() {
+find_process() {
     near=; alone=; known=$peer; case $peer in *'$('* | *//localhost:* | *//127.*) known= ;; esac
-    servers=$(api_server_etcd)
     for d in /proc/[0-9]*; do
         { read -r c <"$d/comm"; } 2>/dev/null && [ "$c" = etcd ] || continue
         of "$d"; setting data-dir
@@ -125,6 +122,7 @@ process() {
         if [ -n "$data" ] && [ "$v" -ef "$data" ]; then near=$d; break; fi
         setting initial-advertise-peer-urls; [ -z "$known" ] || [ "$v" != "$known" ] || near=$d
         [ "$(readlink "$d/ns/net")" = "$(readlink /proc/self/ns/net)" ] || continue
+        servers=$(api_server_etcd)
         setting listen-client-urls
         for u in $(printf '%s' "${v:-http://localhost:2379}" | tr , ' '); do
             case ${servers:-":${u##*:},"} in *":${u##*:},"*) alone="$alone $d"; break ;; esac
@@ -139,9 +137,11 @@ process() {
         fi
     fi
     [ -n "$near" ] || { echo 'no etcd process' >&2; return 1; }
-    printf '%s' "${near#/proc/}"
+    pid=${near#/proc/}
 }
-running() { (process) >/dev/null 2>&1; [ "$?" != 1 ]; }
+# Prints that process, and leaves the variables as they are.
+process() (find_process && printf '%s' "$pid")
+running() { process >/dev/null 2>&1; [ "$?" != 1 ]; }
 # Whether the process has one of these files open for writing.
 writes_to() {
     for file; do
@@ -181,8 +181,9 @@ opens_installed_data() {
 # Sets `inner` to the path of etcdctl in the container of the process.
 find_inner_etcdctl() {
     command -v nsenter >/dev/null 2>&1 && [ "$form" != none ] || return 1
-    search=$(printf '%s\n' "$envs" | sed -n 's/^PATH=//p' | tr : ' ')
-    for programs in $search /usr/local/bin /usr/bin /bin; do
+    pick "$envs" PATH=; search=${picked:+$picked:}/usr/local/bin:/usr/bin:/bin:
+    while [ -n "$search" ]; do
+        programs=${search%%:*}; search=${search#*:}
         [ -x "$root$programs/etcdctl" ] || continue
         opens_installed_data || return 1
         inner=$programs/etcdctl
@@ -190,13 +191,23 @@ find_inner_etcdctl() {
     done
     return 1
 }
+# Sets `url` to where the process listens for clients: on the loopback address if it does, else at its first URL.
+find_url() {
+    setting listen-client-urls; v=${v:-http://127.0.0.1:2379}
+    url=${v%%,*}; urls=$v,
+    while [ -n "$urls" ]; do
+        case ${urls%%,*} in *//127.0.0.1:*) url=${urls%%,*}; break ;; esac
+        urls=${urls#*,}
+    done
+    case $url in *//0.0.0.0:* | *//\[::\]:*) url=${url%%//*}//127.0.0.1:${url##*:} ;; esac
+}
 if [ -n "$pki" ]; then
-    pid=$(process) || { [ "$?" = 1 ] || exit 9; exit 44; }
-    of "/proc/$pid"; name=$(flag name); [ "$form" != none ] || data=$(flag data-dir)
-    ca=$(flag trusted-ca-file); cert=$(flag cert-file); key=$(flag key-file); urls=$(flag listen-client-urls | tr , '\n')
-    url=$(printf '%s\n' "$urls" | grep -F '//127.0.0.1:' | head -n 1)
-    [ -n "$url" ] || url=$(printf '%s\n' "$urls" | head -n 1 | sed 's#//0\.0\.0\.0:#//127.0.0.1:#; s#//\[::\]:#//127.0.0.1:#')
-    [ -n "$url" ] || url=http://127.0.0.1:2379
+    find_process || { [ "$?" = 1 ] || exit 9; exit 44; }
+    # The search has read the settings of each etcd, and those of the last one are still set.
+    [ "$root" = "/proc/$pid/root" ] || of "/proc/$pid"
+    setting name; name=$v; setting data-dir; [ "$form" != none ] || data=$v
+    setting trusted-ca-file; ca=$v; setting cert-file; cert=$v; setting key-file; key=$v
+    find_url
     for p in "${ca%/*}/healthcheck-client" "$pki/etcd/healthcheck-client" "$pki/apiserver-etcd-client"; do
         if [ -n "$ca" ] && [ -r "$p.crt" ] && [ -r "$p.key" ]; then cert=$p.crt; key=$p.key; break; fi
     done

@@ -3,7 +3,8 @@
 # $1 is empty, and $2 the folder of kubernetes.
 . Components/Etcd/etcd-access.sh
 
-address=$(flag listen-metrics-urls | tr , '\n' | sed -n 's#^http://##p' | head -n 1); address=${address:-127.0.0.1:2381}
+setting listen-metrics-urls; address=127.0.0.1:2381
+case ,$v in *,http://*) v=,$v; address=${v#*,http://}; address=${address%%,*} ;; esac
 etcd_metrics() {
     if command -v curl >/dev/null; then
         curl -gs --noproxy '*' --max-time $((3 * ${timeout_factor:-1})) "http://$address/metrics" 2>/dev/null

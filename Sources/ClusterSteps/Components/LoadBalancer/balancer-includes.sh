@@ -34,7 +34,7 @@ layout() {
             # The root of a container is a link that leads nowhere when it is resolved.
             case $start in */[0-9]*/root/*) real=$start ;; *) real=$(readlink -f -- "$start") ;; esac
             printf 'start\t%s\n' "$real"
-            follow "$of_program" "$start" "$start" ''
+            [ "$of_program" = haproxy ] || follow "$of_program" "$start" "$start" ''
         done
     done | awk '!seen[$0]++'
 }

@@ -1,16 +1,33 @@
-# `judge` reads lines of classes and paths. It prints `path`, `missing`, and `read` for files to search for further names.
-judge() { while read -r class named; do for p in $named; do
-    usable "$p" || continue
+# `judge LINE…` takes lines of classes and paths. It adds the paths to archive to `named`, and those that a service lacks to
+# `missing`. It sets `unread` to the files to search for further names.
+#
+# Sizes are asked once for all files, because a master has about a hundred.
+# shellcheck disable=SC2154 # uses variables of the script that includes it
+# shellcheck disable=SC2034 # sets variables for the script that includes it
+judge() {
+    configurations=; if_small=
+    for line; do
+        class=${line%% *}
+        for p in ${line#* }; do judge_path; done
+    done
+    [ -z "$if_small" ] || named=$named$eol$(with_lines "$if_small" find_small)
+    unread=
+    [ -z "$configurations" ] || unread=$(with_lines "$configurations" find_readable)
+}
+find_small() { find "$@" -maxdepth 0 -size -1048577c 2>/dev/null; }
+find_readable() { find "$@" -type f -size -2048; }
+judge_path() {
+    usable "$p" || return 0
     if [ ! -e "$p" ]; then
-        case $class$p in *[*?[]*|*bin/*) ;; [CF]*) printf 'missing %s\n' "$p" ;; esac
-        continue
+        case $class$p in *[*?[]*|*bin/*) ;; [CF]*) missing=$missing$eol$p ;; esac
+        return 0
     fi
     if [ -f "$p" ]; then
-        [ -x "$p" ] && [ "$(head -c 4 "$p" | tail -c 3)" = ELF ] && continue
-        case $class in [fv]) small "$p" 1 || continue ;; esac
+        [ -x "$p" ] && [ "$(head -c 4 "$p" | tail -c 3)" = ELF ] && return 0
+        case $class in [fv]) if_small=$if_small$eol$p; return 0 ;; esac
     elif [ -d "$p" ]; then
-        case $class in f) continue ;; v) small "$p" 1 || continue ;; esac
-    else continue; fi
-    printf 'path %s\n' "$p"
-    case $class in [cC]) find "$p" -type f -size -2048 -printf 'read %p\n' ;; esac
-done; done; }
+        case $class in f) return 0 ;; v) small "$p" 1 || return 0 ;; esac
+    else return 0; fi
+    named=$named$eol$p
+    case $class in [cC]) configurations=$configurations$eol$p ;; esac
+}

@@ -51,7 +51,7 @@ wait_until() { # WHAT COMMAND…: its last output is in WAIT_ANSWER
 }
 
 apply_sample() {
-    # On a slow machine, ten pods that start at once would starve the two that they all need.
+    # On a slow machine, the sample pods would starve kube-proxy and CoreDNS while those start.
     ! is_patient || wait_until "${ADDON_TITLES[dns]}" check_dns
     [[ -e $LAB_STATE/webhook.crt ]] || make_webhook_certificate
     wait_until "the objects of seed/ are applied" apply_seed workload sample webhook

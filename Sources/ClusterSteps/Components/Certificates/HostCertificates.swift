@@ -150,7 +150,7 @@ package struct HostCertificates: Fact {
 
         func certificate(_ pem: String, as place: Certificate.Place) -> Certificate {
             let read = X509Certificate(pem: pem)
-            let pairs = (read?.fingerprint ?? []).map { ($0 < 16 ? "0" : "") + String($0, radix: 16, uppercase: true) }
+            let pairs = (read?.fingerprint ?? []).map { [$0].hexadecimal.uppercased() }
             return Certificate(
                 place: place,
                 path: path,

@@ -74,7 +74,9 @@ else
     pick "$shown" LoadState=
     if [ "$picked" = loaded ]; then
         shown() { printf '%s\n' "$shown" | sed -n "s/^$1=//p"; }
-        form=unit; pick "$shown" FragmentPath=; unit=$picked; source=$unit; pick "$shown" WorkingDirectory=; folder=$picked
+        form=unit
+        pick "$shown" FragmentPath=; unit=$picked; source=$unit
+        pick "$shown" WorkingDirectory=; folder=$picked
         args=$(shown ExecStart | sed -n 's/.*argv\[\]=\(.*\) ; ignore_errors.*/\1/p' | tr ' ' '\n'); [ -n "$args" ] || exit 9
         envs=$(shown Environment | tr ' ' '\n')
         for f in $(shown EnvironmentFiles | sed 's/ (ignore_errors=.*//'); do
@@ -84,8 +86,11 @@ $(grep -v '^[[:space:]]*#' "$f" | sed "s/=[\"']\(.*\)[\"']\$/=\1/")"; }
     fi
 fi
 tell; [ -z "$conf" ] || [ "$form" = static-pod ] || source=$conf
-setting name; name=$v; setting data-dir; data=$v; setting wal-dir; wal=$v
-setting initial-advertise-peer-urls; peer=$v; setting advertise-client-urls; client=$v
+setting name; name=$v
+setting data-dir; data=$v
+setting wal-dir; wal=$v
+setting initial-advertise-peer-urls; peer=$v
+setting advertise-client-urls; client=$v
 case $form:$data in
 unit:/*) ;;
 unit:*)
@@ -205,8 +210,11 @@ if [ -n "$pki" ]; then
     find_process || { [ "$?" = 1 ] || exit 9; exit 44; }
     # The search has read the settings of each etcd, and those of the last one are still set.
     [ "$root" = "/proc/$pid/root" ] || of "/proc/$pid"
-    setting name; name=$v; setting data-dir; [ "$form" != none ] || data=$v
-    setting trusted-ca-file; ca=$v; setting cert-file; cert=$v; setting key-file; key=$v
+    setting name; name=$v
+    setting data-dir; [ "$form" != none ] || data=$v
+    setting trusted-ca-file; ca=$v
+    setting cert-file; cert=$v
+    setting key-file; key=$v
     find_url
     for p in "${ca%/*}/healthcheck-client" "$pki/etcd/healthcheck-client" "$pki/apiserver-etcd-client"; do
         if [ -n "$ca" ] && [ -r "$p.crt" ] && [ -r "$p.key" ]; then cert=$p.crt; key=$p.key; break; fi

@@ -9,6 +9,7 @@ package struct BackupStore: Sendable {
     /// The open folder `<root>/<cluster-id>`.
     let folder: Directory
     let hook: CheckpointHook
+    let unpacked: UnpackedSnapshot
 
     /// Opens the store under `root` (absolute, without symbolic links); makes the folders unless `create` is false.
     ///
@@ -17,11 +18,13 @@ package struct BackupStore: Sendable {
         root: String,
         cluster: ClusterID,
         create: Bool = true,
+        unpacked: UnpackedSnapshot = UnpackedSnapshot(),
         hook: @escaping CheckpointHook = { _ in }
     ) throws(BackupError) {
         let top = try Directory.root(at: root, create: create)
         self.cluster = cluster
         self.hook = hook
+        self.unpacked = unpacked
         folder =
             create
             ? try top.makeSubdirectory(cluster.text, exclusive: false) : try top.subdirectory(cluster.text)

@@ -1,7 +1,7 @@
 import ClusterModel
 import SystemPackage
 
-/// Level 2: checks the contents of the files, after decrypting and decompressing them into a scratch folder if needed.
+/// Level 2: checks the contents of the archives, after decrypting and decompressing them into a scratch folder if needed.
 struct ContentVerification {
     let set: Directory
     let scratch: Directory
@@ -10,19 +10,8 @@ struct ContentVerification {
     /// What is wrong with the contents; at most one plain copy exists at a time.
     func findings(_ manifest: Manifest) async throws(BackupError) -> [Finding] {
         var findings: [Finding] = []
-        for snapshot in manifest.snapshots {
-            try await check(snapshot.file, &findings) { path throws(BackupError) in
-                do throws(SnapshotFault) {
-                    let facts = try request.checker.check(path: path)
-                    return facts.agree(with: snapshot.facts)
-                        ? nil : "its revision, keys or hash do not match the manifest"
-                } catch {
-                    return error.description
-                }
-            }
-        }
         for archive in manifest.archives {
-            try await check(archive.file, &findings) { _ throws(BackupError) in
+            try await check(archive.file, &findings) { () throws(BackupError) in
                 guard let place = try location(of: archive.file) else { return "has no valid name" }
                 do throws(BackupError) {
                     let entries = try TarListing.entries(of: place.leaf, in: place.folder)
@@ -33,15 +22,6 @@ struct ContentVerification {
             }
         }
         return findings
-    }
-
-    /// The path of a file's plain text, made in the scratch folder when needed.
-    func plainPath(of file: StoredFile) async throws(BackupError) -> String {
-        if let problem = try await unpack(file) {
-            throw .integrity(set.path, [Finding(level: 2, path: file.path, what: problem)])
-        }
-        guard let place = try location(of: file) else { throw .invalidName(file.path, expected: "file of a backup") }
-        return place.folder.path(of: place.leaf)
     }
 
     /// The text of the first small file of an archive whose path is wanted; nil when it has none.
@@ -58,7 +38,9 @@ struct ContentVerification {
         of archive: StoredArchive,
         where isWanted: @escaping (String) -> Bool
     ) async throws(BackupError) -> [String: [UInt8]] {
-        _ = try await plainPath(of: archive.file)
+        if let problem = try await unpack(archive.file) {
+            throw .integrity(set.path, [Finding(level: 2, path: archive.file.path, what: problem)])
+        }
         guard let place = try location(of: archive.file) else { return [:] }
         return try TarListing.contents(of: place.leaf, in: place.folder, where: isWanted)
     }
@@ -66,10 +48,10 @@ struct ContentVerification {
     private func check(
         _ file: StoredFile,
         _ findings: inout [Finding],
-        _ body: (String) throws(BackupError) -> String?
+        _ body: () throws(BackupError) -> String?
     ) async throws(BackupError) {
         var problem = try await unpack(file)
-        if problem == nil, let place = try location(of: file) { problem = try body(place.folder.path(of: place.leaf)) }
+        if problem == nil { problem = try body() }
         if let problem { findings.append(Finding(level: 2, path: file.path, what: problem)) }
         if !file.isPlainText, let name = file.name { try scratch.removeTree(name.folder.rawValue) }
     }

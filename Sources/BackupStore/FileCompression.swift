@@ -71,6 +71,7 @@ struct PlainText {
         if result.errors.contains("no identity matched") {
             throw .toolFailed("age", why: "the key \(identity) matches none of the recipients of \(file.path)")
         }
+        try result.requireSpace(for: child)
         return "does not decrypt: \(result.complaint)"
     }
 
@@ -87,6 +88,7 @@ struct PlainText {
             deadline: deadline
         )
         let result = try await child.run(from: source, to: target, time: time)
+        try result.requireSpace(for: child)
         return result.exitCode == 0 ? nil : "does not decompress: \(result.complaint)"
     }
 
@@ -97,6 +99,16 @@ struct PlainText {
             throw .toolMissing(why, next: tools.installCommand(name))
         }
         return program
+    }
+}
+
+extension ChildProcess.Result {
+    /// A full disk must not mark a backup as bad, but these programs have the same exit code for it and for damaged input.
+    fileprivate func requireSpace(for child: ChildProcess) throws(BackupError) {
+        for number in [Errno.noSpace, .diskQuotaExceeded]
+        where errors.lowercased().contains(number.description.lowercased()) {
+            throw .storage(path: "the output of \(child.name)", doing: "write", errno: number.rawValue)
+        }
     }
 }
 

@@ -28,10 +28,14 @@ package struct RestoredMember: Sendable, Hashable {
 /// The data directory of a restored member, packed; its scratch folder lives until `discard`.
 package struct PackedMember: Sendable {
     /// A gzip-compressed tar with the folder `member`.
+    ///
+    /// If there is a `base`, it lacks the database, and has the blocks to write over that base, as `blocks/NUMBER`.
     package let archive: String
     package let packed: FileDigest
-    /// The digest of `member/snap/db` in the archive.
+    /// The digest of the finished `member/snap/db`.
     package let database: FileDigest
+    /// The snapshot, still compressed as in the backup.
+    package var base: (file: CopiedFile, compression: FileCompression, bytes: Int64)?
     private let removal: @Sendable () throws(BackupError) -> Void
 
     /// `removal` deletes the scratch folder.
@@ -81,29 +85,46 @@ extension BackupStore {
     ///
     /// The restore runs here and not on the host, so that no host needs the tool (a kubeadm host often has none). All members then
     /// use one binary, which has the server's minor version and passed the restore test with this snapshot.
+    ///
+    /// `decompressors` are those of the member's host.
     package func restoredData(
         of id: BackupID,
         as member: RestoredMember,
+        decompressors: [FileCompression] = [],
         _ request: VerificationRequest
     ) async throws(BackupError) -> PackedMember {
         let manifest = try manifest(of: id).manifest
         guard let best = manifest.bestSnapshot else { throw .notFound("a snapshot in \(id)") }
+        unpacked.keep(best.file)
+        let compression = decompressors.first { $0 == best.file.compression }
         let staged = try beginStaging(request.scratch)
         do throws(BackupError) {
             let scratch = staged.directory
             let snapshot = try await plainText(of: best.file, in: id, SnapshotAccess(request))
             let leaf = "member.tar.gz"
             let archive = CopiedFile(try scratch.createFile(leaf), path: scratch.path(of: leaf))
-            let database = try await etcd(for: manifest, .makingData, request)
+            let (database, needsBase) = try await etcd(for: manifest, .makingData, request)
                 .inRoom(under: scratch, deadline: request.deadline) {
-                    try await $0.pack(member, from: snapshot, at: best.facts.revision, into: archive)
+                    try await $0.pack(
+                        member,
+                        from: snapshot,
+                        at: best.facts.revision,
+                        asChanges: compression != nil,
+                        into: archive
+                    )
                 }
-            return PackedMember(
+            var packed = PackedMember(
                 archive: archive.path,
                 packed: try scratch.digest(of: leaf),
                 database: database,
                 removal: { () throws(BackupError) in try staged.discard() }
             )
+            if let compression, needsBase {
+                packed.base = (
+                    try await decrypted(best.file, in: id, SnapshotAccess(request)), compression, best.file.stored.bytes
+                )
+            }
+            return packed
         } catch {
             try? staged.discard()
             throw error
@@ -128,27 +149,31 @@ extension ScratchEtcd {
         return ["--bump-revision=\(distance)", "--mark-compacted"]
     }
 
-    /// Returns the digest of the database in the archive.
+    /// Returns the digest of the database, and whether the archive has only its changes since the snapshot.
     fileprivate func pack(
         _ member: RestoredMember,
         from snapshot: CopiedFile,
         at revision: Int64,
+        asChanges: Bool,
         into archive: CopiedFile
-    ) async throws -> FileDigest {
+    ) async throws -> (database: FileDigest, needsBase: Bool) {
         let options = try revisionOptions(for: member, from: revision)
         if let complaint = try await restore(snapshot.descriptor, as: member, with: options) {
             throw BackupError.toolFailed(restorerName, why: complaint)
         }
-        let measured = try await room.require("wc -c <data/member/snap/db && sha256sum <data/member/snap/db")
-        let words = measured.split(whereSeparator: \.isWhitespace)
-        guard words.count > 1, let bytes = Int64(words[0]),
-            let digest = FileDigest(bytes: bytes, sha256: String(words[1]))
-        else { throw BackupError.toolFailed("sha256sum", why: "its output cannot be parsed") }
+        var changes = ChangedBlocks(since: snapshot)
+        try await room.read("data/member/snap/db") { try changes.take($0) }
+        let digest = try changes.finish()
+        let blocks = asChanges ? changes.blocks : nil
+        if let blocks {
+            try await room.require("rm data/member/snap/db && mkdir data/blocks")
+            for (number, bytes) in blocks { try await room.put(bytes, as: "data/blocks/\(number)") }
+        }
 
         let packing =
-            "tar --create --use-compress-program='gzip -1' --sparse --owner=0 --group=0 --directory=data member && rm -r data"
+            "(cd data && tar --create --use-compress-program='gzip -1' --sparse --owner=0 --group=0 -- *) && rm -r data"
         let answer = try await room.run(["sh", "-c", packing]) { try archive.descriptor.writeCompletely(Array($0)) }
         guard answer.exitCode == 0 else { throw BackupError.toolFailed("tar", why: answer.complaint) }
-        return digest
+        return (digest, blocks != nil)
     }
 }

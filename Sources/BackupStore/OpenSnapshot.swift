@@ -65,16 +65,43 @@ extension BackupStore {
         in id: BackupID,
         _ access: SnapshotAccess
     ) async throws(BackupError) -> CopiedFile {
+        if file.isPlainText { return try stored(file, in: id) }
+        return try await unpacked.copy(of: file) { () async throws(BackupError) in
+            try await unpack(file, in: id, access, decompressing: true)
+        }
+    }
+
+    /// A file of a backup as it came from its host: decrypted, but still compressed.
+    func decrypted(
+        _ file: StoredFile,
+        in id: BackupID,
+        _ access: SnapshotAccess
+    ) async throws(BackupError) -> CopiedFile {
+        guard file.encryption == .age else { return try stored(file, in: id) }
+        return try await unpack(file, in: id, access, decompressing: false)
+    }
+
+    private func stored(_ file: StoredFile, in id: BackupID) throws(BackupError) -> CopiedFile {
         guard let name = file.name else { throw .invalidName(file.path, expected: "file of a backup") }
         let source = try published(id).subdirectory(name.folder.rawValue)
         let leaf = name.storedLeaf(file.compression, file.encryption)
-        let stored = CopiedFile(try source.openFile(leaf), path: source.path(of: leaf))
-        if file.isPlainText { return stored }
+        return CopiedFile(try source.openFile(leaf), path: source.path(of: leaf))
+    }
+
+    private func unpack(
+        _ file: StoredFile,
+        in id: BackupID,
+        _ access: SnapshotAccess,
+        decompressing: Bool
+    ) async throws(BackupError) -> CopiedFile {
+        let stored = try stored(file, in: id)
+        defer { withExtendedLifetime(stored) {} }
         if file.encryption == .age {
             guard let identity = access.identity else { throw .identityNeeded(id.text) }
             try Directory.requirePrivateKey(at: identity)
         }
-        let needed = file.plain.bytes + (64 << 20)
+        let decrypted = file.encryption == .age && file.compression != nil ? file.stored.bytes : 0
+        let needed = decrypted + (decompressing ? file.plain.bytes : 0) + (64 << 20)
         let free = try folder.freeBytes()
         guard free >= needed else { throw .noSpace(path: folder.path, needed: needed, free: free) }
         let scratch = try side(.staging)
@@ -85,7 +112,12 @@ extension BackupStore {
             deadline: access.deadline,
             time: access.time
         )
-        let problem = try await text.write(file, from: stored.descriptor, to: plain.descriptor, scratch: scratch)
+        let problem =
+            if decompressing {
+                try await text.write(file, from: stored.descriptor, to: plain.descriptor, scratch: scratch)
+            } else {
+                try await text.decrypt(file, from: stored.descriptor, to: plain.descriptor)
+            }
         if let problem { throw .integrity(id.text, [Finding(level: 2, path: file.path, what: problem)]) }
         return plain
     }

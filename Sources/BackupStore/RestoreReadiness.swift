@@ -74,7 +74,7 @@ extension BackupStore {
         guard let file = manifest.bestSnapshot?.file else { throw .notFound("a snapshot in \(id)") }
         let copies: Int64 = file.stored == file.plain ? 2 : 3
         let needed = Int64(members) * (copies * file.plain.bytes + 128 << 20)
-        let free = try folder.freeBytes()
+        let free = try folder.freeBytes() + unpacked.bytes
         guard free >= needed else { throw .noSpace(path: folder.path, needed: needed, free: free) }
     }
 

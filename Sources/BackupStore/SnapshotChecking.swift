@@ -1,3 +1,6 @@
+package import class EtcdSnapshot.SnapshotFile
+import SystemPackage
+
 /// The facts read from a valid snapshot file.
 package struct SnapshotFacts: Sendable, Hashable, Codable {
     package var revision: Int64
@@ -71,10 +74,31 @@ package struct StoredMember: Sendable, Hashable, Codable {
     }
 }
 
+/// A valid snapshot file. Checking its trailer hashes all of it, so its digest costs no further reading.
+package struct CheckedSnapshot: Sendable {
+    package let facts: SnapshotFacts
+    package let digest: FileDigest
+
+    package init(facts: SnapshotFacts, digest: FileDigest) {
+        self.facts = facts
+        self.digest = digest
+    }
+}
+
 /// Reads and verifies a plain snapshot file: SHA-256 trailer, database pages, content.
 package protocol SnapshotChecking: Sendable {
-    /// Returns the facts of a valid snapshot at `path`; throws `SnapshotFault` for any other file.
-    func check(path: String) throws(SnapshotFault) -> SnapshotFacts
+    /// Throws `SnapshotFault` for any file but a valid snapshot.
+    func check(_ file: SnapshotFile) throws(SnapshotFault) -> CheckedSnapshot
+}
+
+extension SnapshotChecking {
+    func check(_ plain: CopiedFile) throws(SnapshotFault) -> CheckedSnapshot {
+        let file: SnapshotFile
+        do { file = try SnapshotFile(adopting: try plain.descriptor.duplicateClosedOnExec().rawValue) } catch {
+            throw SnapshotFault("cannot be read: \(error)")
+        }
+        return try check(file)
+    }
 }
 
 /// Why a file is not a valid snapshot, as one sentence without its full stop.

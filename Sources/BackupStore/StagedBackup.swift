@@ -15,7 +15,9 @@ package final class StagedBackup: Sendable {
 
     enum State: Sendable {
         /// The plain file exists; if the file arrived compressed, the compressed file exists too.
-        case plain(FileDigest, packed: Packed? = nil)
+        ///
+        /// The digest of a decompressed file is nil until its check has read it.
+        case plain(FileDigest?, packed: Packed? = nil)
         case sealed(StoredFile)
     }
 
@@ -49,16 +51,22 @@ package final class StagedBackup: Sendable {
         with checker: any SnapshotChecking,
         minimumRevision: Int64 = 0
     ) throws(BackupError) -> SnapshotFacts {
-        _ = try plain(name)
+        let (arrived, packed) = try plain(name)
         func fault(_ what: String) -> BackupError {
             .integrity(id.text, [Finding(level: 2, path: name.description, what: what)])
         }
-        let facts: SnapshotFacts
+        let file = CopiedFile(
+            try directory.subdirectory(name.folder.rawValue).openFile(name.leaf),
+            path: path(of: name)
+        )
+        let found: CheckedSnapshot
         do throws(SnapshotFault) {
-            facts = try checker.check(path: path(of: name))
+            found = try checker.check(file)
         } catch {
             throw fault(error.description)
         }
+        files.withLock { $0[name] = .plain(arrived ?? found.digest, packed: packed) }
+        let facts = found.facts
         guard facts.revision >= minimumRevision else {
             throw fault("has revision \(facts.revision), the cluster was at \(minimumRevision) before the snapshot")
         }
@@ -73,17 +81,17 @@ package final class StagedBackup: Sendable {
         return try TarListing.entries(of: name.leaf, in: folder)
     }
 
-    /// Decompresses a finished file for the checks, and returns the digest of its plain text.
+    /// Decompresses a finished file for the checks.
     ///
     /// A file that arrived uncompressed is left as it is. Errors: `integrity` if the file does not decompress.
     package func unpack(
         _ name: BackupFileName,
         with tools: ToolPath,
         time: any TimeSource
-    ) async throws(BackupError) -> FileDigest {
-        let arrived = try plain(name).digest
+    ) async throws(BackupError) {
+        guard let arrived = try plain(name).digest else { return }
         let folder = try directory.subdirectory(name.folder.rawValue)
-        guard let compression = FileCompression(beginning: try folder.beginning(of: name.leaf)) else { return arrived }
+        guard let compression = FileCompression(beginning: try folder.beginning(of: name.leaf)) else { return }
         let packed = name.storedLeaf(compression, .none)
         try folder.replaceFile(packed, from: name.leaf)
         let source = try folder.openFile(packed)
@@ -94,9 +102,7 @@ package final class StagedBackup: Sendable {
         if let problem = try await text.decompress(compression, from: source, to: target) {
             throw .integrity(id.text, [Finding(level: 2, path: name.description, what: problem)])
         }
-        let digest = try folder.digest(of: name.leaf)
-        files.withLock { $0[name] = .plain(digest, packed: Packed(compression: compression, digest: arrived)) }
-        return digest
+        files.withLock { $0[name] = .plain(nil, packed: Packed(compression: compression, digest: arrived)) }
     }
 
     /// Stores a file as it arrived, encrypted if requested, and removes the temporary plain text.
@@ -105,8 +111,9 @@ package final class StagedBackup: Sendable {
         with encryption: AgeEncryption?,
         time: any TimeSource
     ) async throws(BackupError) -> StoredFile {
-        let (digest, packed) = try plain(name)
+        let (known, packed) = try plain(name)
         let folder = try directory.subdirectory(name.folder.rawValue)
+        let digest = if let known { known } else { try folder.digest(of: name.leaf) }
         if packed != nil { try folder.removeFile(name.leaf) }
         var stored = packed?.digest ?? digest
         if let encryption {
@@ -151,7 +158,7 @@ package final class StagedBackup: Sendable {
         return sealed.sorted { $0.path < $1.path }
     }
 
-    private func plain(_ name: BackupFileName) throws(BackupError) -> (digest: FileDigest, packed: Packed?) {
+    private func plain(_ name: BackupFileName) throws(BackupError) -> (digest: FileDigest?, packed: Packed?) {
         guard case .plain(let digest, let packed) = files.withLock({ $0[name] }) else {
             throw .unpublishable(name.description, why: "this file is not finished, or is sealed already")
         }

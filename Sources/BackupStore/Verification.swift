@@ -91,24 +91,23 @@ extension BackupStore {
         let scratch = try beginStaging(request.scratch)
         do throws(BackupError) {
             let content = ContentVerification(set: directory, scratch: scratch.directory, request: request)
-            let findings = try await content.findings(manifest)
+            let snapshots = try await verifySnapshots(of: manifest, request)
+            let findings =
+                snapshots.flatMap(\.findings).sorted { $0.path < $1.path } + (try await content.findings(manifest))
             guard findings.isEmpty else {
                 try scratch.discard()
                 return report(1, findings)
             }
-            guard request.level >= 3, let best = manifest.bestSnapshot else {
+            guard request.level >= 3, let best = manifest.bestSnapshot, let (snapshot, found) = snapshots.last?.best
+            else {
                 try scratch.discard()
                 return report(2, [], request.level >= 3 ? ["the backup has no snapshot to restore"] : [])
             }
             var facts = best.facts
-            if facts.leasedKeys == nil {
-                let path = try await content.plainPath(of: best.file)
-                do throws(SnapshotFault) { facts.leasedKeys = try request.checker.check(path: path).leasedKeys } catch {
-                    throw .integrity(id.text, [Finding(level: 2, path: best.file.path, what: error.description)])
-                }
-            }
+            defer { withExtendedLifetime(snapshot) {} }
+            // The manifests of earlier releases lack this number.
+            facts.leasedKeys = found.leasedKeys
             try requireSpace(toTest: best.file)
-            let snapshot = try await plainText(of: best.file, in: id, SnapshotAccess(request))
             let test = RestoreTest(etcd: etcd(for: manifest, .reading, request), deadline: request.deadline)
             let outcome = try await test.run(snapshot: snapshot.descriptor, expecting: facts, in: scratch.directory)
             let recovery = try await content.recovery(
@@ -137,7 +136,7 @@ extension BackupStore {
 
     /// Checks the space first, because etcd reports a full disk like a bad snapshot, and a good backup would be marked as bad.
     private func requireSpace(toTest snapshot: StoredFile) throws(BackupError) {
-        let needed = (snapshot.isPlainText ? 2 : 3) * snapshot.plain.bytes + 192 << 20
+        let needed = 2 * snapshot.plain.bytes + 192 << 20
         let free = try folder.freeBytes()
         guard free >= needed else { throw .noSpace(path: folder.path, needed: needed, free: free) }
     }

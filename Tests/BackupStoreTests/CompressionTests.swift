@@ -31,6 +31,19 @@ struct CompressionTests {
         return try folder.contents(of: compression.rawValue, limit: 1 << 20)
     }
 
+    @Test("a full disk is no finding about the file", arguments: FileCompression.allCases)
+    func fullDisk(compression: FileCompression) async throws {
+        let source = CopiedFile(try store.folder.namelessFile(), path: "source")
+        try source.descriptor.writeCompletely(try await compressed(compression))
+        try source.descriptor.seek(offset: 0, from: .start)
+        let full = CopiedFile(try FileDescriptor.open(FilePath("/dev/full"), .writeOnly), path: "/dev/full")
+        let text = PlainText(tools: .standard, identity: nil, deadline: .seconds(60), time: TestTime())
+        let error = await #expect(throws: BackupError.self) {
+            try await text.decompress(compression, from: source.descriptor, to: full.descriptor)
+        }
+        #expect(error?.code == .storage)
+    }
+
     @Test(
         "they are checked as plain text, stored as they came, and read again at every level",
         arguments: FileCompression.allCases,
@@ -40,7 +53,7 @@ struct CompressionTests {
         let bytes = try await compressed(compression)
         let staged = try store.beginStaging(id)
         try ClusterSupply.write(bytes, as: name, to: staged)
-        #expect(try await staged.unpack(name, with: .standard, time: TestTime()) == FileDigest(of: plain))
+        try await staged.unpack(name, with: .standard, time: TestTime())
         let facts = try staged.check(snapshot: name, with: TrailerChecker())
         let encryption = encrypted ? try await AgeKeys.encryption() : nil
         let file = try await staged.seal(name, with: encryption, time: TestTime())
@@ -93,8 +106,9 @@ struct CompressionTests {
         // It can be taken again.
         try staged.remove(name)
         try ClusterSupply.write(plain, as: name, to: staged)
-        #expect(try await staged.unpack(name, with: .standard, time: TestTime()) == FileDigest(of: plain))
-        #expect(try await staged.seal(name, with: nil, time: TestTime()).compression == nil)
+        try await staged.unpack(name, with: .standard, time: TestTime())
+        let sealed = try await staged.seal(name, with: nil, time: TestTime())
+        #expect(sealed.compression == nil && sealed.plain == FileDigest(of: plain))
     }
 
     @Test("without the program that undoes it, it is said what to install")

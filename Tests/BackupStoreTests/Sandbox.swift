@@ -1,6 +1,7 @@
 import TestSupport
 import BackupStore
 import ClusterModel
+import class EtcdSnapshot.SnapshotFile
 import FoundationEssentials
 import Glibc
 import Synchronization
@@ -59,15 +60,16 @@ struct TestTime: TimeSource {
 struct TrailerChecker: SnapshotChecking {
     var facts = SnapshotFacts(revision: 7, totalKeys: 9, liveKeys: 5, hash: 42, pageSize: 4096)
 
-    func check(path: String) throws(SnapshotFault) -> SnapshotFacts {
-        guard let data = try? Data(contentsOf: URL(filePath: path)) else { throw SnapshotFault("cannot be read") }
+    func check(_ file: SnapshotFile) throws(SnapshotFault) -> CheckedSnapshot {
+        var data = [UInt8](repeating: 0, count: Int(file.size))
+        do { try file.read(data.count, at: 0, into: &data) } catch { throw SnapshotFault("cannot be read") }
         guard data.count % 512 == 32, data.count > 32 else {
             throw SnapshotFault("snapshot is \(data.count) bytes; trailer missing")
         }
         let digest = FileDigest(of: Array(data.dropLast(32))).sha256
         let trailer = data.suffix(32).map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
         guard digest == trailer else { throw SnapshotFault("its SHA-256 trailer does not match") }
-        return facts
+        return CheckedSnapshot(facts: facts, digest: FileDigest(of: data))
     }
 
     /// A file that this checker takes: random pages and their trailer.

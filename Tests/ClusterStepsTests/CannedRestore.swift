@@ -147,6 +147,7 @@ struct CannedRestoreSource: RestoreSource {
     func memberData(
         of id: BackupID,
         as member: RestoredMember,
+        decompressors: [FileCompression],
         identity: String?,
         _ time: any TimeSource
     ) async throws -> PackedMember {

@@ -135,6 +135,34 @@ struct RestoreScriptShellTests {
         return master
     }
 
+    @Test(
+        "a snapshot and its changed blocks give the database, and a wrong snapshot is refused",
+        arguments: ["fast", "gently"]
+    )
+    func changedBlocks(pace: String) async throws {
+        let master = try await Master()
+        defer { master.remove() }
+        let making: StaticString = """
+            cd "$1" && rm member/snap/db && mkdir blocks && printf new >blocks/1 && tar -czf m.tar.gz blocks member &&
+            { head -c 1048576 /dev/zero; echo old and trailer; } | gzip >right && echo other | gzip >wrong
+            """
+        try await master.host.do(RemoteCommand(making, [master.root + ".made"]))
+        let database = FileDigest(of: [UInt8](repeating: 0, count: 1 << 20) + Array("new".utf8))
+        for snapshot in ["wrong", "right"] {
+            #expect(try await master.send(try master.packed()).succeeded)
+            let sent = try await master.host.tree.connection.run(
+                master.etcd(Script.prepareEtcdDataReceive, [Self.run, "1", pace, "gzip", String(database.bytes)]),
+                input: .bytes([UInt8](try Data(contentsOf: URL(filePath: master.root + ".made/" + snapshot)))),
+                limits: .short
+            )
+            #expect(sent.succeeded, "\(sent.errorOutput.text)")
+            let checked = try await master.host.tree.run(master.check(database.sha256))
+            #expect(checked.exitCode == (snapshot == "right" ? 0 : 1))
+        }
+        let made = master.host.data + ".restore-" + Self.run
+        #expect(try FileManager.default.contentsOfDirectory(atPath: made) == ["member"])
+    }
+
     @Test("done twice it leaves what once leaves", arguments: Action.allCases)
     func twice(action: Action) async throws {
         let master = try await prepared(for: action)

@@ -1,5 +1,6 @@
 import BackupStore
 import ClusterModel
+import class EtcdSnapshot.SnapshotFile
 import RemoteShell
 import RunEngine
 import Synchronization
@@ -230,10 +231,12 @@ extension CommandResult {
 struct RecordedSnapshotChecker: SnapshotChecking {
     private static let recorded = Fixtures.bytes("run/snapshot.db").map { FileDigest(of: $0) }
 
-    func check(path: String) throws(SnapshotFault) -> SnapshotFacts {
-        guard let bytes = try? [UInt8](ControllerDisk.contents(of: path)), FileDigest(of: bytes) == Self.recorded else {
-            throw SnapshotFault("is not the recorded snapshot")
-        }
-        return SnapshotFacts(revision: 1000, totalKeys: 9, liveKeys: 5, hash: 42, pageSize: 4096)
+    func check(_ file: SnapshotFile) throws(SnapshotFault) -> CheckedSnapshot {
+        var data = [UInt8](repeating: 0, count: Int(file.size))
+        do { try file.read(data.count, at: 0, into: &data) } catch { throw SnapshotFault("cannot be read") }
+        let digest = FileDigest(of: data)
+        guard digest == Self.recorded else { throw SnapshotFault("is not the recorded snapshot") }
+        let facts = SnapshotFacts(revision: 1000, totalKeys: 9, liveKeys: 5, hash: 42, pageSize: 4096)
+        return CheckedSnapshot(facts: facts, digest: digest)
     }
 }

@@ -157,6 +157,13 @@ package final class Workroom {
         return answer.text
     }
 
+    /// Passes a file to `sink` piece by piece, without a second copy of it in the room.
+    func read(_ path: String, into sink: (ArraySlice<UInt8>) throws -> Void) async throws {
+        // The shell sends whatever file has this name.
+        let answer = try await run(["sh", "-c", #"ln "$0" .link && mv .link .output || cat "$0""#, path], into: sink)
+        guard answer.exitCode == 0 else { throw BackupError.toolFailed(path, why: answer.complaint) }
+    }
+
     /// Starts a server that runs until the room closes.
     package func start(_ name: String, _ words: [String]) async throws {
         try await require(

@@ -34,9 +34,8 @@ struct BackupsVerifyCommand: AsyncParsableCommand {
         var entries: [JSONValue] = []
         for id in ids {
             let request = request(backups)
-            let report = try await store.verify(id, request)
-            var outcome = Outcome(report: report)
-            if level == 4, report.findings.isEmpty { await outcome.read(from: store, request) }
+            let outcome = try await verify(id, in: store, request)
+            let report = outcome.report
             entries.append(json(of: outcome))
             if cluster.state.format == .text { show(outcome) }
             guard let error = report.error else {
@@ -75,25 +74,29 @@ struct BackupsVerifyCommand: AsyncParsableCommand {
         if !codes.isEmpty { throw CommandEnding(code: ExitCode.mostSevere(codes)) }
     }
 
+    /// Level 4 takes longest, so it starts beside the others. It runs in isolation, and counts only if they find nothing.
+    private func verify(_ id: BackupID, in store: BackupStore, _ request: VerificationRequest) async throws -> Outcome {
+        guard level == 4 else { return Outcome(report: try await store.verify(id, request)) }
+        store.keepUnpacked(id)
+        async let tests = ReadTest.all(of: id, in: store, SnapshotAccess(request))
+        var outcome = Outcome(report: try await store.verify(id, request))
+        guard outcome.report.findings.isEmpty else { return outcome }
+        do { outcome.tests = try await tests } catch {
+            outcome.obstacle =
+                (error as? any OperatorMessageConvertible)?.operatorMessage ?? OperatorMessage(.stepFailed, "\(error)")
+        }
+        return outcome
+    }
+
     /// Levels 0 to 3, and level 4 if it was tried.
     private struct Outcome {
         let report: VerificationReport
-        private(set) var tests: [ReadTest] = []
+        var tests: [ReadTest] = []
         /// Why level 4 could not be tried; with `--all`, the other backups are still verified.
-        private(set) var obstacle: OperatorMessage?
+        var obstacle: OperatorMessage?
 
         var findings: [Finding] { report.findings + tests.findings }
         var reached: Int? { tests.hasPassed ? 4 : report.reached }
-
-        init(report: VerificationReport) { self.report = report }
-
-        mutating func read(from store: BackupStore, _ request: VerificationRequest) async {
-            do { tests = try await ReadTest.all(of: report.id, in: store, SnapshotAccess(request)) } catch {
-                obstacle =
-                    (error as? any OperatorMessageConvertible)?.operatorMessage
-                    ?? OperatorMessage(.stepFailed, "\(error)")
-            }
-        }
     }
 
     private func request(_ backups: Backups) -> VerificationRequest {

@@ -11,6 +11,7 @@ struct LocalBackups: BackupOutlook {
     let state: String
     let cluster: Cluster
     let time: any TimeSource
+    let unpacked = UnpackedSnapshot()
 
     var root: String { state + "/backups" }
     var location: String { "\(root)/\(cluster.id)" }
@@ -75,7 +76,9 @@ struct LocalBackups: BackupOutlook {
 
     /// The store, or nil when no backup was ever made.
     func existing() throws(BackupError) -> BackupStore? {
-        do { return try BackupStore(root: root, cluster: cluster.id, create: false) } catch .notFound { return nil }
+        do {
+            return try BackupStore(root: root, cluster: cluster.id, create: false, unpacked: unpacked)
+        } catch .notFound { return nil }
     }
 }
 

@@ -35,7 +35,10 @@ actor LocalContents: BackupContents {
 
     func snapshot(of id: BackupID, below root: String, identity: String?) async throws -> SnapshotSummary {
         if let summary = snapshots[id]?[root] { return summary }
-        let opened = try await store(for: id).openSnapshot(of: id, access(identity))
+        let store = try store(for: id)
+        // A restore follows.
+        store.keepUnpacked(id)
+        let opened = try await store.openSnapshot(of: id, access(identity))
         do throws(SnapshotProblem) {
             let summary = try SnapshotSummary(of: opened.file, below: root)
             snapshots[id, default: [:]][root] = summary

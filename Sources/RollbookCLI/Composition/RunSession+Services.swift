@@ -8,10 +8,6 @@ import SystemPackage
 
 /// What a run's steps may use on the admin machine, and who is notified of the run.
 extension RunSession {
-    var localBackups: LocalBackups {
-        LocalBackups(state: state.path.string, cluster: context.cluster, time: surroundings.time)
-    }
-
     /// Read-only views for planning.
     func views(inputs: [String: String] = [:]) throws -> StepServices {
         var views = StepServices()
@@ -39,7 +35,7 @@ extension RunSession {
         services.add(BackupPlaces(connections: context.connections, surroundings: surroundings) as any CopyPlaces)
         services.add(
             RestoreWorkspace(
-                store: try BackupStore(root: backupRoot, cluster: context.cluster.id),
+                store: try BackupStore(root: backupRoot, cluster: context.cluster.id, unpacked: localBackups.unpacked),
                 tools: surroundings.etcdTools,
                 checker: SnapshotChecker(),
                 newID: newID

@@ -17,6 +17,7 @@ struct RunSession: Sendable {
     let view: RunView
     /// The operator who answers questions.
     let person: PersonAtTerminal
+    let localBackups: LocalBackups
     let contents: LocalContents
 
     init(_ context: ClusterContext, stateOption: String?, view: RunView, person: PersonAtTerminal? = nil) throws {
@@ -26,8 +27,8 @@ struct RunSession: Sendable {
         registry = .shipped
         source = RunbookSource(context.surroundings, registry: registry)
         self.view = view
-        let backups = LocalBackups(state: state.path.string, cluster: context.cluster, time: context.surroundings.time)
-        contents = LocalContents(backups: backups, tools: context.surroundings.etcdTools)
+        localBackups = LocalBackups(state: state.path.string, cluster: context.cluster, time: context.surroundings.time)
+        contents = LocalContents(backups: localBackups, tools: context.surroundings.etcdTools)
     }
 
     var surroundings: Surroundings { context.surroundings }

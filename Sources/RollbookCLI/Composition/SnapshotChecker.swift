@@ -1,13 +1,17 @@
 import BackupStore
+import class EtcdSnapshot.SnapshotFile
 import struct EtcdSnapshot.SnapshotReport
 import struct EtcdSnapshot.SnapshotVerifier
 
 /// Verifies snapshots for the backup store with Rollbook's own reader.
 struct SnapshotChecker: SnapshotChecking {
-    func check(path: String) throws(SnapshotFault) -> SnapshotFacts {
+    func check(_ file: SnapshotFile) throws(SnapshotFault) -> CheckedSnapshot {
         let report: SnapshotReport
-        do { report = try SnapshotVerifier().verify(path: path) } catch { throw SnapshotFault("\(error)") }
-        return SnapshotFacts(
+        do { report = try SnapshotVerifier().verify(file) } catch { throw SnapshotFault("\(error)") }
+        guard let digest = FileDigest(bytes: Int64(clamping: report.fileSize), sha256: report.fileSHA256) else {
+            throw SnapshotFault("its SHA-256 could not be computed")
+        }
+        let facts = SnapshotFacts(
             revision: report.revision,
             totalKeys: Int64(clamping: report.totalKeys),
             liveKeys: Int64(clamping: report.liveKeys),
@@ -19,5 +23,6 @@ struct SnapshotChecker: SnapshotChecking {
             leasedKeys: Int64(clamping: report.leasedKeys),
             members: report.members.map { StoredMember(id: String($0.id, radix: 16), isLearner: $0.isLearner) }
         )
+        return CheckedSnapshot(facts: facts, digest: digest)
     }
 }

@@ -78,6 +78,7 @@ struct PrepareEtcdData: Step {
                         + "--initial-cluster-token RUN --bump-revision N --mark-compacted",
                     "rm -r \(beside)\(Self.rehearsalName)*, if a rehearsal has left that",
                     "tar --extract into \(place)",
+                    "zstd -d or gzip -d of the snapshot there, then dd of the blocks that the restore has changed",
                 ]
             )
         ])
@@ -146,20 +147,13 @@ struct PrepareEtcdData: Step {
                 token: "rollbook-\(context.run)",
                 firstRevision: firstRevision
             ),
+            decompressors: await Self.decompressors(context),
             identity: key,
             context.time
         )
         defer { try? packed.discard() }
         do {
-            context.progress("sending \(byteCount(packed.packed.bytes))")
-            let archive = CommandInput.stream(PackedSource(reader: try packed.reader()))
-            try await run(
-                Script.prepareEtcdDataReceive,
-                with: [rehearsal ? "gently" : "fast"],
-                input: archive,
-                limits: .transfer,
-                context
-            )
+            try await send(packed, context)
             context.progress("checking")
             let noted = rehearsal ? "" : firstRevision.map(String.init) ?? ""
             try await run(Script.prepareEtcdDataCheck, with: [packed.database.sha256, noted], context)
@@ -172,6 +166,29 @@ struct PrepareEtcdData: Step {
             throw error
         }
         return Output(database: packed.database)
+    }
+
+    /// A host that cannot be asked gets the whole database, which needs only tar and gzip.
+    private static func decompressors(_ context: StepContext) async -> [FileCompression] {
+        let all = FileCompression.allCases
+        let look = await context.facts.look(at: MissingPrograms(among: all.map(\.rawValue)), on: context.target.name)
+        guard case .seen(let missing) = look else { return [] }
+        return all.filter { !missing.contains($0.rawValue) }
+    }
+
+    private func send(_ packed: PackedMember, _ context: StepContext) async throws {
+        context.progress("sending \(byteCount(packed.packed.bytes + (packed.base?.bytes ?? 0)))")
+        let pace = rehearsal ? "gently" : "fast"
+        let archive = CommandInput.stream(PackedSource(reader: try packed.reader()))
+        try await run(Script.prepareEtcdDataReceive, with: [pace], input: archive, limits: .transfer, context)
+        guard let base = packed.base else { return }
+        try await run(
+            Script.prepareEtcdDataReceive,
+            with: [pace, base.compression.rawValue, String(packed.database.bytes)],
+            input: .stream(CopySource(file: base.file)),
+            limits: .transfer,
+            context
+        )
     }
 
     /// All members must get the same first revision, so it comes from the journal, or else from the time in the run's id.

@@ -53,6 +53,7 @@ package protocol RestoreSource: Sendable {
     func memberData(
         of id: BackupID,
         as member: RestoredMember,
+        decompressors: [FileCompression],
         identity: String?,
         _ time: any TimeSource
     ) async throws -> PackedMember
@@ -108,10 +109,16 @@ package struct RestoreWorkspace: RestoreSource {
     package func memberData(
         of id: BackupID,
         as member: RestoredMember,
+        decompressors: [FileCompression],
         identity: String?,
         _ time: any TimeSource
     ) async throws -> PackedMember {
-        try await store.restoredData(of: id, as: member, request(level: 3, identity: identity, time))
+        try await store.restoredData(
+            of: id,
+            as: member,
+            decompressors: decompressors,
+            request(level: 3, identity: identity, time)
+        )
     }
 
     package func archive(of programs: KeptPrograms) throws -> any ByteSource {

@@ -3,7 +3,9 @@
 . Components/Etcd/restored-data.sh
 
 umask 077; beside "$1"; part=$new.part-$2; db=$part/member/snap/db
-[ "$(sha256sum "$db" | cut -d' ' -f1)" = "$3" ] || { echo 'the database is not what was sent' >&2; exit 1; }
+# openssl uses the processor's SHA instructions, and Debian's sha256sum does not.
+digest=$(openssl dgst -sha256 -r <"$db" 2>/dev/null) || digest=$(sha256sum <"$db")
+[ "${digest%% *}" = "$3" ] || { echo 'the database is not what was sent' >&2; exit 1; }
 # The next restore must start above this revision, even from another admin machine and when etcd's data is gone.
 if [ -n "${4-}" ]; then
     note=/var/lib/rollbook-host/restored-revision

@@ -21,15 +21,21 @@ struct StuckKubeletShellTests {
     @Test("one that stops and starts pods is not restarted, and no process gets a signal")
     func working() async throws {
         defer { host.tree.remove() }
+        try boot()
+        try host.tree.write("/proc/self/mounts", "tmpfs /k/pods/1/volumes/kubernetes.io~projected/token tmpfs rw 0 0\n")
         try await run(Script.parkEtcd)
         try await run(Script.startEtcd)
         #expect(text("/kubelet-restarts") == nil && text("/killed") == nil)
     }
 
-    @Test("etcd is asked to end once the kubelet was restarted")
-    func stopped() async throws {
+    @Test(
+        "etcd is asked to end once the kubelet was restarted; after a boot, without a wait for the old one",
+        arguments: [true, false]
+    )
+    func stopped(hasBooted: Bool) async throws {
         defer { host.tree.remove() }
-        try host.tree.program("sleep", ":")
+        if hasBooted { try boot() }
+        try host.tree.program("sleep", "[ -e @/kubelet-restarts ] || : >@/waited")
         try host.tree.write("/proc/4711/fd/0", "")
         try host.tree.write("/proc/4711/fdinfo/9", "flags:\t02\n")
         try FileManager.default.createSymbolicLink(
@@ -39,6 +45,35 @@ struct StuckKubeletShellTests {
         try host.tree.program("kill", "[ -e @/kubelet-restarts ] && echo \"$*\" >>@/killed && rm -rf @/proc/4711")
         try await run(Script.parkEtcd)
         #expect(text("/killed") == "-s TERM 4711\n")
+        #expect((text("/waited") == nil) == hasBooted)
+    }
+
+    private func boot() throws {
+        try host.tree.write("/proc/self/mounts", "/dev/sda1 / ext4 rw 0 0\n")
+        try host.tree.write("/etc/kubernetes/kubelet.conf", "")
+    }
+
+    @Test("a kubelet that is stopped, or that needs no API server, is not restarted", arguments: [true, false])
+    func leftAlone(isStopped: Bool) async throws {
+        defer { host.tree.remove() }
+        try boot()
+        try FileManager.default.removeItem(
+            atPath: host.root + (isStopped ? "/proc/4711" : "/etc/kubernetes/kubelet.conf")
+        )
+        if isStopped { try host.tree.program("systemctl", "[ \"$1\" = restart ] && : >@/kubelet-restarts") }
+        try await run(Script.parkEtcd)
+        #expect(text("/kubelet-restarts") == nil && !host.isRunning)
+    }
+
+    @Test("after a boot, the kubelet is also restarted for pods that crash, so that it starts their successors")
+    func crashingAfterBoot() async throws {
+        defer { host.tree.remove() }
+        try boot()
+        try host.tree.program("sleep", ":")
+        try FileManager.default.removeItem(atPath: host.root + "/proc/4711")
+        try await run(Script.parkControlPlane)
+        try await run(Script.parkEtcd)
+        #expect(text("/kubelet-restarts") == "restart\nrestart\n" && text("/killed") == nil)
     }
 
     @Test("an etcd that does not write this member's data gets no signal")

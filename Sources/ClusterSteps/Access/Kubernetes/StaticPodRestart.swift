@@ -22,5 +22,6 @@ enum StaticPodRestart {
     /// What plans say of `stuck-kubelet.sh`.
     static let startByNewKubelet = "systemctl restart kubelet, only if a pod does not start then either"
     static let stopBySignal =
-        "systemctl restart kubelet, and kill the processes, only if the kubelet does not stop them"
+        "systemctl restart kubelet, and kill the processes, only if the kubelet does not stop them, "
+        + "or has run no pod from the API since the host booted"
 }

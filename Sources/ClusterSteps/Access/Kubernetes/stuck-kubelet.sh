@@ -4,13 +4,22 @@
 # kubelet's source). The API would wait for etcd, and etcd for the API. A restarted kubelet knows only the current manifests, and leaves the
 # old processes alone.
 #
+#   is_cut_off_since_boot      whether it is pointless to wait for the kubelet to stop a pod
 #   restart_kubelet            ends the script unless the new one stays up
 #   stop_by_signal COMMAND…    restarts the kubelet, then ends the processes that the command prints
 # shellcheck disable=SC2086 # lists are split into words on purpose
 . Basics/shell-basics.sh
+# Nearly every pod from the API, such as kube-proxy, has a token mounted until it is deleted or the host boots. A static pod has none.
+# A kubelet without a kubeconfig, as on an etcd host, waits for no API server.
+# shellcheck disable=SC2154 # the including script sets `kubernetes`
+is_cut_off_since_boot() {
+    grep -qs '/volumes/kubernetes.io~projected/' /proc/self/mounts
+    [ "$?" = 1 ] && [ -e "$kubernetes/kubelet.conf" ] && systemctl is-active kubelet >/dev/null
+}
 kubelet_process() { systemctl show --property=MainPID --value kubelet; }
+replace_kubelet() { systemctl restart kubelet || fail 'the kubelet cannot be restarted: see journalctl -u kubelet'; }
 restart_kubelet() {
-    systemctl restart kubelet || fail 'the kubelet cannot be restarted: see journalctl -u kubelet'
+    replace_kubelet
     new_kubelet=$(kubelet_process)
     sleep 5
     [ "${new_kubelet:-0}" != 0 ] && [ "$(kubelet_process)" = "$new_kubelet" ] ||

@@ -19,6 +19,11 @@ static-pod)
         done
         copy_file "$source" "$parked" && rm -f -- "$source" && sync "${source%/*}" || exit 1
     fi
+    if is_cut_off_since_boot; then
+        # The old kubelet would not start the next etcd either, even if this one is not running.
+        has_stopped && replace_kubelet
+        has_stopped || stop_by_signal etcd_process
+    fi
     # The kubelet kills an etcd that hangs after 30 s.
     within 35 has_stopped || stop_by_signal etcd_process ;;
 unit)

@@ -28,5 +28,9 @@ for pod in $pods; do
     copy_file "$manifest" "$kept/$pod.yaml" && rm -f -- "$manifest" || exit 1
 done
 sync "$kubernetes/manifests"
+if is_cut_off_since_boot; then
+    restart_kubelet
+    signal_processes TERM control_plane_processes
+fi
 within 3 have_stopped || within 17 have_stopped_with_api_server_killed || stop_by_signal control_plane_processes
 within 55 have_stopped || fail "$running still runs 90 s after its manifest left"

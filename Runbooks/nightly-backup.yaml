@@ -68,7 +68,9 @@ stages:
     steps:
       - uses: etcd.compare-keyspace
 
+  # After the snapshots, so that the files have every encryption key that these need.
   - name: Control plane files
+    withPrevious: true
     on: masters
     parallel: true
     onFailure: continue
@@ -78,6 +80,7 @@ stages:
 
   # Nothing to do if etcd runs on the masters: their archive includes its files.
   - name: etcd files
+    withPrevious: true
     on: etcd
     parallel: true
     onFailure: continue
@@ -86,6 +89,7 @@ stages:
         with: { set: etcd }
 
   - name: Load balancer files
+    withPrevious: true
     on: loadBalancers
     parallel: true
     onFailure: continue

@@ -7,6 +7,8 @@ package import ClusterModel
 /// One value is one logged-in connection. It may run one command after another and several at the same time.
 package protocol ExecTransport: Sendable {
     var host: HostName { get }
+    /// Nil if nothing is remembered from one command to the next.
+    var memory: SessionMemory? { get }
 
     /// Runs `request` and returns when the channel is closed and both streams were delivered to their end.
     ///
@@ -15,6 +17,10 @@ package protocol ExecTransport: Sendable {
 
     /// Ends the connection; commands still running on the host are not touched.
     func close() async
+}
+
+extension ExecTransport {
+    package var memory: SessionMemory? { nil }
 }
 
 /// One command line with its streams and limits.

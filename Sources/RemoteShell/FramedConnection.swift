@@ -30,6 +30,7 @@ package struct FramedConnection: HostConnection {
     }
 
     package var host: HostName { transport.host }
+    package var memory: SessionMemory? { transport.memory }
 
     package func run(
         _ command: RemoteCommand,

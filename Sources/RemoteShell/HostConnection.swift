@@ -3,6 +3,8 @@ package import ClusterModel
 /// A logged-in host as steps see it: commands in, verified results out.
 package protocol HostConnection: Sendable {
     var host: HostName { get }
+    /// Nil if nothing is remembered from one command to the next.
+    var memory: SessionMemory? { get }
 
     /// Runs `command` to its end and captures what it prints (the ends of it, when it is very much).
     ///
@@ -26,6 +28,8 @@ package protocol HostConnection: Sendable {
 }
 
 extension HostConnection {
+    package var memory: SessionMemory? { nil }
+
     package func run(
         _ command: RemoteCommand,
         limits: CommandLimits = .short

@@ -1,22 +1,37 @@
+import ClusterModel
+
 /// Many read-only commands for one host as one command: one round trip, parsed apart here (Format.md, section 2).
 package struct ProbeBatch: Sendable {
     package let command: RemoteCommand
     private let nonce: String
     private let count: Int
+    /// Their sections are numbered after those of the probes.
+    private let discoveries: [Discovery]
 
     /// Composes the batch.
     ///
     /// Probes run one after another, each in a subshell of its own; root if any needs it. The nonce and the probes' values are
     /// arguments, so the same probes give the same script, and the same digest in sudo's log. `names` become comments for its readers.
-    package init(_ probes: [RemoteCommand], names: [String] = [], nonce: String = randomNonce()) {
+    package init(
+        _ probes: [RemoteCommand],
+        names: [String] = [],
+        discovered: [Discovery: String] = [:],
+        nonce: String = randomNonce()
+    ) {
         // One end mark and the next begin mark are printed together: what is written at once travels in one packet.
         var script = #"q() { printf "\nRBP1 $probe_nonce %s\n" "$@"; printf "\nRBP1 $probe_nonce %s\n" "$@" >&2; }"#
         script += "\nprobe_nonce=$1\n"
-        var arguments = [nonce]
+        var arguments = [nonce] + probes.flatMap(\.arguments)
+        discoveries = probes.flatMap(\.discoveries).uniqued
+        for (index, discovery) in discoveries.enumerated() {
+            script += Self.lines(of: discovery, section: probes.count + index, after: arguments.count)
+            arguments += [discovered[discovery] ?? ""] + discovery.command.arguments
+        }
+        var used = 1
         if !probes.isEmpty { script += "q '0 BEGIN'\n" }
         for (index, probe) in probes.enumerated() {
-            let own = probe.arguments.indices.map { " \"${\(arguments.count + $0 + 1)}\"" }.joined()
-            arguments += probe.arguments
+            let own = Self.references(to: probe.arguments, after: used)
+            used += probe.arguments.count
             let next = index + 1 < probes.count ? " '\(index + 1) BEGIN'" : ""
             if index < names.count { script += "# fact \(names[index])\n" }
             script += "(set --\(own)\n\(probe.script)\n) </dev/null; q \"\(index) rc=$? END\"\(next)\n"
@@ -25,6 +40,38 @@ package struct ProbeBatch: Sendable {
         command = RemoteCommand(joined: script, arguments, as: privilege)
         self.nonce = nonce
         count = probes.count
+    }
+
+    private static func references(to arguments: [String], after others: Int) -> String {
+        arguments.indices.map { " \"${\(others + $0 + 1)}\"" }.joined()
+    }
+
+    /// The discovery's earlier result is the first argument after `others`, and its own values follow.
+    private static func lines(of discovery: Discovery, section: Int, after others: Int) -> String {
+        let name = discovery.variable
+        let report = #"q '\#(section) BEGIN'; printf %s "$\#(name)"; q '\#(section) rc=0 END'"#
+        return """
+            # discovery \(name)
+            discover() {
+            \(discovery.command.script)
+            }
+            \(name)=${\(others + 1)}
+            \(name)=$(discover\(references(to: discovery.command.arguments, after: others + 1)) </dev/null 2>/dev/null) || \(name)=
+            \(discovery.isKept ? report : "")
+
+            """
+    }
+
+    /// The results to keep for the session's next batch.
+    package func discovered(in output: [UInt8]) -> [Discovery: String] {
+        guard discoveries.contains(where: \.isKept) else { return [:] }
+        let sections = sections(of: output)
+        var results: [Discovery: String] = [:]
+        for (index, discovery) in discoveries.enumerated() {
+            guard let bytes = sections[count + index]?.bytes, !bytes.contains(0) else { continue }
+            results[discovery] = String(validating: bytes, as: UTF8.self)
+        }
+        return results
     }
 
     /// What one probe printed, and its exit code.

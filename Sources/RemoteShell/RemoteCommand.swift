@@ -17,6 +17,8 @@ package struct RemoteCommand: Sendable, Hashable {
     package let privilege: Privilege
     /// A fixed script that is one of the arguments, and that this one starts.
     private var carried: String?
+    /// What a probe batch finds out for this command first; the command prints the same without them.
+    private(set) var discoveries: [Discovery] = []
 
     /// Composes a command.
     ///
@@ -34,6 +36,12 @@ package struct RemoteCommand: Sendable, Hashable {
         self.carried = carried
         self.arguments = arguments
         self.privilege = privilege
+    }
+
+    package func using(_ discoveries: Discovery...) -> RemoteCommand {
+        var command = self
+        command.discoveries = discoveries
+        return command
     }
 
     /// The same command, in whose script each `timeout SECONDS` allows `factor` times as long.

@@ -5,11 +5,13 @@ import RemoteShell
 /// A logged-in host as the port above sees it: forwards to its session on the event loop.
 struct SSHConnection: ExecTransport {
     let host: HostName
+    let memory: SessionMemory?
     private let session: NIOLoopBound<SSHSession>
     private let loop: any EventLoop
 
     init(to host: HostName, session: SSHSession) {
         self.host = host
+        memory = session.memory
         loop = session.loop
         self.session = NIOLoopBound(session, eventLoop: session.loop)
     }

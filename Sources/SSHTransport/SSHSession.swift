@@ -30,6 +30,7 @@ final class SSHSession {
     let loop: any EventLoop
     let settings: SessionSettings
     let handle: SessionHandle
+    let memory = SessionMemory()
     var phase = Phase.greeting(Greeting())
     var carrier: (any Carrier)?
     /// Called once: nil when the login succeeded, else why there is no session.

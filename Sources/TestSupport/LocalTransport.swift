@@ -25,13 +25,22 @@ package struct LocalTransport: ExecTransport {
     }
 
     package func exec(_ request: ExecRequest) async throws(TransportError) -> ChannelEnd {
-        let line = moved.reduce(request.commandLine) { $0.parts(between: $1.from).joined(separator: $1.to) }
+        var line = move(request.commandLine)
         do {
             var input: [UInt8] = []
             while let source = request.input {
                 let part = try source.read(upTo: 65536)
                 if part.isEmpty { break }
                 input += part
+            }
+            // A long script comes before the command's own input, and its line has its length.
+            if line.utf8.count < 2000,
+                let size = line.firstMatch(of: /dd bs=([0-9]+) count=1 iflag/).flatMap({ Int($0.1) }),
+                input.starts(with: "case $s in".utf8), size <= input.count
+            {
+                let script = Array(move(String(decoding: input[..<size], as: UTF8.self)).utf8)
+                line.replace("dd bs=\(size) ", with: "dd bs=\(script.count) ")
+                input.replaceSubrange(..<size, with: script)
             }
             let result = try await Subprocess.run(
                 .path(.init(shell)),
@@ -49,6 +58,10 @@ package struct LocalTransport: ExecTransport {
         } catch {
             throw TransportError(.lost, host: host, "\(error)", commandMayHaveStarted: true)
         }
+    }
+
+    private func move(_ text: String) -> String {
+        moved.reduce(text) { $0.parts(between: $1.from).joined(separator: $1.to) }
     }
 
     /// Input that a command need not read: one that ends early does not break a pipe, which would end this process.

@@ -277,7 +277,7 @@ struct EtcdAccessShellTests {
         try host.program("etcdctl", "env | cut -d= -f1 | sort >@/environment")
         _ = try await read()
         let names = try String(contentsOfFile: host.root + "/environment", encoding: .utf8).split(separator: "\n")
-        #expect(Set(names).subtracting(["_", "PWD", "SHLVL"]) == ["ETCDCTL_API", "PATH"])
+        #expect(Set(names).subtracting(["_", "PWD", "SHLVL"]) == ["ETCDCTL_API", "GOMAXPROCS", "PATH"])
     }
 
     @Test("the container is the process's own, not one of that name")
@@ -313,6 +313,22 @@ struct EtcdAccessShellTests {
         _ = try await read()
         #expect(asked.contains("--endpoints=https://127.0.0.1:2379"))
         #expect(!asked.contains { $0.hasPrefix("--cacert") })
+    }
+
+    @Test(
+        "alarms are listed unless the status proves that there are none",
+        arguments: [
+            (#""raftAppliedIndex":9"#, false), (#""raftAppliedIndex":9,"errors":["x"]"#, true),
+            (#""raftIndex":9"#, true),
+        ]
+    )
+    func alarms(fields: String, isListed: Bool) async throws {
+        defer { host.remove() }
+        try etcdctl("etcdctl", "healthy-leader")
+        let status = #"{"header":{"cluster_id":1,"member_id":2},"leader":2,\#(fields)}"#
+        try host.write("/recorded", #"status [{"Endpoint":"e","Status":\#(status)}]"# + "\n")
+        try host.process(4711, "etcd", ["etcd"] + flags)
+        #expect(try await read().isLeader && asked.contains("alarm") == isListed)
     }
 
     @Test("without a leader members and alarms are not asked: they would only end after their time limit")

@@ -20,8 +20,7 @@ struct KubeletFilesShellTests {
             "systemctl",
             """
             case $* in
-            *FragmentPath*) echo 'EnvironmentFiles=@/env (ignore_errors=yes)'; echo FragmentPath=@/kubelet.service ;;
-            *MainPID) echo 41 ;;
+            *FragmentPath*) echo 'EnvironmentFiles=@/env (ignore_errors=yes)'; echo FragmentPath=@/kubelet.service; echo MainPID=41 ;;
             esac
             """
         )

@@ -30,6 +30,7 @@ struct StageReader {
             log.error("'\(section.name("per"))' needs 'serial'", at: groupLabel.mark)
         }
         let isDeferred = section.boolean("deferred")?.value ?? false
+        let withPrevious = section.boolean("withPrevious")
         let comparesHealth = section.boolean("compareHealth")?.value
         let condition = section.string("when").flatMap(inputName)
         let onFailure = section.choice("onFailure", RunbookStage.FailurePolicy.self)?.value ?? .hold
@@ -40,6 +41,7 @@ struct StageReader {
         let takeOut = TakeOutReader(section: section, calls: calls).read()
         let before = readCalls("before", .step)
         section.finish()
+        if let withPrevious, withPrevious.value { checkWithPrevious(onFailure, at: withPrevious) }
         if let include {
             checkInclude(include)
         } else {
@@ -68,6 +70,7 @@ struct StageReader {
             location: log.source.location(section.mark)
         )
         stage.isDeferred = isDeferred
+        stage.runsWithPrevious = withPrevious?.value ?? false
         stage.comparesHealth = comparesHealth ?? (takeOut != nil)
         stage.conditions = condition.map { [$0] } ?? []
         stage.groupLabel = groupLabel?.value
@@ -81,6 +84,14 @@ struct StageReader {
             return nil
         }
         return input.name
+    }
+
+    private func checkWithPrevious(_ onFailure: RunbookStage.FailurePolicy, at value: Located<Bool>) {
+        let name = section.name("withPrevious")
+        if onFailure != .continue { log.error("'\(name)' needs 'onFailure: continue'", at: value.mark) }
+        for key in ["require", "gate", "serial", "takeOut", "include", "deferred"] where section.has(key) {
+            log.error("'\(name)' and '\(key)' exclude each other", at: section.keyMark(key))
+        }
     }
 
     private func checkTakeOut(_ selector: Located<String>?, hasSteps: Bool) {

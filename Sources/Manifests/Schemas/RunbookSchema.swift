@@ -113,6 +113,11 @@ enum RunbookSchema {
             SchemaField("serial", .either([batch, .list(batch)]), "Takes the hosts in batches."),
             SchemaField("per", .text, "A label of hosts; serial also counts for each of its values."),
             SchemaField("when", .text, "One ${inputs.…}; the stage is left out if that is empty or false."),
+            SchemaField(
+                "withPrevious",
+                .boolean,
+                "Runs the stage together with the one before, if neither changes a host."
+            ),
             SchemaField("deferred", .boolean, "Decides the stage at its turn, for what earlier stages create."),
             SchemaField(
                 "parallel",

@@ -17,7 +17,9 @@ struct ProgressLines {
     let isVerbose: Bool
     /// Steps that the plan already showed as blocked.
     var foretold: Set<StepID> = []
-    private var heading: Line?
+    /// The headings that are not printed yet, by the number of their stage; some stages run at the same time.
+    private var headings: [Int: Line] = [:]
+    private var newestStage = 0
     private var failures: Set<[String]> = []
 
     init(isVerbose: Bool) { self.isVerbose = isVerbose }
@@ -27,24 +29,27 @@ struct ProgressLines {
         switch event {
         case .stageBegan(let index, let name, let hosts):
             let count = hosts > 1 ? " (\(hosts) hosts)" : ""
-            heading = Line(text: "stage \(index + 1): \(name)\(count)", isLasting: true)
+            newestStage = index + 1
+            headings[newestStage] = Line(text: "stage \(index + 1): \(name)\(count)", isLasting: true)
             return isVerbose ? headed([]) : []
         case .gate(_, let kind, let passed, let detail):
             return headed([Line(text: "  gate \(kind) \(passed ? "open" : "CLOSED"): \(detail)")])
-        case .stepBegan(_, let host, let kind, let attempt):
-            return headed([
-                Line(text: "  \(host) \(kind) begins" + (attempt > 1 ? " (attempt \(attempt))" : ""))
-            ])
-        case .progress(_, let host, let text): return headed([Line(text: "  \(host) … \(text)")])
+        case .stepBegan(let step, let host, let kind, let attempt):
+            let again = attempt > 1 ? " (attempt \(attempt))" : ""
+            return headed([Line(text: "  \(host) \(kind) begins\(again)")], of: step)
+        case .progress(let step, let host, let text): return headed([Line(text: "  \(host) … \(text)")], of: step)
         case .stepEnded(let step, let host, let kind, let result, let message, let duration):
             let isFailure = result != .ok && result != .skipped
             let isForetold = result == .refused && foretold.contains(step)
             guard isVerbose || (!isForetold && isNews(result, host, message)) else { return [] }
             let time = duration > .zero ? " in \(duration.brief)" : ""
             let why = message.map { ": \($0)" } ?? ""
-            return headed([Line(text: "  \(host) \(kind) \(result.rawValue)\(time)\(why)", isLasting: isFailure)])
+            return headed(
+                [Line(text: "  \(host) \(kind) \(result.rawValue)\(time)\(why)", isLasting: isFailure)],
+                of: step
+            )
         case .recovered(let step, let detail):
-            return headed([Line(text: "  \(step.text) checked again: \(detail)", isLasting: true)])
+            return headed([Line(text: "  \(step.text) checked again: \(detail)", isLasting: true)], of: step)
         case .stopping(let signal):
             return [Line(text: "stopping after SIG\(signal.rawValue): no new step begins", isLasting: true)]
         }
@@ -59,8 +64,8 @@ struct ProgressLines {
     }
 
     /// The lines, after their stage's heading if that was not printed yet.
-    private mutating func headed(_ lines: [Line]) -> [Line] {
-        defer { heading = nil }
-        return (heading.map { [$0] } ?? []) + lines
+    private mutating func headed(_ lines: [Line], of step: StepID? = nil) -> [Line] {
+        let stage = step.flatMap { Int($0.text.prefix { $0 != "." }) } ?? newestStage
+        return (headings.removeValue(forKey: stage).map { [$0] } ?? []) + lines
     }
 }

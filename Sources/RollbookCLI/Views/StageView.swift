@@ -91,6 +91,7 @@ struct StageView {
             words.append("\(hostList(turns)) \(manner)")
         }
         if let order = stage.order { words.append(order) }
+        if stage.withPrevious == true { words.append("with the stage before") }
         if stage.onFailure == .continue { words.append("continues after failures") }
         if let limit = stage.maxFailures { words.append("\(limit) may fail") }
         return words.isEmpty ? "" : "  (\(words.joined(separator: "; ")))"

@@ -6,11 +6,13 @@ import Synchronization
 package actor FactCache {
     private let cluster: Cluster
     private let connections: any HostConnections
-    private let parallel: Int
+    let parallel: Int
     private let time: (any TimeSource)?
     private var answers: [FactRequest: Result<ProbeBatch.Answer, FactFailure>] = [:]
     /// Parsed answers, each with its fact: checks that compare hosts read the same answer once for every host.
-    private var values: [FactRequest: (fact: any Fact, value: any Sendable)] = [:]
+    private var values: [FactRequest: [(fact: any Fact, value: any Sendable)]] = [:]
+    /// The requests that are on their way, each with the other callers that wait for its answer.
+    private var pending: [FactRequest: [CheckedContinuation<Void, Never>]] = [:]
     private var surveys: [ObjectIdentifier: any Survey] = [:]
 
     /// Begins without any answer; `parallel` is how many hosts are read at the same time.
@@ -30,13 +32,18 @@ package actor FactCache {
 
     /// Reads those of `requests` that are not known yet; failures are kept and reported to whoever asks.
     package func prefetch(_ requests: [FactRequest]) async {
-        var wanted: [HostName: [FactRequest]] = [:]
-        var seen: Set<FactRequest> = []
-        for request in requests where answers[request] == nil && seen.insert(request).inserted {
-            wanted[request.host, default: []].append(request)
+        let unknown = requests.filter { answers[$0] == nil }.uniqued
+        await read(Dictionary(grouping: unknown.filter { pending[$0] == nil }, by: \.host))
+        // The caller that has sent a request answers it within its timeouts, also when it is cancelled.
+        for request in unknown where pending[request] != nil {
+            await withCheckedContinuation { pending[request]?.append($0) }
         }
+    }
+
+    private func read(_ wanted: [HostName: [FactRequest]]) async {
         guard !wanted.isEmpty else { return }
         let hosts = cluster.hosts(named: wanted.keys)
+        for request in hosts.flatMap({ wanted[$0.name] ?? [] }) { pending[request] = [] }
         await withTaskGroup(of: [(FactRequest, Result<ProbeBatch.Answer, FactFailure>)].self) { group in
             var waiting = hosts.makeIterator()
             func startNext() {
@@ -48,7 +55,10 @@ package actor FactCache {
             }
             for _ in 0..<parallel { startNext() }
             while let batch = await group.next() {
-                for (request, answer) in batch { answers[request] = answer }
+                for (request, answer) in batch {
+                    answers[request] = answer
+                    for caller in pending.removeValue(forKey: request) ?? [] { caller.resume() }
+                }
                 startNext()
             }
         }
@@ -82,11 +92,13 @@ package actor FactCache {
     /// The value of one fact on one host, parsed only once.
     func value<F: Fact>(of fact: F, on host: HostName) async throws -> F.Value {
         let request = FactRequest(fact, on: host)
-        if let known = values[request], known.fact as? F == fact, let value = known.value as? F.Value { return value }
+        if let known = values[request]?.first(where: { $0.fact as? F == fact }), let value = known.value as? F.Value {
+            return value
+        }
         let answer = try await answer(to: request)
         if !F.reportsSlowPrograms, let slow = answer.slowPrograms.first { throw slow.message }
         let value = try fact.parse(answer)
-        values[request] = (fact, value)
+        values[request, default: []].append((fact, value))
         return value
     }
 
@@ -141,8 +153,9 @@ package actor FactCache {
         over connections: any HostConnections,
         _ time: (any TimeSource)?
     ) async throws(TransportError) -> [ProbeBatch.Answer?] {
-        let batch = ProbeBatch(requests.map(\.command), names: requests.map(\.name))
         let connection = try await connections.connection(to: host)
+        let discovered = connection.memory?.discovered ?? [:]
+        let batch = ProbeBatch(requests.map(\.command), names: requests.map(\.name), discovered: discovered)
         let output = CollectingSink(limit: longestAnswer, time: time)
         // Take the time after connecting, because logging in may take seconds.
         let asked = time?.uptime
@@ -153,6 +166,7 @@ package actor FactCache {
             guard error.isOfSlowHost, let slow = answers.firstIndex(of: nil) else { throw error }
             throw TransportError(error.kind, host: host.name, "\(error.event), while it read \(requests[slow].name)")
         }
+        connection.memory?.keep(batch.discovered(in: output.bytes))
         return batch.answers(output: output.bytes, errorOutput: result.errorOutput.bytes) { end in
             guard let asked, let come = output.arrival(of: end), asked <= come else { return nil }
             return asked...come

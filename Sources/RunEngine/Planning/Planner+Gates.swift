@@ -5,8 +5,14 @@ extension Planner {
     ///
     /// A gate with several findings is in the plan once for each, so that each keeps its own next step.
     func gates(_ calls: [ResolvedGate], evaluate occasion: GateOccasion?) async throws -> [PlannedGate] {
+        // Gates only read, and spend most of their time waiting for one host after another.
+        let verdicts = await calls.concurrentMap { call -> GateVerdict? in
+            guard let occasion else { return nil }
+            let reader = RecordingFactReader(cluster: cluster, cache: facts, views: views)
+            return await Self.verdict(of: call.gate, reader, on: occasion)
+        }
         var planned: [PlannedGate] = []
-        for call in calls {
+        for (call, verdict) in zip(calls, verdicts) {
             func add(detail: String? = nil, closed: OperatorMessage? = nil, isFinal: Bool = false, _ remarks: [String])
             {
                 planned.append(
@@ -20,12 +26,8 @@ extension Planner {
                     )
                 )
             }
-            guard let occasion else {
-                add([])
-                continue
-            }
-            let reader = RecordingFactReader(cluster: cluster, cache: facts, views: views)
-            switch await Self.verdict(of: call.gate, reader, on: occasion) {
+            switch verdict {
+            case nil: add([])
             case .open(let text, let remarks): add(detail: text, remarks)
             case .closed(let message): add(closed: message, [])
             case .refused(let message): add(closed: message, isFinal: true, [])

@@ -94,7 +94,7 @@ package struct Planner: Sendable {
         var stages: [PlannedStage] = []
         var steps: [PlannedStep] = []
         var changes = PlannedSubjects()
-        for draft in drafts {
+        for (index, draft) in drafts.enumerated() {
             stages.append(
                 PlannedStage(
                     name: draft.source.name,
@@ -105,10 +105,12 @@ package struct Planner: Sendable {
                     maxFailures: draft.maxFailures,
                     require: try await gates(draft.require, evaluate: draft.source.isDeferred ? nil : occasion),
                     gates: try await gates(draft.gates, evaluate: nil),
-                    comparesHealth: whole.comparesHealth && draft.source.comparesHealth ? true : nil
+                    comparesHealth: whole.comparesHealth && draft.source.comparesHealth ? true : nil,
+                    withPrevious: index > 0 && draft.runs(with: drafts[index - 1], in: whole) ? true : nil
                 )
             )
             var decided: [PlannedStep] = []
+            await readAhead(for: draft)
             for step in draft.steps {
                 decided.append(
                     changes.check(
@@ -164,6 +166,15 @@ package struct Planner: Sendable {
             add(draft.requireFacts)
         }
         return wanted
+    }
+
+    /// Reads what a stage's steps ask for only once they know other facts, for all hosts at the same time.
+    ///
+    /// The decisions themselves are made in order afterwards, because one may depend on what an earlier step changes.
+    private func readAhead(for draft: StageDraft) async {
+        guard !draft.source.isDeferred else { return }
+        let steps = draft.steps.filter { type(of: $0.step).readsWhileDeciding }
+        _ = await steps.concurrentMap(limit: facts.parallel) { try? await decide($0, after: [], isDeferred: false) }
     }
 
     private func hostsLeftOut(by inputs: InputValues) throws -> [HostName] {

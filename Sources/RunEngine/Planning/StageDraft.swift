@@ -51,7 +51,8 @@ struct StageDraft {
 
         var drafts: [StepDraft] = []
         var used: [String: Int] = [:]
-        for target in targets {
+        for var target in targets {
+            target.plannedHosts = targets.count
             for call in stage.steps where !skipped.contains(call.kind) && isFor(target.name, call) {
                 let type = try registry.stepType(call.kind)
                 let written = try type.completed(
@@ -101,6 +102,20 @@ struct StageDraft {
     var hasNothingToApply: Bool {
         let own = steps.map(\.step).filter { $0.traits.purpose == nil }
         return !own.isEmpty && own.allSatisfy(\.hasNothingToApply)
+    }
+
+    /// Whether the stage runs together with `other`, the stage before it in the plan.
+    ///
+    /// The plan may have left out a stage between them, and the runbook says nothing about the one before that.
+    func runs(with other: StageDraft, in runbook: WholeRunbook) -> Bool {
+        guard source.runsWithPrevious, canOverlap, other.canOverlap else { return false }
+        return zip(runbook.stages, runbook.stages.dropFirst()).contains { $0 == other.source && $1 == source }
+    }
+
+    private var canOverlap: Bool {
+        guard case .parallel = source.pace, source.onFailure == .continue, maxFailures == nil else { return false }
+        return require.isEmpty && gates.isEmpty && !source.comparesHealth
+            && !steps.contains { $0.step.traits.changesHost }
     }
 
     /// In a serial stage, moves the hosts that a step wants to be last to the end.

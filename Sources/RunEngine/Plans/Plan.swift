@@ -206,6 +206,8 @@ package struct PlannedStage: Sendable, Hashable, Codable {
     package let gates: [PlannedGate]
     /// Whether the cluster's health is compared before and after each batch; nil for no.
     package let comparesHealth: Bool?
+    /// Whether the stage runs at the same time as the one before it; nil for no.
+    package var withPrevious: Bool?
 }
 
 /// How a run compares the cluster's health with that before it.

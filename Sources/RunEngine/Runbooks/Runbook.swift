@@ -124,6 +124,8 @@ package struct RunbookStage: Sendable, Hashable {
     package private(set) var isPreparation: Bool
     /// Whether the stage works on something that earlier stages create, so that its steps are only decided at their turn.
     package var isDeferred = false
+    /// Whether the stage does not depend on the one before it, and may run at the same time.
+    package var runsWithPrevious = false
     /// Whether the cluster's health is compared before and after each batch.
     package var comparesHealth = false
     /// Names of inputs; the stage is left out of a plan in which one of them is empty or false.

@@ -118,7 +118,7 @@ extension Executor {
 
     /// Fresh facts for one check of the gates, read from the plan's machines in one round trip for each host.
     private func freshFacts(for gates: [PlannedGate]) async -> FactCache {
-        let verified = VerifiedConnections(connections, plan: plan)
+        let verified = VerifiedConnections(connections, plan: plan, trustsSession: true)
         let facts = FactCache(cluster: plan.cluster, connections: verified, parallel: parallel, time: time)
         let wanted = gates.flatMap { gate in
             (try? registry.gate(gate.kind, gate.parameters))?.facts(in: plan.cluster) ?? []

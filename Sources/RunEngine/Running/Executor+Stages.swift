@@ -8,7 +8,8 @@ extension Executor {
         var watch = HealthWatch(self)
         /// A stage that an earlier session finished, but perhaps without having seen its gates open.
         var unproven: PlannedStage?
-        for (index, stage) in plan.stages.enumerated() {
+        var next = 0
+        for (index, stage) in plan.stages.enumerated() where index >= next {
             guard hasWork(stage: index) else {
                 if !lanes[index].isEmpty { unproven = stage }
                 continue
@@ -20,7 +21,10 @@ extension Executor {
                 return try await end(problems + [closed], isHeld: true)
             }
             unproven = nil
-            let (found, isHeld) = try await run(stage, index, &watch)
+            next = plan.stages[(index + 1)...].firstIndex { $0.withPrevious != true } ?? plan.stages.count
+            let together = (index..<next).filter(hasWork)
+            let (found, isHeld) =
+                if together.count > 1 { try await run(together: together) } else { try await run(stage, index, &watch) }
             problems += found
             if isHeld { return try await end(problems, isHeld: true) }
         }
@@ -47,12 +51,35 @@ extension Executor {
         return !plan.steps.contains { $0.stage > index && state[$0.id] != nil }
     }
 
+    private func announce(stage index: Int) {
+        let stage = plan.stages[index]
+        events(.stageBegan(index: index, name: stage.name, hosts: stage.batches.reduce(0) { $0 + $1.count }))
+    }
+
+    /// These stages have no gates and change no host. What holds one of them, such as a changed host key, holds all.
+    private func run(together indices: [Int]) async throws -> (problems: [OperatorMessage], isHeld: Bool) {
+        let budget = FailureLimit(budget: nil)
+        var problems: [Int: [OperatorMessage]] = [:]
+        for index in indices { announce(stage: index) }
+        try await withThrowingTaskGroup(of: (Int, [OperatorMessage]).self) { group in
+            for index in indices {
+                let stage = plan.stages[index]
+                group.addTask {
+                    let failures = try await run(stage.batches.flatMap(\.self), ofStage: index, stage, budget)
+                    return (index, failures.map { tolerated($0, stage) })
+                }
+            }
+            for try await (index, found) in group { problems[index] = found }
+        }
+        return (indices.flatMap { problems[$0] ?? [] }, stop.requested != nil || budget.isExhausted)
+    }
+
     private func run(
         _ stage: PlannedStage,
         _ index: Int,
         _ watch: inout HealthWatch
     ) async throws -> (problems: [OperatorMessage], isHeld: Bool) {
-        events(.stageBegan(index: index, name: stage.name, hosts: stage.batches.reduce(0) { $0 + $1.count }))
+        announce(stage: index)
         if let closed = try await closedRequirement(of: stage) { return ([closed], true) }
         var problems: [OperatorMessage] = []
         let budget = FailureLimit(budget: stage.maxFailures)

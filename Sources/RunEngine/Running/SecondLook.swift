@@ -1,4 +1,5 @@
 package import ClusterModel
+import Synchronization
 
 /// Checks an obstacle again, before a plan, a stage or a step is refused because of it.
 ///
@@ -90,6 +91,11 @@ extension Plan {
     }
 }
 
+/// Passes the facts of a step's decision on to its work.
+final class DecidedFacts: Sendable {
+    let cache = Mutex<FactCache?>(nil)
+}
+
 extension StepAttempt {
     /// The decision on facts read now, and the facts themselves; read again while a passing condition would stop the step.
     func decideAtItsTurn() async -> (decision: Decision, reader: RecordingFactReader) {
@@ -98,6 +104,7 @@ extension StepAttempt {
         while true {
             let cache = FactCache(cluster: cluster, connections: link, parallel: executor.parallel, time: executor.time)
             await cache.prefetch(typed.facts(on: target) + typed.sharedFacts(in: cluster))
+            decided.cache.withLock { $0 = cache }
             let reader = RecordingFactReader(cluster: cluster, cache: cache, views: executor.services)
             let watch = TroubleWatch(reader)
             let decision = await watch.decision(of: typed, on: target)

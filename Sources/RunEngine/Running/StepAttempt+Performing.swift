@@ -1,6 +1,7 @@
 import ClusterModel
 import Journal
 import RemoteShell
+import Synchronization
 
 extension StepAttempt {
     /// Performs the step: intent, effect, outcome, each durable before the next.
@@ -214,7 +215,8 @@ extension StepAttempt {
             },
             epoch: typed.traits.changesHost ? state.epoch ?? 0 : nil,
             connections: link,
-            operations: operations
+            operations: operations,
+            decidedOn: decided.cache.withLock { $0 }
         )
     }
 

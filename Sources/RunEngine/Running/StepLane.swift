@@ -40,7 +40,11 @@ struct StepLane {
                 planned: step,
                 typed: typed,
                 place: place,
-                link: VerifiedConnections(executor.connections, plan: executor.plan)
+                link: VerifiedConnections(
+                    executor.connections,
+                    plan: executor.plan,
+                    trustsSession: !typed.traits.changesHost
+                )
             )
             if let failure = try await turn.named({ try await $0.take(from: state) }) { return failure }
         }
@@ -89,6 +93,8 @@ struct StepAttempt {
     let link: VerifiedConnections
     /// The step's output, when this turn is to undo it.
     var undoing: JSONValue?
+    /// Holds the facts on which the step was last decided, if that was at this turn.
+    let decided = DecidedFacts()
 
     var target: StepTarget {
         StepTarget(

@@ -35,6 +35,8 @@ package protocol Step: RunbookKind {
     func facts(on target: StepTarget) -> [FactRequest]
     /// Facts that are the same for every host's step: if each step listed them, the list would grow with the square of the hosts.
     func sharedFacts(in cluster: Cluster) -> [FactRequest]
+    /// Whether `decide` reads slow facts that `facts` cannot list; a plan then lets all hosts read them at the same time.
+    static var readsWhileDeciding: Bool { get }
     /// Why its host should come last where hosts take turns; nil when the order does not matter to it, as for nearly every step.
     func reasonToBeLast(_ facts: any FactReader, on target: StepTarget) async -> String?
     /// Why the plan leaves its work to another step; nil for nearly every step.
@@ -68,6 +70,7 @@ extension Step {
     package func exclusiveUse(in cluster: Cluster) -> String? { nil }
     package func facts(on target: StepTarget) -> [FactRequest] { [] }
     package func sharedFacts(in cluster: Cluster) -> [FactRequest] { [] }
+    package static var readsWhileDeciding: Bool { false }
     package func reasonToBeLast(_ facts: any FactReader, on target: StepTarget) async -> String? { nil }
     package func reasonToLeaveToAnother(_ facts: any FactReader, on target: StepTarget) async -> String? { nil }
     package func reasonToSkip(in cluster: Cluster) -> String? { nil }
@@ -147,6 +150,8 @@ package struct StepTarget: Sendable {
     package let without: [HostName]
     /// Whether no other host of the stage is before it; for what a plan says of steps that do more on the first.
     package internal(set) var isFirst: Bool
+    /// For how many hosts a plan decides this step on the same facts; nil in a run, where each host reads its own.
+    package internal(set) var plannedHosts: Int?
 
     package init(host: Host?, cluster: Cluster, without: [HostName] = [], isFirst: Bool = true) {
         self.host = host

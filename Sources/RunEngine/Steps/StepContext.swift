@@ -19,6 +19,8 @@ package struct StepContext: Sendable {
     package let epoch: Int?
     let connections: VerifiedConnections
     let operations: OperationLedger
+    /// What was read just before the step began, to check its plan; nil if nothing was.
+    var decidedOn: FactCache?
     /// Takes the place of the connection to the step's host.
     var adminMachine: (any AdminMachine)?
 
@@ -62,6 +64,13 @@ package struct StepContext: Sendable {
         let cache = FactCache(cluster: target.cluster, connections: connections, parallel: 32, time: time)
         await cache.prefetch(wanted)
         return RecordingFactReader(cluster: target.cluster, cache: cache, views: services)
+    }
+
+    /// The facts from just before the step began; those of `wanted` that were not read then are read now.
+    package func factsAtStart(readingAhead wanted: [FactRequest] = []) async -> any FactReader {
+        guard let decidedOn else { return await freshFacts(readingAhead: wanted) }
+        await decidedOn.prefetch(wanted)
+        return RecordingFactReader(cluster: target.cluster, cache: decidedOn, views: services)
     }
 
     /// What is known of the steps of these kinds in all stages, in plan order: when a run is resumed, a later stage may have its

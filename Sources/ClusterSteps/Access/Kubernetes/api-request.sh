@@ -1,5 +1,5 @@
-# Defines `get PATH`, which leaves the answer or what is wrong in `said`, and `ask WHAT PATH SED`, which prints a line of it for
-# `APIAnswer`: what `SED` prints of a good answer.
+# Defines `get PATH`, which leaves the answer or what is wrong in `said`, and `ask WHAT PATH [KEY]`, which prints a line of it for
+# `APIAnswer`: the text of the last KEY in a good answer.
 #
 # If a health check fails, kubectl prints the long list of all checks; only the failed checks are kept.
 . Access/Kubernetes/quick-request.sh
@@ -7,7 +7,7 @@
 command -v kubectl >/dev/null 2>&1 || exit 127
 [ -r "$conf" ] || { echo "there is no $conf" >&2; exit 1; }
 trusts_another_ca() {
-    trusted=$(embedded certificate-authority)
+    trusted=$(sed -n 's/^ *certificate-authority-data: *//p' "$conf" | base64 -d 2>/dev/null)
     [ -n "$trusted" ] && [ -r "$kubernetes/pki/ca.crt" ] && [ "$trusted" != "$(cat "$kubernetes/pki/ca.crt")" ]
 }
 get() {
@@ -27,6 +27,11 @@ get() {
     return 1
 }
 ask() {
-    if get "$2"; then printf '%s\tok\t%s\n' "$1" "$(printf '%s\n' "$said" | sed -n "$3")"
-    else printf '%s\tno\t%s\n' "$1" "$said"; fi
+    get "$2" || { printf '%s\tno\t%s\n' "$1" "$said"; return; }
+    text=
+    case ${3:+$said} in *"\"${3-}\":"*)
+        text=${said##*"\"$3\":"}
+        text=${text#*\"} ;;
+    esac
+    printf '%s\tok\t%s\n' "$1" "${text%%\"*}"
 }

@@ -11,11 +11,11 @@ is_component() {
     kube-apiserver | kube-scheduler) ;;
     kube-controller)
         component=kube-controller-manager
-        { tr '\0' '\n' <"$1/cmdline"; } 2>/dev/null | grep -Eq "(^|/)$component\$" || return 1 ;;
+        grep -Eqsz "(^|/)$component\$" "$1/cmdline" || return 1 ;;
     *) return 1 ;;
     esac
     [ ! -e "$1/ns/net" ] || [ "$1/ns/net" -ef /proc/self/ns/net ]
 }
 is_etcd_of() {
-    [ "$component" = etcd ] && { tr '\0' '\n' <"$2/cmdline"; } 2>/dev/null | grep -qxF -- "--data-dir=${1:-/}"
+    [ "$component" = etcd ] && grep -qsxzF -- "--data-dir=${1:-/}" "$2/cmdline"
 }

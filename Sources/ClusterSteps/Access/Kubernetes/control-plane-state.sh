@@ -10,7 +10,7 @@
 
 through=$1
 for part in kube-apiserver kube-controller-manager kube-scheduler etcd; do
-    image=$(sed -n "s/^ *-* *image: *[\"']*\([^\"' ]*\).*/\1/p" "$kubernetes/manifests/$part.yaml" 2>/dev/null | head -n 1)
+    image=$(sed -n "/^ *-* *image: *[\"']*\([^\"' ]*\).*/{s//\1/p;q;}" "$kubernetes/manifests/$part.yaml" 2>/dev/null)
     [ -z "$image" ] || printf 'image\t%s\t%s\n' "$part" "$image"
 done
 manifests "$kubernetes/manifests"
@@ -18,10 +18,11 @@ data=$(manifest_flag "$kubernetes/manifests/etcd.yaml" data-dir)
 read -r up rest </proc/uptime; up=${up%.*}; ticks=$(getconf CLK_TCK)
 for d in /proc/[0-9]*; do
     is_component "$d" || is_etcd_of "$data" "$d" || continue
-    stat=$(cat "$d/stat" 2>/dev/null); set -- ${stat##*) }
+    { read -r stat <"$d/stat"; } 2>/dev/null || continue
+    set -- ${stat##*) }
     [ $# -lt 20 ] || printf 'age\t%s\t%s\n' "$component" "$((up - ${20} / ticks))"
 done
-ask version /version 's/.*"gitVersion": *"\([^"]*\)".*/\1/p' &
+ask version /version gitVersion &
 ask livez /livez &
 if [ -n "$through" ]; then
     server=$through; named=$(endpoint "$conf")

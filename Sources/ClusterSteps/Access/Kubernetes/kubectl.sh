@@ -6,9 +6,9 @@
 . Access/Kubernetes/manifest-flags.sh
 kubernetes=$1; address=$2; port=$3; limit=$4; shift 4
 unset http_proxy https_proxy all_proxy no_proxy HTTP_PROXY HTTPS_PROXY ALL_PROXY NO_PROXY
-said=$(manifest_flags "$kubernetes/manifests/kube-apiserver.yaml")
-pick "$said" --advertise-address=; address=${picked:-$address}
-pick "$said" --secure-port=; port=${picked:-$port}
+read_flags "$kubernetes/manifests/kube-apiserver.yaml"
+pick "$flags_of_pod" --advertise-address=; address=${picked:-$address}
+pick "$flags_of_pod" --secure-port=; port=${picked:-$port}
 case $address in *:*) address="[$address]" ;; esac
 server=https://$address:$port; named=
 request_timeout=20; [ "$limit" -ge 20 ] || request_timeout=$limit
@@ -19,7 +19,7 @@ if [ ! -r "$conf" ]; then
     elif [ -r "$kubernetes/pki/apiserver-kubelet-client.key" ]; then conf=/dev/null; own=$kubernetes/pki; fi
 fi
 K() {
-    timeout "$limit" kubectl --kubeconfig "$conf" --server "$server" ${own:+"--certificate-authority=$own/ca.crt"} \
+    GOMAXPROCS=1 timeout "$limit" kubectl --kubeconfig "$conf" --server "$server" ${own:+"--certificate-authority=$own/ca.crt"} \
         ${own:+"--client-certificate=$own/apiserver-kubelet-client.crt"} ${own:+"--client-key=$own/apiserver-kubelet-client.key"} \
         ${named:+"--tls-server-name=$named"} --request-timeout="${request_timeout}s" --cache-dir=/dev/null/none "$@"
 }

@@ -1,14 +1,17 @@
 # Reads the flags of a static pod's manifest, however they are quoted. All scripts use these functions.
 #
 #   manifest_flags MANIFEST        prints all of them, as `--NAME=VALUE`
+#   read_flags MANIFEST            sets `flags_of_pod` to these lines
 #   manifest_flag MANIFEST NAME    prints the value that counts: the last one
 #   api_server_flag NAME           the same, of this master's API server
 #   api_server_etcd                prints the API server's etcd servers, each with a comma behind it
 # shellcheck disable=SC2154 # the including script sets `kubernetes`
 . Basics/lines.sh
-manifest_flags() {
+read_flags() {
+    flags_of_pod=
+    [ -r "$1" ] || return 1
     # A value may also be the next item of the list, so the item before is kept in the hold space.
-    sed -n -E "
+    flags_of_pod=$(sed -n -E "
         /^ *#/d
         /^ *- +/!s/.*/-/
         s/^ *- +//
@@ -17,10 +20,12 @@ manifest_flags() {
         s/[\"']//g
         /^--[a-z0-9-]+=/p
         /^-/!{ H; x; s/^(--[a-z0-9-]+)\n/\1=/p; x; }
-        h" "$1" 2>/dev/null
+        h" "$1" 2>/dev/null)
 }
+manifest_flags() { read_flags "$1" && print_lines "$flags_of_pod" ''; }
 manifest_flag() {
-    pick "$(manifest_flags "$1")" "--$2="
+    read_flags "$1" || :
+    pick "$flags_of_pod" "--$2="
     [ -z "$picked" ] || printf '%s\n' "$picked"
 }
 api_server_flag() { manifest_flag "$kubernetes/manifests/kube-apiserver.yaml" "$1"; }

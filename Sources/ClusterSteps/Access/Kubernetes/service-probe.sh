@@ -26,8 +26,9 @@ question() (
 # dd makes one datagram of what bash would send line by line.
 resolves() {
     for _ in 1 2 3; do
-        code=$(in_bash 'exec 3<>"/dev/udp/$0" && printf "$1" | dd ibs=1 obs=512 >&3 && exec dd bs=512 count=1 <&3' \
-            "$1" "$query" | od -An -tu1 -j 3 -N 1 2>/dev/null)
+        code=$(in_bash 'exec 3<>"/dev/udp/$0" && printf "$1" | dd ibs=1 obs=512 >&3 && exec od -An -tu1 -N 4 <&3' "$1" "$query")
+        # The code is in the last of these four bytes.
+        code=${code##* }
         [ -z "$code" ] || break
     done
     code=${code:+$((code % 16))}
@@ -36,7 +37,7 @@ resolves() {
 # Prints the kubelet's first name server, a blank, and the cluster's domain.
 kubelet_settings() {
     # The last file wins, and in each file the first value.
-    with_lines "$(kubelet_files)" awk '
+    with_lines "$(kubelet_files)" exec awk '
         FNR == 1 { key = ""; split("", isSet) }
         { sub(/#.*/, "") }
         /^[a-zA-Z]+:/ { key = substr($0, 1, index($0, ":") - 1); $0 = substr($0, length(key) + 2) }

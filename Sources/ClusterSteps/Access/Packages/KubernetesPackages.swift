@@ -50,7 +50,7 @@ struct KubernetesPackages: Fact {
     }
 
     var command: RemoteCommand {
-        RemoteCommand(Script.kubernetesPackages, Self.all)
+        RemoteCommand(Script.kubernetesPackages, Self.all).using(.versions)
     }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {

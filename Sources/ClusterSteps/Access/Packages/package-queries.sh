@@ -29,7 +29,7 @@ is_known() {
 is_at() { case $(installed "$1") in "$2" | "$2"-*) return 0 ;; esac; return 1; }
 is_held() {
     case $pm in
-    apt-get) dpkg-query -W -f '${db:Status-Want}\n' "$1" 2>/dev/null | grep -qx hold ;;
+    apt-get) case $(dpkg-query -W -f '${db:Status-Want}\n' "$1" 2>/dev/null) in *hold*) ;; *) return 1 ;; esac ;;
     dnf) { grep -hv '^ *[#!]' "/etc/dnf/plugins/versionlock.list"
         sed -n 's/^name *= *"\(.*\)"/\1/p' "/etc/dnf/versionlock.toml"; } 2>/dev/null | sed 's/^[0-9]*://' |
         grep -Eq "^$1(-[0-9].*)?\$" ;;

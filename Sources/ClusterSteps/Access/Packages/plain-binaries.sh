@@ -4,6 +4,7 @@
 # shellcheck disable=SC2154 # package-queries.sh sets `pm`
 # shellcheck disable=SC2317 # the including script calls `installed`
 . Basics/time-limit.sh
+. Basics/file-reading.sh
 . Access/Kubernetes/kubelet-unit.sh
 
 is_owned() {
@@ -15,7 +16,7 @@ is_owned() {
     return 1
 }
 # A wrapper script is the operator's, and must not be replaced.
-is_plain_binary() { [ "$(head -c 4 -- "$1" 2>/dev/null | tail -c 3)" = ELF ] && ! is_owned "$1"; }
+is_plain_binary() { is_elf "$1" && ! is_owned "$1"; }
 # NAME FILE
 version_of_binary() {
     case $1 in

@@ -2,19 +2,22 @@
 # shellcheck disable=SC2086,SC3013 # lists are split into words on purpose; dash has -ef
 # shellcheck disable=SC2154 # the libraries set `eol`, `picked` and `public_blocks`
 . Access/Kubernetes/manifest-flags.sh
+. Basics/file-reading.sh
 . Components/Certificates/public-blocks.sh
 pki=$1 etc=$2 address=$3
 # openssl spends most of its time on the system's CAs, which are not needed here.
 export SSL_CERT_FILE=/dev/null
 current=/var/lib/kubelet/pki/kubelet-client-current.pem
-api_flags=$(manifest_flags "$etc/manifests/kube-apiserver.yaml")
-etcd_flags=$(manifest_flags "$etc/manifests/etcd.yaml")
+read_flags "$etc/manifests/kube-apiserver.yaml"; api_flags=$flags_of_pod
+read_flags "$etc/manifests/etcd.yaml"; etcd_flags=$flags_of_pod
 pick "$api_flags" --tls-cert-file=; apiserver=$picked
 pick "$api_flags" --secure-port=; port=$picked
 pick "$etcd_flags" --cert-file=; server=$picked
 pick "$etcd_flags" --peer-cert-file=; peer=$picked
 echo '[openssl]'; command -v openssl
-echo '[now]'; date +%s
+now=$(date +%s)
+{ IFS=. read -r uptime _ </proc/uptime; } 2>/dev/null
+echo '[now]'; echo "$now"
 
 # The certificates that flags name, and those of an etcd that is a systemd unit.
 flags='(tls-|peer-|proxy-client-)?cert-file|(peer-)?trusted-ca-file|(requestheader-)?client-ca-file|etcd-c(a|ert)file'
@@ -58,11 +61,11 @@ list_files() {
         grep -Rls 'BEGIN CERTIFICATE' "$place" | sed 's/^/file /'
     done
 }
-# KEY FILE…: prints the file, a tab and the first value of that key, for each kubeconfig that has one.
+# KEY FILE…: prints the file, a tab and the first value of that key, for each kubeconfig that has one. It replaces its subshell.
 settings() {
     wanted=$1
     shift
-    awk -v key="$wanted:" '$1 == key && !seen[FILENAME]++ {
+    exec awk -v key="$wanted:" '$1 == key && !seen[FILENAME]++ {
         sub(/^[^:]*: */, ""); gsub(/["\047\r]/, ""); if ($0 != "") print FILENAME "\t" $0 }' "$@" </dev/null
 }
 set --
@@ -83,25 +86,23 @@ done | awk "$public_blocks"'
         while ((getline line <file) > 0 && (count += line ~ /BEGIN CERTIFICATE/) <= 5) if (is_public(line)) print line
         close(file)
     }' || exit 1
-settings client-certificate-data "$@" | while IFS='	' read -r file data; do
+[ $# = 0 ] || settings client-certificate-data "$@" | while IFS='	' read -r file data; do
     printf '\nkubeconfig %s\n' "$file"
     printf %s "$data" | base64 -d 2>/dev/null
 done | awk "$public_blocks"'is_public($0) || /^kubeconfig \//' || exit 1
 echo '[missing]'
-settings client-certificate "$@" | while IFS='	' read -r file path; do [ -e "$path" ] || echo "$path $file"; done
+[ $# = 0 ] || settings client-certificate "$@" | while IFS='	' read -r file path; do [ -e "$path" ] || echo "$path $file"; done
 [ -n "$apiserver" ] && [ ! -e "$apiserver" ] && echo "$apiserver $etc/manifests/kube-apiserver.yaml"
 for file in $server $peer; do [ -e "$file" ] || echo "$file $etc/manifests/etcd.yaml"; done
 echo '[keys]'
 for key in "$pki"/ca.key "$pki"/front-proxy-ca.key "$pki"/etcd/ca.key; do [ -e "$key" ] && echo "$key"; done
-echo '[unfinished]'; cat /var/lib/rollbook-host/certificates/unfinished 2>/dev/null
+echo '[unfinished]'; print_file /var/lib/rollbook-host/certificates/unfinished
 echo '[copies]'
 for file in /root/.kube/config /home/*/.kube/config; do
     [ -f "$file" ] && [ ! -L "$file" ] && cmp -s "$etc/admin.conf" "$file" && echo "$file"
 done
 echo '[clients]'
-{ IFS=. read -r uptime _ </proc/uptime; } 2>/dev/null
-ticks=$(getconf CLK_TCK 2>/dev/null) || ticks=100
-now=$(date +%s)
+ticks=
 for folder in /proc/[0-9]*; do
     { read -r name <"$folder/comm"; } 2>/dev/null || continue
     case $name in kube-controller) file=controller-manager ;; kube-scheduler) file=scheduler ;; *) continue ;; esac
@@ -109,15 +110,18 @@ for folder in /proc/[0-9]*; do
     [ -e "$etc/$file.conf" ] || continue
     set -- ${stat##*) }
     shift 19
+    [ -n "$ticks" ] || ticks=$(getconf CLK_TCK 2>/dev/null) || ticks=100
     echo "kube-$file $etc/$file.conf $(($(stat -c %Y "$etc/$file.conf") - (now - uptime + $1 / ticks)))"
 done
 echo '[served]'
 # ADDRESS:PORT FILE SIGN: asks only if the path SIGN exists. In a pipeline, all servers are asked at once, and no answers get mixed.
 ask() {
     said=
-    [ ! -e "$3" ] || said=$(timeout 4 openssl s_client -connect "$1" </dev/null 2>/dev/null | awk "$public_blocks"'is_public($0)')
-    cat
-    [ -z "$said" ] || printf 'served %s %s\n%s\n' "${1##*:}" "$2" "$said"
+    [ ! -e "$3" ] || said=$(timeout 4 openssl s_client -connect "$1" </dev/null 2>/dev/null)
+    while IFS= read -r earlier; do printf '%s\n' "$earlier"; done
+    case $said in *'-----BEGIN CERTIFICATE-----'*) ;; *) return 0 ;; esac
+    printf 'served %s %s\n' "${1##*:}" "$2"
+    with_lines "$said" prefixed '>'
 }
 if [ -n "$address" ] && command -v openssl >/dev/null && command -v timeout >/dev/null; then
     kubelet=/var/lib/kubelet/pki/kubelet-server-current.pem
@@ -125,6 +129,7 @@ if [ -n "$address" ] && command -v openssl >/dev/null && command -v timeout >/de
     apiserver=${apiserver:-$pki/apiserver.crt}; server=${server:-$pki/etcd/server.crt}; peer=${peer:-$pki/etcd/peer.crt}
     case $address in *:*) address="[$address]" ;; esac
     ask "127.0.0.1:${port:-6443}" "$apiserver" "$apiserver" </dev/null | ask 127.0.0.1:10250 "$kubelet" /var/lib/kubelet |
-        ask 127.0.0.1:2379 "$server" "$server" | ask "$address:2380" "$peer" "$peer"
+        ask 127.0.0.1:2379 "$server" "$server" | ask "$address:2380" "$peer" "$peer" |
+        awk "$public_blocks"'!sub(/^>/, "") || is_public($0)'
 fi
 echo '[end]'

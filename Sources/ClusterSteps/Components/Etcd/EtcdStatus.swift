@@ -59,7 +59,9 @@ package struct EtcdStatus: Fact {
     /// Any other non-zero code means that the script could not ask etcd.
     private static let doesNotRun = 44
 
-    package var command: RemoteCommand { RemoteCommand(Script.etcdStatus, [pki]) }
+    package var command: RemoteCommand {
+        RemoteCommand(Script.etcdStatus, [pki]).using(Discovery("found_etcd", Script.discoverEtcd, [pki], isKept: true))
+    }
 
     package func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         var value = Value()

@@ -1,9 +1,11 @@
 # Read-only: the fact `host.security`, parsed by HostSecurity.
 # shellcheck disable=SC2046,SC2086 # lists are split into words on purpose
+. Basics/file-reading.sh
 echo '[interface]'; ip -o address show 2>/dev/null | awk -v a="$1" '{ sub("/.*", "", $4); if ($4 == a) print $2 }'
 echo '[firewalld]'
 default=
-state=$(firewall-cmd --state 2>&1 | grep -xE 'running|failed')
+state=
+! command -v firewall-cmd >/dev/null || state=$(firewall-cmd --state 2>&1 | grep -xE 'running|failed')
 [ -z "$state" ] || echo "$state"
 if [ "$state" = running ]; then
     default=$(firewall-cmd --get-default-zone)
@@ -25,10 +27,12 @@ services() {
         services $(printf '%s\n' "$told" | sed -n 's/^ *includes://p')
     done
 }
-used=$(printf '%s\n' "$zones" "$policies" | sed -n -e 's/^ *services://p' -e 's/.*service name="\([^"]*\)".*/\1/p')
-services $(printf '%s\n' $used | grep -vxE 'ssh|cockpit|dhcpv6-client|mdns|samba-client|dns|dhcp|http|https|ntp')
+if [ -n "$zones$policies" ]; then
+    used=$(printf '%s\n' "$zones" "$policies" | sed -n -e 's/^ *services://p' -e 's/.*service name="\([^"]*\)".*/\1/p')
+    services $(printf '%s\n' $used | grep -vxE 'ssh|cockpit|dhcpv6-client|mdns|samba-client|dns|dhcp|http|https|ntp')
+fi
 echo '[sets]'
-for set in $(printf '%s\n' "$zones" "$policies" | grep -oE 'ipset(:|=")[^ "]+' | sed 's/^ipset[:="]*//' | sort -u); do
+[ -z "$zones$policies" ] || for set in $(printf '%s\n' "$zones" "$policies" | grep -oE 'ipset(:|=")[^ "]+' | sed 's/^ipset[:="]*//' | sort -u); do
     firewall-cmd --info-ipset="$set" 2>/dev/null
 done
 echo '[ufw]'
@@ -43,12 +47,12 @@ echo '[iptables]'
 if grep -qx filter /proc/net/ip_tables_names 2>/dev/null; then
     { iptables-legacy -S INPUT || iptables -S INPUT; } 2>/dev/null | grep '^-P'
 fi
-echo '[selinux]'; cat /sys/fs/selinux/enforce 2>/dev/null && echo
+echo '[selinux]'; print_file /sys/fs/selinux/enforce
 echo '[boot]'; sed -n 's/^SELINUX=//p' /etc/selinux/config 2>/dev/null
 echo '[policy]'; [ -d /sys/fs/selinux/booleans ] && rpm -q container-selinux 2>/dev/null | grep '^container-selinux'
 # Debian has no such package: its policy includes the module.
 [ ! -d /sys/fs/selinux/booleans ] || ls -d /var/lib/selinux/*/active/modules/*/container 2>/dev/null
 echo '[haproxy]'; cut -d' ' -f1 /sys/fs/selinux/booleans/haproxy_connect_any 2>/dev/null && echo
-echo '[apparmor]'; cat /sys/module/apparmor/parameters/enabled 2>/dev/null
+echo '[apparmor]'; print_file /sys/module/apparmor/parameters/enabled
 echo '[parser]'; command -v apparmor_parser
 echo '[end]'

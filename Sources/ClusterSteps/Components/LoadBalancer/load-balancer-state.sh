@@ -12,7 +12,7 @@ say() {
     echo "[$1]"
     said=$(timeout "$2" "$1" $3 2>&1 </dev/null)
     echo "$?"
-    printf '%s\n' "$said" | tail -n 20 | sed 's/^/| /'
+    [ -z "$said" ] || printf '%s\n' "$said" | tail -n 20 | sed 's/^/| /'
 }
 # FILE: its lines without comments and passwords; VRRP's is replaced with a digest.
 without_passwords() {
@@ -55,7 +55,7 @@ for process in /proc/[0-9]*; do
     if read -r name 2>/dev/null <"$process/comm" && [ "$name" = haproxy ]; then
         # One in a container has files of its own there. systemd gives services mounts of their own, too, but the same root.
         root=
-        place=$(stat -L -c %d:%i "$process/root/" 2>/dev/null) && [ "$place" != "$(stat -c %d:%i /)" ] && root=$process/root
+        [ -d "$process/root/" ] && [ ! "$process/root/" -ef / ] && root=$process/root
         files=$(tr '\0' '\n' <"$process/cmdline" | sed -n "/^-f\$/{n;s|^|$root|;p;}")
         for file in $files; do [ -e "$file" ] || files=; done
         [ -z "$files" ] || break
@@ -81,7 +81,8 @@ echo "$options"
 [ -s "$3" ] && command -v nginx >/dev/null 2>&1 && say nginx 2 "-t -c $3"
 proxy=$(layout haproxy $files)
 vrrp=$(layout keepalived "$2")
-streams=$(layout nginx "$3")
+streams=
+[ ! -e "$3" ] || streams=$(layout nginx "$3")
 printf '[layout-haproxy]\n%s\n' "$proxy"
 printf '[layout-nginx]\n%s\n' "$streams"
 printf '[layout-keepalived]\nid\t%s\n%s\n' "$(config_id)" "$vrrp"
@@ -93,7 +94,7 @@ printf '%s' "$proxy" | files_of_layout | while IFS= read -r file; do
     grep -ahE "^[[:space:]]*($heads|$routing)([[:space:]]|\$)" "$file"
 done
 echo '[nginx-routing]'
-printf '%s' "$streams" | files_of_layout | while IFS= read -r file; do
+[ -z "$streams" ] || printf '%s' "$streams" | files_of_layout | while IFS= read -r file; do
     echo "#file $file"
     nginx_routing "$file"
 done

@@ -225,10 +225,7 @@ struct MachineIdentity: Fact {
 
     /// Only root can read product_uuid.
     var command: RemoteCommand {
-        RemoteCommand(
-            Script.machineIdentity,
-            as: .root
-        )
+        RemoteCommand(Script.machineIdentity, as: .root).using(.kubelet)
     }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {

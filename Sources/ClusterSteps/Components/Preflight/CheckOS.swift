@@ -172,9 +172,7 @@ struct OperatingSystem: Fact {
     }
 
     var command: RemoteCommand {
-        RemoteCommand(
-            Script.operatingSystem
-        )
+        RemoteCommand(Script.operatingSystem).using(.kubelet, .versions)
     }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {

@@ -65,9 +65,7 @@ struct ContainerRuntime: Fact {
 
     /// Changes nothing; each question ends after a second or two.
     var command: RemoteCommand {
-        RemoteCommand(
-            Script.containerRuntime
-        )
+        RemoteCommand(Script.containerRuntime).using(.kubelet, .versions)
     }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {

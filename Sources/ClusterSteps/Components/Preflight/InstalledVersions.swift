@@ -40,10 +40,7 @@ struct InstalledVersions: Fact {
     ///
     /// Nothing is asked of a server; a binary that hangs costs its timeout.
     var command: RemoteCommand {
-        RemoteCommand(
-            Script.installedVersions,
-            [kubernetes]
-        )
+        RemoteCommand(Script.installedVersions, [kubernetes]).using(.versions)
     }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {

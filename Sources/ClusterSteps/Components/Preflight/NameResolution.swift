@@ -51,11 +51,7 @@ struct NameResolution: Fact {
     ///
     /// The kubelet's own choice of a resolv.conf is in its configuration; kubeadm sets systemd-resolved's where that runs.
     var command: RemoteCommand {
-        RemoteCommand(
-            Script.nameResolution,
-            [kubernetes],
-            as: .root
-        )
+        RemoteCommand(Script.nameResolution, [kubernetes], as: .root).using(.kubelet)
     }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {

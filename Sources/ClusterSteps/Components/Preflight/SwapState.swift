@@ -85,9 +85,7 @@ struct SwapState: Fact {
 
     /// The kubelet's flags are wherever its unit reads them from, and its configuration where they say.
     var command: RemoteCommand {
-        RemoteCommand(
-            Script.swapState
-        )
+        RemoteCommand(Script.swapState).using(.kubelet)
     }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {

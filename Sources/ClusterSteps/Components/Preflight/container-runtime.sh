@@ -2,11 +2,12 @@
 # shellcheck disable=SC2086 # lists are split into words on purpose
 . Basics/time-limit.sh
 . Access/Kubernetes/kubelet-files.sh
-echo '[kubelet]'; command -v kubelet >/dev/null && { echo installed; limited 10 kubelet --version 2>/dev/null; }
+. Access/Kubernetes/program-version.sh
+echo '[kubelet]'; command -v kubelet >/dev/null && { echo installed; program_version kubelet; }
 echo '[configuration]'; [ -e /var/lib/kubelet/config.yaml ] && echo present
-for key in containerRuntimeEndpoint cgroupDriver; do kubelet_setting "$key" | sed "s/^/$key: /"; done
+for key in containerRuntimeEndpoint cgroupDriver; do kubelet_setting "$key" "$key: "; done
 echo '[flags]'
-for flag in container-runtime-endpoint cgroup-driver; do kubelet_flag "$flag" | sed -n "s/^./--$flag=&/p"; done
+for flag in container-runtime-endpoint cgroup-driver; do kubelet_flag "$flag" "--$flag="; done
 sockets=
 for s in /run/containerd/containerd.sock /run/crio/crio.sock /run/cri-dockerd.sock; do
     [ -S "$s" ] && sockets="$sockets $s"
@@ -24,7 +25,7 @@ done
 # Without crictl, containerd's own client tells whether its CRI plugin has loaded.
 s=/run/containerd/containerd.sock
 if ! command -v crictl >/dev/null && [ -S "$s" ] && command -v ctr >/dev/null; then
-    if ! said=$(timeout 10 ctr --address "$s" --connect-timeout $((2 * ${timeout_factor:-1}))s plugins list 2>&1); then
+    if ! said=$(GOMAXPROCS=1 timeout 10 ctr --address "$s" --connect-timeout $((2 * ${timeout_factor:-1}))s plugins list 2>&1); then
         echo "$s silent $(echo "$said" | tail -n 1)"
     elif echo "$said" | grep -Eq '^io\.containerd\.grpc\.v1 +cri .* ok *$'; then
         echo "$s answers"
@@ -36,8 +37,8 @@ echo '[units]'
 limited 10 systemctl show kubelet.service containerd.service crio.service cri-docker.service \
     -p Id,LoadState,ActiveState,UnitFileState 2>/dev/null | awk 'BEGIN { RS = "" } { gsub(/\n/, " "); print }'
 echo '[containerd]'
-command -v containerd >/dev/null && { limited 10 containerd --version; limited 10 containerd config dump |
-    grep -E 'runtimes\.[^.]*\.options\]|SystemdCgroup|default_runtime_name' | sed 's/^/: /'; } 2>/dev/null
+command -v containerd >/dev/null && { program_version containerd; limited 10 containerd config dump |
+    sed -En '/runtimes\.[^.]*\.options\]|SystemdCgroup|default_runtime_name/s/^/: /p'; } 2>/dev/null
 echo '[crio]'
 command -v crio >/dev/null && { limited 10 crio --version | sed -n 1,3p
     cat /etc/crio/crio.conf /etc/crio/crio.conf.d/* | grep -E '^[[:space:]]*cgroup_manager[[:space:]]*='; } 2>/dev/null

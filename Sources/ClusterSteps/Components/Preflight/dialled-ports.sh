@@ -1,4 +1,5 @@
 # Read-only: the fact `host.dialled`, parsed by DialledPorts.
+. Basics/lines.sh
 echo '[missing]'
 for program in bash timeout; do
     command -v "$program" >/dev/null 2>&1 || { echo "$program"; set --; }
@@ -9,7 +10,7 @@ unset BASH_ENV
 dial() {
     said=$(timeout 3 bash --norc -c 'exec 3<>"/dev/tcp/$0/$1"' "$1" "$2" 2>&1)
     code=$?
-    said=$(printf '%s\n' "$said" | tail -n 1)
+    said=${said##*"$eol"}
     echo "$1 $2 $code ${said##*: }"
 }
 begun=$(date +%s)

@@ -8,7 +8,9 @@ look() {
     while [ ! -e "$at" ] && [ -n "$at" ]; do at=${at%/*}; done
     at=${at:-/}
     if [ -w "$at" ]; then mode=rw; else mode=ro; fi
-    printf '%s %s %s %s %s\n' "$1" "$mode" "$(stat -Lc %d "$at")" "$(stat -fc '%T %S %b %a %c %d' "$at" | tr / _)" "$2"
+    space=$(stat -fc '%T %S %b %a %c %d' "$at")
+    case $space in */*) space=${space%%/*}_${space#*/} ;; esac
+    printf '%s %s %s %s %s\n' "$1" "$mode" "$(stat -Lc %d "$at")" "$space" "$2"
 }
 look etcd "$1"; look kubernetes "$2"; look kubelet /var/lib/kubelet
 for folder in /var/lib/containerd /var/lib/containers /var/lib/docker; do

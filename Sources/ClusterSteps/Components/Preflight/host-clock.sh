@@ -2,7 +2,7 @@
 # shellcheck disable=SC2086 # lists are split into words on purpose
 . Basics/time-limit.sh
 echo '[synchronised]'; timeout 3 timedatectl show -p NTPSynchronized --value 2>/dev/null
-timeout 2 chronyc -n tracking 2>/dev/null | grep '^Leap status'
+! command -v chronyc >/dev/null || timeout 2 chronyc -n tracking 2>/dev/null | grep '^Leap status'
 echo '[units]'
 limited 10 systemctl show -p Id,LoadState,ActiveState,UnitFileState chrony chronyd systemd-timesyncd ntpsec ntpd ntp openntpd 2>/dev/null
 echo '[container]'; systemd-detect-virt --container 2>/dev/null | grep -vx none

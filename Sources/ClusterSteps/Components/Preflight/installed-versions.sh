@@ -1,9 +1,10 @@
 # Read-only: the fact `host.versions`, parsed by InstalledVersions.
 . Basics/time-limit.sh
 . Access/Kubernetes/manifest-copy.sh
+. Access/Kubernetes/program-version.sh
 
-echo '[kubelet]'; command -v kubelet && limited 10 kubelet --version 2>/dev/null
-echo '[kubeadm]'; command -v kubeadm && limited 10 kubeadm version -o short 2>/dev/null
+echo '[kubelet]'; command -v kubelet && program_version kubelet
+echo '[kubeadm]'; command -v kubeadm && program_version kubeadm
 echo '[kubectl]'; command -v kubectl && limited 10 kubectl version --client 2>/dev/null
 for m in kube-apiserver etcd; do
     echo "[$m-image]"
@@ -11,6 +12,6 @@ for m in kube-apiserver etcd; do
 done
 echo '[manifests]'; manifests "$1/manifests"
 echo '[etcd]'; command -v etcd && limited 10 etcd --version 2>/dev/null
-echo '[containerd]'; command -v containerd && limited 10 containerd --version 2>/dev/null
+echo '[containerd]'; command -v containerd && program_version containerd
 echo '[crio]'; command -v crio && limited 10 crio --version 2>/dev/null | head -n 3
 echo '[end]'

@@ -1,11 +1,12 @@
 # Read-only: the fact `host.machine`, parsed by MachineIdentity.
 . Access/Kubernetes/kubelet-files.sh
+. Basics/file-reading.sh
 echo '[hostname]'; uname -n
-echo '[static]'; [ -r /etc/hostname ] && sed 's/#.*//; s/[[:space:]]//g; /^$/d' /etc/hostname | head -n 1
-echo '[machine-id]'; cat /etc/machine-id 2>/dev/null
-echo '[transient]'; grep ' /etc/machine-id ' /proc/self/mountinfo 2>/dev/null | grep -c ' - tmpfs '
+echo '[static]'; [ -r /etc/hostname ] && sed 's/#.*//; s/[[:space:]]//g; /^$/d; q' /etc/hostname
+echo '[machine-id]'; print_file /etc/machine-id
+echo '[transient]'; grep -cs ' /etc/machine-id .* - tmpfs ' /proc/self/mountinfo
 echo '[container]'; systemd-detect-virt --container 2>/dev/null | grep -vx none
-echo '[product]'; cat /sys/class/dmi/id/product_uuid 2>/dev/null
+echo '[product]'; print_file /sys/class/dmi/id/product_uuid
 echo '[nics]'
 for nic in /sys/class/net/*; do
     [ -e "$nic/device" ] || continue

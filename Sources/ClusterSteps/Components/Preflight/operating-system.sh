@@ -1,11 +1,13 @@
 # Read-only: the fact `host.os`, parsed by OperatingSystem.
 . Access/Kubernetes/kubelet-files.sh
-echo '[release]'; cat /etc/os-release 2>/dev/null || cat /usr/lib/os-release 2>/dev/null
+. Access/Kubernetes/program-version.sh
+. Basics/file-reading.sh
+echo '[release]'; print_file /etc/os-release || print_file /usr/lib/os-release
 echo '[kernel]'; uname -r
 echo '[machine]'; uname -m
 echo '[cgroup]'; stat -fc %T /sys/fs/cgroup 2>/dev/null
 echo '[managers]'; for p in apt-get dnf zypper; do command -v "$p" >/dev/null && echo "$p"; done
 echo '[systemd]'; [ -d /run/systemd/system ] && echo yes
-echo '[versions]'; kubelet --version 2>/dev/null; kubeadm version -o short 2>/dev/null
-echo '[kubelet]'; kubelet_setting failCgroupV1 | sed 's/^/failCgroupV1: /'
+echo '[versions]'; program_version kubelet; program_version kubeadm
+echo '[kubelet]'; kubelet_setting failCgroupV1 'failCgroupV1: '
 echo '[end]'

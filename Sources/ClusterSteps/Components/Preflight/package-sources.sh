@@ -23,7 +23,7 @@ lines=$(for f in $files; do
 done 2>/dev/null)
 echo '[sources]'; echo "$lines" | grep -E 'pkgs\.k8s\.io|core:/(stable|prerelease):/v|kubernetes' | grep -E -v "$frozen"
 echo '[frozen]'; echo "$lines" | grep -E "$frozen" | grep -i kubernetes
-urls=$(echo "$lines" | grep -E 'pkgs\.k8s\.io|core:/(stable|prerelease):/v' | awk '{ print $2 }' | sort -u)
+url=$(echo "$lines" | awk '/pkgs\.k8s\.io|core:\/(stable|prerelease):\/v/ && (first == "" || $2 < first) { first = $2 } END { print first }')
 echo '[keys]'
 for f in $files; do
     grep -lE 'core:/(stable|prerelease):/v' "$f" >/dev/null 2>&1 || continue
@@ -49,21 +49,22 @@ elif command -v dnf >/dev/null; then
 elif command -v zypper >/dev/null; then
     limited 20 zypper --non-interactive --no-refresh se -s --match-exact kubeadm 2>/dev/null |
         awk -F'|' '$2 ~ /kubeadm/ && $3 ~ /package/ { print $4 }'
-fi | sed 's/^[[:space:]]*//; s/^[0-9]*://' | sort -rV | uniq
+fi | sed 's/^[[:space:]]*//; s/^[0-9]*://' | sort -ruV
 echo '[installed]'
 if command -v dpkg-query >/dev/null; then
     dpkg-query -W -f '${db:Status-Status} ${Version}\n' kubeadm 2>/dev/null | sed -n 's/^installed //p'
 else rpm -q --qf '%{VERSION}\n' kubeadm 2>/dev/null | grep -E '^[0-9]'; fi
 echo '[age]'
 for d in /var/lib/apt/lists /var/cache/dnf /var/cache/libdnf5 /var/cache/zypp/raw; do
+    [ -d "$d" ] || continue
     newest=$(find "$d" -maxdepth 4 -type f \( -name '*Release' -o -name '*Packages*' -o -name 'repomd.xml' \) -printf '%T@\n' 2>/dev/null |
         sort -n | tail -n 1)
     [ -n "$newest" ] && echo $(( ($(date +%s) - ${newest%.*}) / 86400 )) && break
 done
 echo '[automatic]'
-apt-config dump APT::Periodic::Unattended-Upgrade 2>/dev/null | grep -q '"[1-9]' && command -v unattended-upgrade >/dev/null &&
+command -v unattended-upgrade >/dev/null && apt-config dump APT::Periodic::Unattended-Upgrade 2>/dev/null | grep -q '"[1-9]' &&
     echo unattended-upgrades
-for u in dnf-automatic.timer dnf-automatic-install.timer dnf5-automatic.timer; do
+! command -v dnf >/dev/null || for u in dnf-automatic.timer dnf-automatic-install.timer dnf5-automatic.timer; do
     limited 10 systemctl is-active --quiet "$u" 2>/dev/null && echo "$u"
 done
 echo '[unheld]'
@@ -73,7 +74,7 @@ proxy=$({ apt-config dump 2>/dev/null | grep -iE '^Acquire::https?::Proxy "[^"]'
     grep -hsE '^proxy[[:space:]]*=' /etc/dnf/dnf.conf; } | head -n 1)
 echo '[proxy]'; [ -n "$proxy" ] && echo yes
 echo '[dial]'
-[ -z "$proxy" ] && command -v bash >/dev/null && for u in $(echo "$urls" | head -n 1); do
+[ -z "$proxy" ] && command -v bash >/dev/null && for u in $url; do
     case $u in https://*) port=443 ;; http://*) port=80 ;; *) continue ;; esac
     host=${u#*://}; host=${host%%/*}; host=${host##*@}
     case $host in *:*) port=${host##*:}; host=${host%:*} ;; esac

@@ -1,11 +1,13 @@
 # Read-only: the fact `host.swap`, parsed by SwapState.
 . Access/Kubernetes/kubelet-files.sh
-echo '[active]'; tail -n +2 /proc/swaps 2>/dev/null | awk '{ print $1 }'
+echo '[active]'; awk 'NR > 1 { print $1 }' /proc/swaps 2>/dev/null
 echo '[target]'; systemctl is-enabled swap.target 2>/dev/null
 echo '[fstab]'; awk '$1 !~ /^#/ && $3 == "swap" && $4 !~ /(^|,)noauto(,|$)/' /etc/fstab 2>/dev/null
 echo '[units]'
 origin() { if [ -e "/etc/systemd/system/$1" ]; then printf '%s own\n' "$1"; else printf '%s %s\n' "$1" "$2"; fi; }
-systemctl list-unit-files --type=swap --no-legend --plain 2>/dev/null | while read -r unit state rest; do
+# With only a type, systemd would work out the state of every unit file on the host.
+swap_units=$(systemctl list-unit-files --no-legend --plain '*.swap' 2>/dev/null)
+[ -z "$swap_units" ] || printf '%s\n' "$swap_units" | while read -r unit state rest; do
     case $state in
     masked) ;;
     enabled | masked-runtime) origin "$unit" installed ;;
@@ -15,16 +17,19 @@ systemctl list-unit-files --type=swap --no-legend --plain 2>/dev/null | while re
         systemctl show -p WantedBy -p RequiredBy "$unit" 2>/dev/null | grep -q '=.' && origin "$unit" installed ;;
     esac
 done
-makers=$(printf '%s.service\n' zramswap zram-swap zram-config armbian-zram-config dphys-swapfile systemd-swap swapspace)
-printf '%s\n' "$makers" | while read -r unit; do
+makers='zramswap.service zram-swap.service zram-config.service armbian-zram-config.service dphys-swapfile.service'
+makers="$makers systemd-swap.service swapspace.service"
+# shellcheck disable=SC2086 # the list is split into words on purpose
+[ -z "$(systemctl list-unit-files --no-legend --plain $makers 2>/dev/null)" ] || for unit in $makers; do
     systemctl is-enabled --quiet "$unit" 2>/dev/null && origin "$unit" installed
 done
-grep -lsE '^ExecStart(Pre|Post)?=.*swapon' /etc/systemd/system/*.service /usr/lib/systemd/system/*.service |
-    sed 's#.*/##' | sort -u | grep -vxF "$makers" | while read -r unit; do
+callers=$(grep -lsE '^ExecStart(Pre|Post)?=.*swapon' /etc/systemd/system/*.service /usr/lib/systemd/system/*.service)
+[ -z "$callers" ] || printf '%s\n' "$callers" | sed 's#.*/##' | sort -u | while read -r unit; do
+    case " $makers " in *" $unit "*) continue ;; esac
     systemctl is-enabled --quiet "$unit" 2>/dev/null && printf '%s caller\n' "$unit"
 done
 echo '[masked]'
-systemctl list-unit-files --type=swap --no-legend --plain 2>/dev/null | awk '$2 == "masked" { print $1 }'
+[ -z "$swap_units" ] || printf '%s\n' "$swap_units" | awk '$2 == "masked" { print $1 }'
 echo '[zram]'
 for file in /etc/systemd/zram-generator.conf /usr/local/lib/systemd/zram-generator.conf \
     /usr/lib/systemd/zram-generator.conf /run/systemd/zram-generator.conf /etc/systemd/zram-generator.conf.d/*.conf \
@@ -40,11 +45,14 @@ for file in /etc/rc.local /etc/rc.d/rc.local /etc/crontab /etc/cron.d/* /var/spo
     */rc.local) [ -x "$file" ] || continue ;;
     *.dpkg-* | *.rpm* | *~) continue ;;
     esac
+    [ -f "$file" ] || continue
     grep -qsE "^[^#]*swapon([[:space:]]+(-[^[:space:]]+|[0-9]+))*[[:space:]]+([/\$\"']|(PART)?(LABEL|UUID)=|-[LU])" "$file" && readlink -f "$file"
 done | sort -u
 echo '[kubelet]'
-kubelet_setting failSwapOn | sed 's/^/failSwapOn: /'
-all_kubelet_lines | grep -oE -- '--fail-swap-on(=[A-Za-z0-9]+)?' | tail -n 1
+kubelet_setting failSwapOn 'failSwapOn: '
+case $words_of_unit in *--fail-swap-on*)
+    printf '%s\n' "$words_of_unit" | grep -oE -- '--fail-swap-on(=[A-Za-z0-9]+)?' | tail -n 1 ;;
+esac
 echo '[memory]'; awk '$1 == "SwapTotal:" { t = $2 } $1 == "SwapFree:" { f = $2 } $1 == "MemAvailable:" { print $2 }
     END { print t - f }' /proc/meminfo 2>/dev/null
 echo '[end]'

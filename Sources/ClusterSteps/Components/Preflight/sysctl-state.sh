@@ -1,15 +1,18 @@
 # Read-only: the fact `host.sysctl`, parsed by SysctlState.
 # shellcheck disable=SC2010 # these file names have no special characters
+. Basics/file-reading.sh
 echo '[live]'
 for key in "$@"; do
-    file=/proc/sys/$(printf %s "$key" | tr . /)
+    file=$key
+    while [ "$file" != "${file#*.}" ]; do file=${file%%.*}/${file#*.}; done
+    file=/proc/sys/$file
     [ -r "$file" ] && printf '%s %s\n' "$key" "$(cat "$file")"
 done
 echo '[files]'
 for f in $(ls /etc/sysctl.d /run/sysctl.d /usr/local/lib/sysctl.d /usr/lib/sysctl.d 2>/dev/null | grep '\.conf$' |
     LC_ALL=C sort -u); do
     for d in /etc /run /usr/local/lib /usr/lib; do
-        [ -e "$d/sysctl.d/$f" ] && { sed "s#^#$d/sysctl.d/$f #" "$d/sysctl.d/$f"; break; }
+        [ -e "$d/sysctl.d/$f" ] && { print_file "$d/sysctl.d/$f" "$d/sysctl.d/$f "; break; }
     done
 done
 # Ubuntu enables the unit on every host, and it does nothing until `ufw enable`.
@@ -25,7 +28,8 @@ fi
 echo '[manual]'; grep -sE 'forward|bridge' /etc/sysctl.conf
 echo '[loader]'; systemctl is-enabled systemd-sysctl.service 2>/dev/null
 echo '[advertised]'
-ip -6 route show default proto ra 2>/dev/null | sed -n 's/.* dev \([^ ]*\).*/\1/p' | sort -u | while read -r link; do
+routes=$(ip -6 route show default proto ra 2>/dev/null)
+[ -z "$routes" ] || printf '%s\n' "$routes" | sed -n 's/.* dev \([^ ]*\).*/\1/p' | sort -u | while read -r link; do
     [ "$(cat "/proc/sys/net/ipv6/conf/$link/accept_ra" 2>/dev/null)" = 2 ] || echo "$link"
 done
 echo '[end]'

@@ -4,7 +4,7 @@
 . Access/Kubernetes/kubelet-files.sh
 status() { curl -q -gsk --noproxy '*' -m $((3 * ${timeout_factor:-1})) -o /dev/null -w '%{http_code}\n' "$1" 2>/dev/null; }
 # FLAG KEY: the kubelet's flag, else that key of its configuration.
-setting() { kubelet_flag "$1" | grep . || kubelet_setting "$2"; }
+setting() { kubelet_flag "$1" || kubelet_setting "$2"; }
 port=$(setting port port)
 echo '[anonymous]'
 status "https://$1:${port:-10250}/healthz"

@@ -9,7 +9,11 @@ struct EtcdActivity: ChangingFact {
 
     let command: RemoteCommand
 
-    init(_ paths: ClusterPaths) { command = RemoteCommand(Script.etcdActivity, ["", paths.kubernetes]) }
+    init(_ paths: ClusterPaths) {
+        let arguments = ["", paths.kubernetes]
+        let firstSample = Discovery("found_counters", Script.discoverCounters, arguments, isKept: false)
+        command = RemoteCommand(Script.etcdActivity, arguments).using(firstSample)
+    }
 
     struct Value: Codable, Sendable, Hashable {
         /// The terms in which the member saw a leader elected.

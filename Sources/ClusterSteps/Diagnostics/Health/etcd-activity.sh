@@ -1,9 +1,8 @@
 # Read-only: the fact `etcd.activity`, parsed by EtcdActivity. $1 is empty, and $2 the folder of kubernetes.
-. Components/Etcd/etcd-metrics.sh
+#
+# The first sample is taken before the other facts of the batch, so that there is usually no need to wait for the second.
+. Components/Etcd/etcd-counters.sh
 
-counters() {
-    etcd_metrics | grep -E '^etcd_(server_proposals_failed_total|(disk_wal_fsync_duration|network_peer_round_trip_time)_seconds_(sum|count))'
-}
 # etcd's counters start with its process, so only its log says what happened lately.
 recent_log() {
     if [ "$form" = unit ]; then
@@ -12,11 +11,15 @@ recent_log() {
         find "/var/log/pods" -path '*/kube-system_etcd-*/etcd/*.log*' ! -name '*.gz' -mmin -15 -exec tail -q -c 4000000 {} +
     fi 2>/dev/null
 }
-echo '[before]'; counters
+[ -n "${found_counters-}" ] || found_counters=$(counters)
+echo '[before]'; printf '%s\n' "$found_counters"
 echo '[log]'
 recent_log | LC_ALL=C grep -aE 'raft[.]node: [0-9a-f]+ (elected|changed) leader|"slow fdatasync"' |
     sed -E 's/ .* at term ([0-9]+).*/ election \1/; t; s/ .*/ slow/' | tail -n 200
-sleep 0.4
+pick "$found_counters" 'taken_at '
+read_ticks
+left=$((40 - (ticks - ${picked:-$ticks})))
+[ "$left" -le 0 ] || sleep "0.$((left / 10))$((left % 10))"
 echo '[after]'; counters
 echo '[election]'; flag election-timeout; echo
 echo '[clock]'; date +%s

@@ -14,7 +14,9 @@ done
 echo '[manifests]'
 for component in kube-controller-manager kube-scheduler; do
     manifest=$kubernetes/manifests/$component.yaml
-    [ ! -f "$manifest" ] || echo "$component $(manifest_flag "$manifest" leader-elect)"
+    read_flags "$manifest" || continue
+    pick "$flags_of_pod" --leader-elect=
+    echo "$component $picked"
 done
 echo '[image]'
 sed -n 's/^ *-* *image://p' "$kubernetes/manifests/kube-apiserver.yaml" 2>/dev/null

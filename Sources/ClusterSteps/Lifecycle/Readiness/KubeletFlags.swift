@@ -9,6 +9,7 @@ struct KubeletFlags: ChangingFact {
 
     init(_ paths: ClusterPaths, checkedBy version: KubernetesVersion) {
         command = RemoteCommand(Script.kubeletFlags, [paths.kubernetes, FetchedPrograms.path(of: "kubelet", version)])
+            .using(.kubelet)
     }
 
     struct Flag: Codable, Sendable, Hashable {

@@ -1,14 +1,20 @@
 # Read-only: the fact `kubelet.flags`, parsed by KubeletFlags. $1 kubeadm's folder, $2 a kubelet that checks the flags, if it exists.
 . Basics/time-limit.sh
 . Access/Kubernetes/kubelet-files.sh
+. Basics/file-reading.sh
 
 # FILE, with its lines on standard input. The kubelet treats an underscore as a dash.
 flags_in() {
-    sed -E 's/--feature[-_]gates[[:space:]=]+["'"'"']?/--feature-gates=/g' | tr -s " \t\r\"'\\\\" '\n' | sed -E 's/^[A-Za-z_=]+=--/--/' |
-        awk -v file="$1" '/^--[a-z]/ {
-            name = substr($0, 3); sub(/=.*/, "", name); gsub(/_/, "-", name)
-            if (name ~ /^[a-z0-9-]+$/) print (name == "feature-gates" ? substr($0, 3) : name), file
-        }'
+    exec awk -v file="$1" '{
+        gsub(/--feature[-_]gates[ \t=]+["\047]?/, "--feature-gates=")
+        count = split($0, words, /[ \t\r"\047\\]+/)
+        for (i = 1; i <= count; i++) {
+            word = words[i]; sub(/^[A-Za-z_=]+=--/, "--", word)
+            if (word !~ /^--[a-z]/) continue
+            name = substr(word, 3); sub(/=.*/, "", name); gsub(/_/, "-", name)
+            if (name ~ /^[a-z0-9-]+$/) print (name == "feature-gates" ? substr(word, 3) : name), file
+        }
+    }'
 }
 
 found=$(kubelet_sources | while IFS= read -r file; do kubelet_lines "$file" | flags_in "$file"; done)
@@ -34,8 +40,9 @@ done
 echo '[unpackaged]'
 # NAME PATH. What a script starts cannot be known, so only a binary counts.
 report_unpackaged() {
-    [ "${2##*/}" = "$1" ] && [ -f "/usr/bin/$1" ] && [ "$(readlink -f "$2")" != "$(readlink -f "/usr/bin/$1")" ] || return 0
-    [ "$(head -c 4 "$2" | tail -c 3)" != ELF ] || echo "$2"
+    [ "${2##*/}" = "$1" ] && [ -f "/usr/bin/$1" ] && [ "$2" != "/usr/bin/$1" ] || return 0
+    [ "$(readlink -f "$2")" != "$(readlink -f "/usr/bin/$1")" ] || return 0
+    ! is_elf "$2" || echo "$2"
 }
 report_unpackaged kubeadm "$(command -v kubeadm)"
 report_unpackaged kubelet "$(kubelet_program)"

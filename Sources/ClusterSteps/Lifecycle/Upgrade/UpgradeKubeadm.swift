@@ -50,6 +50,8 @@ struct UpgradeKubeadm: Step {
         ]
     }
 
+    static let readsWhileDeciding = true
+
     func sharedFacts(in cluster: Cluster) -> [FactRequest] { pass == .any ? [] : KubeadmPass.facts(in: cluster) }
 
     func reasonToLeaveToAnother(_ facts: any FactReader, on target: StepTarget) async -> String? {

@@ -5,7 +5,7 @@
 . Access/Kubernetes/kubelet-files.sh
 
 version=$1; least=$2; verified=
-port=$(kubelet_flag healthz-port | grep . || kubelet_setting healthzPort)
+port=$(kubelet_flag healthz-port || kubelet_setting healthzPort)
 process() { p=$(systemctl show -p MainPID --value kubelet); echo "${p:-0}"; }
 current() {
     p=$(process); lacks='it does not run'; [ "$p" != 0 ] || return 1

@@ -49,7 +49,8 @@ struct OpenBackup: Step {
         let workspace = try context.service(BackupWorkspace.self)
         _ = try workspace.store.cleanStaging(now: context.time.now)
         _ = try await AgeEncryption.required(by: cluster.backup, tools: workspace.tools, time: context.time)
-        let health = await EtcdHealth.now(context)
+        let wanted = facts(on: context.target).filter { !context.target.without.contains($0.host) }
+        let health = await EtcdHealth.read(context.factsAtStart(readingAhead: wanted), except: context.target.without)
         try workspace.store.requireSpace(
             databaseBytes: health.healthy.map { Int64(clamping: $0.status.databaseBytes) }
         )

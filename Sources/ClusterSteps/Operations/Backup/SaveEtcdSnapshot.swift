@@ -76,9 +76,15 @@ package struct SaveEtcdSnapshot: Step {
     private func take(_ name: BackupFileName, into staged: StagedBackup, _ context: StepContext) async throws -> Output
     {
         let workspace = try context.service(BackupWorkspace.self)
-        let before = try await workspace.inTurn { try await Self.fetch(name, into: staged, workspace.tools, context) }
+        let atStart = await context.factsAtStart()
+        let began = context.time.uptime
+        let before = try await workspace.inTurn {
+            // The snapshot is checked against this status, so one that has waited for other members is read again.
+            let facts = context.time.uptime - began < .seconds(1) ? atStart : nil
+            return try await Self.fetch(name, into: staged, workspace.tools, context, knowing: facts)
+        }
         context.progress("verifying")
-        _ = try await staged.unpack(name, with: workspace.tools, time: context.time)
+        try await staged.unpack(name, with: workspace.tools, time: context.time)
         let facts = try staged.check(snapshot: name, with: workspace.checker, minimumRevision: before.revision)
         let policy = context.target.cluster.backup
         let encryption = try await AgeEncryption.required(by: policy, tools: workspace.tools, time: context.time)
@@ -92,10 +98,11 @@ package struct SaveEtcdSnapshot: Step {
         _ name: BackupFileName,
         into staged: StagedBackup,
         _ tools: ToolPath,
-        _ context: StepContext
+        _ context: StepContext,
+        knowing facts: (any FactReader)? = nil
     ) async throws -> EtcdStatus.Value {
         let pki = context.target.cluster.paths.pki
-        let before = try await context.freshFacts().read(EtcdStatus(pki: pki), on: context.target.name)
+        let before = try await (facts ?? context.freshFacts()).read(EtcdStatus(pki: pki), on: context.target.name)
         if let problem = before.problem { throw OperatorMessage(.stepFailed, "its etcd cannot be asked: \(problem)") }
         context.progress("fetching \(byteCount(Int64(clamping: before.databaseBytes)))")
         let file = try staged.create(name)

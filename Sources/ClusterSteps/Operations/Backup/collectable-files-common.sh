@@ -3,6 +3,7 @@
 # shellcheck disable=SC2034 # sets variables for the scripts that include it
 kube=$1; pki=$2; data=$3; haproxy=$4; keepalived=$5; nginx=$6; patches=${7-}
 . Basics/lines.sh
+. Basics/file-reading.sh
 . Operations/Backup/named-files-left-out.sh
 . Operations/Backup/named-files-paths.sh
 . Operations/Backup/named-files-names.sh
@@ -21,11 +22,20 @@ units() {
         case $word in /*) printf 'c %s\n' "$word" ;; *=/*) printf 'c %s\n' "${word#*=}" ;; esac
     done
 }
-processes() { for d in /proc/[0-9]*; do
-    read -r c 2>/dev/null <"$d/comm" || continue
-    case " $* " in *" $c "*)
-        grep -Eqs 'kubepods|docker|containerd|libpod|crio' "$d/cgroup" && continue
-        { tr '\0' ' ' <"$d/cmdline"; echo; tr '\0' '\n' <"$d/environ"; echo; } 2>/dev/null ;;
-    esac
-done | names; }
+processes() {
+    started_with=
+    for d in /proc/[0-9]*; do
+        read -r c 2>/dev/null <"$d/comm" || continue
+        case " $* " in *" $c "*) ;; *) continue ;; esac
+        ! is_in_container "$d" 2>/dev/null || continue
+        started_with=$started_with$(tr '\0' ' ' 2>/dev/null <"$d/cmdline")$eol$(tr '\0' '\n' 2>/dev/null <"$d/environ")$eol
+    done
+    [ -z "$started_with" ] || printf %s "$started_with" | names
+}
+is_in_container() {
+    while read -r group || [ -n "$group" ]; do
+        case $group in *kubepods* | *docker* | *containerd* | *libpod* | *crio*) return 0 ;; esac
+    done <"$1/cgroup"
+    return 1
+}
 etcd() { printf 't %s\n' "$pki" /etc/etcd /etc/etcd.env /etc/etcd-events.env; units etcd; processes etcd; }

@@ -23,9 +23,10 @@ follow() {
         rest=${rest#/}; part=${rest%%/*}; rest=${rest#"$part"}
         case $part in '' | .) continue ;; ..) at=${at%/*}; continue ;; esac
         at=$at/$part; [ -L "$at" ] || continue
-        printf '%s\n' "$at"; hops=$((hops + 1)); target=$(readlink "$at"); at=${at%/*}
+        print_if_usable "$at"; hops=$((hops + 1)); target=$(readlink "$at"); at=${at%/*}
         case $target in /*) at= ;; esac
         rest=$target$rest
     done
-    printf '%s\n' "$at"
+    print_if_usable "$at"
 }
+print_if_usable() { if usable "$1" && [ -e "$1" ]; then printf '%s\n' "$1"; fi; }

@@ -7,13 +7,17 @@
 . Components/Etcd/etcd-access.sh
 . Access/Kubernetes/control-plane-processes.sh
 . Access/Kubernetes/image-tree.sh
-unit_program=$(printf '%s\n' "$args" | head -n 1)
+unit_program=${args%%"$eol"*}
 
-first_version() { grep -Eo '[0-9]+\.[0-9]+\.[0-9]+' | head -n 1; }
+# TEXT: sets `version` to its first three numbers with dots between them.
+first_version() {
+    version=$(text=$1 awk 'BEGIN { if (match(ENVIRON["text"], /[0-9]+[.][0-9]+[.][0-9]+/)) print substr(ENVIRON["text"], RSTART, RLENGTH) }')
+}
 
 read_image() {
-    image=$(sed -n "s/^[ -]*image: *[\"']*\([^\"' ]*\).*/\1/p" "$1" 2>/dev/null | head -n 1)
-    version=$(printf '%s\n' "${image%@*}" | sed -n 's/.*:\([^:/]*\)$/\1/p' | first_version)
+    image=$(sed -n "/^[ -]*image: *[\"']*\([^\"' ]*\).*/{s//\1/p;q;}" "$1" 2>/dev/null)
+    tagged=${image%@*}
+    case ${tagged##*/} in *:*) first_version "${tagged##*:}" ;; *) version= ;; esac
 }
 
 locate_installed() {
@@ -21,7 +25,7 @@ locate_installed() {
     shift
     tree=/
     folders=${program%/*}
-    version=$(timeout 10 "$program" "$@" 2>/dev/null | first_version)
+    first_version "$(GOMAXPROCS=1 timeout 10 "$program" "$@" 2>/dev/null)"
 }
 
 locate_etcd() {
@@ -39,8 +43,12 @@ locate_etcd() {
 # Any pod can have the name of an API server, but only one process has its port.
 locate_api_server() {
     read_image "$kubernetes/manifests/kube-apiserver.yaml"
-    port=$(api_server_flag secure-port)
-    for pid in $(ss -Hltnp "sport = :${port:-6443}" 2>/dev/null | grep -o 'pid=[0-9]*' | cut -d= -f2); do
+    read_flags "$kubernetes/manifests/kube-apiserver.yaml"
+    pick "$flags_of_pod" --secure-port=
+    listeners=$(ss -Hltnp "sport = :${picked:-6443}" 2>/dev/null)
+    while [ "$listeners" != "${listeners#*pid=}" ]; do
+        listeners=${listeners#*pid=}
+        pid=${listeners%%[!0-9]*}
         is_component "/proc/$pid" && [ "$component" = kube-apiserver ] || continue
         tree=/proc/$pid/root
         return 0

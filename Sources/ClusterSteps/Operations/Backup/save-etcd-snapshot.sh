@@ -13,7 +13,8 @@
 refuse() { printf '%s\n' "$1" | grep -v 'command terminated with exit code' >&2; exit 1; }
 said=$(E endpoint status 2>&1 >/dev/null) || refuse "$said"
 run=$1; top=; [ "$via" = host ] || top=/proc/$pid/root
-rm -rf /var/lib/rollbook-host/snapshots; rm -f -- "$top"/rollbook-2*.db "$top$data"/.rollbook-2*.db
+[ ! -e /var/lib/rollbook-host/snapshots ] || rm -rf /var/lib/rollbook-host/snapshots
+rm -f -- "$top"/rollbook-2*.db "$top$data"/.rollbook-2*.db
 zip='cat'; for p in $2; do
     if command -v "$p" >/dev/null 2>&1; then zip=$p; break; fi
 done
@@ -26,7 +27,7 @@ done
 pipe=$top$file.part; trap 'rm -f -- "$pipe" "$top$file"' EXIT; trap 'exit 1' HUP INT TERM PIPE
 [ "$via" = host ] || chown "$(stat -c %u:%g "/proc/$pid")" "$pipe"
 exec 3<>"$pipe"; exec 4<"$pipe" 5>"$pipe"; exec 3>&-
-(exec 5>&-; { dd bs=1 count=1 2>/dev/null; rm -f -- "$pipe"; cat; } <&4 | $zip) &
+(exec 5>&-; { dd bs=1 count=1 2>/dev/null; rm -f -- "$pipe"; exec cat; } <&4 | $zip) &
 exec 4<&-; LIMIT=3600s; said=$(E snapshot save "$file" 2>&1 >/dev/null); exec 5>&-
 wait $! || { echo "$zip ended with $?" >&2; exit 1; }
 case $said in *"sync $file.part: invalid argument"*) exit 0 ;; esac

@@ -2,6 +2,8 @@
 #
 # Only containerd can ask a registry without pulling. Any other answer than "not found" may be for lack of the kubelet's credentials.
 . Access/Kubernetes/runtime-client.sh
+. Basics/lines.sh
+export GOMAXPROCS=1
 echo '[missing]'
 configured=$(containerd_configuration)
 if command -v ctr >/dev/null 2>&1 && ! has_inline_registries; then
@@ -10,7 +12,7 @@ if command -v ctr >/dev/null 2>&1 && ! has_inline_registries; then
     present=$(pods_ctr --timeout 5s images list --quiet 2>/dev/null)
     for image; do
         name=$(full_image_name "$image")
-        ! printf '%s\n' "$present" | grep -qxF -- "$name" || continue
+        case $eol$present$eol in *"$eol$name$eol"*) continue ;; esac
         said=$(timeout 5 ctr content fetch-object ${folder:+"--hosts-dir=$folder"} "$name" 2>&1 >/dev/null)
         # A registry that does not answer would cost this time for each image.
         [ "$?" != 124 ] || break

@@ -1,0 +1,113 @@
+# Read-only: defines `describe_kubelet`, which finds what the kubelet reads at its next start. kubelet-files.sh reads its lines.
+# shellcheck disable=SC2086,SC2295 # lists are split into words, and `flag_spelled` is a pattern, on purpose
+# shellcheck disable=SC2154 # lines.sh sets `eol` and `picked`
+. Basics/lines.sh
+. Basics/time-limit.sh
+
+# FILE…: adds those to `sources_of_kubelet` that exist and are new. systemd says behind an environment file whether it is optional.
+add_kubelet_sources() {
+    for kubelet_source; do
+        kubelet_source=${kubelet_source#EnvironmentFiles=}
+        kubelet_source=${kubelet_source% (ignore_errors=*}
+        case $kubelet_source in /*) [ -f "$kubelet_source" ] || continue ;; *) continue ;; esac
+        case $eol$sources_of_kubelet in *"$eol$kubelet_source$eol"*) continue ;; esac
+        sources_of_kubelet=$sources_of_kubelet$kubelet_source$eol
+    done
+}
+find_kubelet_sources() {
+    sources_of_kubelet=
+    unit_of_kubelet=$(limited 10 systemctl show kubelet -p FragmentPath -p DropInPaths -p EnvironmentFiles -p MainPID 2>/dev/null) ||
+        systemd_code=$?
+    pick "$unit_of_kubelet" FragmentPath=
+    if [ -f "$picked" ]; then
+        add_kubelet_sources "$picked"
+        pick "$unit_of_kubelet" DropInPaths=
+        add_kubelet_sources $picked
+        with_lines "$unit_of_kubelet" add_kubelet_sources
+        return
+    fi
+    # Where systemd does not answer, the usual places count.
+    set -- /usr/lib/systemd/system/kubelet.service /usr/lib/systemd/system/kubelet.service.d/*.conf \
+        /etc/systemd/system/kubelet.service /etc/systemd/system/kubelet.service.d/*.conf
+    add_kubelet_sources "$@"
+    with_lines "$unit_of_kubelet$eol$(sed -n 's/^EnvironmentFile=-\{0,1\}//p' "$@" 2>/dev/null)" add_kubelet_sources
+    add_kubelet_sources /var/lib/kubelet/kubeadm-flags.env /etc/default/kubelet /etc/sysconfig/kubelet
+}
+
+# In a unit, ExecStartPre and similar lines have the flags of other commands. The function replaces its subshell.
+kubelet_lines() {
+    exec awk '
+        FNR == 1 { isUnit = FILENAME ~ /[.]service($|[.]d\/)/; isGoingOn = 0 }
+        /^[ \t]*[#;]/ { next }
+        !isUnit || isGoingOn || /^[ \t]*(ExecStart|Environment)[ \t]*=/ { print; isGoingOn = /\\$/ }' "$@" </dev/null
+}
+
+# NAME WORD…: sets `flag_value` to the last value of that flag. The kubelet treats an underscore in a flag as a dash.
+last_flag() {
+    flag_spelled=
+    flag_rest=$1
+    shift
+    while [ "$flag_rest" != "${flag_rest#*-}" ]; do
+        flag_spelled="$flag_spelled${flag_rest%%-*}[-_]"
+        flag_rest=${flag_rest#*-}
+    done
+    flag_spelled=$flag_spelled$flag_rest
+    flag_value=
+    flag_previous=
+    for flag_word; do
+        case $flag_previous in *--$flag_spelled) flag_given=$flag_word ;; *) flag_given= ;; esac
+        case $flag_word in *--$flag_spelled=*) flag_given=${flag_word##*--$flag_spelled=} ;; esac
+        flag_given=${flag_given#[\"\']}
+        flag_given=${flag_given%%[[:space:]\"\'\\]*}
+        flag_value=${flag_given:-$flag_value}
+        flag_previous=$flag_word
+    done
+}
+# NAME: sets `flag_value`. Only the running process shows a value that comes from a variable, or from a script that starts the kubelet.
+find_kubelet_flag() {
+    flag_options=$-
+    set -f
+    last_flag "$1" $words_of_unit
+    case $flag_value in '' | *'$'* | *%*) last_flag "$1" $words_of_process ;; esac
+    case $flag_options in *f*) ;; *) set +f ;; esac
+}
+
+# FILE…: prints `setting KEY=VALUE` for the top-level keys of YAML, and for the keys of JSON.
+print_kubelet_settings() {
+    [ $# = 0 ] || awk '!/^[ \t]*#/ {
+        rest = $0
+        sub(/^ +"/, "", rest)
+        rest = (rest ~ /^ / ? "" : ",") rest
+        while (match(rest, /[{,] *"?[A-Za-z0-9]+"? *:[ \t]*["\047]?/)) {
+            key = substr(rest, RSTART, RLENGTH); gsub(/[^A-Za-z0-9]/, "", key)
+            value = rest = substr(rest, RSTART + RLENGTH); sub(/[ \t\r"\047,}#].*/, "", value)
+            print "setting " key "=" value
+        }
+    }' "$@"
+}
+
+# Fails if systemd did not answer in time.
+describe_kubelet() {
+    systemd_code=0
+    find_kubelet_sources
+    words_of_unit=
+    [ -z "$sources_of_kubelet" ] || words_of_unit=$(with_lines "$sources_of_kubelet" kubelet_lines)
+    pick "$unit_of_kubelet" MainPID=
+    words_of_process=
+    [ "${picked:-0}" = 0 ] || words_of_process=$(tr '\0\n' '  ' 2>/dev/null <"/proc/$picked/cmdline")
+
+    files=
+    find_kubelet_flag config
+    for main in "$flag_value" /var/lib/kubelet/config.yaml; do
+        [ ! -f "$main" ] || { files=$main; break; }
+    done
+    find_kubelet_flag config-dir
+    [ ! -d "$flag_value" ] || files=$files$eol$(find -L "$flag_value" -type f -name '*.conf' | LC_ALL=C sort)
+
+    with_lines "$sources_of_kubelet" prefixed 'source '
+    with_lines "$files" prefixed 'file '
+    with_lines "$files" print_kubelet_settings
+    printf 'process %s\nunit ' "$words_of_process"
+    with_lines "$words_of_unit" printf '%s '
+    [ "$systemd_code" != 124 ]
+}

@@ -1,0 +1,87 @@
+import ClusterModel
+import Foundation
+import RemoteShell
+import RunEngine
+import TestSupport
+import Testing
+
+@testable import ClusterSteps
+
+@Suite("What a session discovers once, in a real shell")
+struct DiscoveryShellTests {
+    private let host: HostTree
+    private let memory = SessionMemory()
+
+    init() throws { host = try HostTree(try #require(HostName("master1"))) }
+
+    private func read(_ probes: RemoteCommand...) async throws -> [String] {
+        let batch = ProbeBatch(probes, discovered: memory.discovered)
+        let result = try await host.run(batch.command)
+        memory.keep(batch.discovered(in: result.output))
+        return batch.answers(output: result.output, errorOutput: result.errorOutput).map { $0?.text ?? "no answer" }
+    }
+
+    private func startEtcd(named name: String, at ticks: Int) throws {
+        try host.process(4711, "etcd", ["etcd", "--name=\(name)"])
+        try host.write("/proc/4711/stat", "4711 (etcd) S" + String(repeating: " 0", count: 18) + " \(ticks) 0\n")
+    }
+
+    private func etcdName() async throws -> String? {
+        let printed = try await read(EtcdStatus(pki: host.root + "/etc/kubernetes/pki").command)
+        return printed[0].lines.first { $0.hasPrefix("name ") }?.words.last
+    }
+
+    enum Change: CaseIterable { case nothing, restart, manifest, end }
+
+    @Test("etcd is searched for again only if its process or its files have changed", arguments: Change.allCases)
+    func etcd(change: Change) async throws {
+        defer { host.remove() }
+        try host.program("etcdctl", ":")
+        try host.program("systemctl", ":")
+        try startEtcd(named: "old", at: 100)
+        #expect(try await etcdName() == "old")
+        // No real process changes its flags, so the new name shows a new search.
+        try startEtcd(named: "new", at: change == .restart ? 200 : 100)
+        if change == .manifest { try host.write("/etc/kubernetes/manifests/etcd.yaml", "    - --data-dir=/other\n") }
+        if change == .end { try FileManager.default.removeItem(atPath: host.root + "/proc/4711") }
+        #expect(try await etcdName() == [.nothing: "old", .restart: "new"][change])
+    }
+
+    private var version: RemoteCommand {
+        RemoteCommand([Script.programVersion, "program_version kubelet"]).using(.versions)
+    }
+
+    private var starts: Int { (try? String(contentsOfFile: host.root + "/starts", encoding: .utf8))?.count ?? 0 }
+
+    @Test("a binary is asked for its version once, and again after it was replaced")
+    func binary() async throws {
+        defer { host.remove() }
+        try host.program("timeout", #"shift; [ "$1" != kubelet ] || printf . >>@/starts; echo "$1 $(cat @/version)""#)
+        for (count, text) in ["v1", "v2"].enumerated() {
+            try host.write("/version", text)
+            try host.write("/bin/kubelet", "\u{7F}ELF\(text)", mode: 0o755)
+            for _ in 1...2 { #expect(try await read(version, version) == ["kubelet \(text)\n", "kubelet \(text)\n"]) }
+            #expect(starts == count + 1)
+        }
+    }
+
+    @Test("a script in place of a binary is asked in every batch")
+    func wrapper() async throws {
+        defer { host.remove() }
+        try host.program("kubelet", "cat @/version")
+        for text in ["v1\n", "v2\n"] {
+            try host.write("/version", text)
+            #expect(try await read(version) == [text])
+        }
+    }
+
+    @Test("a failed discovery gives the probes nothing, and one that is not kept stays on the host")
+    func failure() async throws {
+        defer { host.remove() }
+        let failing = Discovery("found_a", "echo half; exit 1", isKept: true)
+        let secret = Discovery("found_b", #"echo "$1""#, ["password"], isKept: false)
+        let probe = RemoteCommand(#"echo "$1 ${#found_a} ${#found_b}""#, ["own"]).using(failing, secret)
+        #expect(try await read(probe) == ["own 0 8\n"])
+        #expect(memory.discovered == [failing: ""])
+    }
+}

@@ -106,6 +106,7 @@ struct PlanScene: Sendable {
             arguments.dropFirst(4).map { $0.hasSuffix("/shop") ? "absent" : #"found {"items":[]}"# }.asText + "end\n"
         case "\(Script.rememberedNode)": Self.remembered(host)
         case "\(Script.kubeletFlags)": Fixtures.answer(KubeletFlags.name, "debian-12-worker").text
+        case "\(Script.clusterPods)": Fixtures.planned(ClusterPods.name, about: host, in: cluster).text
         case "\(Script.containerdPackage)": Fixtures.answer(ContainerdPackage.name, "debian-12-worker").text
         case "\(Script.validateConfiguration)": "[objection]\n[end]\n"
         case "\(Script.vipBeforeCreation)": Fixtures.answer(VIPBeforeCreation.name, "debian-12-worker").text

@@ -138,11 +138,14 @@ final class SimulatedKubernetes: Sendable {
         let values = Array(arguments.dropFirst(4))
         if script.has("K drain") { return drain(&host, own, values) }
         if script.has("K patch") { return patch(script, values) }
-        if script.has("list /api/v1/nodes") { return text(nodes()) }
+        if script.has("list /api/v1/nodes") { return text(nodes(named: values.dropFirst().first)) }
         if script.has("list \"/api/v1/pods") {
+            if values.first == "metadata.namespace=demo" { return text(pods(nil)) }
             return text(pods(values.first?.split(separator: "=").last.map(String.init)))
         }
-        if script.has("list /apis/policy/v1/poddisruptionbudgets") { return text(workloads()) }
+        if script.has("read_namespace() {") {
+            return text(values.isEmpty || values.contains("demo") ? workloads() : "end\n")
+        }
         if script.has("webhookconfigurations\"") { return text(now.webhooks + "end\n") }
         if script.has("configmap kubeadm-config") {
             let tag = now.etcdTag.isEmpty ? "" : "etcd:\n  local:\n    imageTag: \(now.etcdTag)\n"
@@ -171,8 +174,8 @@ final class SimulatedKubernetes: Sendable {
     private func text(_ text: String) -> CommandResult { CommandResult(exitCode: 0, text: text) }
     private func moment(_ age: Int64) -> String { UTCMoment(seconds: seconds - age).description }
 
-    private func nodes() -> String {
-        var lines = now.nodes.map { node in
+    private func nodes(named name: String? = nil) -> String {
+        var lines = now.nodes.filter { name == nil || $0.name == name }.map { node in
             [
                 "node", node.name, node.kubelet, node.isReady ? "True KubeletReady" : "Unknown NodeStatusUnknown",
                 node.isCordoned ? "cordoned" : "", node.by, "", "\(node.address) \(node.name) ",

@@ -30,12 +30,18 @@ struct ClusterNodes: Fact {
     static let annotation = "rollbook.io/cordoned-by"
 
     private let api: KubernetesAPI
-    /// Seconds that the master waits before reading, for a second reading.
-    private let delay: Int?
+    private let arguments: [String]
 
+    /// `delay` is the seconds that the master waits before reading, for a second reading.
     init(_ api: KubernetesAPI, after delay: Int? = nil) {
         self.api = api
-        self.delay = delay
+        arguments = delay.map { ["\($0)"] } ?? []
+    }
+
+    /// One node and its lease.
+    fileprivate init(_ api: KubernetesAPI, named name: HostName) {
+        self.api = api
+        arguments = ["", name.text]
     }
 
     struct Value: Codable, Sendable, Hashable {
@@ -79,7 +85,7 @@ struct ClusterNodes: Fact {
         }
     }
 
-    var command: RemoteCommand { api.listing(Script.clusterNodes, with: delay.map { ["\($0)"] } ?? []) }
+    var command: RemoteCommand { api.listing(Script.clusterNodes, with: arguments) }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         let rows = try KubernetesRows(answer)
@@ -127,4 +133,17 @@ struct ClusterNodes: Fact {
 
     /// Nodes change while they are upgraded, and steps look again before they act.
     func bound(_ value: Value) throws -> JSONValue? { nil }
+}
+
+extension FactReader {
+    /// A list that has the nodes of these hosts, if they have any; it may lack all others, and the leases of the control plane.
+    ///
+    /// Hundreds of nodes take seconds to list, so a single one is first asked for by its host's name.
+    func nodes(of hosts: [Host], _ api: KubernetesAPI) async throws -> ClusterNodes.Value {
+        if let host = hosts.first, hosts.count == 1, host.names == [host.name] {
+            let named = try await read(ClusterNodes(api, named: host.name), on: api.master.name)
+            if named.node(of: host) != nil { return named }
+        }
+        return try await read(ClusterNodes(api), on: api.master.name)
+    }
 }

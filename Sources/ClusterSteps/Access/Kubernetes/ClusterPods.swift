@@ -42,15 +42,20 @@ struct WorkloadName: Codable, Sendable, Hashable, Comparable, CustomStringConver
     }
 }
 
-/// All pods of the cluster, or of one node: a line each, so that 5000 of them are about a MiB.
+/// All pods of the cluster, of one node or of one namespace: a line each, so that 5000 of them are about a MiB.
 struct ClusterPods: Fact {
     static let name = "kubernetes.pods"
     private let api: KubernetesAPI
-    private let node: String?
+    private let selector: String?
 
     init(_ api: KubernetesAPI, on node: String? = nil) {
         self.api = api
-        self.node = node
+        selector = node.map { "spec.nodeName=\($0)" }
+    }
+
+    init(_ api: KubernetesAPI, in namespace: String) {
+        self.api = api
+        selector = "metadata.namespace=\(namespace)"
     }
 
     struct Value: Codable, Sendable, Hashable {
@@ -60,7 +65,7 @@ struct ClusterPods: Fact {
     }
 
     var command: RemoteCommand {
-        api.listing(Script.clusterPods, with: node.map { ["spec.nodeName=\($0)"] } ?? [])
+        api.listing(Script.clusterPods, with: selector.map { [$0] } ?? [])
     }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value { try Self.read(answer) }

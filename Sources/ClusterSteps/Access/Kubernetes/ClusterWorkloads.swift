@@ -43,17 +43,23 @@ struct WorkloadEntry: Codable, Sendable, Hashable {
 struct ClusterWorkloads: Fact {
     static let name = "kubernetes.workloads"
     private let api: KubernetesAPI
+    /// Empty for all.
+    private let namespaces: [String]
 
-    init(_ api: KubernetesAPI) { self.api = api }
+    /// Reads at least these namespaces. Each takes five requests, so for many of them it reads the whole cluster, as it does for none.
+    init(_ api: KubernetesAPI, in namespaces: Set<String> = []) {
+        self.api = api
+        self.namespaces = namespaces.count > 25 ? [] : namespaces.sorted()
+    }
 
     struct Value: Codable, Sendable, Hashable {
         let budgets: [DisruptionBudget]
         let workloads: [WorkloadEntry]
-        /// Nil when there are none, or none was asked for.
+        /// Nil when the whole cluster has none.
         let daemonSets: [WorkloadName]?
     }
 
-    var command: RemoteCommand { api.listing(Script.clusterWorkloads) }
+    var command: RemoteCommand { api.listing(Script.clusterWorkloads, with: namespaces) }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         let rows = try KubernetesRows(answer)
@@ -79,7 +85,7 @@ struct ClusterWorkloads: Fact {
                     ready: Int(row[4]) ?? 0
                 )
             },
-            daemonSets: daemons.isEmpty
+            daemonSets: daemons.isEmpty && namespaces.isEmpty
                 ? nil : daemons.map { WorkloadName(kind: "DaemonSet", namespace: $0[0], name: $0[1]) }
         )
     }

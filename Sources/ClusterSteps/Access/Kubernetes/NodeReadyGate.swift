@@ -24,7 +24,7 @@ struct NodeReadyGate: Gate {
             ?? facts.cluster.hosts.filter { !occasion.without.contains($0.name) && !occasion.spares($0) }.map(\.name)
         let hosts = facts.cluster.hosts(named: batch).filter(\.isNode)
         let api = try await KubernetesAPI.chosen(facts, avoiding: batch.count == 1 ? batch.first : nil, orItself: true)
-        let seen = try await facts.read(ClusterNodes(api), on: api.master.name)
+        let seen = try await facts.nodes(of: hosts, api)
         let later = try LaterMinors(then)
         var problems: [Obstacle] = []
         var remarks: [String] = []

@@ -1,8 +1,9 @@
-# Read-only: the fact `kubernetes.nodes`, parsed by ClusterNodes. $1, if given, is the seconds to wait first.
+# Read-only: the fact `kubernetes.nodes`, parsed by ClusterNodes. $1, if given, is the seconds to wait first; $2 the only node to read.
 . Access/Kubernetes/kubernetes-list.sh
 
 [ -z "$1" ] || sleep "$1"
-list /api/v1/nodes 'metadata.annotations spec.taints status.nodeInfo status.conditions status.addresses' '
+only=${2:+?fieldSelector=metadata.name=$2}
+list /api/v1/nodes"$only" 'metadata.annotations spec.taints status.nodeInfo status.conditions status.addresses' '
     function ended(at) {
         if (at == "status.conditions" && seen[at ".type"] == "Ready") {
             ready = seen[at ".status"] " " seen[at ".reason"]
@@ -19,7 +20,7 @@ list /api/v1/nodes 'metadata.annotations spec.taints status.nodeInfo status.cond
             taints, addresses, conditions
         ready = taints = addresses = conditions = ""
     }' || exit
-list /apis/coordination.k8s.io/v1/leases 'metadata spec' '
+list /apis/coordination.k8s.io/v1/leases"$only" 'metadata spec' '
     function ended(at) {
         if (at == "") print "lease", seen["metadata.namespace"], seen["metadata.name"], seen["spec.renewTime"], seen["spec.holderIdentity"]
     }' || exit

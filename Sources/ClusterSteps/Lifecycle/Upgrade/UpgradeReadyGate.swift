@@ -103,13 +103,14 @@ struct UpgradeReadyGate: Gate {
         upgrading target: KubernetesVersion,
         _ findings: inout Findings
     ) async throws {
-        let pods = try await facts.read(ClusterPods(api), on: api.master.name)
         let workloads = try await facts.read(ClusterWorkloads(api), on: api.master.name)
         let short = workloads.workloads.filter { $0.ready < $0.desired }.map(\.description).sorted()
         if !short.isEmpty { findings.remark("short of replicas already: \(WorkloadsGate.list(short))") }
-        for host in hosts {
-            guard let node = nodes.node(of: host), node.version != target else { continue }
-            let outlook = DrainOutlook(pods.pods(on: node.name), workloads, among: pods.pods)
+        let drained = hosts.compactMap { host in nodes.node(of: host).map { (host, $0) } }.filter {
+            $1.version != target
+        }
+        for (host, node) in drained {
+            let outlook = try await DrainOutlook.read(node.name, oneOf: drained.count, api, facts)
             var warnings: [String]
             do {
                 warnings = try outlook.requirePossible(

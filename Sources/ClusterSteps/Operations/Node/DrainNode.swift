@@ -47,9 +47,7 @@ struct DrainNode: ConsequentialStep {
             }
         }
         let (api, node) = try await NodeFacts.node(facts, target)
-        let all = try await facts.read(ClusterPods(api), on: api.master.name)
-        let workloads = try await facts.read(ClusterWorkloads(api), on: api.master.name)
-        let outlook = DrainOutlook(all.pods(on: node.name), workloads, among: all.pods)
+        let outlook = try await DrainOutlook.read(node.name, oneOf: target.plannedHosts, api, facts)
         if node.isCordoned, outlook.evicted.isEmpty { return .noop("already cordoned, with no pods to evict") }
         let ignored = try outlook.requirePossible(
             deleteLocalData: deleteLocalData,
@@ -151,8 +149,7 @@ struct DrainNode: ConsequentialStep {
         do {
             let facts = context.freshFacts()
             let api = try await KubernetesAPI.chosen(facts, avoiding: context.target.name)
-            let pods = try await facts.read(ClusterPods(api, on: node), on: api.master.name).pods(on: node)
-            let outlook = DrainOutlook(pods, try await facts.read(ClusterWorkloads(api), on: api.master.name))
+            let outlook = try await DrainOutlook.read(node, oneOf: nil, api, facts)
             let number = outlook.evicted.count
             return OperatorMessage(
                 .deadline,

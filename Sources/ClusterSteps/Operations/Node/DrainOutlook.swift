@@ -16,7 +16,7 @@ struct DrainOutlook: Sendable {
     let held: [(budget: DisruptionBudget, pods: [PodEntry])]
     /// The pods that several PodDisruptionBudgets cover, so that their eviction is never allowed.
     let contested: [(pod: PodEntry, budgets: [DisruptionBudget])]
-    /// The pods of all nodes.
+    /// The pods of all nodes, at least in the namespaces of `held`.
     private let all: [PodEntry]
 
     /// `workloads` has the PodDisruptionBudgets and DaemonSets; without it, the prediction uses only the pods.

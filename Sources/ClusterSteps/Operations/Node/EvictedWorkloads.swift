@@ -6,6 +6,7 @@ struct EvictedWorkloads {
     private var ready: [WorkloadName: Int] = [:]
 
     var count: Int { ready.count }
+    var namespaces: Set<String> { Set(ready.keys.map(\.namespace)) }
 
     /// `results` of `node.cordon` and `node.drain`.
     ///
@@ -26,7 +27,8 @@ struct EvictedWorkloads {
         let pods = try await facts.read(ClusterPods(api, on: node), on: api.master.name).pods(on: node)
         let owners = Set(DrainOutlook(pods).evicted.compactMap(\.owner))
         guard !owners.isEmpty else { return [] }
-        return try await facts.read(ClusterWorkloads(api), on: api.master.name).workloads
+        return try await facts.read(ClusterWorkloads(api, in: Set(owners.map(\.namespace))), on: api.master.name)
+            .workloads
             .filter { owners.contains($0.workload) }
     }
 

@@ -54,7 +54,7 @@ enum NodeCordon {
         guard let host = context.target.host else { return }
         let facts = context.freshFacts()
         let api = try await KubernetesAPI.chosen(facts, avoiding: host.name, orItself: true)
-        let nodes = try await facts.read(ClusterNodes(api), on: api.master.name)
+        let nodes = try await facts.nodes(of: [host], api)
         // A node that left the cluster has no cordon to remove.
         guard let node = nodes.node(of: host) else { return }
         _ = try await uncordon(node.name, onlyOwn: true, in: context, api)
@@ -86,6 +86,9 @@ enum NodeFacts {
     ) async throws -> (api: KubernetesAPI, node: NodeEntry) {
         guard let host = target.host else { throw StepFault("a step on a node needs a host") }
         let api = try await KubernetesAPI.chosen(facts, avoiding: host.name, orItself: orItself)
-        return (api, try await facts.read(ClusterNodes(api), on: api.master.name).entry(of: host))
+        guard target.plannedHosts != nil else { return (api, try await facts.nodes(of: [host], api).entry(of: host)) }
+        // A plan only reads, so all its steps can share the lists of one API server.
+        let shared = try await KubernetesAPI.chosen(facts)
+        return (shared, try await facts.read(ClusterNodes(shared), on: shared.master.name).entry(of: host))
     }
 }

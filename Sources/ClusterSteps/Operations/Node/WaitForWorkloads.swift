@@ -44,7 +44,8 @@ struct WaitForWorkloads: Step {
         do {
             let facts = context.freshFacts()
             let api = try await KubernetesAPI.chosen(facts, avoiding: context.target.name)
-            return evicted.lacking(try await facts.read(ClusterWorkloads(api), on: api.master.name).workloads)
+            let now = try await facts.read(ClusterWorkloads(api, in: evicted.namespaces), on: api.master.name)
+            return evicted.lacking(now.workloads)
                 .map { "\($0.entry.workload) (\($0.entry.ready) of \($0.needed) ready)" }
         } catch let failure as FactFailure {
             return [failure.message.event]

@@ -4,7 +4,7 @@ import RunEngine
 /// `kubernetes.workloads`: what this run evicted runs again elsewhere.
 ///
 /// The gate is meant to run after a batch. Workloads that were already broken, that others are rolling out, or that quotas or admission
-/// block only cause a warning, because waiting for this run would not fix them.
+/// block only cause a warning, because waiting for this run would not fix them. It looks at the namespaces of the evicted pods.
 struct WorkloadsGate: Gate {
     static let kind = "kubernetes.workloads"
     static let summary = "Workloads that lost pods to this run have as many ready replicas as before"
@@ -18,11 +18,14 @@ struct WorkloadsGate: Gate {
     func evaluate(_ facts: any FactReader, on occasion: GateOccasion) async throws -> GateVerdict {
         let evicted = try EvictedWorkloads(try occasion.results(of: CordonNode.kind, DrainNode.kind))
         let api = try await KubernetesAPI.chosen(facts)
-        let now = try await facts.read(ClusterWorkloads(api), on: api.master.name).workloads
+        let now = try await facts.read(ClusterWorkloads(api, in: evicted.namespaces), on: api.master.name).workloads
         let excused = try Self.evictedFromLaterNodes(occasion).lacking(now).map(\.entry.workload)
         let lacking = evicted.lacking(now).filter { !excused.contains($0.entry.workload) }
         guard lacking.isEmpty else {
-            let pods = try await facts.read(ClusterPods(api), on: api.master.name).pods
+            var pods: [PodEntry] = []
+            for namespace in lacking.prefix(Self.mostListed).map(\.entry.workload.namespace).uniqued {
+                pods += try await facts.read(ClusterPods(api, in: namespace), on: api.master.name).pods
+            }
             return .closed(
                 OperatorMessage(
                     .refused,
@@ -61,9 +64,11 @@ struct WorkloadsGate: Gate {
         return "(\(pod.name) \(state)\(pod.node.isEmpty ? ", on no node" : ""))"
     }
 
-    /// Lists at most five texts.
+    private static let mostListed = 5
+
     static func list(_ texts: [String]) -> String {
-        texts.prefix(5).joined(separator: "; ") + (texts.count > 5 ? " and \(texts.count - 5) more" : "")
+        texts.prefix(mostListed).joined(separator: "; ")
+            + (texts.count > mostListed ? " and \(texts.count - mostListed) more" : "")
     }
 }
 

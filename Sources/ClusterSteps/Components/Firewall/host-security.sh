@@ -42,7 +42,10 @@ if grep -qi '^ENABLED=yes' /etc/ufw/ufw.conf 2>/dev/null && systemctl is-active 
     sed -n 's/^### tuple ### //p' /etc/ufw/user.rules /etc/ufw/user6.rules 2>/dev/null
 fi
 echo '[nftables]'
-if grep -q '^nf_tables ' /proc/modules 2>/dev/null || [ ! -e /proc/modules ]; then nft list chains 2>/dev/null; fi
+if grep -q '^nf_tables ' /proc/modules 2>/dev/null || [ ! -e /proc/modules ]; then
+    # kube-proxy has several chains for each Service, and none of them has a hook.
+    nft list chains 2>/dev/null | awk '$1 == "table" { print } $1 == "chain" { chain = $0 } /hook input/ { print chain; print }'
+fi
 echo '[iptables]'
 if grep -qx filter /proc/net/ip_tables_names 2>/dev/null; then
     { iptables-legacy -S INPUT || iptables -S INPUT; } 2>/dev/null | grep '^-P'

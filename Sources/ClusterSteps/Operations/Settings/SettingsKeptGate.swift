@@ -11,6 +11,7 @@ struct SettingsKeptGate: Gate {
 
     /// The name under which nodes that cannot be compared are accepted.
     private static let unchecked = "unchecked"
+    private static let mostPlaces = 20
 
     @Parameter("the version of an upgrade; without one, the gate is for masters that join") var version:
         KubernetesVersion?
@@ -65,9 +66,11 @@ struct SettingsKeptGate: Gate {
         let findings = refused.map(\.place).uniqued.map { place in
             "\(place): " + refused.filter { $0.place == place }.map(\.text).joined(separator: "; ")
         }
+        // Each loss is named in the next step, but hundreds of nodes may each fail with their own address.
+        let rest = findings.count > Self.mostPlaces ? "; and \(findings.count - Self.mostPlaces) more" : ""
         let message = OperatorMessage(
             .refused,
-            findings.joined(separator: "; "),
+            findings.prefix(Self.mostPlaces).joined(separator: "; ") + rest,
             state: "Nothing was changed",
             next: (refused.map(\.next).uniqued + ["or accept the loss: --accept-loss \(names)"]).joined(
                 separator: "; "

@@ -74,7 +74,9 @@ package struct StoredMember: Sendable, Hashable, Codable {
     }
 }
 
-/// A valid snapshot file. Checking its trailer hashes all of it, so its digest costs no further reading.
+/// A valid snapshot file.
+///
+/// Checking its trailer hashes all of it, so its digest costs no further reading.
 package struct CheckedSnapshot: Sendable {
     package let facts: SnapshotFacts
     package let digest: FileDigest

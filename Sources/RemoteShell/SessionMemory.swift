@@ -1,6 +1,8 @@
 import Synchronization
 
-/// What Rollbook has learned over one SSH session. It ends with the session, so it survives no reboot and no change of machine.
+/// What Rollbook has learned over one SSH session.
+///
+/// It ends with the session, so it survives no reboot and no change of machine.
 package final class SessionMemory: Sendable {
     private let machine = Mutex<String?>(nil)
     private let found = Mutex<[Discovery: String]>([:])

@@ -74,7 +74,9 @@ struct BackupsVerifyCommand: AsyncParsableCommand {
         if !codes.isEmpty { throw CommandEnding(code: ExitCode.mostSevere(codes)) }
     }
 
-    /// Level 4 takes longest, so it starts beside the others. It runs in isolation, and counts only if they find nothing.
+    /// Level 4 takes longest, so it starts beside the others.
+    ///
+    /// It runs in isolation, and counts only if they find nothing.
     private func verify(_ id: BackupID, in store: BackupStore, _ request: VerificationRequest) async throws -> Outcome {
         guard level == 4 else { return Outcome(report: try await store.verify(id, request)) }
         store.keepUnpacked(id)

@@ -56,7 +56,9 @@ extension Executor {
         events(.stageBegan(index: index, name: stage.name, hosts: stage.batches.reduce(0) { $0 + $1.count }))
     }
 
-    /// These stages have no gates and change no host. What holds one of them, such as a changed host key, holds all.
+    /// These stages have no gates and change no host.
+    ///
+    /// What holds one of them, such as a changed host key, holds all.
     private func run(together indices: [Int]) async throws -> (problems: [OperatorMessage], isHeld: Bool) {
         let budget = FailureLimit(budget: nil)
         var problems: [Int: [OperatorMessage]] = [:]

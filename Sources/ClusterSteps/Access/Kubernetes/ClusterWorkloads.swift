@@ -46,7 +46,9 @@ struct ClusterWorkloads: Fact {
     /// Empty for all.
     private let namespaces: [String]
 
-    /// Reads at least these namespaces. Each takes five requests, so for many of them it reads the whole cluster, as it does for none.
+    /// Reads at least these namespaces.
+    ///
+    /// Each takes five requests, so for many of them it reads the whole cluster, as it does for none.
     init(_ api: KubernetesAPI, in namespaces: Set<String> = []) {
         self.api = api
         self.namespaces = namespaces.count > 25 ? [] : namespaces.sorted()

@@ -1,7 +1,9 @@
 import RunEngine
 
 extension Discovery {
-    /// The kubelet's unit, flags and configuration. It is not kept: its lines may have the password of a proxy.
+    /// The kubelet's unit, flags and configuration.
+    ///
+    /// It is not kept: its lines may have the password of a proxy.
     static let kubelet = Discovery("found_kubelet", Script.discoverKubelet, isKept: false)
     /// The versions of the kubelet, kubeadm and containerd, whose binaries are slow to start.
     static let versions = Discovery("found_versions", Script.discoverVersions, isKept: true)

@@ -46,6 +46,7 @@ final class SSHSession {
 
     /// A channel stopped producing only because this turn had produced enough.
     var hasMoreToSend = false
+    var isJumpHost = false
 
     private var channels: [any SessionChannel] = []
     private var waiting: [any SessionChannel] = []

@@ -70,6 +70,7 @@ final class TunnelChannel: SessionChannel, Carrier {
 
     func opened(_ handle: ChannelHandle) {
         guard isWanted else { return state = .closing(handle) }
+        outer.isJumpHost = true
         state = .open(handle)
         inner.start(on: self)
     }
@@ -124,16 +125,21 @@ final class TunnelChannel: SessionChannel, Carrier {
         sent = 0
     }
 
+    /// A jump host has hundreds of tunnels, and each packet is for one of them, so the others' sessions get no turn.
+    ///
+    /// A further jump host always gets one, because a session behind it may be waiting for room to send.
     private func receive(_ handle: ChannelHandle) throws(LibraryFailure) {
+        var hasReceived = false
         while inner.edge.unread < Self.unreadLimit {
             let more = try handle.read(.output, through: outer.settings.room) { inner.receive(ByteBuffer(copying: $0)) }
             guard more else {
-                inner.pump()
+                if hasReceived || inner.isJumpHost { inner.pump() }
                 if handle.isAtEOF {
                     inner.carrierEnded("the connection was closed behind jump host \(outer.endpoint.name)")
                 }
                 return
             }
+            hasReceived = true
         }
         isHeldBack = true
         inner.pump()

@@ -4,9 +4,19 @@ import RunEngine
 import TestSupport
 import Testing
 
-@Suite("kubernetes.workloads in a resumed run")
+@testable import ClusterSteps
+
+@Suite("kubernetes.workloads")
 struct WorkloadsGateTests {
-    @Test("it does not wait for the pods of a later node that is still drained")
+    @Test("after a batch that evicted nothing, it does not list the cluster's workloads")
+    func nothingEvicted() async throws {
+        let trial = KubernetesTrial()
+        trial.addPod("old") { ($0.node, $0.isReady) = ("worker2", false) }
+        #expect(try await trial.verdict(WorkloadsGate(), after: ["worker1"]).remarks.isEmpty)
+        #expect(try await trial.gate("kubernetes.workloads")?.remarks.count == 1)
+    }
+
+    @Test("in a resumed run, it does not wait for the pods of a later node that is still drained")
     func laterNode() async throws {
         let trial = KubernetesTrial()
         trial.deployWeb()

@@ -18,6 +18,9 @@ struct WorkloadsGate: Gate {
     func evaluate(_ facts: any FactReader, on occasion: GateOccasion) async throws -> GateVerdict {
         let evicted = try EvictedWorkloads(try occasion.results(of: CordonNode.kind, DrainNode.kind))
         let api = try await KubernetesAPI.chosen(facts)
+        if evicted.count == 0, occasion.batch != nil {
+            return .open(detail: "no workload lost pods to this run", remarks: [])
+        }
         let now = try await facts.read(ClusterWorkloads(api, in: evicted.namespaces), on: api.master.name).workloads
         let excused = try Self.evictedFromLaterNodes(occasion).lacking(now).map(\.entry.workload)
         let lacking = evicted.lacking(now).filter { !excused.contains($0.entry.workload) }

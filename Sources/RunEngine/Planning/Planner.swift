@@ -230,7 +230,7 @@ package struct Planner: Sendable {
             parameters: draft.parameters,
             stepClass: traits.stepClass,
             reversal: traits.reversal,
-            takesHostAway: traits.isDisruptive ? true : nil,
+            takesHostAway: draft.step.disrupts(draft.target) ? true : nil,
             outage: traits.isOutage ? true : nil,
             decision: outlook,
             preconditions: outlook.isDecidedLater ? [] : reader.preconditions

@@ -11,6 +11,8 @@ package protocol Step: RunbookKind {
     static var reversal: Reversal { get }
     /// What the engine has to know of this step; by default what its kind says.
     var traits: StepTraits { get }
+    /// Whether the host does not serve during the step; by default what its traits say.
+    func disrupts(_ target: StepTarget) -> Bool
     /// The parts of its host that the step works on, such as `file /etc/hosts`; by default nothing that other steps change.
     var subjects: [StepSubject] { get }
     /// Whether its parameters alone leave it nothing to do, as with a file that has no section for it.
@@ -56,6 +58,7 @@ package protocol Step: RunbookKind {
 extension Step {
     package static var reversal: Reversal { .nothingToUndo }
     package var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal) }
+    package func disrupts(_ target: StepTarget) -> Bool { traits.isDisruptive }
     package var subjects: [StepSubject] { [] }
     package var hasNothingToApply: Bool { false }
     package static func completed(

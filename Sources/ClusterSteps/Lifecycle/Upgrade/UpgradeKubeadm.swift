@@ -16,6 +16,8 @@ struct UpgradeKubeadm: Step {
         reason: "kubeadm cannot roll back to an older version; finish the upgrade instead"
     )
     var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true) }
+    /// On a worker, kubeadm writes files and restarts nothing.
+    func disrupts(_ target: StepTarget) -> Bool { target.host?.has(.master) == true }
 
     /// kubeadm waits up to 5 min for each of four components, and may have to roll all of them back.
     static let timeout = Duration.seconds(1800)

@@ -10,6 +10,7 @@ package struct BackupStore: Sendable {
     let folder: Directory
     let hook: CheckpointHook
     let unpacked: UnpackedSnapshot
+    let restoredDatabase = SharedResult<RestoredDatabase.Key, RestoredDatabase?>()
 
     /// Opens the store under `root` (absolute, without symbolic links); makes the folders unless `create` is false.
     ///

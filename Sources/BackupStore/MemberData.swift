@@ -1,4 +1,5 @@
 import ClusterModel
+import Cryptography
 import Synchronization
 import SystemPackage
 
@@ -100,26 +101,32 @@ extension BackupStore {
         let staged = try beginStaging(request.scratch)
         do throws(BackupError) {
             let scratch = staged.directory
+            let choice = etcd(for: manifest, .makingData, request)
             let snapshot = try await plainText(of: best.file, in: id, SnapshotAccess(request))
+            let restoreOnce: @Sendable () async throws(BackupError) -> RestoredDatabase? = {
+                () async throws(BackupError) in
+                let folder = try scratch.makeSubdirectory("database", exclusive: true)
+                return try await choice.inRoom(under: folder, deadline: request.deadline) {
+                    try await $0.sharedDatabase(for: member, from: snapshot, at: best.facts.revision)
+                }
+            }
+            let key = RestoredDatabase.Key(best.file, member)
+            let shared =
+                compression == nil
+                ? nil : try await restoredDatabase.value(for: key, name: best.file.path, make: restoreOnce)
+
             let leaf = "member.tar.gz"
             let archive = CopiedFile(try scratch.createFile(leaf), path: scratch.path(of: leaf))
-            let (database, needsBase) = try await etcd(for: manifest, .makingData, request)
-                .inRoom(under: scratch, deadline: request.deadline) {
-                    try await $0.pack(
-                        member,
-                        from: snapshot,
-                        at: best.facts.revision,
-                        asChanges: compression != nil,
-                        into: archive
-                    )
-                }
+            let database = try await choice.inRoom(under: scratch, deadline: request.deadline) {
+                try await $0.pack(member, sharing: shared, orFrom: snapshot, at: best.facts.revision, into: archive)
+            }
             var packed = PackedMember(
                 archive: archive.path,
                 packed: try scratch.digest(of: leaf),
                 database: database,
                 removal: { () throws(BackupError) in try staged.discard() }
             )
-            if let compression, needsBase {
+            if let compression, shared != nil {
                 packed.base = (
                     try await decrypted(best.file, in: id, SnapshotAccess(request)), compression, best.file.stored.bytes
                 )
@@ -149,31 +156,44 @@ extension ScratchEtcd {
         return ["--bump-revision=\(distance)", "--mark-compacted"]
     }
 
-    /// Returns the digest of the database, and whether the archive has only its changes since the snapshot.
-    fileprivate func pack(
-        _ member: RestoredMember,
-        from snapshot: CopiedFile,
-        at revision: Int64,
-        asChanges: Bool,
-        into archive: CopiedFile
-    ) async throws -> (database: FileDigest, needsBase: Bool) {
+    /// Fills the folder `data` with the member's log and its whole database.
+    func makeData(of member: RestoredMember, from snapshot: CopiedFile, at revision: Int64) async throws {
         let options = try revisionOptions(for: member, from: revision)
         if let complaint = try await restore(snapshot.descriptor, as: member, with: options) {
             throw BackupError.toolFailed(restorerName, why: complaint)
         }
-        var changes = ChangedBlocks(since: snapshot)
-        try await room.read("data/member/snap/db") { try changes.take($0) }
-        let digest = try changes.finish()
-        let blocks = asChanges ? changes.blocks : nil
-        if let blocks {
-            try await room.require("rm data/member/snap/db && mkdir data/blocks")
-            for (number, bytes) in blocks { try await room.put(bytes, as: "data/blocks/\(number)") }
-        }
+    }
 
+    private func digestOfDatabase() async throws -> FileDigest {
+        var hash = SHA256()
+        var bytes: Int64 = 0
+        try await room.read(Self.databaseFile) { piece in
+            hash.update(data: piece)
+            bytes += Int64(piece.count)
+        }
+        return FileDigest(bytes: bytes, sha256: hash.finalize())
+    }
+
+    /// Makes the member's data, moves it into the archive, and returns the digest of the finished database.
+    fileprivate func pack(
+        _ member: RestoredMember,
+        sharing shared: RestoredDatabase?,
+        orFrom snapshot: CopiedFile,
+        at revision: Int64,
+        into archive: CopiedFile
+    ) async throws -> FileDigest {
+        let digest: FileDigest
+        if let shared {
+            try await makeData(of: member, sharing: shared)
+            digest = shared.digest
+        } else {
+            try await makeData(of: member, from: snapshot, at: revision)
+            digest = try await digestOfDatabase()
+        }
         let packing =
             "(cd data && tar --create --use-compress-program='gzip -1' --sparse --owner=0 --group=0 -- *) && rm -r data"
         let answer = try await room.run(["sh", "-c", packing]) { try archive.descriptor.writeCompletely(Array($0)) }
         guard answer.exitCode == 0 else { throw BackupError.toolFailed("tar", why: answer.complaint) }
-        return (digest, blocks != nil)
+        return digest
     }
 }

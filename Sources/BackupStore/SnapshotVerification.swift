@@ -15,10 +15,11 @@ extension BackupStore {
         _ request: VerificationRequest
     ) async throws(BackupError) -> [SnapshotVerification] {
         let best = manifest.bestSnapshot
-        let needed = manifest.snapshots.reduce(1 << 30) { $0 + $1.file.plain.bytes + $1.file.stored.bytes }
-        let limit = try folder.freeBytes() >= needed ? Int.max : 1
+        let others = request.opensEverySnapshot ? manifest.snapshots.filter { $0 != best } : []
         // The copy of the best one stays, so it comes last.
-        let ordered = manifest.snapshots.filter { $0 != best } + manifest.snapshots.filter { $0 == best }
+        let ordered = others + manifest.snapshots.filter { $0 == best }
+        let needed = ordered.reduce(1 << 30) { $0 + $1.file.plain.bytes + $1.file.stored.bytes }
+        let limit = try folder.freeBytes() >= needed ? Int.max : 1
         let results = await ordered.concurrentMap(limit: limit) {
             snapshot -> Result<SnapshotVerification, BackupError> in
             do throws(BackupError) {

@@ -5,41 +5,28 @@ import Synchronization
 /// A restore reads its snapshot for the plan, the test and each member, and unpacking gigabytes takes longer than any of these. The copy
 /// has no name, so it disappears however the process ends.
 package final class UnpackedSnapshot: Sendable {
-    private struct State {
-        var wanted: StoredFile?
-        var copy: Task<CopiedFile, any Error>?
-    }
-
-    private let state = Mutex(State())
+    private let wanted = Mutex<StoredFile?>(nil)
+    private let shared = SharedResult<StoredFile, CopiedFile>()
 
     package init() {}
 
     /// The space that the copy takes already.
-    var bytes: Int64 { state.withLock { $0.copy == nil ? 0 : $0.wanted?.plain.bytes ?? 0 } }
+    var bytes: Int64 { shared.key?.plain.bytes ?? 0 }
 
     /// Keeps this file from its next unpacking on, in place of any other.
-    func keep(_ file: StoredFile?) { state.withLock { if $0.wanted != file { $0 = State(wanted: file) } } }
+    func keep(_ file: StoredFile?) {
+        wanted.withLock { wanted in
+            if wanted != file { shared.forget() }
+            wanted = file
+        }
+    }
 
     func copy(
         of file: StoredFile,
         unpack: @escaping @Sendable () async throws(BackupError) -> CopiedFile
     ) async throws(BackupError) -> CopiedFile {
-        let shared: Task<CopiedFile, any Error>? = state.withLock { state in
-            guard state.wanted == file else { return nil }
-            if state.copy == nil { state.copy = Task { try await unpack() } }
-            return state.copy
-        }
-        guard let shared else { return try await unpack() }
-        do {
-            return try await withTaskCancellationHandler {
-                try await shared.value
-            } onCancel: {
-                shared.cancel()
-            }
-        } catch {
-            state.withLock { if $0.copy == shared { $0.copy = nil } }
-            throw error as? BackupError ?? .cancelled(file.path)
-        }
+        guard wanted.withLock({ $0 == file }) else { return try await unpack() }
+        return try await shared.value(for: file, name: file.path, make: unpack)
     }
 }
 

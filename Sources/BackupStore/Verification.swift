@@ -10,6 +10,8 @@ package struct VerificationRequest: Sendable {
     package var tools: ToolPath
     /// Whether to prefer an etcd from `tools` to the cluster's own.
     package var prefersInstalledEtcd = false
+    /// False stops at level 1 for the snapshots that a restore does not use.
+    package var opensEverySnapshot = true
     /// A new id: names the scratch folder under `.staging`, which is removed afterwards.
     package var scratch: BackupID
     /// The timeout for each command, and for the start of etcd.

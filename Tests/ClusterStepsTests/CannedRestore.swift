@@ -131,7 +131,12 @@ struct CannedHistory: DatabaseHistory {
 struct CannedRestoreSource: RestoreSource {
     let cluster: ClusterID
 
-    func prove(_ id: BackupID, identity: String?, _ time: any TimeSource) async throws -> VerificationReport {
+    func prove(
+        _ id: BackupID,
+        everySnapshot: Bool,
+        identity: String?,
+        _ time: any TimeSource
+    ) async throws -> VerificationReport {
         VerificationReport(id: id, reached: 3, findings: [], notes: [], restore: nil)
     }
 

@@ -10,6 +10,8 @@ package struct ScratchEtcd {
     let tools: EtcdTools
 
     package static let endpoint = "unix://client:0"
+    static let snapshotFile = "snapshot.db"
+    static let databaseFile = "data/member/snap/db"
     private static let member = RestoredMember(
         name: "test",
         peerURL: "unix://peer:0",
@@ -39,11 +41,16 @@ package struct ScratchEtcd {
         as member: RestoredMember = member,
         with options: [String] = []
     ) async throws -> String? {
-        try await room.put(snapshot, as: "snapshot.db")
+        try await room.put(snapshot, as: Self.snapshotFile)
+        return try await restore(as: member, with: options)
+    }
+
+    /// The same for the room's `snapshotFile`, which it removes.
+    func restore(as member: RestoredMember, with options: [String] = []) async throws -> String? {
         let answer = try await room.run(
-            tools.restorer + ["snapshot", "restore", "snapshot.db", "--data-dir=data"] + member.flags + options
+            tools.restorer + ["snapshot", "restore", Self.snapshotFile, "--data-dir=data"] + member.flags + options
         )
-        try await room.require("rm snapshot.db")
+        try await room.require(#"rm "$1""#, [Self.snapshotFile])
         let isOurs = answer.wasCutOff || Self.troubles.contains { answer.errors.contains($0) }
         guard answer.exitCode == 0 || !isOurs else { throw BackupError.toolFailed(restorerName, why: answer.complaint) }
         return answer.exitCode == 0 ? nil : answer.complaint
@@ -55,14 +62,23 @@ package struct ScratchEtcd {
             "\(room.isIsolated ? "the cluster's " + (FilePath(path).lastComponent?.string ?? "") : path) \(tools.version)"
     }
 
-    /// Starts etcd on `data`, and returns its revision.
-    func start() async throws -> Int64 {
+    /// The snapshot of a new etcd; nil if this machine does not run one, which a restore with a whole snapshot does not need.
+    func emptySnapshot() async throws -> [UInt8]? {
+        do { _ = try await start(on: "empty") } catch is BackupError { return nil }
+        guard try await etcdctl(["snapshot", "save", "empty.db"]).exitCode == 0 else { return nil }
+        var bytes: [UInt8] = []
+        try await room.read("empty.db") { bytes += $0 }
+        return bytes
+    }
+
+    /// Starts etcd on a data directory, and returns its revision.
+    func start(on folder: String = "data") async throws -> Int64 {
         let listening = [
             "--listen-client-urls=\(Self.endpoint)", "--advertise-client-urls=\(Self.endpoint)",
             "--listen-peer-urls=\(Self.member.peerURL)",
         ]
         // The cluster's own quota may be above the default.
-        let storage = ["--data-dir=data", "--quota-backend-bytes=\(Int64(64) << 30)"]
+        let storage = ["--data-dir=\(folder)", "--quota-backend-bytes=\(Int64(64) << 30)"]
         try await room.start("etcd", tools.etcd + storage + listening + Self.member.flags)
         // On a very busy machine, etcd may never answer within a second.
         var timeout = 1

@@ -196,12 +196,14 @@ struct OpenRestore: Step {
         _ = try await changes.review()
         _ = try await etcdToTake(for: manifest, context.facts, outlook, context.target)?.keep(context)
         let health = await EtcdHealth.read(facts, except: context.target.without)
-        return try await Self.prove(manifest, identity: key, after: try await changes.revisions(by: health), context)
+        let revisions = try await changes.revisions(by: health)
+        return try await Self.prove(manifest, isRehearsal: rehearsal, identity: key, after: revisions, context)
     }
 
     /// Restores the backup in a scratch etcd, and chooses the revision at which all members will start.
     static func prove(
         _ manifest: Manifest,
+        isRehearsal: Bool = false,
         identity: String?,
         after revisions: RevisionsSinceBackup,
         _ context: StepContext
@@ -210,6 +212,8 @@ struct OpenRestore: Step {
         context.progress("restoring in a scratch etcd")
         let report = try await context.service((any RestoreSource).self).prove(
             manifest.id,
+            // A rehearsal has the time, and records its result for the whole backup.
+            everySnapshot: isRehearsal,
             identity: identity,
             context.time
         )

@@ -18,6 +18,7 @@ struct ProveBackup: RepeatableStep {
     func perform(_ context: StepContext) async throws -> StepNote {
         let report = try await context.service((any RestoreSource).self).prove(
             context.backupID,
+            everySnapshot: true,
             identity: nil,
             context.time
         )

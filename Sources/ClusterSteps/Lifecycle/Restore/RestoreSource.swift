@@ -39,7 +39,14 @@ extension RestoreOutlook {
 /// What a restore does with a backup on the admin machine.
 package protocol RestoreSource: Sendable {
     /// Restores the backup in a scratch etcd: level 3.
-    func prove(_ id: BackupID, identity: String?, _ time: any TimeSource) async throws -> VerificationReport
+    ///
+    /// Without `everySnapshot`, those that a restore does not use are only compared with their checksums.
+    func prove(
+        _ id: BackupID,
+        everySnapshot: Bool,
+        identity: String?,
+        _ time: any TimeSource
+    ) async throws -> VerificationReport
     /// Lets API servers with these versions and keys read the backup.
     ///
     /// If the versions and keys are the backup's own, this is level 4, and the result is stored beside the backup.
@@ -83,10 +90,13 @@ package struct RestoreWorkspace: RestoreSource {
 
     package func prove(
         _ id: BackupID,
+        everySnapshot: Bool,
         identity: String?,
         _ time: any TimeSource
     ) async throws -> VerificationReport {
-        try await store.verify(id, request(level: 3, identity: identity, time))
+        var request = request(level: 3, identity: identity, time)
+        request.opensEverySnapshot = everySnapshot
+        return try await store.verify(id, request)
     }
 
     package func read(

@@ -2,6 +2,7 @@ import ClusterModel
 import Foundation
 import RemoteShell
 import RunEngine
+import Synchronization
 import TestSupport
 import Testing
 
@@ -18,8 +19,13 @@ enum Fixtures {
 
     /// What a host in order answers: `planned/<fact>/` for the first host of its role, for its role, or for any, and else
     /// the fact's recorded case of a worker; what Kubernetes tells is made of the inventory.
-    static func planned(_ fact: String, about host: ClusterModel.Host, in cluster: Cluster) -> ProbeBatch.Answer {
-        let kubernetes = SimulatedKubernetes(cluster, time: TestTime())
+    static func planned(
+        _ fact: String,
+        about host: ClusterModel.Host,
+        in cluster: Cluster,
+        _ kubernetes: SimulatedKubernetes? = nil
+    ) -> ProbeBatch.Answer {
+        let kubernetes = kubernetes ?? SimulatedKubernetes(cluster, time: TestTime())
         if let told = kubernetes.planned(fact, about: host.name.text) {
             return ProbeBatch.Answer(exitCode: 0, output: Array(told.utf8))
         }
@@ -28,14 +34,21 @@ enum Fixtures {
         guard let bytes = names.lazy.compactMap({ bytes("planned/\(fact)/\($0)") }).first else {
             return answer(fact, "debian-12-worker")
         }
-        let text = String(decoding: bytes, as: UTF8.self)
-            .replacing("{host}", with: host.name.text)
-            .replacing("{address}", with: host.clusterAddress)
-            .replacing("{vip}", with: cluster.vip ?? "10.77.0.100")
-            .replacing("{dialled}", with: DialPlan(of: host, in: cluster).everythingOpen)
-            .replacing("{hex}", with: hex(of: host))
-            .replacing("{servers}", with: servers(of: cluster))
-            .replacing("{counters}", with: counters(of: cluster))
+        let placeholders: [String: () -> String] = [
+            "host": { host.name.text },
+            "address": { host.clusterAddress },
+            "vip": { cluster.vip ?? "10.77.0.100" },
+            "dialled": { DialPlan(of: host, in: cluster).everythingOpen },
+            "hex": { hex(of: host) },
+            "servers": { servers(of: cluster) },
+            "counters": { counters(of: cluster) },
+        ]
+        let parts = String(decoding: bytes, as: UTF8.self).parts(between: "{")
+        var text = parts.first ?? ""
+        for part in parts.dropFirst() {
+            let name = String(part.prefix { $0 != "}" })
+            text += placeholders[name].map { $0() + part.dropFirst(name.count + 1) } ?? "{" + part
+        }
         return ProbeBatch.Answer(exitCode: 0, output: Array(text.utf8))
     }
 
@@ -61,8 +74,14 @@ enum Fixtures {
         return names.sorted()
     }
 
+    /// Every simulated host reads the same hundred files.
+    private static let read = Mutex<[String: [UInt8]?]>([:])
+
     static func bytes(_ path: String) -> [UInt8]? {
-        (try? Data(contentsOf: folder.appending(path: path))).map { [UInt8]($0) }
+        if let known = read.withLock({ $0[path] }) { return known }
+        let bytes = (try? Data(contentsOf: folder.appending(path: path))).map { [UInt8]($0) }
+        read.withLock { $0[path] = .some(bytes) }
+        return bytes
     }
 
     /// What a fact's command printed in a case.

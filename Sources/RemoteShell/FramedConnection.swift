@@ -79,7 +79,7 @@ package struct FramedConnection: HostConnection {
         output: any ByteSink,
         limits: CommandLimits
     ) async throws(TransportError) -> (exitCode: Int, errorOutput: CapturedBytes) {
-        let command = plain.allowing(timeoutFactor(of: limits))
+        let command = plain.recalling(memory?.discovered ?? [:]).allowing(timeoutFactor(of: limits))
         let become = command.privilege == .root ? become : .no
         let labels = become == .no ? [] : CommandOrigin.labels + digests(of: command).map { "script=\($0)" }
         let frame = CommandFrame(nonce: makeNonce(), command: command, become: become, labels: labels)

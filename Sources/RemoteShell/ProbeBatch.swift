@@ -24,13 +24,15 @@ package struct ProbeBatch: Sendable {
         var arguments = [nonce] + probes.flatMap(\.arguments)
         discoveries = probes.flatMap(\.discoveries).uniqued
         for (index, discovery) in discoveries.enumerated() {
-            script += Self.lines(of: discovery, section: probes.count + index, after: arguments.count)
+            let section = probes.count + index
+            let report = #"q '\#(section) BEGIN'; printf %s "$\#(discovery.variable)"; q '\#(section) rc=0 END'"#
+            script += discovery.lines(after: arguments.count) + (discovery.isKept ? report : "") + "\n"
             arguments += [discovered[discovery] ?? ""] + discovery.command.arguments
         }
         var used = 1
         if !probes.isEmpty { script += "q '0 BEGIN'\n" }
         for (index, probe) in probes.enumerated() {
-            let own = Self.references(to: probe.arguments, after: used)
+            let own = probe.references(after: used)
             used += probe.arguments.count
             let next = index + 1 < probes.count ? " '\(index + 1) BEGIN'" : ""
             if index < names.count { script += "# fact \(names[index])\n" }
@@ -40,26 +42,6 @@ package struct ProbeBatch: Sendable {
         command = RemoteCommand(joined: script, arguments, as: privilege)
         self.nonce = nonce
         count = probes.count
-    }
-
-    private static func references(to arguments: [String], after others: Int) -> String {
-        arguments.indices.map { " \"${\(others + $0 + 1)}\"" }.joined()
-    }
-
-    /// The discovery's earlier result is the first argument after `others`, and its own values follow.
-    private static func lines(of discovery: Discovery, section: Int, after others: Int) -> String {
-        let name = discovery.variable
-        let report = #"q '\#(section) BEGIN'; printf %s "$\#(name)"; q '\#(section) rc=0 END'"#
-        return """
-            # discovery \(name)
-            discover() {
-            \(discovery.command.script)
-            }
-            \(name)=${\(others + 1)}
-            \(name)=$(discover\(references(to: discovery.command.arguments, after: others + 1)) </dev/null 2>/dev/null) || \(name)=
-            \(discovery.isKept ? report : "")
-
-            """
     }
 
     /// The results to keep for the session's next batch.

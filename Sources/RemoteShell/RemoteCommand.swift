@@ -44,6 +44,22 @@ package struct RemoteCommand: Sendable, Hashable {
         return command
     }
 
+    /// How a longer script names this command's values, if `others` come before them.
+    func references(after others: Int) -> String { arguments.indices.map { " \"${\(others + $0 + 1)}\"" }.joined() }
+
+    /// The command outside of a batch: it first checks whether the earlier results of its discoveries still hold.
+    package func recalling(_ discovered: [Discovery: String]) -> RemoteCommand {
+        var prelude = ""
+        var values: [String] = []
+        for discovery in discoveries {
+            guard let earlier = discovered[discovery], !earlier.isEmpty else { continue }
+            prelude += discovery.lines(after: values.count)
+            values += [earlier] + discovery.command.arguments
+        }
+        guard !values.isEmpty else { return self }
+        return RemoteCommand(joined: prelude + "shift \(values.count)\n" + script, values + arguments, as: privilege)
+    }
+
     /// The same command, in whose script each `timeout SECONDS` allows `factor` times as long.
     ///
     /// A script multiplies other timeouts by `${timeout_factor:-1}`. A shell function and a variable do that, so it reaches

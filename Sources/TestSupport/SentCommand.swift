@@ -63,7 +63,7 @@ enum SentCommand {
         case .survey: .survey
         case .claim(let epoch, _, _, _, _): .claim(epoch)
         case .release: .release
-        case .other(let command): command.script.hasPrefix("cat /etc/machine-id") ? .identity : .command(command.script)
+        case .other(let command): command.script == HostIdentityText.script ? .identity : .command(command.script)
         }
     }
 

@@ -47,6 +47,55 @@ struct DiscoveryShellTests {
         #expect(try await etcdName() == [.nothing: "old", .restart: "new"][change])
     }
 
+    @Test("a command outside of a batch gets an earlier result only if it still holds", arguments: [false, true])
+    func singleCommand(isRestarted: Bool) async throws {
+        defer { host.remove() }
+        try host.program("etcdctl", ":")
+        try host.program("systemctl", ":")
+        try startEtcd(named: "old", at: 100)
+        #expect(try await etcdName() == "old")
+        try startEtcd(named: "new", at: isRestarted ? 200 : 100)
+        let status = EtcdStatus(pki: host.root + "/etc/kubernetes/pki").command
+        let printed = try await host.run(status.recalling(memory.discovered)).text
+        #expect(printed.lines.contains(isRestarted ? "name new" : "name old"), "\(printed)")
+    }
+
+    enum Gateway: CaseIterable {
+        case healthy, absent, withoutLeader, alarmed, withoutQuorum, brokenEtcdctl, otherNetwork
+    }
+
+    @Test("etcd's gateway answers only for a healthy member whose etcdctl works", arguments: Gateway.allCases)
+    func gateway(_ gateway: Gateway) async throws {
+        defer { host.remove() }
+        let header = #"{"header":{"cluster_id":"1","member_id":"2"},"raftAppliedIndex":"3","version":"gateway""#
+        let status =
+            switch gateway {
+            case .withoutLeader: header + "}"
+            case .alarmed: header + #","leader":"2","errors":["alarm"]}"#
+            default: header + #","leader":"2"}"#
+            }
+        let members = gateway == .withoutQuorum ? "exit 28" : #"echo '{"members":[{"ID":"2"}]}'"#
+        let curl = "case $* in */maintenance/status) echo '\(status)' ;; *linearizable*/member/list) \(members) ;; esac"
+        try host.program("curl", gateway == .absent ? "exit 22" : curl)
+        let ofEtcdctl = #"[{"Endpoint":"","Status":{"header":{"cluster_id":1,"member_id":2},"version":"etcdctl"}}]"#
+        try host.program("etcdctl", gateway == .brokenEtcdctl ? "exit 126" : "echo '\(ofEtcdctl)'")
+        try host.program("systemctl", ":")
+        try startEtcd(named: "one", at: 100)
+        try host.write("/proc/4711/ns/net", "")
+        if gateway != .otherNetwork {
+            try FileManager.default.createSymbolicLink(atPath: host.root + "/proc/self", withDestinationPath: "4711")
+        }
+
+        let fact = EtcdStatus(pki: host.root + "/etc/kubernetes/pki")
+        let batch = ProbeBatch([fact.command])
+        let result = try await host.run(batch.command)
+        let answer = try #require(batch.answers(output: result.output, errorOutput: result.errorOutput)[0])
+        let value = try fact.parse(answer)
+        #expect(value.version == [.healthy: "gateway", .brokenEtcdctl: ""][gateway, default: "etcdctl"])
+        #expect(value.members.map(\.id) == (gateway == .healthy ? [2] : []))
+        #expect((value.couldNotLook == true) == (gateway == .brokenEtcdctl))
+    }
+
     private var version: RemoteCommand {
         RemoteCommand([Script.programVersion, "program_version kubelet"]).using(.versions)
     }

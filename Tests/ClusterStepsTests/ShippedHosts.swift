@@ -66,7 +66,7 @@ enum ShippedHosts {
         if script == Script.packFiles.description, arguments.allSatisfy({ $0.contains("keepalived") }) {
             return CommandResult(text: "")
         }
-        if script.has("files_of_layout)\n"), script.has("base64 -w 0") {
+        if script == Script.balancerFiles.description {
             return CommandResult(
                 text: FileTexts.packed(arguments[0] == "haproxy" ? [arguments[1]: BalancerFilesTests.haproxy] : [:])
             )

@@ -1,8 +1,10 @@
 # Looks at files in the shell itself, which starts no process.
 #
-#   print_file FILE [PREFIX]    prints a short text file. Not for numbers below /proc/sys, which must be read in one piece
+#   print_file FILE [PREFIX]    prints a short text file. Of a number below /proc/sys, dash gets only the first digit
 #   is_elf FILE                 whether it is a binary
 #   find_program NAME           sets `program_file` to where PATH has it
+#   resolve_path PATH           sets `resolved_path` as `readlink -f` prints it, which runs only if the path needs it
+#   has_word FILE WORD          whether a short text file has that word between blanks
 # shellcheck disable=SC2034 # sets variables for the scripts that include it
 print_file() {
     [ -r "$1" ] && [ ! -d "$1" ] || return 1
@@ -20,5 +22,21 @@ find_program() {
         [ ! -f "$program_file" ] || [ ! -x "$program_file" ] || return 0
         program_folders=${program_folders#*:}
     done
+    return 1
+}
+resolve_path() {
+    resolved_path=$1
+    case $1/ in [!/]* | *//* | */./* | */../*) resolved_path=$(readlink -f -- "$1"); return ;; esac
+    path_part=$1
+    while [ -n "$path_part" ]; do
+        if [ -L "$path_part" ] || [ ! -e "$path_part" ]; then resolved_path=$(readlink -f -- "$1"); return; fi
+        path_part=${path_part%/*}
+    done
+}
+has_word() {
+    [ -r "$1" ] || return 1
+    while read -r file_line || [ -n "$file_line" ]; do
+        case " $file_line " in *[[:space:]]"$2"[[:space:]]*) return 0 ;; esac
+    done <"$1"
     return 1
 }

@@ -4,9 +4,13 @@
 #   pick TEXT PREFIX            sets `picked` to the rest of the last line that begins with PREFIX, or to nothing
 #   print_lines TEXT PREFIX     prints the rest of each line that begins with PREFIX
 #   prefixed PREFIX LINE…       prints each line behind PREFIX
+#   once_each LINE…             prints each line that is new
+#   with_input TEXT COMMAND…    pipes the text into the command. In `$(…)`, `exec` before the command saves a process
+#   unquote TEXT                sets `unquoted` to the text without quotes and control characters
 # shellcheck disable=SC2034 # sets variables for the scripts that include it
 eol='
 '
+tab='	'
 with_lines() {
     lines_text=$1
     shift
@@ -41,4 +45,31 @@ prefixed() {
     pick_prefix=$1
     shift
     for pick_line; do printf '%s%s\n' "$pick_prefix" "$pick_line"; done
+}
+once_each() {
+    lines_printed=$eol
+    for pick_line; do
+        case $lines_printed in *"$eol$pick_line$eol"*) continue ;; esac
+        lines_printed=$lines_printed$pick_line$eol
+        printf '%s\n' "$pick_line"
+    done
+}
+# In dash a here-document is a pipe that costs no process; in bash it may be a file.
+with_input() {
+    input_text=$1
+    shift
+    if [ -n "${BASH_VERSION-}" ]; then
+        printf '%s\n' "$input_text" | "$@"
+    else
+        "$@" <<TEXT
+$input_text
+TEXT
+    fi
+}
+unquote() {
+    unquoted=$1
+    while :; do
+        case $unquoted in *[\"\'[:cntrl:]]*) ;; *) return 0 ;; esac
+        unquoted=${unquoted%%[\"\'[:cntrl:]]*}${unquoted#*[\"\'[:cntrl:]]}
+    done
 }

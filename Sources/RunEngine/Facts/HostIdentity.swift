@@ -16,8 +16,9 @@ package struct HostIdentity: Fact {
     package var command: RemoteCommand {
         RemoteCommand(
             """
-            cat /etc/machine-id 2>/dev/null || echo none
-            cat /proc/sys/kernel/random/boot_id
+            machine=; read -r machine 2>/dev/null </etc/machine-id
+            read -r boot </proc/sys/kernel/random/boot_id || exit
+            printf '%s\\n' "${machine:-none}" "$boot"
             uname -n
             """,
             as: .login

@@ -16,8 +16,19 @@ struct ServiceProbe: ChangingFact {
         script: StaticString = Script.serviceProbe,
         after own: [String] = []
     ) {
-        let address = [service?.host ?? "", service.map { "\($0.port)" } ?? ""]
-        command = RemoteCommand(script, own + address + dnsPods.map { "\($0.host)/\($0.port)" })
+        command = RemoteCommand(script, own + Self.arguments(service, dnsPods))
+    }
+
+    /// With the kubelet's `dns`, as `node.health` has it, the probe needs no root, and so leaves no line in sudo's log.
+    init(_ service: EssentialServices.Address?, dnsPods: [EssentialServices.Address], dns: String) {
+        command = RemoteCommand(Script.serviceProbeOf, [dns] + Self.arguments(service, dnsPods), as: .login)
+    }
+
+    private static func arguments(
+        _ service: EssentialServices.Address?,
+        _ dnsPods: [EssentialServices.Address]
+    ) -> [String] {
+        [service?.host ?? "", service.map { "\($0.port)" } ?? ""] + dnsPods.map { "\($0.host)/\($0.port)" }
     }
 
     static let serverFailure = 2
@@ -41,6 +52,12 @@ struct ServiceProbe: ChangingFact {
         var answerCode: Int?
         /// Nil if no DNS pod was queried at its own address.
         var podAnswers: [PodAnswer]?
+
+        /// Whether everything that was asked has answered, even if with an error.
+        var isAnswered: Bool {
+            let hasDNS = nameServer == nil || answerCode != nil
+            return reachesService != false && hasDNS && (podAnswers ?? []).allSatisfy { $0.code != nil }
+        }
 
         var dnsProblem: String? {
             guard let nameServer, answerCode != 0 else { return nil }

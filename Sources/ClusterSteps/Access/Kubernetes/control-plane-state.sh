@@ -2,6 +2,7 @@
 #
 # All requests run in parallel, so a hanging API server costs 5 s instead of 15 s.
 # shellcheck disable=SC2086 # lists are split into words on purpose
+# shellcheck disable=SC2154 # the libraries set `picked` and `unquoted`
 . Access/Kubernetes/kubectl.sh
 . Access/Kubernetes/control-plane-processes.sh
 . Access/Kubernetes/manifest-copy.sh
@@ -9,12 +10,14 @@
 . Access/Kubernetes/api-endpoint.sh
 
 through=$1
+read_images "$kubernetes"/manifests/*.yaml
 for part in kube-apiserver kube-controller-manager kube-scheduler etcd; do
-    image=$(sed -n "/^ *-* *image: *[\"']*\([^\"' ]*\).*/{s//\1/p;q;}" "$kubernetes/manifests/$part.yaml" 2>/dev/null)
-    [ -z "$image" ] || printf 'image\t%s\t%s\n' "$part" "$image"
+    image_of "$kubernetes/manifests/$part.yaml"
+    [ -z "$unquoted" ] || printf 'image\t%s\t%s\n' "$part" "$unquoted"
 done
 manifests "$kubernetes/manifests"
-data=$(manifest_flag "$kubernetes/manifests/etcd.yaml" data-dir)
+read_flags "$kubernetes/manifests/etcd.yaml"
+pick "$flags_of_pod" --data-dir=; data=$picked
 read -r up rest </proc/uptime; up=${up%.*}; ticks=$(getconf CLK_TCK)
 for d in /proc/[0-9]*; do
     is_component "$d" || is_etcd_of "$data" "$d" || continue

@@ -1,4 +1,5 @@
 # Read-only: the fact `kubernetes.services`, parsed by EssentialServices.
+# shellcheck disable=SC2154 # lines.sh sets `tab`
 . Access/Kubernetes/webhook-list.sh
 
 # WORD PATH SELECTOR: a line for each slice, with `+NODE` for a ready endpoint and `-NODE` for any other. With the word `dns`, also
@@ -39,14 +40,26 @@ service default kubernetes || exit
 slices dns namespaces/kube-system/endpointslices k8s-app=kube-dns || exit
 users=$(list_webhooks && aggregated_apis) || exit
 printf '%s\n' "$users"
-wanted=$(printf '%s\n' "$users" | awk -F '\t' '$1 == "webhook" || $1 == "api" { print $4 "/" $5 }' | sort -u)
+# ROW…: sets `wanted` to the Services of webhooks and APIs, as NAMESPACE/NAME, and `names` to their names, each behind a comma.
+note_services() {
+    wanted=; names=
+    for row; do
+        case $row in "webhook$tab"* | "api$tab"*) row=${row#*"$tab"*"$tab"*"$tab"} ;; *) continue ;; esac
+        name=${row#*"$tab"}
+        one=${row%%"$tab"*}/${name%%"$tab"*}
+        case "$wanted " in *" $one "*) continue ;; esac
+        wanted="$wanted $one"
+        names=$names,${one#*/}
+    done
+}
+with_lines "$users" note_services
 if [ -n "$wanted" ]; then
-    names=$(printf '%s\n' "$wanted" | sed 's|.*/||' | paste -s -d , -)
-    found=$(slices endpoints endpointslices "kubernetes.io/service-name+in+($names)") || exit
+    found=$(slices endpoints endpointslices "kubernetes.io/service-name+in+(${names#,})") || exit
     printf '%s\n' "$found"
     # A Service of the type ExternalName works without endpoints.
     for one in $wanted; do
-        printf '%s\n' "$found" | tr '\t' / | grep -qF "endpoints/$one/" || service "${one%/*}" "${one#*/}" || exit
+        case $found in *"endpoints$tab${one%/*}$tab${one#*/}$tab"*) continue ;; esac
+        service "${one%/*}" "${one#*/}" || exit
     done
 fi
 echo end

@@ -2,11 +2,13 @@
 #
 # Defines `kube_vip_setting NAME DEFAULT`. A kube-vip without `cp_enable` announces only Services.
 # shellcheck disable=SC2154 # the including script sets `kubernetes`
+. Basics/lines.sh
 kube_vip_setting() { sed -n "/name: *$1\$/{n;s/^ *value: *//p;}" "$kube_vip" | tr -d "\"'" | grep . || echo "$2"; }
+# MANIFEST…
 find_kube_vip() {
-    for kube_vip in "$kubernetes"/manifests/*; do
-        grep -qs 'image:.*kube-vip' "$kube_vip" && [ "$(kube_vip_setting cp_enable false)" = true ] && return
+    for kube_vip; do
+        [ "$(kube_vip_setting cp_enable false)" != true ] || return 0
     done
     kube_vip=
 }
-find_kube_vip
+with_lines "$(grep -ls 'image:.*kube-vip' "$kubernetes"/manifests/*)" find_kube_vip

@@ -35,8 +35,10 @@ find_kubelet_sources() {
 }
 
 # In a unit, ExecStartPre and similar lines have the flags of other commands. The function replaces its subshell.
+# If `names_files` is set, the name of each file comes first, behind `#`.
 kubelet_lines() {
-    exec awk '
+    exec awk -v names="${names_files-}" '
+        FNR == 1 && names { print "#" FILENAME }
         FNR == 1 { isUnit = FILENAME ~ /[.]service($|[.]d\/)/; isGoingOn = 0 }
         /^[ \t]*[#;]/ { next }
         !isUnit || isGoingOn || /^[ \t]*(ExecStart|Environment)[ \t]*=/ { print; isGoingOn = /\\$/ }' "$@" </dev/null

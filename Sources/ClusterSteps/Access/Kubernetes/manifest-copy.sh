@@ -2,18 +2,26 @@
 #
 # For etcd, PROGRAM includes the data directory, so that a separate etcd for events does not count as a copy.
 manifests() {
-    for f in "$1"/*; do
-        [ -f "$f" ] && [ -r "$f" ] && awk -v file="${f##*/}" '
-            { sub(/\r$/, ""); gsub(/["\047]/, "") }
-            /^ *(#|$)/ { next }
-            /^[^ ]/ { inside = /^metadata:/; deep = 0 }
-            /^kind: *Pod *$/ { known = 1 }
-            inside && match($0, /^ +/) {
-                if (!deep) deep = RLENGTH
-                if (RLENGTH == deep && $1 == "name:") pod = $2
-            }
-            program == "" && /^ *- *(kube-apiserver|kube-controller-manager|kube-scheduler|etcd) *$/ { program = $NF }
-            program == "etcd" && sub(/^ *- *--data-dir=/, "") { program = program " " $0 }
-            END { if (known && pod != "") printf "manifest\t%s\t%s\t%s\n", file, pod, program }' "$f"
+    manifest_folder=$1
+    set --
+    for f in "$manifest_folder"/*; do
+        if [ -f "$f" ] && [ -r "$f" ]; then set -- "$@" "$f"; fi
     done
+    [ $# = 0 ] || awk '
+        function finish() {
+            if (known && pod != "") printf "manifest\t%s\t%s\t%s\n", file, pod, program
+            known = inside = 0; pod = program = ""
+        }
+        FNR == 1 { finish(); file = FILENAME; sub(/.*\//, "", file) }
+        { sub(/\r$/, ""); gsub(/["\047]/, "") }
+        /^ *(#|$)/ { next }
+        /^[^ ]/ { inside = /^metadata:/; deep = 0 }
+        /^kind: *Pod *$/ { known = 1 }
+        inside && match($0, /^ +/) {
+            if (!deep) deep = RLENGTH
+            if (RLENGTH == deep && $1 == "name:") pod = $2
+        }
+        program == "" && /^ *- *(kube-apiserver|kube-controller-manager|kube-scheduler|etcd) *$/ { program = $NF }
+        program == "etcd" && sub(/^ *- *--data-dir=/, "") { program = program " " $0 }
+        END { finish() }' "$@"
 }

@@ -1,8 +1,9 @@
 # Reads the flags of a static pod's manifest, however they are quoted. All scripts use these functions.
 #
 #   manifest_flags MANIFEST        prints all of them, as `--NAME=VALUE`
-#   read_flags MANIFEST            sets `flags_of_pod` to these lines
+#   read_flags MANIFEST…           sets `flags_of_pod` to these lines
 #   manifest_flag MANIFEST NAME    prints the value that counts: the last one
+#   read_images MANIFEST…          lets `image_of MANIFEST` set `unquoted` to the first image of one of them, or to nothing
 #   api_server_flag NAME           the same, of this master's API server
 #   api_server_etcd                prints the API server's etcd servers, each with a comma behind it
 # shellcheck disable=SC2154 # the including script sets `kubernetes`
@@ -20,13 +21,20 @@ read_flags() {
         s/[\"']//g
         /^--[a-z0-9-]+=/p
         /^-/!{ H; x; s/^(--[a-z0-9-]+)\n/\1=/p; x; }
-        h" "$1" 2>/dev/null)
+        h" "$@" 2>/dev/null)
 }
 manifest_flags() { read_flags "$1" && print_lines "$flags_of_pod" ''; }
 manifest_flag() {
     read_flags "$1" || :
     pick "$flags_of_pod" "--$2="
     [ -z "$picked" ] || printf '%s\n' "$picked"
+}
+read_images() { images_of_pods=$(grep -asH -m 1 '^ *-* *image:' "$@"); }
+image_of() {
+    pick "$images_of_pods" "$1:"
+    unquote "${picked#*image:}"
+    unquoted=${unquoted#"${unquoted%%[! ]*}"}
+    unquoted=${unquoted%% *}
 }
 api_server_flag() { manifest_flag "$kubernetes/manifests/kube-apiserver.yaml" "$1"; }
 # This flag is a list, which grows each time that it is given.

@@ -1,4 +1,5 @@
-# Defines `quick_get PATH`, which prints what the API server answers, for a fifth of the processor time that kubectl takes.
+# Defines `quick_get PATH [exec]`, which prints what the API server answers, for a fifth of the processor time that kubectl takes.
+# With `exec`, it replaces its subshell.
 #
 # The function supports only a kubeconfig as kubeadm writes it: one cluster, one user, and embedded certificates. It fails for any other,
 # and leaves it to kubectl to explain a failed request. Exit code 28 means a timeout.
@@ -20,30 +21,28 @@ read_kubeconfig() {
     done <"$conf"
     [ -n "$is_plain" ] && [ "$embedded_count" = 3 ]
 }
-# TEXT COMMAND…: pipes the text into the command. In dash a here-document is a pipe that costs no process; in bash it may be a file.
-with_input() {
-    input_text=$1
-    shift
-    if [ -n "${BASH_VERSION-}" ]; then
-        printf '%s\n' "$input_text" | "$@"
-    else
-        "$@" <<TEXT
-$input_text
-TEXT
-    fi
+# BASE64: adds it to `encoded`, and `|||` behind it. Line feeds take the place of its padding, at which a decoder may stop.
+add_encoded() {
+    case $1 in *==) set -- "${1%==}oK" ;; *=) set -- "${1%=}K" ;; esac
+    encoded=$encoded${1}fHx8
 }
-if command -v curl >/dev/null 2>&1 && [ -r "$conf" ] && read_kubeconfig; then
-    authority=$(with_input "$authority" exec base64 -d 2>/dev/null)
-    client_certificate=$(with_input "$client_certificate" exec base64 -d 2>/dev/null)
-    client_key=$(with_input "$client_key" exec base64 -d 2>/dev/null)
-else
-    client_key=
-fi
+decode_kubeconfig() {
+    encoded=
+    for content in "$authority" "$client_certificate" "$client_key"; do add_encoded "$content"; done
+    decoded=$(with_input "$encoded" exec base64 -d 2>/dev/null) || return 1
+    authority=${decoded%%'|||'*}
+    decoded=${decoded#*'|||'}
+    client_certificate=${decoded%%'|||'*}
+    decoded=${decoded#*'|||'}
+    client_key=${decoded%%'|||'*}
+}
+command -v curl >/dev/null 2>&1 && [ -r "$conf" ] && read_kubeconfig && decode_kubeconfig || client_key=
 
-quick_get() { [ -n "$client_key" ] && [ -z "$named" ] && with_input "$client_key" get_with_key "$1"; }
-get_with_key() { with_input "$client_certificate" get_with_certificate "$1" 4<&0; }
+quick_get() { [ -n "$client_key" ] && [ -z "$named" ] && with_input "$client_key" get_with_key "$@"; }
+get_with_key() { with_input "$client_certificate" get_with_certificate "$@" 4<&0; }
 get_with_certificate() {
     # The API server indents its JSON for a client that calls itself curl.
-    with_input "$authority" curl -q --silent --fail --location --max-redirs 0 --globoff --max-time "$((limit * ${timeout_factor:-1}))" \
-        --user-agent rollbook --capath /dev/null --cacert /dev/stdin --cert /dev/fd/3 --key /dev/fd/4 "$server$1" 3<&0
+    with_input "$authority" ${2:+exec} curl -q --silent --fail --location --max-redirs 0 --globoff --user-agent rollbook \
+        --max-time "$((limit * ${timeout_factor:-1}))" --capath /dev/null --cacert /dev/stdin --cert /dev/fd/3 --key /dev/fd/4 \
+        "$server$1" 3<&0
 }

@@ -2,6 +2,7 @@
 #
 # kubeadm's packages no longer bring crictl. CRI-O and cri-dockerd have no other client, so plans refuse them without it.
 # Defines `runtime_answers`, `list_images`, `pull_image IMAGE`, `mount_image IMAGE FOLDER`, `unmount_image FOLDER` and `stop_pods`.
+. Basics/lines.sh
 has_crictl() { command -v crictl >/dev/null 2>&1; }
 pods_ctr() { ctr --namespace k8s.io "$@"; }
 
@@ -31,30 +32,43 @@ pull_image() {
     fi
 }
 
-# ctr knows no default registry and no default tag.
-full_image_name() (
-    name=$1
-    case ${name%%/*} in
-    "$name") name=docker.io/library/$name ;;
+# Prints the name, and sets `full_name` to it. ctr knows no default registry and no default tag.
+full_image_name() {
+    full_name=$1
+    case ${full_name%%/*} in
+    "$full_name") full_name=docker.io/library/$full_name ;;
     *.* | *:* | localhost) ;;
-    *) name=docker.io/$name ;;
+    *) full_name=docker.io/$full_name ;;
     esac
-    case ${name##*/} in *:*) ;; *) name=$name:latest ;; esac
-    printf '%s\n' "$name"
-)
+    case ${full_name##*/} in *:*) ;; *) full_name=$full_name:latest ;; esac
+    printf '%s\n' "$full_name"
+}
 
 containerd_setting() { sed -n "s/^ *$1 = [\"']\([^\"':]\{1,\}\).*/\1/p" | head -n 1; }
-# FILE: the lines of the daemon's `cmdline` or `environ`.
-of_daemon() {
-    { tr '\0' '\n' <"/proc/$(systemctl show --property=MainPID --value containerd | grep . || echo 0)/$1"; } 2>/dev/null
+# FILE: sets `of_daemon` to the lines of the daemon's `cmdline` or `environ`.
+read_daemon() {
+    of_daemon=$(systemctl show --property=MainPID --value containerd 2>/dev/null) || :
+    of_daemon=$(tr '\0' '\n' 2>/dev/null <"/proc/${of_daemon:-0}/$1") || :
+}
+# WORD…: sets `file` to the value of the last `--config`.
+find_config_flag() {
+    file=
+    while [ $# != 0 ]; do
+        case $1 in
+        -c | -config | --config) file=${2-} ;;
+        -c=* | -config=* | --config=*) file=${1#*=} ;;
+        esac
+        shift
+    done
 }
 # The unit may name another file than the default one.
 containerd_configuration() (
-    file=$(of_daemon cmdline | sed -En '/^(-c|--?config)$/{n;p;}; s/^(-c|--?config)=//p' | tail -n 1)
+    read_daemon cmdline
+    with_lines "$of_daemon" find_config_flag
     containerd ${file:+"--config=$file"} config dump 2>/dev/null
 )
 # These two read `configured`, the output of `containerd_configuration`.
-has_inline_registries() { printf '%s\n' "$configured" | grep -Eq 'registry\.(mirrors|configs)\.'; }
+has_inline_registries() { case $configured in *registry.mirrors.* | *registry.configs.*) ;; *) return 1 ;; esac; }
 registries_folder() {
     printf '%s\n' "$configured" | sed -n '/cri.*\.registry\]/,/config_path/p' | containerd_setting config_path | grep . && return
     # From 2.2 on, containerd has this default, but sets it only when it starts (containerd#12617).
@@ -63,11 +77,16 @@ registries_folder() {
 }
 # ctr downloads in its own process, so it needs the proxy that the daemon was given.
 use_proxy_of_daemon() {
-    while IFS= read -r variable; do
-        [ -z "$variable" ] || export "${variable?}"
-    done <<PROXIES
-$(of_daemon environ | grep -iE '^(https?|no)_proxy=')
-PROXIES
+    read_daemon environ
+    with_lines "$of_daemon" export_proxies
+}
+export_proxies() {
+    for variable; do
+        case ${variable%%=*} in
+        [Hh][Tt][Tt][Pp]_[Pp][Rr][Oo][Xx][Yy] | [Hh][Tt][Tt][Pp][Ss]_[Pp][Rr][Oo][Xx][Yy] | [Nn][Oo]_[Pp][Rr][Oo][Xx][Yy])
+            export "${variable?}" ;;
+        esac
+    done
 }
 
 # Mounts read-only. This works only with containerd, because CRI has no such call.

@@ -1,4 +1,5 @@
 # Read-only: the fact `node.layout`, parsed by NodeLayout. $1 kubeadm's folder, $2 the folder of certificates.
+# shellcheck disable=SC2154 # the libraries set `picked` and `unquoted`
 . Basics/time-limit.sh
 kubernetes=$1
 pki=$2
@@ -9,22 +10,37 @@ pki=$2
 . Access/Packages/plain-binaries.sh
 
 existing() { for path; do [ ! -e "$path" ] || echo "$path"; done; }
-# A run that has stopped a static pod keeps its manifest in another folder.
-manifest_of() { existing "$kubernetes/manifests/$1.yaml" "/var/lib/rollbook-host/parked/$1.yaml" | head -n 1; }
-server_of() { sed -n 's/^ *server: *//p' "$kubernetes/$1" 2>/dev/null | tr -d "\"'\r" | head -n 1; }
+# NAME: sets `manifest`. A run that has stopped a static pod keeps its manifest in another folder.
+find_manifest() {
+    for manifest in "$kubernetes/manifests/$1.yaml" "/var/lib/rollbook-host/parked/$1.yaml"; do
+        [ ! -e "$manifest" ] || return 0
+    done
+    return 1
+}
+# KUBECONFIG: sets `unquoted`.
+read_server() { unquote "$(sed -n '/^ *server: */{s///p;q;}' "$kubernetes/$1" 2>/dev/null)"; }
+# FLAG…
+print_storage_flags() {
+    for flag; do
+        case $flag in --etcd-servers=* | --etcd-servers-overrides=* | --encryption-provider-config=*) printf '%s\n' "$flag" ;; esac
+    done
+}
 has_unit() { [ "$(limited 10 systemctl show --value -p LoadState "$1.service" 2>/dev/null)" = loaded ]; }
 
-api_server=$(manifest_of kube-apiserver)
 echo '[static-pods]'
-[ -z "$api_server" ] || echo kube-apiserver
-[ -z "$(manifest_of etcd)" ] || echo etcd
+for pod in kube-apiserver etcd; do ! find_manifest "$pod" || echo "$pod"; done
 echo '[units]'
-for unit in etcd kube-apiserver; do ! has_unit "$unit" || echo "$unit"; done
+etcd=
+if has_unit etcd; then
+    echo etcd
+    pick "$(limited 10 systemctl show --value -p ExecStart etcd.service 2>/dev/null)" '{ path='
+    etcd=${picked%% *}
+fi
+! has_unit kube-apiserver || echo kube-apiserver
 echo '[etcd-container]'
-etcd=$(limited 10 systemctl show --value -p ExecStart etcd.service 2>/dev/null | sed -n 's/^{ path=\([^ ]*\) .*/\1/p' | tail -n 1)
 [ -z "$etcd" ] || { [ "${etcd##*/}" = etcd ] && [ "$(head -c 2 -- "$etcd")" != '#!' ]; } || echo "$etcd"
 echo '[api-server]'
-[ -z "$api_server" ] || manifest_flags "$api_server" | grep -E '^--(etcd-servers|etcd-servers-overrides|encryption-provider-config)='
+find_manifest kube-apiserver && read_flags "$manifest" && with_lines "$flags_of_pod" print_storage_flags
 echo '[ca]'
 existing "$pki/ca.crt" "$pki/ca.key"
 
@@ -37,11 +53,13 @@ kubelet_sources
 echo '[kubelet-configuration]'
 kubelet_files
 echo '[kubelet-server]'
-server_of kubelet.conf
+read_server kubelet.conf
+echo "$unquoted"
 echo '[packages]'
 for package in kubelet containerd containerd.io; do ! is_known "$package" || echo "$package"; done
 
-endpoint=$(server_of admin.conf)
+read_server admin.conf
+endpoint=$unquoted
 echo '[endpoint]'
 echo "$endpoint"
 echo '[endpoint-addresses]'

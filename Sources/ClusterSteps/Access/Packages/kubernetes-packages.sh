@@ -8,7 +8,10 @@
 
 echo '[manager]'; echo "$pm"
 echo '[packages]'; for n in "$@"; do
-    v=$(installed "$n"); [ -z "$v" ] || echo "$n $v $(is_held "$n" && echo held || echo free) $(binary_path "$n")"
+    v=$(installed "$n")
+    [ -n "$v" ] || continue
+    if is_held "$n"; then hold=held; else hold=free; fi
+    echo "$n $v $hold ${plain_kubelet:+$(binary_path "$n")}"
 done
 echo '[kubeadm]'; program_version kubeadm
 echo '[kubelet]'

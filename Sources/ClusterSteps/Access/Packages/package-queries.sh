@@ -2,6 +2,7 @@
 # `is_known NAME`, `is_at NAME VERSION` and `is_held NAME`. For dnf: `is_dnf5`, and `all`, the option that lifts excludes.
 # With `--cacheonly`, dnf needs the option `lenient`: else one repository without a cache hides what all others have.
 # shellcheck disable=SC2034 # the including script uses `all` and `lenient`
+. Basics/lines.sh
 pm=; for p in apt-get dnf zypper; do if command -v "$p" >/dev/null 2>&1; then pm=$p; break; fi; done
 is_dnf5() { case $(readlink -f "$(command -v dnf)") in */dnf5) ;; *) return 1 ;; esac; }
 all=--disableexcludes=all
@@ -16,7 +17,7 @@ dnf_versions() (
 )
 installed() {
     case $pm in
-    apt-get) dpkg-query -W -f '${db:Status-Status} ${Version}\n' "$1" 2>/dev/null | sed -n 's/^installed //p' ;;
+    apt-get) print_lines "$(dpkg-query -W -f '${db:Status-Status} ${Version}\n' "$1" 2>/dev/null)" 'installed ' ;;
     *) rpm -q --qf '%{VERSION}-%{RELEASE}\n' "$1" 2>/dev/null | grep '^[0-9]' ;;
     esac
 }

@@ -1,6 +1,6 @@
 # Read-only: the fact `host.certificates`, parsed by HostCertificates.
 # shellcheck disable=SC2086,SC3013 # lists are split into words on purpose; dash has -ef
-# shellcheck disable=SC2154 # the libraries set `eol`, `picked` and `public_blocks`
+# shellcheck disable=SC2154 # the libraries set `eol`, `tab`, `picked` and `public_blocks`
 . Access/Kubernetes/manifest-flags.sh
 . Basics/file-reading.sh
 . Components/Certificates/public-blocks.sh
@@ -14,23 +14,33 @@ pick "$api_flags" --tls-cert-file=; apiserver=$picked
 pick "$api_flags" --secure-port=; port=$picked
 pick "$etcd_flags" --cert-file=; server=$picked
 pick "$etcd_flags" --peer-cert-file=; peer=$picked
-echo '[openssl]'; command -v openssl
 now=$(date +%s)
 { IFS=. read -r uptime _ </proc/uptime; } 2>/dev/null
-echo '[now]'; echo "$now"
 
-# The certificates that flags name, and those of an etcd that is a systemd unit.
-flags='(tls-|peer-|proxy-client-)?cert-file|(peer-)?trusted-ca-file|(requestheader-)?client-ca-file|etcd-c(a|ert)file'
-named=$(
-    {
-        for manifest in "$etc"/manifests/kube-[acs]*.yaml; do
-            if [ "${manifest##*/}" = kube-apiserver.yaml ]; then printf '%s\n' "$api_flags"; else manifest_flags "$manifest"; fi
-        done
-        printf '%s\n' "$etcd_flags"
-        unit=$(systemctl show etcd -p MainPID --value 2>/dev/null)
-        [ "${unit:-0}" = 0 ] || cat "/proc/$unit/cmdline" "/proc/$unit/environ" 2>/dev/null | tr '\0' '\n'
-    } | sed -En "s/^(--($flags|kubelet-client-certificate)|ETCD_(PEER_)?(CERT|TRUSTED_CA)_FILE)=//p"
-)
+# SETTING…: adds the certificates that they name to `named`.
+add_named() {
+    for setting; do
+        case ${setting%%=*} in
+        --cert-file | --tls-cert-file | --peer-cert-file | --proxy-client-cert-file | --trusted-ca-file | --peer-trusted-ca-file) ;;
+        --client-ca-file | --requestheader-client-ca-file | --etcd-cafile | --etcd-certfile | --kubelet-client-certificate) ;;
+        ETCD_CERT_FILE | ETCD_PEER_CERT_FILE | ETCD_TRUSTED_CA_FILE | ETCD_PEER_TRUSTED_CA_FILE) ;;
+        *) continue ;;
+        esac
+        named=$named${setting#*=}$eol
+    done
+}
+named=
+set --
+for manifest in "$etc"/manifests/kube-[acs]*.yaml; do
+    [ "${manifest##*/}" = kube-apiserver.yaml ] || [ ! -r "$manifest" ] || set -- "$@" "$manifest"
+done
+flags_of_pod=
+[ $# = 0 ] || read_flags "$@"
+unit=$(systemctl show etcd -p MainPID --value 2>/dev/null)
+of_unit=
+[ "${unit:-0}" = 0 ] || of_unit=$(cat "/proc/$unit/cmdline" "/proc/$unit/environ" 2>/dev/null | tr '\0' '\n')
+with_lines "$api_flags$eol$flags_of_pod$eol$etcd_flags$eol$of_unit" add_named
+
 # FILE: whether kubeadm makes it, or a configuration names it.
 is_in_use() {
     case ${1#"$pki"/} in
@@ -44,76 +54,74 @@ is_listed() {
     for other in $listed; do [ ! "$1" -ef "$other" ] || return 0; done
     return 1
 }
-# Prints `file PATH` or `leftover PATH` for each file with certificates.
+# PLACE FILE. awk would stop at a folder, and wait at a pipe.
+list_file() {
+    printf '%s %s\n' "$1" "$2"
+    [ ! -f "$2" ] || printf 'read %s\n' "$2"
+}
 list_files() {
     listed=
     for file in "$pki"/*.crt "$pki"/etcd/*.crt "$current"; do
         [ -e "$file" ] || continue
         listed="$listed $file"
-        if [ "$file" = "$current" ] || is_in_use "$file"; then echo "file $file"; else echo "leftover $file"; fi
+        if [ "$file" = "$current" ] || is_in_use "$file"; then list_file file "$file"; else list_file leftover "$file"; fi
     done
     for file in $named; do
-        if [ -e "$file" ] && ! is_listed "$file"; then listed="$listed $file"; echo "file $file"; fi
+        if [ -e "$file" ] && ! is_listed "$file"; then listed="$listed $file"; list_file file "$file"; fi
     done
+}
+list_files_of_proxies() {
     [ -d /etc/haproxy ] || [ -d /etc/nginx ] || return 0
-    grep -Rhsv '^[[:space:]]*#' /etc/haproxy /etc/nginx --include='*.cfg' --include='*.conf' |
-        grep -oE '(^|[[:space:]])(crt|ssl_certificate)[[:space:]]+/[^[:space:];]+' | sort -u | while read -r _ place; do
-        grep -Rls 'BEGIN CERTIFICATE' "$place" | sed 's/^/file /'
+    naming='(^|[[:space:]])(crt|ssl_certificate)[[:space:]]+/[^[:space:];]+'
+    lines=$(grep -RhsE "$naming" /etc/haproxy /etc/nginx --include='*.cfg' --include='*.conf')
+    [ -n "$lines" ] || return 0
+    printf '%s\n' "$lines" | grep -v '^[[:space:]]*#' | grep -oE "$naming" | sort -u | while read -r _ place; do
+        grep -Rls 'BEGIN CERTIFICATE' "$place" | while IFS= read -r file; do list_file file "$file"; done
     done
 }
-# KEY FILE…: prints the file, a tab and the first value of that key, for each kubeconfig that has one. It replaces its subshell.
-settings() {
-    wanted=$1
-    shift
-    exec awk -v key="$wanted:" '$1 == key && !seen[FILENAME]++ {
-        sub(/^[^:]*: */, ""); gsub(/["\047\r]/, ""); if ($0 != "") print FILENAME "\t" $0 }' "$@" </dev/null
+# Sets `settings` to a line `KEY FILE<tab>VALUE` for the first client certificate of each kubeconfig, embedded or named.
+read_kubeconfigs() {
+    settings=
+    set --
+    for name in admin super-admin controller-manager scheduler kubelet; do
+        [ ! -f "$etc/$name.conf" ] || set -- "$@" "$etc/$name.conf"
+    done
+    [ $# = 0 ] || settings=$(awk '$1 ~ /^client-certificate(-data)?:$/ && !seen[FILENAME, $1]++ {
+        key = $1; sub(/^[^:]*: */, ""); gsub(/["\047\r]/, ""); if ($0 != "") print key, FILENAME "\t" $0 }' "$@" </dev/null)
 }
-set --
-for name in admin super-admin controller-manager scheduler kubelet; do
-    [ ! -f "$etc/$name.conf" ] || set -- "$@" "$etc/$name.conf"
-done
-
-echo '[files]'
-# awk would stop at a folder, and wait at a pipe.
-list_files | while read -r place file; do
-    printf '%s %s\n' "$place" "$file"
-    [ ! -f "$file" ] || printf 'read %s\n' "$file"
-done | awk "$public_blocks"'
-    $1 != "read" { print; next }
-    {
-        file = substr($0, 6); isInside = count = 0
-        # A bundle of public CAs has hundreds, and a chain has few.
-        while ((getline line <file) > 0 && (count += line ~ /BEGIN CERTIFICATE/) <= 5) if (is_public(line)) print line
-        close(file)
-    }' || exit 1
-[ $# = 0 ] || settings client-certificate-data "$@" | while IFS='	' read -r file data; do
-    printf '\nkubeconfig %s\n' "$file"
-    printf %s "$data" | base64 -d 2>/dev/null
-done | awk "$public_blocks"'is_public($0) || /^kubeconfig \//' || exit 1
-echo '[missing]'
-[ $# = 0 ] || settings client-certificate "$@" | while IFS='	' read -r file path; do [ -e "$path" ] || echo "$path $file"; done
-[ -n "$apiserver" ] && [ ! -e "$apiserver" ] && echo "$apiserver $etc/manifests/kube-apiserver.yaml"
-for file in $server $peer; do [ -e "$file" ] || echo "$file $etc/manifests/etcd.yaml"; done
-echo '[keys]'
-for key in "$pki"/ca.key "$pki"/front-proxy-ca.key "$pki"/etcd/ca.key; do [ -e "$key" ] && echo "$key"; done
-echo '[unfinished]'; print_file /var/lib/rollbook-host/certificates/unfinished
-echo '[copies]'
-for file in /root/.kube/config /home/*/.kube/config; do
-    [ -f "$file" ] && [ ! -L "$file" ] && cmp -s "$etc/admin.conf" "$file" && echo "$file"
-done
-echo '[clients]'
-ticks=
-for folder in /proc/[0-9]*; do
-    { read -r name <"$folder/comm"; } 2>/dev/null || continue
-    case $name in kube-controller) file=controller-manager ;; kube-scheduler) file=scheduler ;; *) continue ;; esac
-    { read -r stat <"$folder/stat"; } 2>/dev/null || continue
-    [ -e "$etc/$file.conf" ] || continue
-    set -- ${stat##*) }
-    shift 19
-    [ -n "$ticks" ] || ticks=$(getconf CLK_TCK 2>/dev/null) || ticks=100
-    echo "kube-$file $etc/$file.conf $(($(stat -c %Y "$etc/$file.conf") - (now - uptime + $1 / ticks)))"
-done
-echo '[served]'
+# SETTING…
+list_embedded() {
+    for setting; do
+        case $setting in 'client-certificate-data: '*) setting=${setting#* } ;; *) continue ;; esac
+        printf 'kubeconfig %s\n' "${setting%%"$tab"*}"
+        with_lines "$(with_input "${setting#*"$tab"}" exec base64 -d 2>/dev/null)" prefixed '>'
+    done
+}
+list_missing() {
+    for setting; do
+        case $setting in 'client-certificate: '*) setting=${setting#* } ;; *) continue ;; esac
+        [ -e "${setting#*"$tab"}" ] || echo "${setting#*"$tab"} ${setting%%"$tab"*}"
+    done
+    [ -n "$apiserver" ] && [ ! -e "$apiserver" ] && echo "$apiserver $etc/manifests/kube-apiserver.yaml"
+    for file in $server $peer; do [ -e "$file" ] || echo "$file $etc/manifests/etcd.yaml"; done
+}
+list_clients() {
+    ticks=
+    for folder in /proc/[0-9]*; do
+        { read -r name <"$folder/comm"; } 2>/dev/null || continue
+        case $name in kube-controller) file=controller-manager ;; kube-scheduler) file=scheduler ;; *) continue ;; esac
+        { read -r stat <"$folder/stat"; } 2>/dev/null || continue
+        [ -e "$etc/$file.conf" ] || continue
+        set -- ${stat##*) }
+        shift 19
+        if [ -z "$ticks" ]; then
+            ticks=$(getconf CLK_TCK 2>/dev/null) || ticks=100
+            written=$(stat -c '%n %Y' "$etc/controller-manager.conf" "$etc/scheduler.conf" 2>/dev/null)
+        fi
+        pick "$written" "$etc/$file.conf "
+        echo "kube-$file $etc/$file.conf $((picked - (now - uptime + $1 / ticks)))"
+    done
+}
 # ADDRESS:PORT FILE SIGN: asks only if the path SIGN exists. In a pipeline, all servers are asked at once, and no answers get mixed.
 ask() {
     said=
@@ -123,13 +131,45 @@ ask() {
     printf 'served %s %s\n' "${1##*:}" "$2"
     with_lines "$said" prefixed '>'
 }
-if [ -n "$address" ] && command -v openssl >/dev/null && command -v timeout >/dev/null; then
+list_served() {
+    [ -n "$address" ] && command -v openssl >/dev/null && command -v timeout >/dev/null || return 0
     kubelet=/var/lib/kubelet/pki/kubelet-server-current.pem
     [ -e "$kubelet" ] || kubelet=/var/lib/kubelet/pki/kubelet.crt
     apiserver=${apiserver:-$pki/apiserver.crt}; server=${server:-$pki/etcd/server.crt}; peer=${peer:-$pki/etcd/peer.crt}
     case $address in *:*) address="[$address]" ;; esac
+    if [ ! -e "$apiserver" ] && [ ! -e "$server" ] && [ ! -e "$peer" ]; then
+        ask 127.0.0.1:10250 "$kubelet" /var/lib/kubelet </dev/null
+        return
+    fi
     ask "127.0.0.1:${port:-6443}" "$apiserver" "$apiserver" </dev/null | ask 127.0.0.1:10250 "$kubelet" /var/lib/kubelet |
-        ask 127.0.0.1:2379 "$server" "$server" | ask "$address:2380" "$peer" "$peer" |
-        awk "$public_blocks"'!sub(/^>/, "") || is_public($0)'
-fi
-echo '[end]'
+        ask 127.0.0.1:2379 "$server" "$server" | ask "$address:2380" "$peer" "$peer"
+}
+report() {
+    echo '[openssl]'; command -v openssl
+    echo '[now]'; echo "$now"
+    read_kubeconfigs
+    echo '[files]'; list_files; list_files_of_proxies; with_lines "$settings" list_embedded
+    echo '[missing]'; with_lines "$settings" list_missing
+    echo '[keys]'
+    for key in "$pki"/ca.key "$pki"/front-proxy-ca.key "$pki"/etcd/ca.key; do [ -e "$key" ] && echo "$key"; done
+    echo '[unfinished]'; print_file /var/lib/rollbook-host/certificates/unfinished
+    echo '[copies]'
+    for file in /root/.kube/config /home/*/.kube/config; do
+        [ -f "$file" ] && [ ! -L "$file" ] && cmp -s "$etc/admin.conf" "$file" && echo "$file"
+    done
+    echo '[clients]'; list_clients
+    echo '[served]'; list_served
+    echo '[end]'
+}
+
+# Of the files behind `read`, and of the lines behind `>`, only the certificates leave the host.
+report | awk "$public_blocks"'
+    sub(/^>/, "") { if (is_public($0)) print; next }
+    { isInside = count = 0 }
+    $1 != "read" { print; next }
+    {
+        file = substr($0, 6)
+        # A bundle of public CAs has hundreds, and a chain has few.
+        while ((getline line <file) > 0 && (count += line ~ /BEGIN CERTIFICATE/) <= 5) if (is_public(line)) print line
+        close(file)
+    }'

@@ -21,7 +21,7 @@ parked=/var/lib/rollbook-host/parked/etcd.yaml; form=none; source=; unit=; args=
 tell() {
     told=; conf=
     [ -n "$args$envs" ] || return 0
-    told=$(printf '%s\n' "$envs" -- "$args" | awk '
+    told=$(with_input "$envs$eol--$eol$args" exec awk '
         function flag(word) {
             for (left = 20; left && match(word, /[$][{][A-Za-z0-9_]+[}]/); left--)
                 word = substr(word, 1, RSTART - 1) value[substr(word, RSTART + 2, RLENGTH - 3)] substr(word, RSTART + RLENGTH)
@@ -154,16 +154,23 @@ writes_to() {
     for file; do
         for descriptor in "/proc/$pid/fd"/*; do
             [ "$descriptor" -ef "$file" ] || continue
-            ! grep -qs '^flags:.*[12]$' "/proc/$pid/fdinfo/${descriptor##*/}" || return 0
+            while read -r descriptor_line; do
+                case $descriptor_line in flags:*[12]) return 0 ;; esac
+            done 2>/dev/null <"/proc/$pid/fdinfo/${descriptor##*/}"
         done
     done
     return 1
 }
 # Whether the process writes the data of the etcd that is installed here. Flags and links can be imitated by any pod; this cannot.
 is_installed_etcd() {
-    volumes=
-    [ "$form" != static-pod ] || volumes=$(sed -n "s/^ *path: *[\"']*\(\/[^\"' ]*\).*/\1/p" "$source")
-    for folder in "$data" $volumes; do
+    ! writes_data_in "$data" || return 0
+    [ "$form" = static-pod ] || return 1
+    volumes=$(sed -n "s/^ *path: *[\"']*\(\/[^\"' ]*\).*/\1/p" "$source")
+    writes_data_in $volumes
+}
+# FOLDER…
+writes_data_in() {
+    for folder; do
         [ -d "$folder/member" ] || continue
         # A defragmentation closes the database for a moment, but never the log.
         ! writes_to "$folder/member/snap/db" "${wal:-$folder/member/wal}"/*.wal || return 0

@@ -36,26 +36,26 @@ echo '[sets]'
     firewall-cmd --info-ipset="$set" 2>/dev/null
 done
 echo '[ufw]'
-if grep -qi '^ENABLED=yes' /etc/ufw/ufw.conf 2>/dev/null && systemctl is-active --quiet ufw 2>/dev/null; then
+if [ -e /etc/ufw/ufw.conf ] && grep -qi '^ENABLED=yes' /etc/ufw/ufw.conf && systemctl is-active --quiet ufw 2>/dev/null; then
     echo running
     grep -h '^DEFAULT_INPUT_POLICY=' /etc/default/ufw
     sed -n 's/^### tuple ### //p' /etc/ufw/user.rules /etc/ufw/user6.rules 2>/dev/null
 fi
 echo '[nftables]'
-if grep -q '^nf_tables ' /proc/modules 2>/dev/null || [ ! -e /proc/modules ]; then
+if command -v nft >/dev/null && { [ ! -e /proc/modules ] || grep -q '^nf_tables ' /proc/modules; }; then
     # kube-proxy has several chains for each Service, and none of them has a hook.
     nft list chains 2>/dev/null | awk '$1 == "table" { print } $1 == "chain" { chain = $0 } /hook input/ { print chain; print }'
 fi
 echo '[iptables]'
-if grep -qx filter /proc/net/ip_tables_names 2>/dev/null; then
+if has_word /proc/net/ip_tables_names filter; then
     { iptables-legacy -S INPUT || iptables -S INPUT; } 2>/dev/null | grep '^-P'
 fi
 echo '[selinux]'; print_file /sys/fs/selinux/enforce
-echo '[boot]'; sed -n 's/^SELINUX=//p' /etc/selinux/config 2>/dev/null
+echo '[boot]'; [ ! -e /etc/selinux/config ] || sed -n 's/^SELINUX=//p' /etc/selinux/config
 echo '[policy]'; [ -d /sys/fs/selinux/booleans ] && rpm -q container-selinux 2>/dev/null | grep '^container-selinux'
 # Debian has no such package: its policy includes the module.
 [ ! -d /sys/fs/selinux/booleans ] || ls -d /var/lib/selinux/*/active/modules/*/container 2>/dev/null
-echo '[haproxy]'; cut -d' ' -f1 /sys/fs/selinux/booleans/haproxy_connect_any 2>/dev/null && echo
+echo '[haproxy]'; [ -d /sys/fs/selinux/booleans ] && cut -d' ' -f1 /sys/fs/selinux/booleans/haproxy_connect_any 2>/dev/null && echo
 echo '[apparmor]'; print_file /sys/module/apparmor/parameters/enabled
 echo '[parser]'; command -v apparmor_parser
 echo '[end]'

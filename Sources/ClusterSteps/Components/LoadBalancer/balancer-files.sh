@@ -2,7 +2,8 @@
 # shellcheck disable=SC2086 # the list is split into words on purpose
 . Components/LoadBalancer/balancer-includes.sh
 export LC_ALL=C
-found=$(layout "$@" | files_of_layout)
+find_files "$(layout "$@")"
+found=${files_of_layout%"$eol"}
 # One name a line: it may have blanks.
 IFS='
 '

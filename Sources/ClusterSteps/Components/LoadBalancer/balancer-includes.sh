@@ -1,9 +1,13 @@
 # The one walk through the files of HAProxy, nginx or keepalived.
 #
 # `layout PROGRAM PLACE…` prints, between tabs, `start FILE` for each file that the program is given, and `include FROM PATTERN FILE` for
-# each file that an `include` in FROM leads to. Links are resolved. `files_of_layout` turns that into a list of the files.
+# each file that an `include` in FROM leads to. Links are resolved. `find_files LAYOUT` sets `files_of_layout` to its
+# files, one a line.
 # Sources: keepalived.conf(5), "include"; nginx's `include`, which starts in the folder of the main file; haproxy(1), `-f`.
 # shellcheck disable=SC2086 # patterns are expanded on purpose
+# shellcheck disable=SC2154 # the libraries set `eol`, `tab` and `resolved_path`
+. Basics/lines.sh
+. Basics/file-reading.sh
 
 # PROGRAM FILE: prints the patterns that it includes, for whichever host.
 patterns() {
@@ -15,12 +19,15 @@ patterns() {
 # PROGRAM MAIN FILE CALLERS: CALLERS are the files on the way here, so that an include loop ends.
 follow() (
     case $4 in *"|$3|"*) exit 0 ;; esac
-    real=$(readlink -f -- "$3")
+    grep -q include "$3" || exit 0
+    resolve_path "$3"
+    real=$resolved_path
     if [ "$1" = nginx ]; then cd "${2%/*}/"; else cd "${3%/*}/"; fi || exit 1
     patterns "$1" "$3" | while IFS= read -r pattern; do
         for file in $pattern; do
             [ -f "$file" ] || continue
-            printf 'include\t%s\t%s\t%s\n' "$real" "$pattern" "$(readlink -f -- "$file")"
+            resolve_path "$file"
+            printf 'include\t%s\t%s\t%s\n' "$real" "$pattern" "$resolved_path"
             follow "$1" "$2" "$(realpath -s -- "$file")" "$4|$3|"
         done
     done
@@ -28,14 +35,26 @@ follow() (
 layout() {
     of_program=$1
     shift
+    lines_of_layout=
     for place; do
         for start in "$place" "$place"/*.cfg; do
             [ -f "$start" ] || continue
             # The root of a container is a link that leads nowhere when it is resolved.
-            case $start in */[0-9]*/root/*) real=$start ;; *) real=$(readlink -f -- "$start") ;; esac
-            printf 'start\t%s\n' "$real"
-            [ "$of_program" = haproxy ] || follow "$of_program" "$start" "$start" ''
+            case $start in */[0-9]*/root/*) resolved_path=$start ;; *) resolve_path "$start" ;; esac
+            lines_of_layout=${lines_of_layout}start$tab$resolved_path$eol
+            [ "$of_program" != haproxy ] || continue
+            lines_of_layout=$lines_of_layout$(follow "$of_program" "$start" "$start" '')$eol
         done
-    done | awk '!seen[$0]++'
+    done
+    with_lines "$lines_of_layout" once_each
 }
-files_of_layout() { awk -F '\t' '!seen[$NF]++ { print $NF }'; }
+find_files() {
+    files_of_layout=
+    with_lines "$1" add_files
+}
+add_files() {
+    for line_of_layout; do
+        case $eol$files_of_layout in *"$eol${line_of_layout##*"$tab"}$eol"*) continue ;; esac
+        files_of_layout=$files_of_layout${line_of_layout##*"$tab"}$eol
+    done
+}

@@ -4,7 +4,10 @@ config=$1; shift; held=/var/lib/rollbook-host/held; problem=; socket=; client=; 
 export LC_ALL=C
 for d in /proc/[0-9]*; do
     if read -r c 2>/dev/null <"$d/comm" && [ "$c" = haproxy ]; then
-        if [ "$(readlink "$d/ns/pid")" != "$(readlink /proc/self/ns/pid)" ]; then boxes="$boxes ${d##*/}"; continue; fi
+        if [ ! "$d/ns/pid" -ef /proc/self/ns/pid ] && [ "$(readlink "$d/ns/pid")" != "$(readlink /proc/self/ns/pid)" ]; then
+            boxes="$boxes ${d##*/}"
+            continue
+        fi
         pids="$pids ${d##*/}"
         [ -n "$files" ] || files=$(tr '\0' '\n' 2>/dev/null <"$d/cmdline" | sed -n '/^-f$/{n;p;}')
     fi

@@ -1,9 +1,19 @@
 # $1 the configuration of keepalived.
 . Components/LoadBalancer/balancing-process.sh
 
+# LINE…, each as `2: eth0    inet 10.1.1.5/24 …`
+print_addresses() {
+    for line; do
+        rest=${line#* }
+        link=${rest%% *}
+        address=${rest#* inet* }
+        echo "$link ${address%% *}"
+    done
+}
+
 echo '[addresses]'
 if command -v ip >/dev/null 2>&1; then
-    ip -o addr show | while read -r _ link _ address _; do echo "$link $address"; done
+    with_lines "$(ip -o addr show)" print_addresses
 else
     echo 'no ip'
 fi

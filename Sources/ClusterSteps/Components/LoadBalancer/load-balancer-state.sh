@@ -1,6 +1,7 @@
 # Read-only: the fact `host.load-balancer`, parsed by LoadBalancerState.
 # shellcheck disable=SC2086 # lists are split into words on purpose
 # shellcheck disable=SC2020 # several characters become the same one
+# shellcheck disable=SC2154 # the libraries set `eol` and `files_of_layout`
 . Components/LoadBalancer/balancing-process.sh
 . Components/LoadBalancer/balancer-includes.sh
 . Components/LoadBalancer/nginx-routing.sh
@@ -12,30 +13,62 @@ say() {
     echo "[$1]"
     said=$(timeout "$2" "$1" $3 2>&1 </dev/null)
     echo "$?"
-    [ -z "$said" ] || printf '%s\n' "$said" | tail -n 20 | sed 's/^/| /'
+    with_lines "$said" print_last_lines
 }
-# FILE: its lines without comments and passwords; VRRP's is replaced with a digest.
+print_last_lines() {
+    [ $# -le 20 ] || shift $(($# - 20))
+    prefixed '| ' "$@"
+}
+# LINE…: prints them without passwords; VRRP's is replaced with a digest.
 without_passwords() {
-    tr -d '\r' <"$1" | sed 's/[#!].*//' | while read -r line || [ -n "$line" ]; do
+    for line; do
         case $line in
         *auth_pass[[:space:]]*)
-            printf '%s\n' "${line#*auth_pass}" | {
-                read -r password rest
-                digest=$(printf %.8s "$password" | sha256sum | cut -c1-4)
-                printf '%sauth_digest %s%s\n' "${line%%auth_pass*}" "$digest" "$(printf %s "$rest" | tr -cd '}')"
-            }
+            # The first word is the password, and of the rest only the braces count.
+            rest=${line#*auth_pass}
+            rest=${rest#"${rest%%[![:space:]]*}"}
+            password=${rest%%[[:space:]]*}
+            rest=${rest#"$password"}
+            braces=
+            while [ "$rest" != "${rest#*\}}" ]; do braces="$braces}"; rest=${rest#*\}}; done
+            digest=$(printf %.8s "$password" | sha256sum)
+            printf '%sauth_digest %.4s%s\n' "${line%%auth_pass*}" "$digest" "$braces"
             ;;
         *[Pp]ass*word* | *auth_pass*) ;;
         *) printf '%s\n' "$line" ;;
         esac
     done
 }
-# The name that keepalived compares with `@NAME`: that of its option --config-id, else the host's.
-config_id() {
-    for process in /proc/[0-9]*; do
-        read -r name 2>/dev/null <"$process/comm" && [ "$name" = keepalived ] || continue
-        tr '\0' '\n' <"$process/cmdline" | sed -En '/^(-i|--config-id)$/{n;p;q;}; s/^(-i|--config-id=)(.+)/\2/p'
-    done | grep -m 1 . || echo "$me"
+print_vrrp() {
+    for file; do
+        echo "#file $file"
+        with_lines "$(sed 's/\r//g; s/[#!].*//; s/^[[:space:]]*//; s/[[:space:]]*$//' "$file")" without_passwords
+    done
+}
+print_nginx() {
+    for file; do
+        echo "#file $file"
+        nginx_routing "$file"
+    done
+}
+# WORD…: sets `config_id` to keepalived's option --config-id, unless it has a value already.
+note_config_id() {
+    while [ $# != 0 ] && [ -z "$config_id" ]; do
+        case $1 in
+        -i | --config-id) config_id=${2-} ;;
+        --config-id=*) config_id=${1#*=} ;;
+        -i*) config_id=${1#-i} ;;
+        esac
+        shift
+    done
+}
+# WORD…: sets `files` to the values of HAProxy's option -f.
+note_files() {
+    files=
+    while [ $# -gt 1 ]; do
+        [ "$1" != -f ] || files=$files$root$2$eol
+        shift
+    done
 }
 echo '[processes]'; balancing
 echo '[installed]'
@@ -56,7 +89,7 @@ for process in /proc/[0-9]*; do
         # One in a container has files of its own there. systemd gives services mounts of their own, too, but the same root.
         root=
         [ -d "$process/root/" ] && [ ! "$process/root/" -ef / ] && root=$process/root
-        files=$(tr '\0' '\n' <"$process/cmdline" | sed -n "/^-f\$/{n;s|^|$root|;p;}")
+        with_lines "$(tr '\0' '\n' <"$process/cmdline")" note_files
         for file in $files; do [ -e "$file" ] || files=; done
         [ -z "$files" ] || break
     fi
@@ -85,24 +118,25 @@ streams=
 [ ! -e "$3" ] || streams=$(layout nginx "$3")
 printf '[layout-haproxy]\n%s\n' "$proxy"
 printf '[layout-nginx]\n%s\n' "$streams"
-printf '[layout-keepalived]\nid\t%s\n%s\n' "$(config_id)" "$vrrp"
+# The name that keepalived compares with `@NAME`: that of its option, else the host's.
+config_id=
+for process in /proc/[0-9]*; do
+    read -r name 2>/dev/null <"$process/comm" && [ "$name" = keepalived ] || continue
+    with_lines "$(tr '\0' '\n' <"$process/cmdline")" note_config_id
+done
+printf '[layout-keepalived]\nid\t%s\n%s\n' "${config_id:-$me}" "$vrrp"
 # Only the lines that HAProxyBackends reads: others have passwords.
 heads='backend|cache|crt-store|defaults|fcgi-app|frontend|global|http-errors|listen|log-forward|mailers|peers|program|resolvers|ring|traces|userlist'
 routing='bind|server|default-server|server-template|default_backend|use_backend|timeout'
 echo '[backends]'
-printf '%s' "$proxy" | files_of_layout | while IFS= read -r file; do
-    grep -ahE "^[[:space:]]*($heads|$routing)([[:space:]]|\$)" "$file"
-done
+find_files "$proxy"
+[ -z "$files_of_layout" ] || with_lines "$files_of_layout" grep -ahE "^[[:space:]]*($heads|$routing)([[:space:]]|\$)"
 echo '[nginx-routing]'
-[ -z "$streams" ] || printf '%s' "$streams" | files_of_layout | while IFS= read -r file; do
-    echo "#file $file"
-    nginx_routing "$file"
-done
+find_files "$streams"
+with_lines "$files_of_layout" print_nginx
 echo '[nonlocal]'
-cat /proc/sys/net/ipv4/ip_nonlocal_bind 2>/dev/null
+print_file /proc/sys/net/ipv4/ip_nonlocal_bind
 echo '[vrrp]'
-printf '%s' "$vrrp" | files_of_layout | while IFS= read -r file; do
-    echo "#file $file"
-    without_passwords "$file"
-done
+find_files "$vrrp"
+with_lines "$files_of_layout" print_vrrp
 echo '[end]'

@@ -27,7 +27,7 @@ s=/run/containerd/containerd.sock
 if ! command -v crictl >/dev/null && [ -S "$s" ] && command -v ctr >/dev/null; then
     if ! said=$(GOMAXPROCS=1 timeout 10 ctr --address "$s" --connect-timeout $((2 * ${timeout_factor:-1}))s plugins list 2>&1); then
         echo "$s silent $(echo "$said" | tail -n 1)"
-    elif echo "$said" | grep -Eq '^io\.containerd\.grpc\.v1 +cri .* ok *$'; then
+    elif with_input "$said" grep -Eq '^io\.containerd\.grpc\.v1 +cri .* ok *$'; then
         echo "$s answers"
     else
         echo "$s without-cri"

@@ -13,7 +13,8 @@ dial() {
     said=${said##*"$eol"}
     echo "$1 $2 $code ${said##*: }"
 }
-begun=$(date +%s)
+# Fewer than 128 ports take one round, which needs no clock.
+[ $# -lt 256 ] || begun=$(date +%s)
 count=0
 while [ $# -gt 1 ]; do
     dial "$1" "$2" &

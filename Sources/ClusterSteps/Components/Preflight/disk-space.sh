@@ -1,22 +1,35 @@
 # $1 etcd's folder by the inventory, $2 kubeadm's.
+# shellcheck disable=SC2154 # lines.sh sets `eol`, `tab` and `picked`
 . Components/Etcd/etcd-data-folder.sh
 
 set -- "$(etcd_data "$2" "$1")" "$2"
-echo '[folders]'
-look() {
+# PURPOSE FOLDER: notes it, with the nearest folder above it that exists.
+add() {
     at=$2
     while [ ! -e "$at" ] && [ -n "$at" ]; do at=${at%/*}; done
-    at=${at:-/}
-    if [ -w "$at" ]; then mode=rw; else mode=ro; fi
-    space=$(stat -fc '%T %S %b %a %c %d' "$at")
-    case $space in */*) space=${space%%/*}_${space#*/} ;; esac
-    printf '%s %s %s %s %s\n' "$1" "$mode" "$(stat -Lc %d "$at")" "$space" "$2"
+    places=$places${at:-/}$eol
+    folders=$folders$1$tab${at:-/}$tab$2$eol
 }
-look etcd "$1"; look kubernetes "$2"; look kubelet /var/lib/kubelet
+print_folders() {
+    for line; do
+        at=${line#*"$tab"}
+        at=${at%%"$tab"*}
+        if [ -w "$at" ]; then mode=rw; else mode=ro; fi
+        pick "$spaces" "$at$tab"; space=$picked
+        case $space in */*) space=${space%%/*}_${space#*/} ;; esac
+        pick "$devices" "$at$tab"
+        printf '%s %s %s %s %s\n' "${line%%"$tab"*}" "$mode" "$picked" "$space" "${line##*"$tab"}"
+    done
+}
+places=; folders=
+add etcd "$1"; add kubernetes "$2"; add kubelet /var/lib/kubelet
 for folder in /var/lib/containerd /var/lib/containers /var/lib/docker; do
-    [ -d "$folder" ] && look runtime "$folder"
+    [ -d "$folder" ] && add runtime "$folder"
 done
-look log /var/log
-echo '[etcd]'; [ -d "$1" ] && du -sB1 "$1" 2>/dev/null | cut -f1
-echo '[database]'; stat -Lc %s "$1/member/snap/db" 2>/dev/null
+add log /var/log
+spaces=$(with_lines "$places" exec stat -fc "%n$tab%T %S %b %a %c %d" --)
+devices=$(with_lines "$places" exec stat -Lc "%n$tab%d" --)
+echo '[folders]'; with_lines "$folders" print_folders
+echo '[etcd]'; [ ! -d "$1" ] || { used=$(du -sB1 "$1" 2>/dev/null); echo "${used%%[!0-9]*}"; }
+echo '[database]'; [ ! -e "$1/member/snap/db" ] || stat -Lc %s "$1/member/snap/db" 2>/dev/null
 echo '[end]'

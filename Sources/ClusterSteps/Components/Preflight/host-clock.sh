@@ -5,7 +5,7 @@ echo '[synchronised]'; timeout 3 timedatectl show -p NTPSynchronized --value 2>/
 ! command -v chronyc >/dev/null || timeout 2 chronyc -n tracking 2>/dev/null | grep '^Leap status'
 echo '[units]'
 limited 10 systemctl show -p Id,LoadState,ActiveState,UnitFileState chrony chronyd systemd-timesyncd ntpsec ntpd ntp openntpd 2>/dev/null
-echo '[container]'; systemd-detect-virt --container 2>/dev/null | grep -vx none
+echo '[container]'; container=$(systemd-detect-virt --container 2>/dev/null) && echo "$container"
 echo '[ticks]'; getconf CLK_TCK 2>/dev/null
 echo '[clock]'
 read -r stat <"/proc/$$/stat"; read -r uptime _ </proc/uptime; now=$(date +%s.%N)

@@ -5,7 +5,7 @@ echo '[hostname]'; uname -n
 echo '[static]'; [ -r /etc/hostname ] && sed 's/#.*//; s/[[:space:]]//g; /^$/d; q' /etc/hostname
 echo '[machine-id]'; print_file /etc/machine-id
 echo '[transient]'; grep -cs ' /etc/machine-id .* - tmpfs ' /proc/self/mountinfo
-echo '[container]'; systemd-detect-virt --container 2>/dev/null | grep -vx none
+echo '[container]'; container=$(systemd-detect-virt --container 2>/dev/null) && echo "$container"
 echo '[product]'; print_file /sys/class/dmi/id/product_uuid
 echo '[nics]'
 for nic in /sys/class/net/*; do

@@ -1,16 +1,27 @@
 # Read-only: the fact `host.resolution`, parsed by NameResolution.
+# shellcheck disable=SC2154 # lines.sh sets `picked`
 . Access/Kubernetes/kubelet-files.sh
 . Basics/file-reading.sh
 etc=$1
 own=$(uname -n)
 echo '[hostname]'; echo "$own"
-echo '[addresses]'; ip -o addr show scope global 2>/dev/null | while read -r _ _ _ address _; do echo "${address%%/*}"; done
+# LINE…, each as `2: eth0    inet 10.1.1.5/24 …`
+print_addresses() {
+    for line; do
+        rest=${line#* }
+        address=${rest#* inet* }
+        echo "${address%%[/ ]*}"
+    done
+}
+echo '[addresses]'; with_lines "$(ip -o addr show scope global 2>/dev/null)" print_addresses
 echo '[servers]'
 servers=
+urls=$(grep -asH -m 1 '^ *server: *https\{0,1\}://' "$etc"/*.conf)
 for file in admin kubelet controller-manager scheduler; do
     file=$etc/$file.conf
-    [ -f "$file" ] || continue
-    server=$(sed -n '\#^ *server: *https\{0,1\}://\([^/]*\).*#{s//\1/p;q;}' "$file" 2>/dev/null)
+    pick "$urls" "$file:"
+    server=${picked#*://}
+    server=${server%%/*}
     case $server in '['*) continue ;; esac
     server=${server%:*}
     case $server in *[!0-9.]*) echo "$file $server"; servers="$servers $server" ;; esac

@@ -3,8 +3,9 @@
 . Access/Kubernetes/program-version.sh
 . Basics/file-reading.sh
 echo '[release]'; print_file /etc/os-release || print_file /usr/lib/os-release
-echo '[kernel]'; uname -r
-echo '[machine]'; uname -m
+kernel=$(uname -rm)
+echo '[kernel]'; echo "${kernel% *}"
+echo '[machine]'; echo "${kernel##* }"
 echo '[cgroup]'; stat -fc %T /sys/fs/cgroup 2>/dev/null
 echo '[managers]'; for p in apt-get dnf zypper; do command -v "$p" >/dev/null && echo "$p"; done
 echo '[systemd]'; [ -d /run/systemd/system ] && echo yes

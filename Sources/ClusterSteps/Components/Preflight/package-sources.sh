@@ -1,7 +1,9 @@
 # Read-only: the fact `host.repository`, parsed by PackageSources.
-# shellcheck disable=SC2013 # lists are split into words on purpose
+# shellcheck disable=SC2013,SC2044,SC2086 # lists are split into words on purpose
+# shellcheck disable=SC3012 # dash, bash and busybox compare texts
+# shellcheck disable=SC2154 # lines.sh sets `eol`
 . Basics/time-limit.sh
-. Access/Packages/package-queries.sh
+. Access/Packages/listed-versions.sh
 
 echo '[manager]'; echo "$pm"
 files=
@@ -9,7 +11,6 @@ for f in /etc/apt/sources.list /etc/apt/sources.list.d/*.list /etc/apt/sources.l
     /etc/yum.repos.d/*.repo /etc/zypp/repos.d/*.repo; do
     [ -r "$f" ] && files="$files $f"
 done
-frozen='apt\.kubernetes\.io|packages\.cloud\.google\.com'
 lines=$(for f in $files; do
     case $f in
     *.repo) awk -v f="$f" 'function out() { if (on && u ~ /:/) print f, u } /^\[/ { out(); on = 1; u = "" }
@@ -21,13 +22,28 @@ lines=$(for f in $files; do
     *) awk -v f="$f" '$1 == "deb" { i = 2; if ($2 ~ /^\[/) { while ($i !~ /\]$/ && i < NF) i++; i++ } print f, $i }' "$f" ;;
     esac
 done 2>/dev/null)
-echo '[sources]'; echo "$lines" | grep -E 'pkgs\.k8s\.io|core:/(stable|prerelease):/v|kubernetes' | grep -E -v "$frozen"
-echo '[frozen]'; echo "$lines" | grep -E "$frozen" | grep -i kubernetes
-url=$(echo "$lines" | awk '/pkgs\.k8s\.io|core:\/(stable|prerelease):\/v/ && (first == "" || $2 < first) { first = $2 } END { print first }')
+# LINE…, each `FILE URL`: sets `current` and `frozen` to those of Kubernetes, and `url` to the first one with upstream's layout.
+sort_sources() {
+    current=; frozen=; url=
+    for line; do
+        case $line in
+        *apt.kubernetes.io* | *packages.cloud.google.com*)
+            case $line in *[Kk]ubernetes*) frozen=$frozen$line$eol ;; esac ;;
+        *pkgs.k8s.io* | *core:/stable:/v* | *core:/prerelease:/v*)
+            current=$current$line$eol
+            if [ -z "$url" ] || [ "${line#* }" \< "$url" ]; then url=${line#* }; fi ;;
+        *kubernetes*) current=$current$line$eol ;;
+        esac
+    done
+}
+with_lines "$lines" sort_sources
+printf '[sources]\n%s[frozen]\n%s' "$current" "$frozen"
 echo '[keys]'
-for f in $files; do
-    grep -lE 'core:/(stable|prerelease):/v' "$f" >/dev/null 2>&1 || continue
-    for k in $(sed -n -e 's/.*signed-by=\([^] ]*\).*/\1/p' -e 's/^[Ss]igned-[Bb]y:[[:space:]]*\(\/.*\)/\1/p' "$f" | sort -u); do
+keys=
+for f in $(grep -lsE 'core:/(stable|prerelease):/v' /dev/null $files); do
+    for k in $(sed -n -e 's/.*signed-by=\([^] ]*\).*/\1/p' -e 's/^[Ss]igned-[Bb]y:[[:space:]]*\(\/.*\)/\1/p' "$f"); do
+        case " $keys " in *" $k "*) continue ;; esac
+        keys="$keys $k"
         [ -e "$k" ] || { echo "missing $k"; continue; }
         command -v gpg >/dev/null || { echo "unread $k"; continue; }
         limited 10 gpg --homedir /proc/self --lock-never --no-options --no-keyring --batch --list-packets "$k" 2>/dev/null |
@@ -42,24 +58,21 @@ for f in $files; do
     done
 done
 echo '[offered]'
-if command -v apt-cache >/dev/null; then
-    limited 20 apt-cache madison kubeadm 2>/dev/null | awk -F'|' '{ print $2 }'
-elif command -v dnf >/dev/null; then
-    limited 20 dnf -q --cacheonly "$lenient" "$all" list --showduplicates kubeadm 2>/dev/null | awk '$1 ~ /^kubeadm\./ { print $2 }'
-elif command -v zypper >/dev/null; then
-    limited 20 zypper --non-interactive --no-refresh se -s --match-exact kubeadm 2>/dev/null |
-        awk -F'|' '$2 ~ /kubeadm/ && $3 ~ /package/ { print $4 }'
-fi | sed 's/^[[:space:]]*//; s/^[0-9]*://' | sort -ruV
+versions=$(listed_kubeadm_versions)
+[ -z "$versions" ] || with_input "$versions" sort -ruV
 echo '[installed]'
 if command -v dpkg-query >/dev/null; then
-    dpkg-query -W -f '${db:Status-Status} ${Version}\n' kubeadm 2>/dev/null | sed -n 's/^installed //p'
+    print_lines "$(dpkg-query -W -f '${db:Status-Status} ${Version}\n' kubeadm 2>/dev/null)" 'installed '
 else rpm -q --qf '%{VERSION}\n' kubeadm 2>/dev/null | grep -E '^[0-9]'; fi
 echo '[age]'
 for d in /var/lib/apt/lists /var/cache/dnf /var/cache/libdnf5 /var/cache/zypp/raw; do
     [ -d "$d" ] || continue
-    newest=$(find "$d" -maxdepth 4 -type f \( -name '*Release' -o -name '*Packages*' -o -name 'repomd.xml' \) -printf '%T@\n' 2>/dev/null |
-        sort -n | tail -n 1)
-    [ -n "$newest" ] && echo $(( ($(date +%s) - ${newest%.*}) / 86400 )) && break
+    newest=
+    for written in $(find "$d" -maxdepth 4 -type f \( -name '*Release' -o -name '*Packages*' -o -name 'repomd.xml' \) \
+        -printf '%T@\n' 2>/dev/null); do
+        [ "${written%.*}" -lt "${newest:-0}" ] || newest=${written%.*}
+    done
+    [ -n "$newest" ] && echo $((($(date +%s) - newest) / 86400)) && break
 done
 echo '[automatic]'
 command -v unattended-upgrade >/dev/null && apt-config dump APT::Periodic::Unattended-Upgrade 2>/dev/null | grep -q '"[1-9]' &&
@@ -68,10 +81,13 @@ command -v unattended-upgrade >/dev/null && apt-config dump APT::Periodic::Unatt
     limited 10 systemctl is-active --quiet "$u" 2>/dev/null && echo "$u"
 done
 echo '[unheld]'
-command -v dpkg-query >/dev/null && dpkg-query -W -f '${db:Status-Abbrev}|${Package}\n' kubelet kubeadm kubectl 2>/dev/null |
-    sed -n 's/^ii |//p'
-proxy=$({ apt-config dump 2>/dev/null | grep -iE '^Acquire::https?::Proxy "[^"]'
-    grep -hsE '^proxy[[:space:]]*=' /etc/dnf/dnf.conf; } | head -n 1)
+! command -v dpkg-query >/dev/null ||
+    print_lines "$(dpkg-query -W -f '${db:Status-Abbrev}|${Package}\n' kubelet kubeadm kubectl 2>/dev/null)" 'ii |'
+proxy=
+! command -v apt-config >/dev/null || case $(apt-config dump Acquire::http::Proxy Acquire::https::Proxy 2>/dev/null) in
+*::[Pp][Rr][Oo][Xx][Yy]' "'[!\"]*) proxy=yes ;;
+esac
+[ ! -e /etc/dnf/dnf.conf ] || ! grep -qE '^proxy[[:space:]]*=' /etc/dnf/dnf.conf || proxy=yes
 echo '[proxy]'; [ -n "$proxy" ] && echo yes
 echo '[dial]'
 [ -z "$proxy" ] && command -v bash >/dev/null && for u in $url; do

@@ -3,7 +3,8 @@
 . Access/Packages/package-queries.sh
 
 echo '[manager]'; echo "$pm"
-apt=$(command -v apt-get); rpm=; [ -n "$apt" ] || rpm=$(command -v rpm)
+apt=; rpm=
+if [ "$pm" = apt-get ]; then apt=yes; elif command -v rpm >/dev/null; then rpm=yes; fi
 echo '[dpkg]'
 [ -n "$apt" ] && dpkg-query -W -f '${db:Status-Abbrev}|${binary:Package}\n' 2>/dev/null |
     grep -E -v '^(ii |hi |rc |un |pn )\|' ; :

@@ -37,17 +37,20 @@ for file in /etc/systemd/zram-generator.conf /usr/local/lib/systemd/zram-generat
     /run/systemd/zram-generator.conf.d/*.conf; do
     [ ! -e "$file" ] || { echo "file $file"; sed 's/^/line /' "$file"; }
 done
-echo '[agent]'; grep -ls '^ResourceDisk.EnableSwap=y' /etc/waagent.conf
+echo '[agent]'; [ ! -e /etc/waagent.conf ] || grep -ls '^ResourceDisk.EnableSwap=y' /etc/waagent.conf
 # Without a device, swapon only lists swap, or turns on what fstab has.
 echo '[scripts]'
+set --
 for file in /etc/rc.local /etc/rc.d/rc.local /etc/crontab /etc/cron.d/* /var/spool/cron/crontabs/root /var/spool/cron/root; do
     case $file in
     */rc.local) [ -x "$file" ] || continue ;;
     *.dpkg-* | *.rpm* | *~) continue ;;
     esac
-    [ -f "$file" ] || continue
-    grep -qsE "^[^#]*swapon([[:space:]]+(-[^[:space:]]+|[0-9]+))*[[:space:]]+([/\$\"']|(PART)?(LABEL|UUID)=|-[LU])" "$file" && readlink -f "$file"
-done | sort -u
+    [ ! -f "$file" ] || set -- "$@" "$file"
+done
+turning_on="^[^#]*swapon([[:space:]]+(-[^[:space:]]+|[0-9]+))*[[:space:]]+([/\$\"']|(PART)?(LABEL|UUID)=|-[LU])"
+scripts=$(grep -lsE "$turning_on" /dev/null "$@")
+[ -z "$scripts" ] || with_lines "$scripts" readlink -f | sort -u
 echo '[kubelet]'
 kubelet_setting failSwapOn 'failSwapOn: '
 case $words_of_unit in *--fail-swap-on*)

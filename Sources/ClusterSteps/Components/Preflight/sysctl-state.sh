@@ -1,22 +1,29 @@
 # Read-only: the fact `host.sysctl`, parsed by SysctlState.
-# shellcheck disable=SC2010 # these file names have no special characters
+# shellcheck disable=SC2154 # the libraries set `drop_ins`, `eol` and `picked`
+. Basics/drop-ins.sh
 . Basics/file-reading.sh
-echo '[live]'
-for key in "$@"; do
-    file=$key
+# KEY: sets `file`.
+find_file() {
+    file=$1
     while [ "$file" != "${file#*.}" ]; do file=${file%%.*}/${file#*.}; done
     file=/proc/sys/$file
-    [ -r "$file" ] && printf '%s %s\n' "$key" "$(cat "$file")"
+}
+print_files() { for file; do print_file "$file" "$file "; done; }
+
+echo '[live]'
+files=
+for key; do find_file "$key"; files=$files$file$eol; done
+values=$(with_lines "$files" exec grep -sH '' /dev/null)
+for key; do
+    find_file "$key"
+    pick "$values" "$file:"
+    [ ! -r "$file" ] || printf '%s %s\n' "$key" "$picked"
 done
 echo '[files]'
-for f in $(ls /etc/sysctl.d /run/sysctl.d /usr/local/lib/sysctl.d /usr/lib/sysctl.d 2>/dev/null | grep '\.conf$' |
-    LC_ALL=C sort -u); do
-    for d in /etc /run /usr/local/lib /usr/lib; do
-        [ -e "$d/sysctl.d/$f" ] && { print_file "$d/sysctl.d/$f" "$d/sysctl.d/$f "; break; }
-    done
-done
+find_drop_ins /etc/sysctl.d /run/sysctl.d /usr/local/lib/sysctl.d /usr/lib/sysctl.d
+with_lines "$drop_ins" print_files
 # Ubuntu enables the unit on every host, and it does nothing until `ufw enable`.
-if grep -qsi '^ENABLED=.\?yes' /etc/ufw/ufw.conf && systemctl is-enabled --quiet ufw 2>/dev/null && [ -r /etc/ufw/sysctl.conf ]; then
+if [ -r /etc/ufw/sysctl.conf ] && grep -qsi '^ENABLED=.\?yes' /etc/ufw/ufw.conf && systemctl is-enabled --quiet ufw 2>/dev/null; then
     sed "s#^#/etc/ufw/sysctl.conf #" /etc/ufw/sysctl.conf
 fi
 if systemctl is-enabled --quiet systemd-networkd 2>/dev/null; then

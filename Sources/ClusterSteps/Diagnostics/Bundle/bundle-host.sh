@@ -58,7 +58,8 @@ file=$(kubelet_files | head -n 1)
 configuration() {
     program=$1 reader=$2
     shift 2
-    layout "$program" "$@" | files_of_layout | while IFS= read -r file; do
+    find_files "$(layout "$program" "$@")"
+    printf %s "$files_of_layout" | while IFS= read -r file; do
         item "$program" "$program/${file##*/}" "$small" "$reader" "$file"
     done
 }

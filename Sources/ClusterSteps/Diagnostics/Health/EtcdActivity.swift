@@ -12,7 +12,7 @@ struct EtcdActivity: ChangingFact {
     init(_ paths: ClusterPaths) {
         let arguments = ["", paths.kubernetes]
         let firstSample = Discovery("found_counters", Script.discoverCounters, arguments, isKept: false)
-        command = RemoteCommand(Script.etcdActivity, arguments).using(firstSample)
+        command = RemoteCommand(Script.etcdActivity, arguments).using(.etcd(pki: paths.pki), firstSample)
     }
 
     struct Value: Codable, Sendable, Hashable {

@@ -49,17 +49,33 @@ struct KubernetesObservation: Sendable {
             pods = await read(podList, as: "pods", on: masters[1], facts)
             services = await read(serviceList, as: "Services", on: masters[2], facts)
         }
-        let probed = nodeHosts.filter { nodes?.node(of: $0) != nil }.enumerated().map { [services] turn, host in
-            (host: host.name, probe: ServiceProbe(services?.api, dnsPods: services?.dnsPods(forTurn: turn) ?? []))
-        }
-        await cache.prefetch(activityRequests + probed.map { FactRequest($0.probe, on: $0.host) })
-        for (host, probe) in probed { probes[host] = await read(probe, as: "DNS and Services", on: host, facts) }
         for host in nodeHosts {
             hosts[host.name] = await read(NodeHealth(cluster.paths), as: "kubelet", on: host.name, facts)
         }
+        await probeServices(from: nodeHosts.filter { nodes?.node(of: $0) != nil }.map(\.name), cache, facts)
+        await cache.prefetch(activityRequests)
         for host in members {
             activity[host.name] = await read(EtcdActivity(cluster.paths), as: "etcd's log", on: host.name, facts)
         }
+    }
+
+    /// Asks without root where it can. A firewall may have rules for single users, so root asks again if an answer is missing.
+    mutating func probeServices(from nodes: [HostName], _ cache: FactCache, _ facts: any FactReader) async {
+        var asLogin: [(host: HostName, probe: ServiceProbe)] = []
+        var asRoot: [(host: HostName, probe: ServiceProbe)] = []
+        for (turn, host) in nodes.enumerated() {
+            let pods = services?.dnsPods(forTurn: turn) ?? []
+            asRoot.append((host, ServiceProbe(services?.api, dnsPods: pods)))
+            guard let dns = hosts[host]?.dns else { continue }
+            asLogin.append((host, ServiceProbe(services?.api, dnsPods: pods, dns: dns)))
+        }
+        await cache.prefetch(asLogin.map { FactRequest($0.probe, on: $0.host) })
+        for (host, probe) in asLogin {
+            if case .seen(let value) = await facts.look(at: probe, on: host), value.isAnswered { probes[host] = value }
+        }
+        let left = asRoot.filter { probes[$0.host] == nil }
+        await cache.prefetch(left.map { FactRequest($0.probe, on: $0.host) })
+        for (host, probe) in left { probes[host] = await read(probe, as: "DNS and Services", on: host, facts) }
     }
 
     private mutating func read<F: Fact>(

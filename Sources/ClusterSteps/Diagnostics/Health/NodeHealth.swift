@@ -22,6 +22,8 @@ struct NodeHealth: ChangingFact {
         var server = ""
         /// The addresses that the server's name resolves to on this node; empty if the server is an address.
         var resolved: [String] = []
+        /// The name server that the kubelet gives to pods, a blank, and the cluster's domain; nil if they were not read.
+        var dns: String?
     }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {
@@ -35,6 +37,7 @@ struct NodeHealth: ChangingFact {
         value.apiVersion = ProgramVersion(in: try output.line("image"))
         value.server = try output.line("server")
         value.resolved = try output.lines("resolved")
+        value.dns = (try? output.lines("dns"))?.first
         return value
     }
 }

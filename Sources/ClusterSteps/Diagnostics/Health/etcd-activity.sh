@@ -3,12 +3,12 @@
 # The first sample is taken before the other facts of the batch, so that there is usually no need to wait for the second.
 . Components/Etcd/etcd-counters.sh
 
-# etcd's counters start with its process, so only its log says what happened lately.
+# etcd's counters start with its process, so only its log says what happened lately. The function replaces its subshell.
 recent_log() {
     if [ "$form" = unit ]; then
         timeout 3 journalctl -q -u etcd --since=-15min -o short-iso
     else
-        find "/var/log/pods" -path '*/kube-system_etcd-*/etcd/*.log*' ! -name '*.gz' -mmin -15 -exec tail -q -c 4000000 {} +
+        exec find "/var/log/pods" -path '*/kube-system_etcd-*/etcd/*.log*' ! -name '*.gz' -mmin -15 -exec tail -q -c 4000000 {} +
     fi 2>/dev/null
 }
 [ -n "${found_counters-}" ] || found_counters=$(counters)
@@ -21,6 +21,6 @@ read_ticks
 left=$((40 - (ticks - ${picked:-$ticks})))
 [ "$left" -le 0 ] || sleep "0.$((left / 10))$((left % 10))"
 echo '[after]'; counters
-echo '[election]'; flag election-timeout; echo
+echo '[election]'; echo "$election_timeout"
 echo '[clock]'; date +%s
 echo '[end]'

@@ -2,6 +2,7 @@
 . Basics/time-limit.sh
 . Access/Kubernetes/control-plane-processes.sh
 . Access/Kubernetes/manifest-flags.sh
+. Access/Kubernetes/kubelet-dns.sh
 kubernetes=$1
 
 echo '[units]'
@@ -19,10 +20,12 @@ for component in kube-controller-manager kube-scheduler; do
     echo "$component $picked"
 done
 echo '[image]'
-sed -n 's/^ *-* *image://p' "$kubernetes/manifests/kube-apiserver.yaml" 2>/dev/null
+[ ! -e "$kubernetes/manifests/kube-apiserver.yaml" ] || sed -n 's/^ *-* *image://p' "$kubernetes/manifests/kube-apiserver.yaml" 2>/dev/null
 server=$(sed -n "s|^ *server: *[\"']*https://\([^\"' /]*\).*|\1|p" "$kubernetes/kubelet.conf" 2>/dev/null)
 echo '[server]'
 echo "$server"
 echo '[resolved]'
 case $server in '['*) ;; *[a-zA-Z]*) timeout 2 getent ahosts "${server%:*}" | awk '!seen[$1]++ { print $1 }' ;; esac
+echo '[dns]'
+(kubelet_dns)
 echo '[end]'

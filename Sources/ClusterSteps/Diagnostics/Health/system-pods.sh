@@ -22,7 +22,7 @@ system_rule='
     }'
 
 # ROWS: the values of the rows `found`, each once.
-found_in() { printf '%s\n' "$1" | awk -F '\t' '$1 == "found" && !known[$2]++ { print $2 }'; }
+found_in() { case $1 in *found*) with_input "$1" awk -F '\t' '$1 == "found" && !known[$2]++ { print $2 }' ;; esac; }
 
 # Prints the namespaces besides kube-system that have a DaemonSet of the system; the API server cannot select pods by the rule.
 plugin_namespaces() {

@@ -1,11 +1,12 @@
 # Read-only: the fact `kubelet.flags`, parsed by KubeletFlags. $1 kubeadm's folder, $2 a kubelet that checks the flags, if it exists.
+# shellcheck disable=SC2034 # kubelet-search.sh reads `names_files`
 . Basics/time-limit.sh
 . Access/Kubernetes/kubelet-files.sh
 . Basics/file-reading.sh
 
-# FILE, with its lines on standard input. The kubelet treats an underscore as a dash.
-flags_in() {
-    exec awk -v file="$1" '{
+# Reads the lines of the files, each behind its name. The kubelet treats an underscore as a dash.
+flags_in_files() {
+    exec awk 'sub(/^#/, "") { file = $0; next } {
         gsub(/--feature[-_]gates[ \t=]+["\047]?/, "--feature-gates=")
         count = split($0, words, /[ \t\r"\047\\]+/)
         for (i = 1; i <= count; i++) {
@@ -17,7 +18,8 @@ flags_in() {
     }'
 }
 
-found=$(kubelet_sources | while IFS= read -r file; do kubelet_lines "$file" | flags_in "$file"; done)
+names_files=yes
+found=$(with_lines "$(kubelet_sources)" kubelet_lines | flags_in_files)
 echo '[flags]'
 printf '%s\n' "$found"
 echo '[unknown]'
@@ -41,7 +43,10 @@ echo '[unpackaged]'
 # NAME PATH. What a script starts cannot be known, so only a binary counts.
 report_unpackaged() {
     [ "${2##*/}" = "$1" ] && [ -f "/usr/bin/$1" ] && [ "$2" != "/usr/bin/$1" ] || return 0
-    [ "$(readlink -f "$2")" != "$(readlink -f "/usr/bin/$1")" ] || return 0
+    resolve_path "/usr/bin/$1"
+    packaged=$resolved_path
+    resolve_path "$2"
+    [ "$resolved_path" != "$packaged" ] || return 0
     ! is_elf "$2" || echo "$2"
 }
 report_unpackaged kubeadm "$(command -v kubeadm)"

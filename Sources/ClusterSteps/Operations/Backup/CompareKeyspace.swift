@@ -117,7 +117,7 @@ package struct CompareKeyspace: Step {
             let command = RemoteCommand(
                 Script.compareKeyspace,
                 [cluster.paths.pki, String(revision), "\(timeout.components.seconds)s"]
-            )
+            ).using(.etcd(pki: cluster.paths.pki))
             let limits = CommandLimits(deadline: timeout + .seconds(60))
             let answer = try await context.connection(to: host).run(command, limits: limits)
             guard answer.succeeded, let entry = try HashKVJSON.list(answer.output.text).first,

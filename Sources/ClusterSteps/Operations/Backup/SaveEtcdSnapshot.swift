@@ -110,7 +110,7 @@ package struct SaveEtcdSnapshot: Step {
         do {
             let compressions = tools.compressions.map(\.rawValue).joined(separator: " ")
             let sent = try await context.connection.download(
-                RemoteCommand(Script.saveEtcdSnapshot, [pki, context.run.text, compressions]),
+                RemoteCommand(Script.saveEtcdSnapshot, [pki, context.run.text, compressions]).using(.etcd(pki: pki)),
                 to: sink,
                 limits: .transfer
             )

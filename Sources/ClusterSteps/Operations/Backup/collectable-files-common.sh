@@ -23,14 +23,17 @@ units() {
     done
 }
 processes() {
+    wanted=" $* "
     started_with=
+    set --
     for d in /proc/[0-9]*; do
         read -r c 2>/dev/null <"$d/comm" || continue
-        case " $* " in *" $c "*) ;; *) continue ;; esac
+        case $wanted in *" $c "*) ;; *) continue ;; esac
         ! is_in_container "$d" 2>/dev/null || continue
-        started_with=$started_with$(tr '\0' ' ' 2>/dev/null <"$d/cmdline")$eol$(tr '\0' '\n' 2>/dev/null <"$d/environ")$eol
+        started_with=$started_with$(tr '\0' ' ' 2>/dev/null <"$d/cmdline")$eol
+        set -- "$@" "$d/environ"
     done
-    [ -z "$started_with" ] || printf %s "$started_with" | names
+    [ $# = 0 ] || { printf %s "$started_with"; exec cat "$@" 2>/dev/null; } | tr '\0' '\n' | names
 }
 is_in_container() {
     while read -r group || [ -n "$group" ]; do

@@ -4,6 +4,7 @@
 # No binary from a container is run here: its version is the tag in the manifest, and the admin machine tests it in isolation.
 # shellcheck disable=SC2154 # etcd-access.sh sets `kubernetes`, `form`, `source` and `args`
 # shellcheck disable=SC2034 # sets variables for the scripts that include it
+. Basics/file-reading.sh
 . Components/Etcd/etcd-access.sh
 . Access/Kubernetes/control-plane-processes.sh
 . Access/Kubernetes/image-tree.sh
@@ -11,17 +12,30 @@ unit_program=${args%%"$eol"*}
 
 # TEXT: sets `version` to its first three numbers with dots between them.
 first_version() {
-    version=$(text=$1 awk 'BEGIN { if (match(ENVIRON["text"], /[0-9]+[.][0-9]+[.][0-9]+/)) print substr(ENVIRON["text"], RSTART, RLENGTH) }')
+    version=
+    rest=$1
+    while [ -n "$rest" ]; do
+        rest=${rest#"${rest%%[0-9]*}"}
+        number=${rest%%[!0-9.]*}
+        rest=${rest#"$number"}
+        case $number in *..*) number=${number%%..*} ;; esac
+        case $number in *.*.[0-9]*) ;; *) continue ;; esac
+        patch=${number#*.*.}
+        version=${number%"$patch"}${patch%%.*}
+        return 0
+    done
 }
 
 read_image() {
-    image=$(sed -n "/^[ -]*image: *[\"']*\([^\"' ]*\).*/{s//\1/p;q;}" "$1" 2>/dev/null)
+    read_images "$1"
+    image_of "$1"
+    image=$unquoted
     tagged=${image%@*}
     case ${tagged##*/} in *:*) first_version "${tagged##*:}" ;; *) version= ;; esac
 }
 
 locate_installed() {
-    program=$(readlink -f -- "$1") && [ -x "$program" ] || return 1
+    resolve_path "$1" && program=$resolved_path && [ -x "$program" ] || return 1
     shift
     tree=/
     folders=${program%/*}
@@ -64,7 +78,8 @@ locate() {
     case $1 in
     etcd) locate_etcd ;;
     kube-apiserver) locate_api_server ;;
-    kubectl) [ -f "$kubernetes/manifests/kube-apiserver.yaml" ] && locate_installed "$(command -v kubectl)" version --client ;;
+    kubectl) [ -f "$kubernetes/manifests/kube-apiserver.yaml" ] && find_program kubectl &&
+        locate_installed "$program_file" version --client ;;
     esac && [ -n "$version" ]
 }
 

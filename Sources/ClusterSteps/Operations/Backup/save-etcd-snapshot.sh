@@ -8,24 +8,27 @@
 #
 # Earlier releases stored snapshots on the host and could leave one behind, so those are removed.
 # shellcheck disable=SC2094 # the pipe is removed while it is open
-. Components/Etcd/etcd-access.sh
+. Components/Etcd/known-etcd.sh
 
+recall_or_find_etcd
 refuse() { printf '%s\n' "$1" | grep -v 'command terminated with exit code' >&2; exit 1; }
 said=$(E endpoint status 2>&1 >/dev/null) || refuse "$said"
 run=$1; top=; [ "$via" = host ] || top=/proc/$pid/root
 [ ! -e /var/lib/rollbook-host/snapshots ] || rm -rf /var/lib/rollbook-host/snapshots
-rm -f -- "$top"/rollbook-2*.db "$top$data"/.rollbook-2*.db
+for old in "$top"/rollbook-2*.db "$top$data"/.rollbook-2*.db; do [ ! -e "$old" ] || rm -f -- "$old"; done
+any_exists() { [ -e "$1" ]; }
 zip='cat'; for p in $2; do
     if command -v "$p" >/dev/null 2>&1; then zip=$p; break; fi
 done
 case $zip in zstd) zip='zstd -3 -q -c' ;; gzip) zip='gzip -1 -c' ;; esac
 file=; for d in /dev/shm /dev /run "" "$data"; do
-    find "$top$d/" -maxdepth 1 -name 'rollbook-2*.part' -mmin +60 -exec rm -f -- {} + 2>/dev/null || :
+    ! any_exists "$top$d"/rollbook-2*.part ||
+        find "$top$d/" -maxdepth 1 -name 'rollbook-2*.part' -mmin +60 -exec rm -f -- {} + 2>/dev/null || :
     if mkfifo -m 600 -- "$top$d/rollbook-$run.part" 2>/dev/null; then file=$d/rollbook-$run; break; fi
 done
 [ -n "$file" ] || { echo 'there is no place for a pipe beside etcd' >&2; exit 1; }
 pipe=$top$file.part; trap 'rm -f -- "$pipe" "$top$file"' EXIT; trap 'exit 1' HUP INT TERM PIPE
-[ "$via" = host ] || chown "$(stat -c %u:%g "/proc/$pid")" "$pipe"
+[ "$via" = host ] || chown --reference="/proc/$pid" "$pipe"
 exec 3<>"$pipe"; exec 4<"$pipe" 5>"$pipe"; exec 3>&-
 (exec 5>&-; { dd bs=1 count=1 2>/dev/null; rm -f -- "$pipe"; exec cat; } <&4 | $zip) &
 exec 4<&-; LIMIT=3600s; said=$(E snapshot save "$file" 2>&1 >/dev/null); exec 5>&-

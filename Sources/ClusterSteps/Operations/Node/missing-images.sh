@@ -11,7 +11,8 @@ if command -v ctr >/dev/null 2>&1 && ! has_inline_registries; then
     use_proxy_of_daemon
     present=$(pods_ctr --timeout 5s images list --quiet 2>/dev/null)
     for image; do
-        name=$(full_image_name "$image")
+        full_image_name "$image" >/dev/null
+        name=$full_name
         case $eol$present$eol in *"$eol$name$eol"*) continue ;; esac
         said=$(timeout 5 ctr content fetch-object ${folder:+"--hosts-dir=$folder"} "$name" 2>&1 >/dev/null)
         # A registry that does not answer would cost this time for each image.

@@ -1,0 +1,48 @@
+# Read-only: the fact `node.services`, parsed by ServiceProbe. $1 is what `kubelet_dns` prints. $2 and $3 are address and port of the
+# Service `kubernetes`; the other values are DNS pods, as ADDRESS/PORT.
+#
+# Few nodes have dig, so bash opens the sockets. Without bash, nothing is tried.
+# shellcheck disable=SC2016 # expanded by bash
+unset BASH_ENV
+# `network_of` may name a process from whose network they are opened. The function replaces its subshell.
+in_bash() { exec timeout "${timeout_factor:-1}" ${network_of:+nsenter -t "$network_of" -n} bash --norc -c "$@" 2>/dev/null; }
+
+# One attempt may reach a terminating pod, so try three times.
+connects() {
+    for _ in 1 2 3; do
+        if (in_bash 'exec 3<>"/dev/tcp/$0/$1"' "$1" "$2"); then printf 'service\tyes\n'; return; fi
+    done
+    printf 'service\tno\n'
+}
+# NAME: a DNS query for its address, as printf escapes (RFC 1035, section 4.1).
+question() (
+    IFS=.
+    printf '%s' 'RB\001\000\000\001\000\000\000\000\000\000'
+    for label in $1; do printf '\\%03o%s' "${#label}" "$label"; done
+    printf '%s' '\000\000\001\000\001'
+)
+# ADDRESS/PORT WORD: prints a row with the code of the answer to `query`, or `none`.
+# dd makes one datagram of what bash would send line by line.
+resolves() {
+    for _ in 1 2 3; do
+        code=$(in_bash 'exec 3<>"/dev/udp/$0" && printf "$1" | dd ibs=1 obs=512 >&3 && exec od -An -tu1 -N 4 <&3' "$1" "$query")
+        # The code is in the last of these four bytes.
+        code=${code##* }
+        [ -z "$code" ] || break
+    done
+    code=${code:+$((code % 16))}
+    printf '%s\t%s\t%s\n' "$2" "${1%/*}" "${code:-none}"
+}
+
+command -v bash >/dev/null 2>&1 || { echo end; exit; }
+server=${1% *}
+domain=${1#* }
+[ -z "$2" ] || connects "$2" "$3" &
+shift 3
+if [ -n "$server" ]; then
+    query=$(question "kubernetes.default.svc.${domain:-cluster.local}")
+    for pod; do resolves "$pod" dns-pod & done
+    resolves "$server/53" dns
+fi
+wait
+echo end

@@ -1,0 +1,25 @@
+# Read-only: defines `listed_kubeadm_versions`, which prints the versions in the host's present package lists, without their epochs.
+# shellcheck disable=SC2154 # package-queries.sh sets `pm`, `all` and `lenient`
+. Basics/time-limit.sh
+. Access/Packages/package-queries.sh
+
+# LINE…, each a version between blanks, or the same as the second column of a table.
+print_versions() {
+    for version; do
+        version=${version#*|}
+        version=${version#"${version%%[![:space:]]*}"}
+        version=${version%%[[:space:]|]*}
+        printf '%s\n' "${version#*:}"
+    done
+}
+listed_kubeadm_versions() {
+    case $pm in
+    apt-get) table=$(limited 20 apt-cache madison kubeadm 2>/dev/null) ;;
+    dnf) table=$(limited 20 dnf -q --cacheonly "$lenient" "$all" list --showduplicates kubeadm 2>/dev/null |
+        awk '$1 ~ /^kubeadm\./ { print $2 }') ;;
+    zypper) table=$(limited 20 zypper --non-interactive --no-refresh se -s --match-exact kubeadm 2>/dev/null |
+        awk -F'|' '$2 ~ /kubeadm/ && $3 ~ /package/ { print $4 }') ;;
+    *) table= ;;
+    esac
+    with_lines "$table" print_versions
+}

@@ -17,7 +17,9 @@ package struct Discovery: Sendable, Hashable {
         self.isKept = isKept
     }
 
-    /// Sets the variable. The earlier result is the first argument after `others`, and the discovery's own values follow.
+    /// Sets the variable.
+    ///
+    /// The earlier result is the first argument after `others`, and the discovery's own values follow.
     func lines(after others: Int) -> String {
         """
         # discovery \(variable)

@@ -59,7 +59,9 @@ struct KubernetesObservation: Sendable {
         }
     }
 
-    /// Asks without root where it can. A firewall may have rules for single users, so root asks again if an answer is missing.
+    /// Asks without root where it can.
+    ///
+    /// A firewall may have rules for single users, so root asks again if an answer is missing.
     mutating func probeServices(from nodes: [HostName], _ cache: FactCache, _ facts: any FactReader) async {
         var asLogin: [(host: HostName, probe: ServiceProbe)] = []
         var asRoot: [(host: HostName, probe: ServiceProbe)] = []

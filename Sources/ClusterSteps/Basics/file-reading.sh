@@ -1,6 +1,7 @@
 # Looks at files in the shell itself, which starts no process.
 #
 #   print_file FILE [PREFIX]    prints a short text file. Of a number below /proc/sys, dash gets only the first digit
+#   any_exists PATTERN          whether the shell has found a file for the pattern
 #   is_elf FILE                 whether it is a binary
 #   find_program NAME           sets `program_file` to where PATH has it
 #   resolve_path PATH           sets `resolved_path` as `readlink -f` prints it, which runs only if the path needs it
@@ -10,6 +11,7 @@ print_file() {
     [ -r "$1" ] && [ ! -d "$1" ] || return 1
     while IFS= read -r file_line || [ -n "$file_line" ]; do printf '%s%s\n' "${2-}" "$file_line"; done <"$1"
 }
+any_exists() { [ -e "$1" ]; }
 is_elf() {
     file_line=
     { IFS= read -r file_line <"$1"; } 2>/dev/null

@@ -17,7 +17,6 @@ echo '[restorable]'; for c in $components; do [ -f "$manifests/$c.yaml" ] || [ !
 echo '[parked]'; for c in $components; do [ ! -f "/var/lib/rollbook-host/parked/$c.yaml" ] || echo "$c"; done
 config="/var/lib/kubelet/config.yaml"
 echo '[leftovers]'; for d in "$tmp"/kubeadm-upgraded-manifests*; do [ ! -d "$d" ] || echo "$d"; done
-any_exists() { [ -e "$1" ]; }
 echo '[cut]'
 [ ! -f "$config" ] || ! any_exists "$tmp"/kubeadm-upgraded-manifests* ||
     find "$tmp" -maxdepth 1 -name 'kubeadm-upgraded-manifests*' -newer "$config" 2>/dev/null | head -n 1

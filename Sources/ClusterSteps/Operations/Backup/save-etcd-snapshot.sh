@@ -8,6 +8,7 @@
 #
 # Earlier releases stored snapshots on the host and could leave one behind, so those are removed.
 # shellcheck disable=SC2094 # the pipe is removed while it is open
+. Basics/file-reading.sh
 . Components/Etcd/known-etcd.sh
 
 recall_or_find_etcd
@@ -16,7 +17,6 @@ said=$(E endpoint status 2>&1 >/dev/null) || refuse "$said"
 run=$1; top=; [ "$via" = host ] || top=/proc/$pid/root
 [ ! -e /var/lib/rollbook-host/snapshots ] || rm -rf /var/lib/rollbook-host/snapshots
 for old in "$top"/rollbook-2*.db "$top$data"/.rollbook-2*.db; do [ ! -e "$old" ] || rm -f -- "$old"; done
-any_exists() { [ -e "$1" ]; }
 zip='cat'; for p in $2; do
     if command -v "$p" >/dev/null 2>&1; then zip=$p; break; fi
 done

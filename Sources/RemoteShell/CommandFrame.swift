@@ -18,7 +18,7 @@ package struct CommandFrame: Sendable {
     /// The exec request, and what has to precede the command's own input on standard input.
     package func wire(password: Secret?) -> (line: String, prefix: [UInt8]) {
         if become == .no {
-            let inline = line("(\(script)\n)")
+            let inline = lineForAnyShell("(\(script)\n)\n" + endLine)
             if inline.utf8.count <= Self.longestInlineLine { return (inline, []) }
         }
         let sent = Array(guardedScript.utf8)
@@ -26,27 +26,27 @@ package struct CommandFrame: Sendable {
         var reader =
             "s=$(/bin/dd bs=\(sent.count) count=1 iflag=fullblock status=none) || exit \(Self.cannotReadScript); "
         reader += #"eval "$s""#
-        guard case .sudoWithPassword = become else { return (line(shell(running: reader)), sent) }
+        guard case .sudoWithPassword = become else { return (line(running: reader), sent) }
         // A password that sudo did not ask for must not be taken for the script.
         let mark = "RB1 \(nonce) INPUT"
-        let skip = #"while read -r s && [ "$s" != "\#(mark)" ]; do :; done; "#
-        return (line(shell(running: skip + reader)), Self.line(of: password) + Array((mark + "\n").utf8) + sent)
+        let skip = #"while read -r s; do case $s in "\#(mark)") break ;; esac; done; "#
+        return (line(running: skip + reader), Self.line(of: password) + Array((mark + "\n").utf8) + sent)
     }
 
     /// A request that leaves out the command and only begins, with nothing behind the password.
     ///
     /// After a wrong password, sudo tries each further line, and three failures can lock the account.
     func passwordCheck(_ password: Secret?) -> (line: String, prefix: [UInt8]) {
-        (line(shell(running: beginLine)), Self.line(of: password))
+        (line(running: #"echo; echo "RB1 \#(nonce) BEGIN""#), Self.line(of: password))
     }
 
-    private var beginLine: String { #"printf "\nRB1 %s BEGIN\n" \#(nonce)"# }
+    private var endLine: String { #"code=$?; echo; echo "RB1 \#(nonce) rc=$code END""# }
 
     /// The command with its values, in the environment that all scripts expect.
     private var script: String {
         """
         LC_ALL=C; PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin; export LC_ALL PATH; umask 077
-        \(beginLine)
+        printf "\\nRB1 %s BEGIN\\n" \(nonce)
         set --\(command.arguments.map { " " + quotedForShell($0) }.joined())
         \(command.script)
         """
@@ -57,18 +57,16 @@ package struct CommandFrame: Sendable {
         "case $s in *'# RB1 \(nonce)') ;; *) exit 1 ;; esac\n\(script)\n# RB1 \(nonce)"
     }
 
-    private func shell(running text: String) -> String {
+    /// `text` has no character that a login shell would change, so no process has to decode it.
+    private func line(running text: String) -> String {
         let sudo =
             switch become {
             case .no: ""
             case .sudo: "sudo -n -- "
-            case .sudoWithPassword: "sudo -S -p '' -- "
+            case .sudoWithPassword: #"sudo -S -p "" -- "#
             }
-        return sudo + "/bin/sh -c " + ([text, "rollbook"] + labels).map(quotedForShell).joined(separator: " ")
-    }
-
-    private func line(_ command: String) -> String {
-        lineForAnyShell(command + "\n" + #"printf '\nRB1 %s rc=%d END\n' \#(nonce) "$?""#)
+        let outer = sudo + #"/bin/sh -c "$@"; "# + endLine
+        return lineForAnyShell(words: [outer, "rollbook", text, "rollbook"] + labels)
     }
 
     private static func line(of password: Secret?) -> [UInt8] {

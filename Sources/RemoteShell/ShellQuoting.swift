@@ -19,7 +19,12 @@ package func quotedForShell(_ text: String) -> String {
 /// Quotes, backslashes, exclamation marks and line breaks mean different things to csh, fish and the shells of POSIX.
 /// Here they are octal numbers between single quotes, which all of them pass on as they are.
 func lineForAnyShell(_ script: String) -> String {
-    #"exec /bin/sh -c 'eval "$(printf %b "$1")"' rollbook '"# + octal(script) + "'"
+    lineForAnyShell(words: [#"eval "$(printf %b "$1")""#, "rollbook", script])
+}
+
+/// The command line for `/bin/sh -c WORD…`; the special characters of a word arrive as octal numbers.
+func lineForAnyShell(words: [String]) -> String {
+    "exec /bin/sh -c " + words.map { "'\(octal($0))'" }.joined(separator: " ")
 }
 
 private func octal(_ text: String) -> String {

@@ -78,7 +78,8 @@ struct HostFenceTests {
         #expect(try await claim(next, takingOver: true) == .busy(operation: operation.id))
         #expect(try await claim(fence(2)) == .owns, "a resume of the same run takes a new epoch")
         _ = FileManager.default.createFile(atPath: gate, contents: nil)
-        _ = try await connection.run(operation.start(timeout: 20))
+        // With its old epoch, a second start would be refused at once, and would not wait for the end.
+        _ = try await connection.run(operation.look(timeout: 20))
         #expect(try await claim(fence(3, "20261120T221302Z-00000002")) == .owns)
     }
 

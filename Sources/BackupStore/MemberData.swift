@@ -103,17 +103,8 @@ extension BackupStore {
             let scratch = staged.directory
             let choice = etcd(for: manifest, .makingData, request)
             let snapshot = try await plainText(of: best.file, in: id, SnapshotAccess(request))
-            let restoreOnce: @Sendable () async throws(BackupError) -> RestoredDatabase? = {
-                () async throws(BackupError) in
-                let folder = try scratch.makeSubdirectory("database", exclusive: true)
-                return try await choice.inRoom(under: folder, deadline: request.deadline) {
-                    try await $0.sharedDatabase(for: member, from: snapshot, at: best.facts.revision)
-                }
-            }
-            let key = RestoredDatabase.Key(best.file, member)
             let shared =
-                compression == nil
-                ? nil : try await restoredDatabase.value(for: key, name: best.file.path, make: restoreOnce)
+                compression == nil ? nil : try await sharedDatabase(of: manifest, for: member, in: scratch, request)
 
             let leaf = "member.tar.gz"
             let archive = CopiedFile(try scratch.createFile(leaf), path: scratch.path(of: leaf))
@@ -135,6 +126,41 @@ extension BackupStore {
         } catch {
             try? staged.discard()
             throw error
+        }
+    }
+
+    /// Makes the database that `restoredData` will need for all members, so that this can run beside the test of the backup.
+    ///
+    /// It does nothing without space for both: each has two copies of the snapshot, beside the unpacked one.
+    package func prepareDatabase(
+        of id: BackupID,
+        for member: RestoredMember,
+        _ request: VerificationRequest
+    ) async throws(BackupError) {
+        let manifest = try manifest(of: id).manifest
+        guard let file = manifest.bestSnapshot?.file, file.compression != nil else { return }
+        guard try folder.freeBytes() >= 5 * file.plain.bytes + 1 << 30 else { return }
+        unpacked.keep(file)
+        let staged = try beginStaging(request.scratch)
+        defer { try? staged.discard() }
+        _ = try await sharedDatabase(of: manifest, for: member, in: staged.directory, request)
+    }
+
+    private func sharedDatabase(
+        of manifest: Manifest,
+        for member: RestoredMember,
+        in scratch: Directory,
+        _ request: VerificationRequest
+    ) async throws(BackupError) -> RestoredDatabase? {
+        guard let best = manifest.bestSnapshot else { return nil }
+        let key = RestoredDatabase.Key(best.file, member)
+        return try await restoredDatabase.value(for: key, name: best.file.path) { () async throws(BackupError) in
+            let snapshot = try await plainText(of: best.file, in: manifest.id, SnapshotAccess(request))
+            let folder = try scratch.makeSubdirectory("database", exclusive: true)
+            return try await etcd(for: manifest, .makingData, request).inRoom(under: folder, deadline: request.deadline)
+            {
+                try await $0.sharedDatabase(for: member, from: snapshot, at: best.facts.revision)
+            }
         }
     }
 }

@@ -1,7 +1,7 @@
 /// The database of a restored cluster, made once for all its members.
 ///
 /// A restore writes the same database for each member, and names the member only in its write-ahead log, which has nothing of the
-/// snapshot (etcd 3.4 to 3.7, `v3_snapshot.go`). So etcd's tool reads the large snapshot once, and makes each log from an empty one.
+/// snapshot (etcd's `v3_snapshot.go`). So etcd's tool reads the large snapshot once, and makes each log from an empty one.
 struct RestoredDatabase: Sendable {
     /// All that the database depends on.
     struct Key: Sendable, Equatable {

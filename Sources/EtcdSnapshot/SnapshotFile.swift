@@ -10,10 +10,10 @@ import Darwin
 package final class SnapshotFile: SnapshotBytes {
     package let size: UInt64
     private let descriptor: CInt
-    private let opened: Identity
+    let opened: Identity
 
     /// What tells two states of a file apart without reading it.
-    private struct Identity: Hashable {
+    struct Identity: Hashable {
         var size: Int64
         var device: UInt64
         var inode: UInt64

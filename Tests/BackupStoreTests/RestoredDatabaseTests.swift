@@ -122,6 +122,33 @@ struct RestoredDatabaseTests {
         #expect(sum.hasPrefix(packed.database.sha256))
     }
 
+    @Test("a database that was made in advance serves the members of the same restore, and of no other")
+    func prepared() async throws {
+        try await publish()
+        let folder = try Directory.root(at: sandbox.path + "/bin", create: true).path
+        try StandInProgram.write(#"exec /usr/bin/etcd "$@""#, to: folder + "/etcd")
+        try StandInProgram.write(
+            #"case $* in *'snapshot save'*) echo >>\#(sandbox.path)/databases ;; esac; exec /usr/bin/etcdctl "$@""#,
+            to: folder + "/etcdctl"
+        )
+        let tools = ToolPath([folder, "/usr/bin"])
+        try await store.prepareDatabase(of: id, for: member(1), request(1, tools: tools))
+        #expect(try store.catalogue().staging.isEmpty)
+        _ = try await store.restoredData(of: id, as: member(2), decompressors: [.gzip], request(2, tools: tools))
+        #expect(try await shell("wc -l <databases") == "1\n")
+
+        let own = member(1)
+        let later = RestoredMember(
+            name: own.name,
+            peerURL: own.peerURL,
+            initialCluster: own.initialCluster,
+            token: "another",
+            firstRevision: own.firstRevision
+        )
+        _ = try await store.restoredData(of: id, as: later, decompressors: [.gzip], request(3, tools: tools))
+        #expect(try await shell("wc -l <databases") == "2\n")
+    }
+
     @Test("a restore opens only the snapshot that it uses, and a verification opens all")
     func unusedSnapshot() async throws {
         try await publish()

@@ -149,6 +149,11 @@ struct CannedRestoreSource: RestoreSource {
         _ time: any TimeSource
     ) -> (tests: [ReadTest], isLevel4: Bool) { ([], false) }
 
+    func prepareDatabase(of id: BackupID, for member: RestoredMember, identity: String?, _ time: any TimeSource) throws
+    {
+        throw BackupError.toolFailed("etcdutl", why: "a restore has to work without a database made in advance")
+    }
+
     func memberData(
         of id: BackupID,
         as member: RestoredMember,

@@ -1,6 +1,7 @@
 import BackupStore
 import ClusterModel
 import ClusterSteps
+import class EtcdSnapshot.LastVerification
 import Journal
 import RunEngine
 import SystemPackage
@@ -12,6 +13,7 @@ struct LocalBackups: BackupOutlook {
     let cluster: Cluster
     let time: any TimeSource
     let unpacked = UnpackedSnapshot()
+    let verified = LastVerification()
 
     var root: String { state + "/backups" }
     var location: String { "\(root)/\(cluster.id)" }

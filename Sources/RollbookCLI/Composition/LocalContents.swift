@@ -1,7 +1,7 @@
 import BackupStore
 import ClusterModel
 import ClusterSteps
-import struct EtcdSnapshot.SnapshotProblem
+import EtcdSnapshot
 
 /// The objects and files in the backups on the admin machine.
 ///
@@ -40,7 +40,8 @@ actor LocalContents: BackupContents {
         store.keepUnpacked(id)
         let opened = try await store.openSnapshot(of: id, access(identity))
         do throws(SnapshotProblem) {
-            let summary = try SnapshotSummary(of: opened.file, below: root)
+            let report = try backups.verified.report(of: opened.file, registryPrefix: root)
+            let summary = try SnapshotSummary(of: opened.file, verifiedAs: report, below: root)
             snapshots[id, default: [:]][root] = summary
             return summary
         } catch {

@@ -37,7 +37,7 @@ extension RunSession {
             RestoreWorkspace(
                 store: try BackupStore(root: backupRoot, cluster: context.cluster.id, unpacked: localBackups.unpacked),
                 tools: surroundings.etcdTools,
-                checker: SnapshotChecker(),
+                checker: SnapshotChecker(earlier: localBackups.verified),
                 newID: newID
             ) as any RestoreSource
         )

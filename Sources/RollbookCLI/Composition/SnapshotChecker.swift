@@ -1,13 +1,16 @@
 import BackupStore
+import class EtcdSnapshot.LastVerification
 import class EtcdSnapshot.SnapshotFile
 import struct EtcdSnapshot.SnapshotReport
-import struct EtcdSnapshot.SnapshotVerifier
 
 /// Verifies snapshots for the backup store with Rollbook's own reader.
 struct SnapshotChecker: SnapshotChecking {
+    /// For a restore, whose plan has verified the same file.
+    var earlier: LastVerification?
+
     func check(_ file: SnapshotFile) throws(SnapshotFault) -> CheckedSnapshot {
         let report: SnapshotReport
-        do { report = try SnapshotVerifier().verify(file) } catch { throw SnapshotFault("\(error)") }
+        do { report = try (earlier ?? LastVerification()).report(of: file) } catch { throw SnapshotFault("\(error)") }
         guard let digest = FileDigest(bytes: Int64(clamping: report.fileSize), sha256: report.fileSHA256) else {
             throw SnapshotFault("its SHA-256 could not be computed")
         }

@@ -197,7 +197,33 @@ struct OpenRestore: Step {
         _ = try await etcdToTake(for: manifest, context.facts, outlook, context.target)?.keep(context)
         let health = await EtcdHealth.read(facts, except: context.target.without)
         let revisions = try await changes.revisions(by: health)
-        return try await Self.prove(manifest, isRehearsal: rehearsal, identity: key, after: revisions, context)
+        // A failure here is not reported: `etcd.prepare-data` then does the same work, and reports its own.
+        async let prepared: Void? = try? prepareDatabase(of: manifest, after: revisions, context)
+        let output = try await Self.prove(manifest, isRehearsal: rehearsal, identity: key, after: revisions, context)
+        await prepared
+        return output
+    }
+
+    /// Runs beside the test of the backup, and writes only on the admin machine; a rehearsal reports the time of the test alone.
+    private func prepareDatabase(
+        of manifest: Manifest,
+        after revisions: RevisionsSinceBackup,
+        _ context: StepContext
+    ) async throws {
+        guard !rehearsal, let host = context.target.present(context.cluster.etcdHosts).first else { return }
+        let first = try await Self.firstRevision(of: manifest, after: revisions, context)
+        let member = try await PrepareEtcdData.member(on: host.name, firstRevision: first, context)
+        try await context.service((any RestoreSource).self)
+            .prepareDatabase(of: manifest.id, for: member, identity: key, context.time)
+    }
+
+    private static func firstRevision(
+        of manifest: Manifest,
+        after revisions: RevisionsSinceBackup,
+        _ context: StepContext
+    ) async throws -> Int64? {
+        let etcd = try await context.service((any RestoreOutlook).self).etcdVersion(for: manifest)
+        return etcd.bumpsRevisions ? revisions.first : manifest.bestSnapshot?.facts.revision
     }
 
     /// Restores the backup in a scratch etcd, and chooses the revision at which all members will start.
@@ -208,7 +234,7 @@ struct OpenRestore: Step {
         after revisions: RevisionsSinceBackup,
         _ context: StepContext
     ) async throws -> Output {
-        let etcd = try await context.service((any RestoreOutlook).self).etcdVersion(for: manifest)
+        let firstRevision = try await firstRevision(of: manifest, after: revisions, context)
         context.progress("restoring in a scratch etcd")
         let report = try await context.service((any RestoreSource).self).prove(
             manifest.id,
@@ -233,7 +259,7 @@ struct OpenRestore: Step {
             leastKeys: (report.restore?.snapshot ?? best.facts).restoredKeys.lowerBound,
             etcd: manifest.etcd.version,
             milliseconds: report.restore?.took.milliseconds,
-            firstRevision: etcd.bumpsRevisions ? revisions.first : best.facts.revision
+            firstRevision: firstRevision
         )
     }
 

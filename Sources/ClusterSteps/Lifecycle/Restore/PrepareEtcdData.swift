@@ -130,23 +130,25 @@ struct PrepareEtcdData: Step {
         return all.map { "\($0.name)=\($0.peer)" }.joined(separator: ",")
     }
 
-    func perform(_ context: StepContext) async throws -> Output {
-        let own = try await context.facts.read(
-            EtcdInstallation(paths: context.target.cluster.paths),
-            on: context.target.name
+    static func member(on host: HostName, firstRevision: Int64?, _ context: StepContext) async throws -> RestoredMember
+    {
+        let own = try await context.facts.read(EtcdInstallation(paths: context.cluster.paths), on: host)
+        return RestoredMember(
+            name: own.name,
+            peerURL: own.peerURL,
+            initialCluster: try await initialCluster(context.facts, context.target),
+            token: "rollbook-\(context.run)",
+            firstRevision: firstRevision
         )
+    }
+
+    func perform(_ context: StepContext) async throws -> Output {
         let source = try context.service((any RestoreSource).self)
         let firstRevision = try Self.firstRevision(context)
         context.progress("making its data")
         let packed = try await source.memberData(
             of: try BackupID.input(backup),
-            as: RestoredMember(
-                name: own.name,
-                peerURL: own.peerURL,
-                initialCluster: try await Self.initialCluster(context.facts, context.target),
-                token: "rollbook-\(context.run)",
-                firstRevision: firstRevision
-            ),
+            as: try await Self.member(on: context.target.name, firstRevision: firstRevision, context),
             decompressors: await Self.decompressors(context),
             identity: key,
             context.time

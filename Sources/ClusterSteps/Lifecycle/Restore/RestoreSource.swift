@@ -56,6 +56,13 @@ package protocol RestoreSource: Sendable {
         identity: String?,
         _ time: any TimeSource
     ) async throws -> (tests: [ReadTest], isLevel4: Bool)
+    /// Does the part of `memberData` in advance that is the same for all members.
+    func prepareDatabase(
+        of id: BackupID,
+        for member: RestoredMember,
+        identity: String?,
+        _ time: any TimeSource
+    ) async throws
     /// Makes the data directory of a member from the backup's best snapshot.
     func memberData(
         of id: BackupID,
@@ -114,6 +121,15 @@ package struct RestoreWorkspace: RestoreSource {
         let isLevel4 = Set(own.map(\.keys)) == Set(servers.map(\.keys)) && own.first?.version == servers.first?.version
         if isLevel4 { try tests.record(for: id, in: store, at: time.now) }
         return (tests, isLevel4)
+    }
+
+    package func prepareDatabase(
+        of id: BackupID,
+        for member: RestoredMember,
+        identity: String?,
+        _ time: any TimeSource
+    ) async throws {
+        try await store.prepareDatabase(of: id, for: member, request(level: 3, identity: identity, time))
     }
 
     package func memberData(

@@ -12,8 +12,7 @@ package struct SnapshotSummary: Sendable, Hashable {
 }
 
 extension SnapshotSummary {
-    package init(of file: SnapshotFile, below root: String) throws(SnapshotProblem) {
-        let report = try SnapshotVerifier(registryPrefix: root).verify(file)
+    package init(of file: SnapshotFile, verifiedAs report: SnapshotReport, below root: String) throws(SnapshotProblem) {
         let contents = try SnapshotContents(of: file, verifiedAs: report)
         var summary = SnapshotSummary(hasAlarms: report.buckets.contains { $0.name == "alarm" && $0.entries > 0 })
         var problem: SnapshotProblem?

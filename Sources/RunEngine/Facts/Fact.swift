@@ -27,6 +27,8 @@ extension Fact {
 }
 
 /// One fact wanted of one host.
+///
+/// Facts that parse the output of the same command are equal requests, so the host runs it once.
 package struct FactRequest: Sendable, Hashable {
     package let host: HostName
     package let name: String
@@ -36,6 +38,15 @@ package struct FactRequest: Sendable, Hashable {
         self.host = host
         name = type(of: fact).name
         command = fact.command
+    }
+
+    package static func == (left: Self, right: Self) -> Bool {
+        left.host == right.host && left.command == right.command
+    }
+
+    package func hash(into hasher: inout Hasher) {
+        hasher.combine(host)
+        hasher.combine(command)
     }
 }
 
@@ -62,6 +73,8 @@ package protocol FactReader: Sendable {
     /// Read-only views of the admin machine (free space, the catalogue of backups) that the composition root provides.
     func view<View>(_ type: View.Type) throws -> View
     func read<F: Fact>(_ fact: F, on host: HostName) async throws(FactFailure) -> F.Value
+    /// Reads all hosts at the same time, each with one command; `read` then has the answers, or reports the failures.
+    func readAhead(_ requests: [FactRequest]) async
     func survey<S: Survey>(_ type: S.Type) async -> S
 }
 

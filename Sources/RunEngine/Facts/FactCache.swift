@@ -86,7 +86,8 @@ package actor FactCache {
                 message: OperatorMessage(.refused, at: request.host.text, "no such host in the inventory")
             )
         }
-        return try answer.get()
+        // The request that was sent may have been another fact's.
+        return try answer.mapError { FactFailure(host: $0.host, fact: request.name, message: $0.message) }.get()
     }
 
     /// The value of one fact on one host, parsed only once.

@@ -20,6 +20,8 @@ final class RecordingFactReader: FactReader {
 
     func survey<S: Survey>(_ type: S.Type) async -> S { await cache.survey(type, of: cluster) }
 
+    func readAhead(_ requests: [FactRequest]) async { await cache.prefetch(requests) }
+
     /// What was read, each fact once, in the order of reading.
     var preconditions: [Precondition] { recorded.withLock { $0.uniqued } }
 

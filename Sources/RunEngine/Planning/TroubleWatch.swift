@@ -13,6 +13,7 @@ final class TroubleWatch: FactReader {
     var cluster: Cluster { reader.cluster }
     func view<View>(_ type: View.Type) throws -> View { try reader.view(type) }
     func survey<S: Survey>(_ type: S.Type) async -> S { await reader.survey(type) }
+    func readAhead(_ requests: [FactRequest]) async { await reader.readAhead(requests) }
 
     func read<F: Fact>(_ fact: F, on host: HostName) async throws(FactFailure) -> F.Value {
         do throws(FactFailure) {

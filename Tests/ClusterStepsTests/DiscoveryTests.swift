@@ -73,8 +73,9 @@ private struct RunningCluster: DraftHosts {
             return (masters + others).asText.replacing("=10.0.1.1 ", with: "=\(reported) ")
                 + "pod\tkube-apiserver\tmaster1\t10.0.1.1:6443\n" + moreNodes + "uid\t3fa9c1d2-0000\nend\n"
         case "\(Script.configMapText)":
-            return
-                "clusterName: kubernetes\ncontrolPlaneEndpoint: '\(endpoint)'\nnetworking: { podSubnet: 10.244.0.0/16 }\nend\n"
+            return ConfigMapText.answer(
+                "clusterName: kubernetes\ncontrolPlaneEndpoint: '\(endpoint)'\nnetworking: { podSubnet: 10.244.0.0/16 }"
+            )
         case "\(Script.endpointAddress)": return resolved.asText
         case "\(Script.apiClients)": return "[clients]\n\(clients.asText)[end]\n"
         case "\(Script.hostAddresses)":

@@ -63,7 +63,9 @@ struct SceneDecisionTests {
         let trial = EngineTrial(Self.cluster(of: item), registry: .shipped)
         PlanScene(runbook: item.scene ?? "", cluster: trial.cluster).set(trial)
         for (hosts, facts) in item.answers ?? [:] {
-            for (fact, text) in facts { try answer(fact, with: text, on: hosts, trial) }
+            for (fact, text) in facts {
+                try answer(fact, with: fact == ConfigMapText.name ? ConfigMapText.answer(text) : text, on: hosts, trial)
+            }
         }
         for (hosts, facts) in item.recorded ?? [:] {
             for (fact, name) in facts { try answer(fact, with: Fixtures.answer(fact, name).text, on: hosts, trial) }

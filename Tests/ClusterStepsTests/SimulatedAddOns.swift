@@ -10,7 +10,7 @@ enum SimulatedAddOns {
     static func answer(_ script: String, _ arguments: [String]) -> String? {
         switch script {
         case "\(Script.addOnObjects)": objects(live: "v\(UpgradeScene.wanted)")
-        case "\(Script.configMapText)" where arguments.contains("rollbook-add-ons"): "\nend\n"
+        case "\(Script.configMapText)" where arguments.contains("rollbook-add-ons"): ConfigMapText.answer([:])
         case "\(Script.testService)": arguments.last == "end" ? "" : "10.96.0.99"
         case "\(Script.runKubectl)": kubectl(arguments)
         default: nil

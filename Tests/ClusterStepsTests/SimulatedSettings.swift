@@ -26,14 +26,17 @@ enum SimulatedSettings {
         case "\(Script.nodeSettings)", "\(Script.kubeadmWouldWrite)": isMaster ? ofMaster : ofWorker
         case "\(Script.fileDigests)": "[digests]\n" + arguments.map { "1234567 \($0)" }.asText + "[end]\n"
         case "\(Script.configMapText)" where arguments.contains("kubelet-config"):
-            (usual["/var/lib/kubelet/config.yaml"] ?? "") + "\nend\n"
-        case "\(Script.configMapText)" where arguments.contains("config.conf"):
-            "apiVersion: kubeproxy.config.k8s.io/v1alpha1\nkind: KubeProxyConfiguration\nmode: ipvs\nend\n"
-        case "\(Script.configMapText)" where arguments.contains(KubeProxyBackup.name): "\nend\n"
-        case "\(Script.configMapText)": configuration + "\nend\n"
+            ConfigMapText.answer(["kubelet": usual["/var/lib/kubelet/config.yaml"] ?? ""])
+        case "\(Script.configMapText)" where arguments.contains("kube-proxy"):
+            ConfigMapText.answer(["config.conf": kubeProxy, "kubeconfig.conf": configuration])
+        case "\(Script.configMapText)" where arguments.contains(KubeProxyBackup.name): ConfigMapText.answer([:])
+        case "\(Script.configMapText)": ConfigMapText.answer(configuration)
         default: nil
         }
     }
+
+    private static let kubeProxy =
+        "apiVersion: kubeproxy.config.k8s.io/v1alpha1\nkind: KubeProxyConfiguration\nmode: ipvs"
 
     static let configuration = """
         apiServer: {}

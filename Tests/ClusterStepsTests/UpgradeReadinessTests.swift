@@ -121,7 +121,7 @@ struct UpgradeReadinessTests {
         #expect(try await judged(to: "1.34.3").findings == [])
         let findings = try await judged(to: "1.35.0", with: skipping).findings
         #expect(findings.count == 1 && findings.asText.contains("refuses cgroup v1"), "\(findings)")
-        answer(Script.configMapText, "failCgroupV1: false\nend\n", when: "kubelet-config")
+        answer(Script.configMapText, ConfigMapText.answer("failCgroupV1: false"), when: "kubelet-config")
         #expect(try await judged(to: "1.35.0").findings.count == 1)
         #expect(try await judged(to: "1.35.0", with: skipping).findings == [])
     }

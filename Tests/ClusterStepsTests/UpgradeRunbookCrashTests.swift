@@ -172,11 +172,11 @@ struct UpgradeRunbookCrashTests {
     @Test("where the masters' kubelets talk to their own API servers, each master leaves service once")
     func onePass() async throws {
         func point(_ names: [String], _ trial: EngineTrial) {
-            let gate = "featureGates:\n  ControlPlaneKubeletLocalMode: true\n\nend\n"
+            let gate = "featureGates:\n  ControlPlaneKubeletLocalMode: true\n"
             for master in trial.cluster.hosts(in: .master) {
                 let question = ConfigMapText.kubeadm(KubernetesAPI(on: master, in: trial.cluster))
                 trial.hosts[master.name.text].answers[question.command] = CommandResult(
-                    text: SimulatedSettings.configuration + gate
+                    text: ConfigMapText.answer(SimulatedSettings.configuration + gate)
                 )
             }
             for master in trial.cluster.hosts(in: .master) where names.contains(master.name.text) {

@@ -94,6 +94,7 @@ struct AddOn: Sendable {
         _ api: KubernetesAPI,
         _ facts: any FactReader
     ) async throws -> [AddOn] {
+        await facts.readAhead([ConfigMapText.kubeadm(api).request, ConfigMapText.addOnsBeforeUpgrade(api).request])
         let configuration = try await ConfigMapText.kubeadm(api).read(facts)
         guard !configuration.isEmpty else { throw OperatorMessage.refusal("there is no ConfigMap kubeadm-config") }
         let saved = try await ConfigMapText.addOnsBeforeUpgrade(api).read(facts)

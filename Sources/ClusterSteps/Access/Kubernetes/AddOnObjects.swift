@@ -1,5 +1,4 @@
 import ClusterModel
-import FoundationEssentials
 import RunEngine
 
 /// The objects of kube-proxy and CoreDNS, as a master's kubeadm would write them and as the cluster has them.
@@ -32,7 +31,7 @@ struct AddOnObjects: ChangingFact {
     }
 
     static func decoded(_ json: String) throws(IncompleteAnswer) -> JSONValue {
-        guard let value = try? JSONDecoder().decode(JSONValue.self, from: Data(json.utf8)) else {
+        guard let value = try? JSONValue(json: json) else {
             throw IncompleteAnswer(section: "objects")
         }
         return value

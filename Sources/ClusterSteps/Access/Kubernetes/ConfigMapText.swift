@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// One value of a ConfigMap; empty if there is no such ConfigMap.
+/// One value of a ConfigMap; empty if there is no such ConfigMap or key.
 struct ConfigMapText: ChangingFact {
     static let name = "kubernetes.config-map"
 
@@ -22,12 +22,19 @@ struct ConfigMapText: ChangingFact {
         Self(api: api, namespace: "kube-public", map: "cluster-info", key: "kubeconfig")
     }
 
-    var command: RemoteCommand { api.command(Script.configMapText, with: [namespace, map, key]) }
+    var command: RemoteCommand { api.command(Script.configMapText, with: [namespace, map]) }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> String {
         _ = try KubernetesRows(answer)
-        return String(answer.text.dropLast("\nend\n".count))
+        let list = try? JSONValue(json: String(decoding: answer.output.dropLast("end\n".count), as: UTF8.self))
+        guard let maps = list?["items"]?.arrayValue else {
+            throw OperatorMessage(.refused, "the answer for the ConfigMap \(map) is not a list", next: APIAnswer.remedy)
+        }
+        // A file that was edited on Windows keeps its line ends in a ConfigMap.
+        return (maps.first?["data", key]?.stringValue ?? "").replacing("\r\n", with: "\n")
     }
+
+    var request: FactRequest { FactRequest(self, on: api.master.name) }
 
     func read(_ facts: any FactReader) async throws -> String { try await facts.read(self, on: api.master.name) }
 

@@ -4,6 +4,7 @@
 # The function supports only a kubeconfig as kubeadm writes it: one cluster, one user, and embedded certificates. It fails for any other,
 # and leaves it to kubectl to explain a failed request. Exit code 28 means a timeout.
 # The key reaches curl through a pipe: it is in no file and on no command line.
+# shellcheck disable=SC2034 # sets `raw_answer` for the including script
 . Access/Kubernetes/kubectl.sh
 
 # Sets `authority`, `client_certificate` and `client_key`, in base64. Fails unless the kubeconfig is a plain one.
@@ -45,4 +46,13 @@ get_with_certificate() {
     with_input "$authority" ${2:+exec} curl -q --silent --fail --location --max-redirs 0 --globoff --user-agent rollbook \
         --max-time "$((limit * ${timeout_factor:-1}))" --capath /dev/null --cacert /dev/stdin --cert /dev/fd/3 --key /dev/fd/4 \
         "$server$1" 3<&0
+}
+# PATH: sets `raw_answer`. kubectl asks if curl cannot; after a timeout it would only wait as long again.
+get_raw() {
+    raw_answer=$(quick_get "$1" exec 2>/dev/null)
+    case $? in
+    0) ;;
+    28) return 124 ;;
+    *) raw_answer=$(K get --raw "$1") ;;
+    esac
 }

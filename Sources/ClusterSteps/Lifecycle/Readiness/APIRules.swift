@@ -9,6 +9,10 @@ struct APIRules {
     func check(_ api: KubernetesAPI, _ masters: [Host], _ facts: any FactReader, _ readiness: inout Readiness) async {
         await checkWebhooks(api, facts, &readiness)
         guard present.minor < readiness.destination.minor else { return }
+        let requests = masters.map {
+            FactRequest(DeprecatedRequests(KubernetesAPI(on: $0, in: facts.cluster)), on: $0.name)
+        }
+        await facts.readAhead(requests + [FactRequest(AlphaObjects(api), on: api.master.name)])
         await checkAlphaObjects(api, facts, &readiness)
         for master in masters { await checkRequests(to: master, facts, &readiness) }
     }

@@ -2,7 +2,7 @@ import ClusterModel
 import RunEngine
 
 /// Checks that the nodes can get the packages and images of every minor version on the way.
-struct SupplyRules {
+struct SupplyRules: Sendable {
     let hops: [KubernetesVersion]
     let images: UpgradeImages
     /// The value that `etcd.patch` will get.
@@ -55,34 +55,54 @@ struct SupplyRules {
     /// One worker stands for all, since images are often loaded onto the masters only; the download tries each node.
     func checkImages(of nodes: [Host], _ facts: any FactReader, _ readiness: inout Readiness) async {
         let masters = nodes.filter { $0.has(.master) }
-        for node in masters + nodes.filter({ !$0.has(.master) }).prefix(1) {
+        let asked = masters + nodes.filter { !$0.has(.master) }.prefix(1)
+        for hop in hops {
+            await facts.readAhead(masters.map { FactRequest(KubeadmImageList(images.settings(for: hop)), on: $0.name) })
+        }
+        // A registry may be slow, so the nodes ask it at the same time.
+        let lacks = await asked.concurrentMap { node in
+            var lacks: [(hop: KubernetesVersion, lack: Obstacle)] = []
             for hop in hops {
-                var needed = images.ofEveryNode(hop)
-                if node.has(.master) {
-                    needed += images.ofControlPlane(hop)
-                    needed += await images.listed(for: hop, on: node.name, facts).values.sorted()
-                    await checkUnusedImages(of: hop, on: node.name, facts, &readiness)
-                }
-                if let master = masters.first { needed += await images.ofCoreDNS(hop, asking: master.name, facts) }
-                guard let lack = await facts.lack(of: needed, on: node.name) else { continue }
+                lacks += await self.lacks(of: hop, on: node, asking: masters.first, facts).map { (hop, $0) }
+            }
+            return lacks
+        }
+        for (node, lacks) in zip(asked, lacks) {
+            for (hop, lack) in lacks {
                 readiness.refuse(name(.missingImage, hop), on: node.name, lack.text, next: lack.next)
             }
         }
     }
 
-    private func checkUnusedImages(
+    private func lacks(
+        of hop: KubernetesVersion,
+        on node: Host,
+        asking master: Host?,
+        _ facts: any FactReader
+    ) async -> [Obstacle] {
+        var needed = images.ofEveryNode(hop)
+        var ofControlPlane: [String] = []
+        var unused: Obstacle?
+        if node.has(.master) {
+            ofControlPlane = images.ofControlPlane(hop)
+            needed += await images.listed(for: hop, on: node.name, facts).values.sorted()
+            unused = await lackOfUnusedImages(of: hop, on: node.name, facts)
+        }
+        if let master { needed += await images.ofCoreDNS(hop, asking: master.name, facts) }
+        return [unused, await facts.lack(of: needed, ofControlPlane, on: node.name)].compactMap(\.self)
+    }
+
+    private func lackOfUnusedImages(
         of hop: KubernetesVersion,
         on master: HostName,
-        _ facts: any FactReader,
-        _ readiness: inout Readiness
-    ) async {
-        guard let lack = await facts.lack(of: images.unused(by: hop, on: master, facts), on: master) else { return }
-        readiness.refuse(
-            name(.missingImage, hop),
-            on: master,
-            "\(lack.text), which kubeadm pulls although the cluster will not run it",
-            next: "add --ignore-preflight-errors ImagePull"
-        )
+        _ facts: any FactReader
+    ) async -> Obstacle? {
+        await facts.lack(of: images.unused(by: hop, on: master, facts), on: master).map {
+            Obstacle(
+                "\($0.text), which kubeadm pulls although the cluster will not run it",
+                next: "add --ignore-preflight-errors ImagePull"
+            )
+        }
     }
 
     /// kubeadm's list does not have the patch release that `etcd.patch` installs before etcd's next minor version.

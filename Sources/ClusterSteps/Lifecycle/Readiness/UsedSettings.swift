@@ -22,6 +22,7 @@ struct UsedSettings {
             let text = try await map.read(facts)
             return text.isEmpty ? nil : try ComponentSettings(kubelet: text)
         }
+        await facts.readAhead([ConfigMapText.kubeadm(api), .kubelet(api), .kubeProxy(api)].map(\.request))
         configuration = try await ConfigMapText.kubeadm(api).read(facts)
         sharedKubelet = try await settings(in: .kubelet(api))
         proxy = try await settings(in: .kubeProxy(api))

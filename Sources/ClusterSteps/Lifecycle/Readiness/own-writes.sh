@@ -2,24 +2,34 @@
 #
 # A new API server exits if it cannot update its default roles. Only the API server knows which webhooks a write matches, with all
 # their selectors and conditions.
+# shellcheck disable=SC2086 # lists are split into words on purpose
 . Access/Kubernetes/kubectl.sh
-K get --raw /version >/dev/null || exit
 
+of_server='clusterrole/system:basic-user clusterrolebinding/system:basic-user role/extension-apiserver-authentication-reader
+    rolebinding/system::extension-apiserver-authentication-reader configmap/extension-apiserver-authentication flowschema/catch-all'
+of_kubeadm='configmap/kubeadm-config daemonset/kube-proxy deployment/coredns'
+as_server='--as=system:apiserver --as-group=system:masters'
+patching='-n kube-system patch --type=merge -p {}'
+creating='create clusterrole system:rollbook-dry-run --verb=get --non-resource-url=/version'
+
+# Usually every write passes, and one kubectl for many objects shows that.
+all_pass() (
+    limit=4
+    K $as_server $patching $of_server --dry-run=server &&
+        K $as_server $creating --dry-run=server &&
+        K $patching $of_kubeadm --dry-run=server
+)
 # OBJECT, then kubectl's arguments.
 try() {
     object=$1; shift
     said=$(K "$@" --dry-run=server 2>&1) || printf 'failed\t%s\t%s\n' "$object" "$(printf '%s' "$said" | tr '\t\n' '  ' | cut -c1-400)"
 }
-as_server() { object=$1; shift; try "$object" --as=system:apiserver --as-group=system:masters "$@"; }
 
+if all_pass >/dev/null 2>&1; then echo end; exit; fi
+K get --raw /version >/dev/null || exit
 # Try all writes in parallel, because each may wait for the full timeout of a webhook that does not answer.
-for object in clusterrole/system:basic-user clusterrolebinding/system:basic-user role/extension-apiserver-authentication-reader \
-    rolebinding/system::extension-apiserver-authentication-reader configmap/extension-apiserver-authentication flowschema/catch-all; do
-    as_server "$object" -n kube-system patch "$object" --type=merge -p '{}' &
-done
-as_server 'a new clusterrole' create clusterrole system:rollbook-dry-run --verb=get --non-resource-url=/version &
-for object in configmap/kubeadm-config daemonset/kube-proxy deployment/coredns; do
-    try "$object" -n kube-system patch "$object" --type=merge -p '{}' &
-done
+for object in $of_server; do try "$object" $as_server $patching "$object" & done
+try 'a new clusterrole' $as_server $creating &
+for object in $of_kubeadm; do try "$object" $patching "$object" & done
 wait
 echo end

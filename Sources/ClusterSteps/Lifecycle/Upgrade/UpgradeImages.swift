@@ -17,7 +17,7 @@ struct KubeadmImageList: ChangingFact {
 }
 
 /// The images that the nodes of a cluster need for an upgrade.
-struct UpgradeImages {
+struct UpgradeImages: Sendable {
     static let controlPlane = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"]
 
     private let cluster: KubeadmImages

@@ -15,10 +15,16 @@ struct MissingImages: ChangingFact {
 
 extension FactReader {
     /// Nil unless the registry says that it does not have an image that the host lacks.
-    func lack(of images: [String], on host: HostName) async -> Obstacle? {
-        guard !images.isEmpty, case .seen(let missing) = await look(at: MissingImages(among: images), on: host),
-            !missing.isEmpty
-        else { return nil }
+    ///
+    /// Each list is a request of its own, so that a list which a step also needs is looked up once.
+    func lack(of lists: [String]..., on host: HostName) async -> Obstacle? {
+        let questions = lists.filter { !$0.isEmpty }.map(MissingImages.init(among:))
+        await readAhead(questions.map { FactRequest($0, on: host) })
+        var missing: [String] = []
+        for question in questions {
+            if case .seen(let images) = await look(at: question, on: host) { missing += images }
+        }
+        guard !missing.isEmpty else { return nil }
         return Obstacle(
             "the registry does not have \(missing.listed)",
             next: "check the version, or put the image into your registry"

@@ -3,8 +3,6 @@ import FoundationEssentials
 
 /// Reading and writing Kubernetes' objects, in which a missing list or map is the same as an empty one.
 extension JSONValue {
-    init(json: String) throws { self = try JSONDecoder().decode(Self.self, from: Data(json.utf8)) }
-
     /// The text for the API, in which a fraction stays a number.
     var json: String {
         let encoder = JSONEncoder()

@@ -87,6 +87,7 @@ struct HandMadeSettings {
 
     init(on hosts: [Host], withKubelets: Bool, _ facts: any FactReader) async throws {
         let api = try await KubernetesAPI.chosen(facts)
+        await facts.readAhead(([ConfigMapText.kubeadm(api)] + (withKubelets ? [.kubelet(api)] : [])).map(\.request))
         let configuration = try await ConfigMapText.kubeadm(api).read(facts)
         guard !configuration.isEmpty else { throw OperatorMessage.refusal("there is no ConfigMap kubeadm-config") }
         self.configuration = configuration
@@ -110,16 +111,16 @@ struct HandMadeSettings {
                 kubelet: recorded
             )
         }
-        for start in stride(from: 0, to: hosts.count, by: Self.parallel) {
-            let batch = hosts.dropFirst(start).prefix(Self.parallel)
-            for (host, task) in batch.map({ host in (host, Task { try await compare(host) }) }) {
-                do { compared.append(try await task.value) } catch {
-                    let why = (error as? FactFailure)?.message ?? error as? OperatorMessage
-                    unchecked.append((host.name, why?.event ?? "\(error)"))
-                }
-                if case .seen(let live) = await facts.look(at: NodeSettings(facts.cluster.paths), on: host.name) {
-                    seen.append((host, live))
-                }
+        let outcomes = await hosts.concurrentMap(limit: Self.parallel) { host -> Result<Comparison, any Error> in
+            do { return .success(try await compare(host)) } catch { return .failure(error) }
+        }
+        for (host, outcome) in zip(hosts, outcomes) {
+            do { compared.append(try outcome.get()) } catch {
+                let why = (error as? FactFailure)?.message ?? error as? OperatorMessage
+                unchecked.append((host.name, why?.event ?? "\(error)"))
+            }
+            if case .seen(let live) = await facts.look(at: NodeSettings(facts.cluster.paths), on: host.name) {
+                seen.append((host, live))
             }
         }
     }

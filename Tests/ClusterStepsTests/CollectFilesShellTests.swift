@@ -152,6 +152,20 @@ struct CollectFilesShellTests {
         #expect(value.missing == ["/srv/encryption/gone.yaml"])
     }
 
+    @Test(
+        "a file that a flag names below kubeadm's folder is taken from where a link leads, also out of a large folder"
+    )
+    func namedBehindLink() async throws {
+        defer { host.remove() }
+        try makeMaster()
+        try host.write("/srv/large/policy", "12345")
+        try large("/srv/large/dump")
+        try link("/etc/kubernetes/extra", to: "../../srv/large")
+        try configure("--some-policy=/all/extra/policy", mount: "@/etc/kubernetes", at: "/all")
+        let value = try await found(.controlPlane)
+        #expect(value.paths.filter { $0.hasPrefix("/srv") } == ["/srv/large/policy"])
+    }
+
     @Test("a master whose etcd is a service: its unit, what the unit reads, and the files named there")
     func service() async throws {
         defer { host.remove() }

@@ -123,7 +123,7 @@ struct ServiceStepShellTests {
             "dpkg-query",
             """
             [ -s '\(folder)/version' ] || exit 1
-            case $3 in *Want*) cat '\(folder)/want' ;; *) echo "installed $(cat '\(folder)/version')" ;; esac
+            echo "$4 $(cat '\(folder)/want') installed $(cat '\(folder)/version')"
             """
         )
         try trial.tree.program("apt-cache", "echo \"$3 | 2.0-1 | http://x\"; echo \"$3 | 1.0-1 | http://x\"")

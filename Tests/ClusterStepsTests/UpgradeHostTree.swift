@@ -83,12 +83,13 @@ struct UpgradeHostTree {
         try program(
             "dpkg-query",
             """
-            p=@/state/packages/$4; [ -e "$p" ] || exit 1
-            case $3 in
-            *Want*) if [ -e "@/state/holds/$4" ]; then echo hold; else echo install; fi ;;
-            *Version*) echo "installed $(cat "$p")" ;;
-            *) printf installed ;;
-            esac
+            shift 3; code=0
+            for name; do
+                p=@/state/packages/$name; [ -e "$p" ] || { code=1; continue; }
+                if [ -e "@/state/holds/$name" ]; then want=hold; else want=install; fi
+                echo "$name $want installed $(cat "$p")"
+            done
+            exit "$code"
             """
         )
         try changing(

@@ -1,6 +1,8 @@
 # Takes texts apart in the shell itself. A pipeline in `$(…)` starts three processes or more, and facts are read very often.
 #
 #   with_lines TEXT COMMAND…    runs COMMAND once, with the lines of TEXT that are not empty as further arguments
+#   with_parts CHARACTERS TEXT COMMAND…    the same, with the parts between these characters
+#   join_parts PART…            sets `joined` to them, with nothing between
 #   pick TEXT PREFIX            sets `picked` to the rest of the last line that begins with PREFIX, or to nothing
 #   print_lines TEXT PREFIX     prints the rest of each line that begins with PREFIX
 #   prefixed PREFIX LINE…       prints each line behind PREFIX
@@ -11,18 +13,23 @@
 eol='
 '
 tab='	'
-with_lines() {
-    lines_text=$1
-    shift
+with_lines() { with_parts "$eol" "$@"; }
+with_parts() {
     lines_separators=${IFS-" 	$eol"}
     lines_options=$-
-    IFS=$eol
+    IFS=$1
+    lines_text=$2
+    shift 2
     set -f
-    # shellcheck disable=SC2086 # split into lines on purpose
+    # shellcheck disable=SC2086 # split on purpose
     set -- "$@" $lines_text
     IFS=$lines_separators
     case $lines_options in *f*) ;; *) set +f ;; esac
     "$@"
+}
+join_parts() {
+    joined=
+    for lines_text; do joined=$joined$lines_text; done
 }
 pick() { with_lines "$1" pick_among "$2"; }
 pick_among() {

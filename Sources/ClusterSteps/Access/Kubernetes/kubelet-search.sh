@@ -1,6 +1,6 @@
 # Read-only: defines `describe_kubelet`, which finds what the kubelet reads at its next start. kubelet-files.sh reads its lines.
 # shellcheck disable=SC2086,SC2295 # lists are split into words, and `flag_spelled` is a pattern, on purpose
-# shellcheck disable=SC2154 # lines.sh sets `eol` and `picked`
+# shellcheck disable=SC2154 # the libraries set `eol`, `picked` and `captured`
 . Basics/lines.sh
 . Basics/time-limit.sh
 
@@ -16,8 +16,8 @@ add_kubelet_sources() {
 }
 find_kubelet_sources() {
     sources_of_kubelet=
-    unit_of_kubelet=$(limited 10 systemctl show kubelet -p FragmentPath -p DropInPaths -p EnvironmentFiles -p MainPID 2>/dev/null) ||
-        systemd_code=$?
+    capture 10 systemctl show kubelet -p FragmentPath -p DropInPaths -p EnvironmentFiles -p MainPID || systemd_code=$?
+    unit_of_kubelet=$captured
     pick "$unit_of_kubelet" FragmentPath=
     if [ -f "$picked" ]; then
         add_kubelet_sources "$picked"

@@ -6,22 +6,33 @@
 #   read_images MANIFEST…          lets `image_of MANIFEST` set `unquoted` to the first image of one of them, or to nothing
 #   api_server_flag NAME           the same, of this master's API server
 #   api_server_etcd                prints the API server's etcd servers, each with a comma behind it
-# shellcheck disable=SC2154 # the including script sets `kubernetes`
+# shellcheck disable=SC2154 # the including script sets `kubernetes`, and lines.sh `eol`, `joined` and `unquoted`
 . Basics/lines.sh
 read_flags() {
     flags_of_pod=
     [ -r "$1" ] || return 1
-    # A value may also be the next item of the list, so the item before is kept in the hold space.
-    flags_of_pod=$(sed -n -E "
-        /^ *#/d
-        /^ *- +/!s/.*/-/
-        s/^ *- +//
-        s/[[:space:]]+#.*//
-        s/[[:space:]]+\$//
-        s/[\"']//g
-        /^--[a-z0-9-]+=/p
-        /^-/!{ H; x; s/^(--[a-z0-9-]+)\n/\1=/p; x; }
-        h" "$@" 2>/dev/null)
+    for flags_file; do
+        [ -f "$flags_file" ] && [ -r "$flags_file" ] || continue
+        item_before=
+        while IFS=' ' read -r item_mark item_of_pod || [ -n "$item_mark" ]; do
+            case $item_mark:$item_of_pod in '#'*) ;; -:?*) add_item_of_pod ;; *) item_before= ;; esac
+        done <"$flags_file"
+    done
+    flags_of_pod=${flags_of_pod%"$eol"}
+}
+# A flag's value may also be the next item of the list.
+add_item_of_pod() {
+    case $item_of_pod in *'#'*) item_of_pod=${item_of_pod%%[[:space:]]#*} ;; esac
+    while :; do
+        case $item_of_pod in *[[:space:]]) item_of_pod=${item_of_pod%?} ;; *) break ;; esac
+    done
+    with_parts "\"'" "$item_of_pod" join_parts
+    case $joined in -*) item_of_pod=$joined ;; *) item_of_pod=$item_before=$joined ;; esac
+    case $joined in *=*) item_before= ;; *) item_before=$joined ;; esac
+    case ${item_of_pod%%=*} in
+    "$item_of_pod" | *[!a-z0-9-]*) ;;
+    --?*) flags_of_pod=$flags_of_pod$item_of_pod$eol ;;
+    esac
 }
 manifest_flags() { read_flags "$1" && print_lines "$flags_of_pod" ''; }
 manifest_flag() {

@@ -2,6 +2,7 @@
 #
 # kubeadm's packages no longer bring crictl. CRI-O and cri-dockerd have no other client, so plans refuse them without it.
 # Defines `runtime_answers`, `list_images`, `pull_image IMAGE`, `mount_image IMAGE FOLDER`, `unmount_image FOLDER` and `stop_pods`.
+# shellcheck disable=SC2154 # lines.sh sets `unquoted`
 . Basics/lines.sh
 has_crictl() { command -v crictl >/dev/null 2>&1; }
 pods_ctr() { ctr --namespace k8s.io "$@"; }
@@ -67,10 +68,21 @@ containerd_configuration() (
     with_lines "$of_daemon" find_config_flag
     containerd ${file:+"--config=$file"} config dump 2>/dev/null
 )
+# LINE…: prints the first folder of the `config_path` of CRI's registries; fails if it has none.
+print_config_path() {
+    is_of_registries=
+    for setting_line; do
+        case $setting_line in *cri*.registry\]*) is_of_registries=yes; continue ;; esac
+        case $is_of_registries:$setting_line in yes:*config_path*) is_of_registries= ;; *) continue ;; esac
+        unquote "${setting_line#*config_path = }"
+        [ -z "${unquoted%%:*}" ] || { printf '%s\n' "${unquoted%%:*}"; return 0; }
+    done
+    return 1
+}
 # These two read `configured`, the output of `containerd_configuration`.
 has_inline_registries() { case $configured in *registry.mirrors.* | *registry.configs.*) ;; *) return 1 ;; esac; }
 registries_folder() {
-    printf '%s\n' "$configured" | sed -n '/cri.*\.registry\]/,/config_path/p' | containerd_setting config_path | grep . && return
+    with_lines "$configured" print_config_path && return
     # From 2.2 on, containerd has this default, but sets it only when it starts (containerd#12617).
     containerd --version 2>/dev/null | awk '{ sub(/^v/, "", $3); split($3, part, ".") }
         part[1] * 1000 + part[2] >= 2002 { print "/etc/containerd/certs.d"; exit }'

@@ -14,13 +14,17 @@ connects() {
     done
     printf 'service\tno\n'
 }
-# NAME: a DNS query for its address, as printf escapes (RFC 1035, section 4.1).
-question() (
-    IFS=.
-    printf '%s' 'RB\001\000\000\001\000\000\000\000\000\000'
-    for label in $1; do printf '\\%03o%s' "${#label}" "$label"; done
-    printf '%s' '\000\000\001\000\001'
-)
+# NAME: sets `query` to a DNS query for its address, as printf escapes (RFC 1035, section 4.1).
+make_query() {
+    query='RB\001\000\000\001\000\000\000\000\000\000'
+    labels=${1%.}.
+    while [ -n "$labels" ]; do
+        label=${labels%%.*}
+        labels=${labels#*.}
+        query="$query\\0$((${#label} / 8))$((${#label} % 8))$label"
+    done
+    query=$query'\000\000\001\000\001'
+}
 # ADDRESS/PORT WORD: prints a row with the code of the answer to `query`, or `none`.
 # dd makes one datagram of what bash would send line by line.
 resolves() {
@@ -40,7 +44,7 @@ domain=${1#* }
 [ -z "$2" ] || connects "$2" "$3" &
 shift 3
 if [ -n "$server" ]; then
-    query=$(question "kubernetes.default.svc.${domain:-cluster.local}")
+    make_query "kubernetes.default.svc.${domain:-cluster.local}"
     for pod; do resolves "$pod" dns-pod & done
     resolves "$server/53" dns
 fi

@@ -1,5 +1,5 @@
 # Read-only: the fact `node.layout`, parsed by NodeLayout. $1 kubeadm's folder, $2 the folder of certificates.
-# shellcheck disable=SC2154 # the libraries set `picked` and `unquoted`
+# shellcheck disable=SC2154 # the libraries set `picked`, `captured` and `unquoted`
 . Basics/time-limit.sh
 kubernetes=$1
 pki=$2
@@ -7,6 +7,7 @@ pki=$2
 . Access/Kubernetes/kube-vip-pod.sh
 . Access/Kubernetes/manifest-flags.sh
 . Access/Packages/package-queries.sh
+read_packages kubelet containerd containerd.io
 . Access/Packages/plain-binaries.sh
 
 existing() { for path; do [ ! -e "$path" ] || echo "$path"; done; }
@@ -25,7 +26,7 @@ print_storage_flags() {
         case $flag in --etcd-servers=* | --etcd-servers-overrides=* | --encryption-provider-config=*) printf '%s\n' "$flag" ;; esac
     done
 }
-has_unit() { [ "$(limited 10 systemctl show --value -p LoadState "$1.service" 2>/dev/null)" = loaded ]; }
+has_unit() { capture 10 systemctl show --value -p LoadState "$1.service" && [ "$captured" = loaded ]; }
 
 echo '[static-pods]'
 for pod in kube-apiserver etcd; do ! find_manifest "$pod" || echo "$pod"; done
@@ -33,7 +34,8 @@ echo '[units]'
 etcd=
 if has_unit etcd; then
     echo etcd
-    pick "$(limited 10 systemctl show --value -p ExecStart etcd.service 2>/dev/null)" '{ path='
+    capture 10 systemctl show --value -p ExecStart etcd.service
+    pick "$captured" '{ path='
     etcd=${picked%% *}
 fi
 ! has_unit kube-apiserver || echo kube-apiserver
@@ -72,7 +74,9 @@ echo '[kube-vip]'
 echo '[network]'
 for file in "/etc/cni/net.d"/*; do
     case $file in *.conf | *.conflist | *.json) ;; *) continue ;; esac
-    grep -o '"type" *: *"[^"]*"' "$file" | head -n 1 | cut -d'"' -f4
+    types=$(grep -o '"type" *: *"[^"]*"' "$file") || break
+    type=${types#*:*\"}
+    echo "${type%%\"*}"
     break
 done
 echo '[kube-proxy]'

@@ -1,8 +1,10 @@
 # Read-only: the fact `kubernetes.packages`, parsed by KubernetesPackages.
+# shellcheck disable=SC2154 # time-limit.sh sets `captured`
 . Basics/time-limit.sh
 . Access/Kubernetes/program-version.sh
 . Basics/file-reading.sh
 . Access/Packages/package-manager.sh
+read_packages "$@"
 . Access/Packages/plain-binaries.sh
 . Access/Packages/kubernetes-packages-running.sh
 
@@ -16,7 +18,8 @@ done
 echo '[kubeadm]'; program_version kubeadm
 echo '[kubelet]'
 if [ -n "$plain_kubelet" ]; then limited 10 "$plain_kubelet" --version 2>/dev/null; else program_version kubelet; fi
-pid=$(limited 10 systemctl show -p MainPID --value kubelet 2>/dev/null); exe="/proc/${pid:-0}/exe"
+capture 10 systemctl show -p MainPID --value kubelet
+pid=$captured; exe="/proc/${pid:-0}/exe"
 echo '[running]'
 if find_program kubelet && [ "$exe" -ef "$program_file" ]; then
     program_version kubelet

@@ -1,5 +1,5 @@
 # Read-only: defines `listed_kubeadm_versions`, which prints the versions in the host's present package lists, without their epochs.
-# shellcheck disable=SC2154 # package-queries.sh sets `pm`, `all` and `lenient`
+# shellcheck disable=SC2154 # the libraries set `captured`, `pm`, `all` and `lenient`
 . Basics/time-limit.sh
 . Access/Packages/package-queries.sh
 
@@ -14,7 +14,7 @@ print_versions() {
 }
 listed_kubeadm_versions() {
     case $pm in
-    apt-get) table=$(limited 20 apt-cache madison kubeadm 2>/dev/null) ;;
+    apt-get) capture 20 apt-cache madison kubeadm; table=$captured ;;
     dnf) table=$(limited 20 dnf -q --cacheonly "$lenient" "$all" list --showduplicates kubeadm 2>/dev/null |
         awk '$1 ~ /^kubeadm\./ { print $2 }') ;;
     zypper) table=$(limited 20 zypper --non-interactive --no-refresh se -s --match-exact kubeadm 2>/dev/null |

@@ -110,6 +110,7 @@ sources_of_kubeadm() {
 # Of two entries for one minor version, callers use the first.
 entries() (
     named=$(entries_among '')
+    case $named in '' | *"$eol"*) ;; *) printf '%s\n' "$named"; exit 0 ;; esac
     if [ -n "$named" ] && [ -z "$(printf '%s\n' "$named" | awk 'seen[$3]++')" ]; then printf '%s\n' "$named"; exit 0; fi
     { entries_among "$(sources_of_kubeadm)"; printf '%s\n' "$named"; } | awk 'NF && !seen[$0]++'
 )

@@ -14,7 +14,7 @@ patterns() {
     case $1 in
     keepalived) sed -En 's/[#!].*//; s/^[[:space:]]*(@[^[:space:]]+[[:space:]]+)*include[rmwba]?[[:space:]]+//p' "$2" ;;
     nginx) sed 's/#.*//' "$2" | tr '\n' ' ' | tr ';{}' '[\n*]' | sed -En 's/^[[:space:]]*include[[:space:]]+//p' ;;
-    esac | tr -d "\"'\r" | awk 'NF && !seen[$1]++ { print $1 }'
+    esac | awk '{ gsub(/["\047\r]/, "") } NF && !seen[$1]++ { print $1 }'
 }
 # PROGRAM MAIN FILE CALLERS: CALLERS are the files on the way here, so that an include loop ends.
 follow() (

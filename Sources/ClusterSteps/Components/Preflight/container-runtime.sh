@@ -1,5 +1,6 @@
 # Read-only: the fact `host.runtime`, parsed by ContainerRuntime.
 # shellcheck disable=SC2086 # lists are split into words on purpose
+# shellcheck disable=SC2154 # time-limit.sh sets `captured`
 . Basics/time-limit.sh
 . Access/Kubernetes/kubelet-files.sh
 . Access/Kubernetes/program-version.sh
@@ -34,11 +35,23 @@ if ! command -v crictl >/dev/null && [ -S "$s" ] && command -v ctr >/dev/null; t
     fi
 fi
 echo '[units]'
-limited 10 systemctl show kubelet.service containerd.service crio.service cri-docker.service \
-    -p Id,LoadState,ActiveState,UnitFileState 2>/dev/null | awk 'BEGIN { RS = "" } { gsub(/\n/, " "); print }'
+capture 10 systemctl show kubelet.service containerd.service crio.service cri-docker.service -p Id,LoadState,ActiveState,UnitFileState
+[ -z "$captured" ] || with_lines "$captured" printf '%s %s %s %s\n'
 echo '[containerd]'
-command -v containerd >/dev/null && { program_version containerd; limited 10 containerd config dump |
-    sed -En '/runtimes\.[^.]*\.options\]|SystemdCgroup|default_runtime_name/s/^/: /p'; } 2>/dev/null
+# LINE…
+print_cgroup_settings() {
+    for line; do
+        case $line in
+        *runtimes.*.*.options\]*) ;;
+        *runtimes.*.options\]* | *SystemdCgroup* | *default_runtime_name*) printf ': %s\n' "$line" ;;
+        esac
+    done
+}
+if command -v containerd >/dev/null; then
+    program_version containerd
+    capture 10 containerd config dump
+    with_lines "$captured" print_cgroup_settings
+fi
 echo '[crio]'
 command -v crio >/dev/null && { limited 10 crio --version | sed -n 1,3p
     cat /etc/crio/crio.conf /etc/crio/crio.conf.d/* | grep -E '^[[:space:]]*cgroup_manager[[:space:]]*='; } 2>/dev/null

@@ -1,13 +1,22 @@
 # Read-only: the fact `host.packages`, parsed by PackageState.
-# shellcheck disable=SC2013 # lists are split into words on purpose
+# shellcheck disable=SC2154 # the libraries set `pm` and `picked`
 . Access/Packages/package-queries.sh
 
 echo '[manager]'; echo "$pm"
 apt=; rpm=
 if [ "$pm" = apt-get ]; then apt=yes; elif command -v rpm >/dev/null; then rpm=yes; fi
+# LINE…
+print_unfinished() {
+    for line; do
+        case $line in 'ii |'* | 'hi |'* | 'rc |'* | 'un |'* | 'pn |'*) ;; *) printf '%s\n' "$line" ;; esac
+    done
+}
+is_readable=yes
 echo '[dpkg]'
-[ -n "$apt" ] && dpkg-query -W -f '${db:Status-Abbrev}|${binary:Package}\n' 2>/dev/null |
-    grep -E -v '^(ii |hi |rc |un |pn )\|' ; :
+if [ -n "$apt" ]; then
+    all_packages=$(dpkg-query -W -f '${db:Status-Abbrev}|${binary:Package}\n' 2>/dev/null) || is_readable=
+    with_lines "$all_packages" print_unfinished
+fi
 echo '[interrupted]'
 for f in /var/lib/dpkg/updates/*; do
     case ${f##*/} in *[!0-9]*) ;; *) echo "${f##*/}" ;; esac
@@ -18,7 +27,8 @@ if [ -n "$apt" ]; then
 elif [ -n "$rpm" ]; then
     rpm -q --qf 'ri |%{NAME}\n' kubelet kubeadm kubectl 2>/dev/null | grep '^ri '
 fi
-echo '[database]'; if [ -n "$apt" ]; then dpkg-query -W; else [ -z "$rpm" ] || rpm -q rpm; fi >/dev/null 2>&1 || echo broken
+[ -z "$rpm" ] || rpm -q rpm >/dev/null 2>&1 || is_readable=
+echo '[database]'; [ -n "$is_readable" ] || echo broken
 echo '[twice]'
 [ -z "$rpm" ] || rpm -qa --qf '%{NAME}.%{ARCH}\n' 2>/dev/null | grep -E -v '^(kernel|gpg-pubkey)' | sort | uniq -d
 echo '[excluded]'
@@ -27,14 +37,25 @@ echo '[excluded]'
     sed -n 's/^name[[:space:]]*=[[:space:]]*"\(.*\)"/\1/p' /etc/dnf/versionlock.toml
     sed -n 's/^solvable_name:[[:space:]]*//p' /etc/zypp/locks; } 2>/dev/null
 echo '[locks]'
+set --
 for f in /var/lib/dpkg/lock-frontend /var/lib/dpkg/lock /var/lib/apt/lists/lock /var/cache/apt/archives/lock \
     /var/lib/rpm/.rpm.lock /usr/lib/sysimage/rpm/.rpm.lock /run/dnf/rpmtransaction.lock; do
-    [ -e "$f" ] && inode=$(stat -Lc %i "$f" 2>/dev/null) || continue
-    # On an overlay the kernel names another inode than stat does: there every holder of a lock is looked at.
-    any=; [ "$(stat -fc %T "$f" 2>/dev/null)" != overlayfs ] || any=1
-    for pid in $(awk -v i="$inode" -v any="$any" \
-        '$2 != "->" && $5 > 0 { n = split($6, p, ":"); if ((any || p[n] == i) && !seen[$5]++) print $5 }' \
-        /proc/locks 2>/dev/null); do
+    [ ! -e "$f" ] || set -- "$@" "$f"
+done
+inodes=$(stat -Lc '%n %i' "$@" 2>/dev/null)
+file_systems=$(stat -fc '%n %T' "$@" 2>/dev/null)
+# Each as `PID:INODE`.
+holders=$(awk '$2 != "->" && $5 > 0 { n = split($6, p, ":"); print $5 ":" p[n] }' /proc/locks 2>/dev/null)
+for f; do
+    pick "$inodes" "$f "; inode=$picked
+    pick "$file_systems" "$f "; file_system=$picked
+    searched=
+    for holder in $holders; do
+        # On an overlay the kernel names another inode than stat does: there every holder of a lock is looked at.
+        [ "${holder#*:}" = "$inode" ] || [ "$file_system" = overlayfs ] || continue
+        pid=${holder%:*}
+        case "$searched " in *" $pid "*) continue ;; esac
+        searched="$searched $pid"
         for d in "/proc/$pid/fd"/*; do
             [ "$d" -ef "$f" ] && { echo "$pid $f $(cat "/proc/$pid/comm")"; break; }
         done

@@ -1,13 +1,26 @@
 # Read-only: the fact `node.health`, parsed by NodeHealth. $1 kubeadm's folder.
+# shellcheck disable=SC2154 # the libraries set `eol`, `picked` and `captured`
 . Basics/time-limit.sh
 . Access/Kubernetes/control-plane-processes.sh
 . Access/Kubernetes/manifest-flags.sh
 . Access/Kubernetes/kubelet-dns.sh
 kubernetes=$1
 
+# LINE…, four for each unit.
+print_units() {
+    while [ $# -ge 4 ]; do
+        unit=$1$eol$2$eol$3$eol$4
+        shift 4
+        pick "$unit" LoadState=; [ "$picked" != not-found ] || continue
+        pick "$unit" Id=; printf '%s ' "$picked"
+        pick "$unit" ActiveState=; printf '%s ' "$picked"
+        pick "$unit" UnitFileState=; echo "$picked"
+    done
+}
+
 echo '[units]'
-limited 10 systemctl show -p Id,LoadState,ActiveState,UnitFileState kubelet containerd crio 2>/dev/null |
-    awk -F = 'NF { is[$1] = $2 } ++seen % 5 == 4 && is["LoadState"] != "not-found" { print is["Id"], is["ActiveState"], is["UnitFileState"] }'
+capture 10 systemctl show -p Id,LoadState,ActiveState,UnitFileState kubelet containerd crio
+with_lines "$captured" print_units
 echo '[running]'
 for process in /proc/[0-9]*; do
     if is_component "$process"; then echo "$component"; fi

@@ -67,7 +67,13 @@ package struct CollectableFiles: Fact {
             }
         }
         guard let size else { throw OperatorMessage(.refused, "the list of its configuration files is incomplete") }
-        return Value(paths: paths, bytes: size.bytes, files: size.files, missing: missing, large: large)
+        return Value(
+            paths: Set(paths).sorted(),
+            bytes: size.bytes,
+            files: size.files,
+            missing: Set(missing).sorted(),
+            large: Set(large).sorted()
+        )
     }
 
     /// The configuration may change between plan and backup, and the backup should have the newest.

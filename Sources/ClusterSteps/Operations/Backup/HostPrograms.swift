@@ -15,7 +15,9 @@ struct HostPrograms: ChangingFact {
         var withoutEtcdutl: String?
     }
 
-    var command: RemoteCommand { RemoteCommand(Script.hostPrograms, ["", paths.kubernetes]) }
+    var command: RemoteCommand {
+        RemoteCommand(Script.hostPrograms, ["", paths.kubernetes]).using(.etcd(pki: paths.pki))
+    }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         var said: [String: String] = [:]

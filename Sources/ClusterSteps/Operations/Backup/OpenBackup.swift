@@ -57,13 +57,15 @@ struct OpenBackup: Step {
         let id = try laterID(context)
         // A backup with a later id is created by its first file, once the journal has that id.
         if id == nil { _ = try await context.stagedBackup() }
+        let started = context.time.now
+        let pki = await readPKI(context, without: health.degradations.compactMap(\.unhealthyHost))
         return Output(
-            started: context.time.now,
+            started: started,
             etcd: health.recorded,
             degradations: health.degradations.map(\.description),
             unhealthy: health.degradations.compactMap(\.unhealthyHost?.text),
-            identity: ClusterIdentity(caFingerprint: await context.facts.authority(for: context.target)?.fingerprint),
-            certificates: await firstExpiry(context, without: health.degradations.compactMap(\.unhealthyHost)),
+            identity: ClusterIdentity(caFingerprint: pki.authority?.fingerprint),
+            certificates: pki.firstExpiry,
             id: id
         )
     }
@@ -77,11 +79,17 @@ struct OpenBackup: Step {
     }
 
     /// Hosts that are known to be in trouble are not waited for a second time.
-    private func firstExpiry(_ context: StepContext, without silent: [HostName]) async -> CertificateExpiry? {
-        let fact = HostCertificates(paths: context.cluster.paths, address: "")
+    private func readPKI(
+        _ context: StepContext,
+        without silent: [HostName]
+    ) async -> (authority: CertificateAuthority.Value?, firstExpiry: CertificateExpiry?) {
+        let paths = context.cluster.paths
+        let fact = HostCertificates(paths: paths, address: "")
         let masters = context.target.otherMasters.filter { !silent.contains($0.name) }
-        let facts = await context.freshFacts(readingAhead: masters.map { FactRequest(fact, on: $0.name) })
-        return .first(of: await SharedReading(facts, of: masters) { _ in fact }.known, context.cluster.paths)
+        let authority = masters.prefix(1).map { FactRequest(CertificateAuthority(pki: paths.pki), on: $0.name) }
+        let facts = await context.freshFacts(readingAhead: authority + masters.map { FactRequest(fact, on: $0.name) })
+        let certificates = await SharedReading(facts, of: masters) { _ in fact }.known
+        return (await facts.authority(for: context.target), .first(of: certificates, paths))
     }
 
     /// An open backup is found again automatically, so opening it twice is harmless.

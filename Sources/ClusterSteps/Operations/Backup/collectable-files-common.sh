@@ -41,4 +41,4 @@ is_in_container() {
     done <"$1/cgroup"
     return 1
 }
-etcd() { printf 't %s\n' "$pki" /etc/etcd /etc/etcd.env /etc/etcd-events.env; units etcd; processes etcd; }
+etcd() { printf 't %s\n' "$pki" /etc/etcd /etc/etcd.env /etc/etcd-events.env; processes etcd; }

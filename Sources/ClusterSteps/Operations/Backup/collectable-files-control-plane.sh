@@ -8,7 +8,7 @@ roots() {
     printf 'c %s\n' "$kube/manifests/*.y*ml" /etc/containerd/config.toml /var/lib/kubelet/config.yaml \
         /var/lib/kubelet/kubeadm-flags.env
     [ -z "$patches" ] || printf 't %s\n' "$patches"
-    units kubelet containerd crio; etcd
+    units kubelet containerd crio etcd; etcd
 }
 required="$kube/manifests $pki/ca.crt $kube/admin.conf"
 . Operations/Backup/collectable-files-epilogue.sh

@@ -1,8 +1,9 @@
-# Follows names from file to file, then links; prints what is outermost, sorted.
+# Follows names from file to file, then links; prints what is outermost.
 # shellcheck disable=SC2154 # uses variables of the script that includes it
+# shellcheck disable=SC2034 # named-files-judge.sh reads `whole_folders`
 
-# PATH…: prints where each one really is, and the links on its way.
-lead() { for start; do follow "$start"; done; }
+# PATH…: sets `followed` to where each one really is, and the links on its way.
+lead() { followed=; for start; do follow "$start"; done; }
 # PATH…, the lines of `all`: keeps those that are not below another one, each once.
 keep_outermost() {
     listed=$eol$all$eol
@@ -43,28 +44,28 @@ sizes() {
     exec find "$@" \) -prune -o -type f -printf '%s\n'
 }
 
-found=$(roots); named=; missing=
+found=$(roots); named=; whole_folders=$eol; missing=
 for _ in 1 2 3 4 5; do
     with_lines "$found" judge
     [ -n "$unread" ] || break
     found=$(with_lines "$unread" names)
 done
-all=$(with_lines "$named" lead)
+with_lines "$named" lead
+all=$followed
 with_lines "$all" keep_outermost
 edge=$all; large=
 for _ in 1 2 3 4 5; do
     [ -n "$edge" ] || break
     links=$(with_lines "$edge" links_below)
     [ -n "$links" ] || break
-    with_lines "$(with_lines "$links" lead)" add_targets
+    with_lines "$links" lead
+    with_lines "$followed" add_targets
 done
 with_lines "$all" keep_outermost
 for p in $required; do [ -e "$p" ] || missing=$missing$eol$p; done
-{
-    with_lines "$all" prefixed 'path '
-    with_lines "$large" prefixed 'large '
-    with_lines "$missing" prefixed 'missing '
-} | LC_ALL=C sort -u
+with_lines "$all" prefixed 'path '
+with_lines "$large" prefixed 'large '
+with_lines "$missing" prefixed 'missing '
 bytes=0; files=0
 for size in $(with_lines "$all" sizes); do bytes=$((bytes + size)); files=$((files + 1)); done
 echo "size $bytes $files"

@@ -2,7 +2,7 @@
 . Operations/Backup/collectable-files-common.sh
 
 roots() {
-    etcd
+    units etcd; etcd
 }
 required=
 . Operations/Backup/collectable-files-epilogue.sh

@@ -4,7 +4,7 @@
 roots() {
     for p in "$haproxy" "$keepalived" "$nginx"; do [ ! -e "$p" ] || printf '%s\n' "t ${p%/*}" "c $p"; done
     units haproxy keepalived nginx; processes haproxy keepalived nginx
-    grep -l ip_nonlocal_bind /etc/sysctl.conf /etc/sysctl.d/*.conf 2>/dev/null | sed 's/^/t /'
+    with_lines "$(grep -ls ip_nonlocal_bind /etc/sysctl.conf /etc/sysctl.d/*.conf)" prefixed 't '
 }
 required=; [ -e "$nginx" ] || required=$haproxy
 . Operations/Backup/collectable-files-epilogue.sh

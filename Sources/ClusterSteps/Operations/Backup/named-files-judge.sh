@@ -20,6 +20,16 @@ judge() {
 # These two replace the subshell that calls them.
 find_small() { exec find "$@" -maxdepth 0 -size -1048577c 2>/dev/null; }
 find_readable() { exec find "$@" -type f -size -2048; }
+# Whether `p` is archived anyway, so that its size does not matter. A link on the way may lead out of the folder.
+is_in_whole_folder() {
+    case $p/ in */../*) return 1 ;; esac
+    above=$p
+    while [ -n "$above" ] && [ ! -L "$above" ]; do
+        case $whole_folders in *"$eol$above$eol"*) return 0 ;; esac
+        above=${above%/*}
+    done
+    return 1
+}
 judge_path() {
     usable "$p" || return 0
     if [ ! -e "$p" ]; then
@@ -28,10 +38,15 @@ judge_path() {
     fi
     if [ -f "$p" ]; then
         [ -x "$p" ] && is_elf "$p" && return 0
-        case $class in [fv]) if_small=$if_small$eol$p; return 0 ;; esac
+        case $class in [fv]) is_in_whole_folder || if_small=$if_small$eol$p; return 0 ;; esac
     elif [ -d "$p" ]; then
-        # All of kubeadm's folder is archived, so the size of its parts does not matter.
-        case $class$p in f*) return 0 ;; "v$kube/pki" | "v$kube/pki/"*) ;; v*) small "$p" 1 || return 0 ;; esac
+        case $class$p in
+        f*) return 0 ;;
+        # The cluster's certificates are archived whatever their size, also if they are behind a link.
+        "v$kube/pki" | "v$kube/pki/"*) ;;
+        v*) ! is_in_whole_folder && small "$p" 1 || return 0 ;;
+        t*) whole_folders=$whole_folders$p$eol ;;
+        esac
     else return 0; fi
     named=$named$eol$p
     case $class in [cC]) configurations=$configurations$eol$p ;; esac

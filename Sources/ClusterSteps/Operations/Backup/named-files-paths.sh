@@ -1,4 +1,4 @@
-# `usable PATH`, `small PATH MIB`, and `follow PATH`: the links on the way of a path, and where it really is.
+# `usable PATH`, `small PATH MIB`, and `follow PATH`, which adds the links on the way of a path, and where it really is, to `followed`.
 # shellcheck disable=SC2154 # uses variables of the script that includes it
 # shellcheck disable=SC2221,SC2222 # every line of patterns starts with the empty one, so that tests do not relocate its paths
 usable() {
@@ -23,10 +23,17 @@ follow() {
         rest=${rest#/}; part=${rest%%/*}; rest=${rest#"$part"}
         case $part in '' | .) continue ;; ..) at=${at%/*}; continue ;; esac
         at=$at/$part; [ -L "$at" ] || continue
-        print_if_usable "$at"; hops=$((hops + 1)); target=$(readlink "$at"); at=${at%/*}
-        case $target in /*) at= ;; esac
-        rest=$target$rest
+        add_if_usable "$at"; hops=$((hops + 1)); read_link "$at"; at=${at%/*}
+        case $link_target in /*) at= ;; esac
+        rest=$link_target$rest
     done
-    print_if_usable "$at"
+    add_if_usable "$at"
 }
-print_if_usable() { if usable "$1" && [ -e "$1" ]; then printf '%s\n' "$1"; fi; }
+add_if_usable() { if usable "$1" && [ -e "$1" ]; then followed=$followed$eol$1; fi; }
+# LINK: sets `link_target`. Many paths lead through the same link, such as /lib.
+known_links=
+read_link() {
+    pick "$known_links" "$1$tab"
+    link_target=${picked:-$(readlink "$1")}
+    known_links=$known_links$eol$1$tab$link_target
+}

@@ -42,10 +42,16 @@ locate_installed() {
     first_version "$(GOMAXPROCS=1 timeout 10 "$program" "$@" 2>/dev/null)"
 }
 
+# Sets `pid`, from the discovery if the batch has it.
+find_running_etcd() {
+    pick "${found_etcd-}" pid=
+    pid=${picked:-$(process 2>/dev/null)} && [ -n "$pid" ]
+}
+
 locate_etcd() {
     if [ "$form" = static-pod ]; then
         read_image "$source"
-        if pid=$(process 2>/dev/null) && is_installed_etcd; then tree=/proc/$pid/root; else has_image; fi
+        if find_running_etcd && is_installed_etcd; then tree=/proc/$pid/root; else has_image; fi
     elif [ "${unit_program##*/}" = etcd ]; then
         locate_installed "$unit_program" --version
     else

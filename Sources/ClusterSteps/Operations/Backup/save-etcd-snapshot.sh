@@ -10,10 +10,15 @@
 # shellcheck disable=SC2094 # the pipe is removed while it is open
 . Basics/file-reading.sh
 . Components/Etcd/known-etcd.sh
+. Components/Etcd/etcd-gateway.sh
 
+has_gateway=
 recall_or_find_etcd
 refuse() { printf '%s\n' "$1" | grep -v 'command terminated with exit code' >&2; exit 1; }
-said=$(E endpoint status 2>&1 >/dev/null) || refuse "$said"
+# For a snapshot, etcdctl would wait an hour for a member that does not answer.
+if [ -z "$has_gateway" ] || ! (ask_gateway maintenance/status >/dev/null); then
+    said=$(E endpoint status 2>&1 >/dev/null) || refuse "$said"
+fi
 run=$1; top=; [ "$via" = host ] || top=/proc/$pid/root
 [ ! -e /var/lib/rollbook-host/snapshots ] || rm -rf /var/lib/rollbook-host/snapshots
 for old in "$top"/rollbook-2*.db "$top$data"/.rollbook-2*.db; do [ ! -e "$old" ] || rm -f -- "$old"; done

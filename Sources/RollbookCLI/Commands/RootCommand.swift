@@ -69,5 +69,8 @@ struct RootCommand: AsyncParsableCommand {
 }
 
 extension CommandDescription {
-    static func program() throws(OperatorMessage) -> CommandDescription { try of(RootCommand.self) }
+    /// ArgumentParser validates every command to describe one, so that is done once.
+    private static let described = Result { () throws(OperatorMessage) in try of(RootCommand.self) }
+
+    static func program() throws(OperatorMessage) -> CommandDescription { try described.get() }
 }

@@ -12,7 +12,7 @@ RELEASE := .build/release/rollbook
 STATE := $(CURDIR)/.rollbook
 DIST := .build/dist
 
-.PHONY: help build release test test-long unit-test crash-test kubeadm-test release-test ansible-test download-test lab-test kubernetes-test lint format demo \
+.PHONY: help build release test test-long unit-test program-test crash-test kubeadm-test release-test ansible-test download-test lab-test kubernetes-test lint format demo \
 	deb deb-test dist dist-test vm-test editor-test bench endurance fuzz lab-up lab-down clean
 
 help:
@@ -27,7 +27,7 @@ help:
 	@echo "make bench      speed, compared with other tools (Benchmarks/README.md)"
 	@echo "make endurance  500 kills, 10,000 runs with faults, 100 silent connections (Docs/Measurements.md)"
 	@echo "make fuzz       every parser fuzzed, FUZZ_SECONDS=300 each (Fuzz/README.md)"
-	@echo "make lab-up, make lab-down, make unit-test, make crash-test, make kubeadm-test, make release-test, make download-test, make lab-test, make ansible-test"
+	@echo "make lab-up, make lab-down, make unit-test, make program-test, make crash-test, make kubeadm-test, make release-test, make download-test, make lab-test, make ansible-test"
 	@echo "make lint, make format, make clean"
 
 build:
@@ -79,17 +79,27 @@ lint:
 format:
 	swift format --in-place --parallel --recursive Package.swift Plugins Sources Tests Runbooks Benchmarks Fuzz
 
-# Tests with real connections and time limits run first, and alone: the others keep all processors busy.
+# Each test without a cluster belongs to one of the next three targets: unit-test has all that the other two do not name.
+SWIFT_TEST := swift test --skip-build --skip LabTests --skip KubeadmIssuesTests
+# Tests with real connections and time limits run alone: the others keep all processors busy.
 TIMED := ^(SSHTransportTests|RollbookCLITests[.]NotifierTests|ManifestsTests[.]LargeInventoryTests)
-# These kill a run or a script at one point after another, on simulated hosts or in a real shell: half of all the work.
+# These start real programs, such as sh, apt, etcd and rclone.
+PROGRAMS := ShellTests/|^RemoteShellTests|[.](Copy|CopyOwnership|KeptPrograms|RestoredDatabase|RestoreTest|Workroom|HookRun|SlowHost)Tests/
+# These kill a run or a script at one point after another, on simulated hosts or in a real shell.
 CRASHES := CrashTests/|^RunEngineTests[.]RecoveryTests/|BalancerFilesTests/killed|(EtcdScript|RestoreScript|UpgradePackages|UpgradeKubeadm)ShellTests/
+# These damage an input at one place after another, or make it random or large.
+STRESS := ^FuzzTests|(Damage|Hostile[A-Za-z]*|RandomRun|Property|Large(Shipped)?Plan)Tests/|ShippedPlanViewTests/length
 unit-test: build
+	$(SWIFT_TEST) --skip '$(TIMED)|$(PROGRAMS)|$(CRASHES)|$(STRESS)'
+
+program-test: build
 	@mkdir -p $(LOGS)
-	swift test --skip-build --filter '$(TIMED)' | tee $(LOGS)/unit-test.log
-	swift test --skip-build --skip LabTests --skip KubeadmIssuesTests --skip '$(TIMED)' --skip '$(CRASHES)' | tee -a $(LOGS)/unit-test.log
+	$(SWIFT_TEST) --filter '$(TIMED)' | tee $(LOGS)/program-test.log
+	$(SWIFT_TEST) --filter '$(PROGRAMS)' --skip '$(TIMED)|$(CRASHES)|$(STRESS)'
 
 crash-test: build
-	swift test --skip-build --filter '$(CRASHES)'
+	@mkdir -p $(LOGS)
+	$(SWIFT_TEST) --filter '$(CRASHES)|$(STRESS)' --skip '$(TIMED)' | tee $(LOGS)/crash-test.log
 
 # Certificates, issued by each kubeadm that the lab has; it needs no cluster.
 kubeadm-test: build
@@ -139,7 +149,7 @@ kubernetes-test: lab-test test-long
 test:
 	@.ci/install packages lab-packages
 	$(LAB) prepare & swift build --build-tests; built=$$?; wait $$! && exit $$built
-	@$(MAKE) --no-print-directory lint unit-test crash-test kubeadm-test release-test download-test lab-test
+	@$(MAKE) --no-print-directory lint unit-test program-test crash-test kubeadm-test release-test download-test lab-test
 
 # The numbers of Docs/Measurements.md: the tests that kill and disturb, many times as often.
 endurance: build

@@ -280,15 +280,6 @@ extension EngineTrial {
         )
     }
 
-    /// Lets a host answer all of preflight's facts as one does that is in order.
-    func answerAsPlanned(_ host: ClusterModel.Host) {
-        let kubernetes = SimulatedKubernetes(cluster, time: TestTime())
-        for fact in StepCatalogue.facts(about: host, in: cluster) {
-            let planned = Fixtures.planned(type(of: fact).name, about: host, in: cluster, kubernetes)
-            if !planned.output.isEmpty { answer(fact, with: planned, on: host.name.text) }
-        }
-    }
-
     private func answer(_ fact: some Fact, with recorded: ProbeBatch.Answer, on host: String) {
         hosts[host].answers[fact.command] = CommandResult(
             exitCode: recorded.exitCode,

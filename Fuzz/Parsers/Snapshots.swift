@@ -1,5 +1,6 @@
 import Cryptography
 import EtcdSnapshot
+import Synchronization
 
 /// Verifies the bytes as they are, and once more with every checksum fixed: whoever can write a file can write those too.
 ///
@@ -38,10 +39,10 @@ private func fixed(_ bytes: [UInt8]) -> [UInt8] {
 }
 
 /// A snapshot in memory that counts what is read of it.
-private final class CountedBytes: SnapshotBytes, @unchecked Sendable {
-    // @unchecked Sendable: used by the one thread that made it, so the counter needs no lock.
+private final class CountedBytes: SnapshotBytes {
     private let bytes: [UInt8]
-    private(set) var bytesRead: UInt64 = 0
+    private let counter = Atomic<UInt64>(0)
+    var bytesRead: UInt64 { counter.load(ordering: .relaxed) }
 
     init(_ bytes: [UInt8]) { self.bytes = bytes }
 
@@ -51,7 +52,7 @@ private final class CountedBytes: SnapshotBytes, @unchecked Sendable {
         guard let start = Int(exactly: offset), start <= bytes.count, bytes.count - start >= count else {
             throw SnapshotReadFailure(reason: "read of \(count) bytes at \(offset) beyond the end")
         }
-        bytesRead += UInt64(count)
+        counter.add(UInt64(count), ordering: .relaxed)
         buffer.replaceSubrange(0..<count, with: bytes[start..<(start + count)])
     }
 

@@ -5,7 +5,7 @@ package protocol SnapshotBytes: Sendable {
 
     /// Fills the first `count` bytes of `buffer`, which holds at least that many, with the bytes from `offset` on.
     ///
-    /// It fills all of them or throws: a source that ended early has changed since it was opened.
+    /// It fills all of them or throws: a source that ended early has changed since it was opened. Two threads may read at once.
     func read(_ count: Int, at offset: UInt64, into buffer: inout [UInt8]) throws(SnapshotReadFailure)
 
     /// Whether the source is still what was opened: the verifier reads it more than once.

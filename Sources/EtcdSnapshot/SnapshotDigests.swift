@@ -2,7 +2,7 @@ import Cryptography
 import FoundationEssentials
 
 /// The SHA-256 sums of a snapshot, computed in one sequential pass.
-struct SnapshotDigests {
+struct SnapshotDigests: Sendable {
     private static let pieceLength = 256 << 10
 
     /// Of the database without the trailer.
@@ -12,12 +12,12 @@ struct SnapshotDigests {
     /// What the last 32 bytes say in hexadecimal; nil where the file has no trailer.
     let trailer: String?
 
-    init(_ source: any SnapshotBytes, bodySize: UInt64) throws(SnapshotProblem) {
+    init(_ source: any SnapshotBytes, bodySize: UInt64, isCancelled: () -> Bool) throws(SnapshotProblem) {
         var hasher = SHA256()
         var buffer = [UInt8](repeating: 0, count: Self.pieceLength)
         var at: UInt64 = 0
         while at < bodySize {
-            if Task.isCancelled { throw SnapshotProblem(.cancelled) }
+            if isCancelled() { throw SnapshotProblem(.cancelled) }
             let count = Int(min(UInt64(buffer.count), bodySize - at))
             try Self.read(source, count, at, &buffer)
             hasher.update(data: buffer[..<count])

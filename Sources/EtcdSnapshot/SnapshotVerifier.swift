@@ -35,9 +35,9 @@ package struct SnapshotVerifier: Sendable {
         return try verify(file)
     }
 
-    /// Verifies a snapshot; reads it twice, once for the digests and once by its tree.
+    /// Verifies a snapshot; reads it twice at the same time, for the digests and by its tree.
     ///
-    /// It blocks its thread for the time of two readings, and ends early when the surrounding task is cancelled.
+    /// It blocks its thread, and ends early when the surrounding task is cancelled.
     package func verify(_ source: any SnapshotBytes) throws(SnapshotProblem) -> SnapshotReport {
         let outcome = Result { () throws(SnapshotProblem) in try examine(source) }
         let isUnchanged: Bool
@@ -60,11 +60,23 @@ package struct SnapshotVerifier: Sendable {
             throw SnapshotProblem(isWhole ? .noTrailer(size: source.size) : .oddLength(size: source.size))
         }
         let bodySize = hasTrailer ? source.size - Self.trailerLength : source.size
-        let digests = try SnapshotDigests(source, bodySize: bodySize)
+        let pending = PendingDigests(source, bodySize: bodySize)
+        let walked = Result { () throws(SnapshotProblem) in try walk(source, bodySize: bodySize, hasTrailer: hasTrailer)
+        }
+        let digests = try pending.wait()
+        // Damage can cause any fault in the tree, so the trailer is reported first.
         if let trailer = digests.trailer, trailer != digests.body {
             throw SnapshotProblem(.trailerMismatch(expected: trailer, actual: digests.body))
         }
+        return try walked.get()(digests)
+    }
 
+    /// Checks every page, and returns what completes the report with the digests.
+    private func walk(
+        _ source: any SnapshotBytes,
+        bodySize: UInt64,
+        hasTrailer: Bool
+    ) throws(SnapshotProblem) -> (SnapshotDigests) -> SnapshotReport {
         var window = ByteWindow(over: source, limit: bodySize)
         let layout = try DatabaseLayout(&window, exact: hasTrailer)
         let freelist: Freelist? =
@@ -83,32 +95,34 @@ package struct SnapshotVerifier: Sendable {
             if let value = audit.kubeSystem { try KubernetesObject(value, &walker.window).uid } else { String?.none }
 
         let meta = audit.cluster["meta"]
-        return SnapshotReport(
-            fileSize: source.size,
-            bodySize: bodySize,
-            trailer: hasTrailer ? .valid : .missing,
-            fileSHA256: digests.file,
-            bodySHA256: digests.body,
-            pageSize: layout.pageSize,
-            pagesTotal: layout.highWater,
-            pagesReachable: UInt64(walker.visited.count) + 2,
-            transactionID: layout.meta.transaction,
-            hash: audit.statusHash,
-            revision: audit.revision,
-            totalKeys: audit.totalKeys,
-            liveKeys: live.all,
-            liveRegistryKeys: live.registry,
-            leasedKeys: live.leased,
-            compactedRevision: meta?.compactedRevision,
-            consistentIndex: meta?.consistentIndex,
-            term: meta?.term,
-            storageVersion: meta?.storageVersion,
-            clusterVersion: audit.cluster["cluster"]?.clusterVersion,
-            isAuthEnabled: audit.cluster["auth"]?.isAuthEnabled ?? false,
-            members: audit.cluster["members"]?.members ?? [],
-            kubeSystemUID: kubeSystemUID,
-            buckets: audit.summaries
-        )
+        return { digests in
+            SnapshotReport(
+                fileSize: source.size,
+                bodySize: bodySize,
+                trailer: hasTrailer ? .valid : .missing,
+                fileSHA256: digests.file,
+                bodySHA256: digests.body,
+                pageSize: layout.pageSize,
+                pagesTotal: layout.highWater,
+                pagesReachable: UInt64(walker.visited.count) + 2,
+                transactionID: layout.meta.transaction,
+                hash: audit.statusHash,
+                revision: audit.revision,
+                totalKeys: audit.totalKeys,
+                liveKeys: live.all,
+                liveRegistryKeys: live.registry,
+                leasedKeys: live.leased,
+                compactedRevision: meta?.compactedRevision,
+                consistentIndex: meta?.consistentIndex,
+                term: meta?.term,
+                storageVersion: meta?.storageVersion,
+                clusterVersion: audit.cluster["cluster"]?.clusterVersion,
+                isAuthEnabled: audit.cluster["auth"]?.isAuthEnabled ?? false,
+                members: audit.cluster["members"]?.members ?? [],
+                kubeSystemUID: kubeSystemUID,
+                buckets: audit.summaries
+            )
+        }
     }
 
     /// Refuses what is no bbolt database, saying what it looks like.

@@ -1,10 +1,12 @@
 import EtcdSnapshot
+import Synchronization
 
 /// A snapshot in memory that counts what is read of it.
 final class MemoryBytes: SnapshotBytes, @unchecked Sendable {
-    // Used by one test at a time and never shared between tasks, so the counter needs no lock.
     private let bytes: [UInt8]
-    private(set) var bytesRead: UInt64 = 0
+    private let counter = Atomic<UInt64>(0)
+    var bytesRead: UInt64 { counter.load(ordering: .relaxed) }
+    /// A test sets it only while nothing reads.
     var isChanged = false
 
     init(_ bytes: [UInt8]) { self.bytes = bytes }
@@ -15,7 +17,7 @@ final class MemoryBytes: SnapshotBytes, @unchecked Sendable {
         guard let start = Int(exactly: offset), start <= bytes.count, bytes.count - start >= count else {
             throw SnapshotReadFailure(reason: "read of \(count) bytes at \(offset) beyond the end")
         }
-        bytesRead += UInt64(count)
+        counter.add(UInt64(count), ordering: .relaxed)
         buffer.replaceSubrange(0..<count, with: bytes[start..<(start + count)])
     }
 

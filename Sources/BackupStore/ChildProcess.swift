@@ -77,6 +77,38 @@ struct ChildProcess: Sendable {
             return Result(exitCode: run.terminationStatus.code, output: "", errors: run.standardError)
         }
     }
+
+    /// Runs with a file that is still being written as standard input.
+    func run(
+        from input: ArrivingFile,
+        to output: FileDescriptor,
+        time: any TimeSource
+    ) async throws(BackupError) -> Result {
+        try await withDeadline(deadline, of: name, time: time) { [self] in
+            let run = try await Subprocess.run(
+                .path(FilePath(program)),
+                arguments: Arguments(arguments),
+                environment: environment,
+                workingDirectory: directory.map { FilePath($0) },
+                input: .inputWriter,
+                output: .fileDescriptor(output, closeAfterSpawningProcess: false),
+                error: .string(limit: outputLimit)
+            ) { execution in
+                try await Self.feed(input, to: execution.standardInputWriter)
+            }
+            return Result(exitCode: run.terminationStatus.code, output: "", errors: run.standardError)
+        }
+    }
+
+    private static func feed(_ input: ArrivingFile, to writer: StandardInputWriter) async throws {
+        var offset: Int64 = 0
+        while case let piece = try await input.read(128 << 10, at: offset), !piece.isEmpty {
+            // A program that stops reading has failed, and its own message says why.
+            guard (try? await writer.write(piece)) == piece.count else { break }
+            offset += Int64(piece.count)
+        }
+        try await writer.finish()
+    }
 }
 
 extension TerminationStatus {

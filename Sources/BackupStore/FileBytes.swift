@@ -96,15 +96,6 @@ extension Directory {
         return bytes
     }
 
-    /// The first bytes of a file, which identify its format.
-    func beginning(of name: String) throws(BackupError) -> [UInt8] {
-        let file = try openFile(name)
-        defer { try? file.close() }
-        do throws(Errno) { return try file.readBytes(at: 0, upTo: 16) } catch {
-            throw failure(error.rawValue, "read", name)
-        }
-    }
-
     /// Length and SHA-256 of a file, from its bytes on disk.
     func digest(of name: String) throws(BackupError) -> FileDigest {
         let file = try openFile(name)

@@ -82,14 +82,21 @@ struct PlainText {
         to target: FileDescriptor
     ) async throws(BackupError) -> String? {
         guard let compression else { return nil }
-        let child = ChildProcess(
-            program: try program(undoing: compression),
-            arguments: ["-d", "-c"],
-            deadline: deadline
-        )
-        let result = try await child.run(from: source, to: target, time: time)
-        try result.requireSpace(for: child)
-        return result.exitCode == 0 ? nil : "does not decompress: \(result.complaint)"
+        let child = try decompressor(compression)
+        return try await child.run(from: source, to: target, time: time).problem(ofDecompressor: child)
+    }
+
+    func decompress(
+        _ compression: FileCompression,
+        from source: ArrivingFile,
+        to target: FileDescriptor
+    ) async throws(BackupError) -> String? {
+        let child = try decompressor(compression)
+        return try await child.run(from: source, to: target, time: time).problem(ofDecompressor: child)
+    }
+
+    private func decompressor(_ compression: FileCompression) throws(BackupError) -> ChildProcess {
+        ChildProcess(program: try program(undoing: compression), arguments: ["-d", "-c"], deadline: deadline)
     }
 
     func program(undoing compression: FileCompression) throws(BackupError) -> String {
@@ -103,6 +110,11 @@ struct PlainText {
 }
 
 extension ChildProcess.Result {
+    fileprivate func problem(ofDecompressor child: ChildProcess) throws(BackupError) -> String? {
+        try requireSpace(for: child)
+        return exitCode == 0 ? nil : "does not decompress: \(complaint)"
+    }
+
     /// A full disk must not mark a backup as bad, but these programs have the same exit code for it and for damaged input.
     fileprivate func requireSpace(for child: ChildProcess) throws(BackupError) {
         for number in [Errno.noSpace, .diskQuotaExceeded]

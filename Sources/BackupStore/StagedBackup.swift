@@ -81,28 +81,51 @@ package final class StagedBackup: Sendable {
         return try TarListing.entries(of: name.leaf, in: folder)
     }
 
-    /// Decompresses a finished file for the checks.
+    /// Stores what `download` appends to a new file, and decompresses it for the checks while it arrives.
     ///
-    /// A file that arrived uncompressed is left as it is. Errors: `integrity` if the file does not decompress.
-    package func unpack(
+    /// A file that arrives uncompressed is left as it is. After an error, nothing of the file stays. Errors: those of `download`, and
+    /// `integrity` if the file does not decompress.
+    package func receive(
         _ name: BackupFileName,
         with tools: ToolPath,
-        time: any TimeSource
-    ) async throws(BackupError) {
-        guard let arrived = try plain(name).digest else { return }
-        let folder = try directory.subdirectory(name.folder.rawValue)
-        guard let compression = FileCompression(beginning: try folder.beginning(of: name.leaf)) else { return }
-        let packed = name.storedLeaf(compression, .none)
-        try folder.replaceFile(packed, from: name.leaf)
-        let source = try folder.openFile(packed)
-        defer { try? source.close() }
-        let target = try folder.createFile(name.leaf)
+        time: any TimeSource,
+        download: (StagedFile) async throws -> Void
+    ) async throws {
+        let file = try create(name)
+        do {
+            let folder = try directory.subdirectory(name.folder.rawValue)
+            let arriving = try file.follower()
+            let unpacked = name.leaf + ".plain.part"
+            // The transfer may take the first of these two hours.
+            let text = PlainText(tools: tools, identity: nil, deadline: .seconds(7200), time: time)
+            async let found = unpack(arriving, of: name, to: unpacked, in: folder, with: text)
+            try await download(file)
+            let arrived = try file.finish()
+            guard let compression = try await found else { return }
+            try folder.replaceFile(name.storedLeaf(compression, .none), from: name.leaf)
+            try folder.replaceFile(name.leaf, from: unpacked)
+            files.withLock { $0[name] = .plain(nil, packed: Packed(compression: compression, digest: arrived)) }
+        } catch {
+            try? remove(name)
+            throw error
+        }
+    }
+
+    /// Returns nil, and writes nothing, if the file is not compressed.
+    private func unpack(
+        _ arriving: ArrivingFile,
+        of name: BackupFileName,
+        to leaf: String,
+        in folder: Directory,
+        with text: PlainText
+    ) async throws(BackupError) -> FileCompression? {
+        guard let compression = FileCompression(beginning: try await arriving.read(4, at: 0)) else { return nil }
+        let target = try folder.createFile(leaf)
         defer { try? target.close() }
-        let text = PlainText(tools: tools, identity: nil, deadline: .seconds(3600), time: time)
-        if let problem = try await text.decompress(compression, from: source, to: target) {
+        if let problem = try await text.decompress(compression, from: arriving, to: target) {
             throw .integrity(id.text, [Finding(level: 2, path: name.description, what: problem)])
         }
-        files.withLock { $0[name] = .plain(nil, packed: Packed(compression: compression, digest: arrived)) }
+        return compression
     }
 
     /// Stores a file as it arrived, encrypted if requested, and removes the temporary plain text.

@@ -12,6 +12,7 @@ package final class StagedFile: Sendable {
     private let hook: CheckpointHook
     private let finished: @Sendable (FileDigest) -> Void
     private let state: Mutex<State>
+    private let growth = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
 
     private struct State {
         var descriptor: FileDescriptor?
@@ -59,6 +60,14 @@ package final class StagedFile: Sendable {
             return nil
         }
         if let failure { throw failure }
+        growth.continuation.yield()
+    }
+
+    /// The one reader that follows the file until it is finished.
+    func follower() throws(BackupError) -> ArrivingFile {
+        let leaf = name.leaf + ".part"
+        let file = CopiedFile(try folder.openFile(leaf), path: folder.path(of: leaf))
+        return ArrivingFile(file: file, growth: growth.stream)
     }
 
     package func append(_ bytes: [UInt8]) throws(BackupError) { unsafe try append(bytes.span.bytes) }
@@ -74,6 +83,7 @@ package final class StagedFile: Sendable {
             state.descriptor = nil
             return result
         }
+        growth.continuation.finish()
         guard let descriptor else { throw .unpublishable(name.description, why: "the file was finished twice") }
         defer { try? descriptor.close() }
         if let failure { throw failure }

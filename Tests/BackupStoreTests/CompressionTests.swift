@@ -2,6 +2,7 @@
 import ClusterModel
 import EtcdSnapshot
 import FoundationEssentials
+import Glibc
 import SystemPackage
 import Testing
 
@@ -52,8 +53,7 @@ struct CompressionTests {
     func wholeWay(compression: FileCompression, encrypted: Bool) async throws {
         let bytes = try await compressed(compression)
         let staged = try store.beginStaging(id)
-        try ClusterSupply.write(bytes, as: name, to: staged)
-        try await staged.unpack(name, with: .standard, time: TestTime())
+        try await staged.receive(name, with: .standard, time: TestTime()) { try $0.append(bytes) }
         let facts = try staged.check(snapshot: name, with: TrailerChecker())
         let encryption = encrypted ? try await AgeKeys.encryption() : nil
         let file = try await staged.seal(name, with: encryption, time: TestTime())
@@ -98,25 +98,57 @@ struct CompressionTests {
     @Test("one that was cut on its way is refused", arguments: FileCompression.allCases)
     func cut(compression: FileCompression) async throws {
         let staged = try store.beginStaging(id)
-        try ClusterSupply.write(try await compressed(compression).dropLast(9), as: name, to: staged)
+        let bytes = Array(try await compressed(compression).dropLast(9))
         let error = await #expect(throws: BackupError.self) {
-            try await staged.unpack(name, with: .standard, time: TestTime())
+            try await staged.receive(name, with: .standard, time: TestTime()) { try $0.append(bytes) }
         }
         #expect(error?.code == .integrity && error?.message.description.contains("does not decompress") == true)
         // It can be taken again.
         try staged.remove(name)
-        try ClusterSupply.write(plain, as: name, to: staged)
-        try await staged.unpack(name, with: .standard, time: TestTime())
+        try await staged.receive(name, with: .standard, time: TestTime()) { try $0.append(plain) }
         let sealed = try await staged.seal(name, with: nil, time: TestTime())
         #expect(sealed.compression == nil && sealed.plain == FileDigest(of: plain))
+    }
+
+    @Test("they are unpacked while they arrive, and a broken transfer leaves nothing", arguments: [false, true])
+    func arriving(breaks: Bool) async throws {
+        let frame = try await compressed(.zstd)
+        let staged = try store.beginStaging(id)
+        let unpacked = staged.path(of: name) + ".plain.part"
+        func hasBegun() -> Bool { (try? FileManager.default.attributesOfItem(atPath: unpacked)) != nil }
+        let received: Void? = try? await staged.receive(name, with: .standard, time: TestTime()) { file in
+            try file.append([frame[0]])
+            await Task.yield()
+            try file.append(Array(frame.dropFirst()))
+            for _ in 0..<6000 where !hasBegun() { try await Task.sleep(for: .milliseconds(20)) }
+            #expect(hasBegun())
+            try file.append(frame + frame)
+            if breaks { throw CancellationError() }
+        }
+        let left = try FileManager.default.contentsOfDirectory(atPath: sandbox.place(".staging/\(id)/etcd")).sorted()
+        #expect((received == nil) == breaks && left == (breaks ? [] : ["master1.db", "master1.db.zst"]))
+        guard !breaks else { return }
+        let whole = try Data(contentsOf: URL(filePath: staged.path(of: name)))
+        #expect(whole == (0..<3).reduce(Data()) { sum, _ in sum + plain })
+    }
+
+    @Test("damage is named, although the program stops reading at it", arguments: FileCompression.allCases)
+    func damaged(compression: FileCompression) async throws {
+        signal(SIGPIPE, SIG_IGN)
+        let bytes = try await compressed(compression).prefix(4) + [UInt8](repeating: 255, count: 4 << 20)
+        let staged = try store.beginStaging(id)
+        let error = await #expect(throws: BackupError.self) {
+            try await staged.receive(name, with: .standard, time: TestTime()) { try $0.append(Array(bytes)) }
+        }
+        #expect(error?.code == .integrity && error?.message.description.contains("does not decompress") == true)
     }
 
     @Test("without the program that undoes it, it is said what to install")
     func noProgram() async throws {
         let staged = try store.beginStaging(id)
-        try ClusterSupply.write(try await compressed(.zstd), as: name, to: staged)
+        let bytes = try await compressed(.zstd)
         let error = await #expect(throws: BackupError.self) {
-            try await staged.unpack(name, with: ToolPath(["/nowhere"]), time: TestTime())
+            try await staged.receive(name, with: ToolPath(["/nowhere"]), time: TestTime()) { try $0.append(bytes) }
         }
         #expect(error?.message.next == "apt-get install zstd")
         #expect(ToolPath(["/nowhere"]).compressions.isEmpty && ToolPath.standard.compressions.first == .zstd)

@@ -38,8 +38,7 @@ struct RestoredDatabaseTests {
         for (host, bytes) in [("master1", good), ("master2", [1, 2, 3])] {
             let host = try #require(HostName(host))
             let name = BackupFileName.snapshot(of: host)
-            try ClusterSupply.write(bytes, as: name, to: staged)
-            try await staged.unpack(name, with: .standard, time: TestTime())
+            try await staged.receive(name, with: .standard, time: TestTime()) { try $0.append(bytes) }
             let file = try await staged.seal(name, with: nil, time: TestTime())
             var facts = RestoreTestTests.facts
             if bytes != good { facts.revision -= 1 }

@@ -84,7 +84,6 @@ package struct SaveEtcdSnapshot: Step {
             return try await Self.fetch(name, into: staged, workspace.tools, context, knowing: facts)
         }
         context.progress("verifying")
-        try await staged.unpack(name, with: workspace.tools, time: context.time)
         let facts = try staged.check(snapshot: name, with: workspace.checker, minimumRevision: before.revision)
         let policy = context.target.cluster.backup
         let encryption = try await AgeEncryption.required(by: policy, tools: workspace.tools, time: context.time)
@@ -93,7 +92,7 @@ package struct SaveEtcdSnapshot: Step {
         return Output(member: before.name, file: sealed, facts: facts, revisionBefore: before.revision)
     }
 
-    /// Downloads the member's snapshot, and returns the member's status from just before.
+    /// Downloads and decompresses the member's snapshot, and returns the member's status from just before.
     static func fetch(
         _ name: BackupFileName,
         into staged: StagedBackup,
@@ -105,27 +104,26 @@ package struct SaveEtcdSnapshot: Step {
         let before = try await (facts ?? context.freshFacts()).read(EtcdStatus(pki: pki), on: context.target.name)
         if let problem = before.problem { throw OperatorMessage(.stepFailed, "its etcd cannot be asked: \(problem)") }
         context.progress("fetching \(byteCount(Int64(clamping: before.databaseBytes)))")
-        let file = try staged.create(name)
+        let compressions = tools.compressions.map(\.rawValue).joined(separator: " ")
+        let command = RemoteCommand(Script.saveEtcdSnapshot, [pki, context.run.text, compressions])
+        try await staged.receive(name, with: tools, time: context.time) { file in
+            try await download(command.using(.etcd(pki: pki)), to: file, context)
+        }
+        return before
+    }
+
+    private static func download(_ command: RemoteCommand, to file: StagedFile, _ context: StepContext) async throws {
         let sink = StagedFileSink(file: file)
-        do {
-            let compressions = tools.compressions.map(\.rawValue).joined(separator: " ")
-            let sent = try await context.connection.download(
-                RemoteCommand(Script.saveEtcdSnapshot, [pki, context.run.text, compressions]).using(.etcd(pki: pki)),
-                to: sink,
-                limits: .transfer
-            )
-            guard sent.succeeded else {
-                throw OperatorMessage(
-                    .stepFailed,
-                    "snapshot save failed: \(sent.errorOutput.lastLine)",
-                    state: "No part of the snapshot is on the host"
-                )
-            }
-            _ = try file.finish()
-            return before
-        } catch {
-            try? file.discard()
+        let sent: CommandResult
+        do { sent = try await context.connection.download(command, to: sink, limits: .transfer) } catch {
             throw sink.cause(of: error)
+        }
+        guard sent.succeeded else {
+            throw OperatorMessage(
+                .stepFailed,
+                "snapshot save failed: \(sent.errorOutput.lastLine)",
+                state: "No part of the snapshot is on the host"
+            )
         }
     }
 

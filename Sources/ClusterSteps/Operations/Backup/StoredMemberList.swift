@@ -11,7 +11,6 @@ enum StoredMemberList {
         defer { try? scratch.discard() }
         let name = BackupFileName.snapshot(of: context.target.name)
         let status = try await SaveEtcdSnapshot.fetch(name, into: scratch, workspace.tools, context)
-        try await scratch.unpack(name, with: workspace.tools, time: context.time)
         guard !status.members.isEmpty else { throw OperatorMessage(.stepFailed, "its etcd does not list the members") }
         let stored = try scratch.check(snapshot: name, with: workspace.checker).members ?? []
         guard !stored.isEmpty else { return ["no member is stored"] }

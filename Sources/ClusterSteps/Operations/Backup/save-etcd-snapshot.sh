@@ -35,7 +35,13 @@ done
 pipe=$top$file.part; trap 'rm -f -- "$pipe" "$top$file"' EXIT; trap 'exit 1' HUP INT TERM PIPE
 [ "$via" = host ] || chown --reference="/proc/$pid" "$pipe"
 exec 3<>"$pipe"; exec 4<"$pipe" 5>"$pipe"; exec 3>&-
-(exec 5>&-; { dd bs=1 count=1 2>/dev/null; rm -f -- "$pipe"; exec cat; } <&4 | $zip) &
+# The first byte gets a frame of its own, so that the compressor can read all others from the pipe itself, without a copy.
+(
+    exec 5>&- <&4
+    dd bs=1 count=1 2>/dev/null | $zip || exit
+    rm -f -- "$pipe"
+    exec $zip
+) &
 exec 4<&-; LIMIT=3600s; said=$(E snapshot save "$file" 2>&1 >/dev/null); exec 5>&-
 wait $! || { echo "$zip ended with $?" >&2; exit 1; }
 case $said in *"sync $file.part: invalid argument"*) exit 0 ;; esac

@@ -22,7 +22,6 @@ struct ProveEncryption: RepeatableStep {
         try staged.remove(name)
         defer { try? staged.remove(name) }
         _ = try await SaveEtcdSnapshot.fetch(name, into: staged, tools, context)
-        try await staged.unpack(name, with: tools, time: context.time)
         let key = EncryptionConfiguration.keyName(of: context.run)
         let server = try await context.facts.read(NodeSettings(context.cluster.paths), on: context.target.signer.name)
         let root = server[.apiServer]?.flags["etcd-prefix"]?.last ?? "/registry"

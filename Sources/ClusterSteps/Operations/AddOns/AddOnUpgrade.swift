@@ -25,14 +25,7 @@ struct AddOnUpgrade {
             return [PlannedChange("ignored: kube-proxy and CoreDNS stay as they are")]
         }
         let addOns: [AddOn]
-        do {
-            addOns = try await AddOn.all(
-                at: version,
-                patches: patches,
-                KubernetesAPI(on: master, in: facts.cluster),
-                facts
-            )
-        } catch {
+        do { addOns = try await self.addOns(for: master, facts) } catch {
             // This is no refusal, because the upgrade may be what repairs this master's API server.
             let fate = replacesKubeadm ? "any edits are kept" : "kubeadm \(version) drops any edits"
             return [PlannedChange("kube-proxy and CoreDNS were not compared, and \(fate): \(Self.reason(of: error))")]
@@ -43,6 +36,23 @@ struct AddOnUpgrade {
         let mirrored = addOns.filter { $0.name == .kubeProxy && $0.isUpgraded && $0.hasOwnRepository }
         let ofImages = try await facts.require(images: mirrored.map(\.newImage.text), on: master.name)
         return ofImages + addOns.flatMap { $0.remarks(upgradingTo: version) }.map { PlannedChange($0) }
+    }
+
+    /// Without patches, the same kubeadm writes the same add-ons on every master, so a plan renders them only on the first.
+    private func addOns(for master: Host, _ facts: any FactReader) async throws -> [AddOn] {
+        func rendered(on host: Host) async throws -> [AddOn] {
+            try await AddOn.all(at: version, patches: patches, KubernetesAPI(on: host, in: facts.cluster), facts)
+        }
+        func kubeadm(on host: Host) async -> KubernetesVersion? {
+            guard case .seen(let packages) = await UnboundFacts(facts).look(at: KubernetesPackages(), on: host.name)
+            else { return nil }
+            return packages.version(of: "kubeadm")
+        }
+        let folder = patches ?? facts.cluster.paths.patches ?? ""
+        guard folder.isEmpty, let first = facts.cluster.hosts(in: .master).first,
+            let own = await kubeadm(on: master), await kubeadm(on: first) == own
+        else { return try await rendered(on: master) }
+        do { return try await rendered(on: first) } catch { return try await rendered(on: master) }
     }
 
     private func losses(of addOns: [AddOn], accepting accepted: [String]) throws -> [PlannedChange] {

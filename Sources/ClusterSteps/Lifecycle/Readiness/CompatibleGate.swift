@@ -16,7 +16,10 @@ struct CompatibleGate: Gate {
 
     func facts(in cluster: Cluster) -> [FactRequest] {
         let destination = then.last.flatMap { KubernetesVersion($0) } ?? version
-        return KubernetesAPI.facts(in: cluster)
+        let fetched = cluster.hosts(in: .master).map {
+            FactRequest(MissingPrograms.fetchedKubeadm(destination), on: $0.name)
+        }
+        return KubernetesAPI.facts(in: cluster) + fetched
             + cluster.nodes.flatMap { node in
                 [
                     FactRequest(OperatingSystem(), on: node.name), FactRequest(ContainerRuntime(), on: node.name),

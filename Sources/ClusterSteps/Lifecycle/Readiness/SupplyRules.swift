@@ -57,7 +57,7 @@ struct SupplyRules: Sendable {
         let masters = nodes.filter { $0.has(.master) }
         let asked = masters + nodes.filter { !$0.has(.master) }.prefix(1)
         for hop in hops {
-            await facts.readAhead(masters.map { FactRequest(KubeadmImageList(images.settings(for: hop)), on: $0.name) })
+            await facts.readAhead(masters.map { FactRequest(MissingPrograms.fetchedKubeadm(hop), on: $0.name) })
         }
         // A registry may be slow, so the nodes ask it at the same time.
         let lacks = await asked.concurrentMap { node in

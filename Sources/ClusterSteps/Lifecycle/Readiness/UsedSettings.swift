@@ -22,7 +22,9 @@ struct UsedSettings {
             let text = try await map.read(facts)
             return text.isEmpty ? nil : try ComponentSettings(kubelet: text)
         }
-        await facts.readAhead([ConfigMapText.kubeadm(api), .kubelet(api), .kubeProxy(api)].map(\.request))
+        // The check of the images reads the last one.
+        let maps = [ConfigMapText.kubeadm(api), .kubelet(api), .kubeProxy(api), .addOnsBeforeUpgrade(api)]
+        await facts.readAhead(maps.map(\.request))
         configuration = try await ConfigMapText.kubeadm(api).read(facts)
         sharedKubelet = try await settings(in: .kubelet(api))
         proxy = try await settings(in: .kubeProxy(api))

@@ -113,6 +113,8 @@ struct UpgradeImages: Sendable {
         on master: HostName,
         _ facts: any FactReader
     ) async -> [String: String] {
+        let fetched = await facts.look(at: MissingPrograms.fetchedKubeadm(version), on: master)
+        if case .seen(let missing) = fetched, !missing.isEmpty { return [:] }
         guard case .seen(let images) = await facts.look(at: KubeadmImageList(settings(for: version)), on: master) else {
             return [:]
         }

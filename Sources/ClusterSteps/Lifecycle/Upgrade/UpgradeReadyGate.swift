@@ -26,6 +26,12 @@ struct UpgradeReadyGate: Gate {
         let target = version
         let cluster = facts.cluster
         let api = try await KubernetesAPI.chosen(facts)
+        await facts.readAhead([
+            FactRequest(ClusterNodes(api), on: api.master.name),
+            FactRequest(ClusterConfiguration(api), on: api.master.name),
+            FactRequest(ClusterWorkloads(api), on: api.master.name),
+            FactRequest(ClusterWebhooks(api), on: api.master.name),
+        ])
         let nodes = try await facts.read(ClusterNodes(api), on: api.master.name)
         let configured = try await facts.read(ClusterConfiguration(api), on: api.master.name)
         var findings = Findings()

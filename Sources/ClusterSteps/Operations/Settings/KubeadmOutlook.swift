@@ -80,6 +80,12 @@ extension KubeadmOutlook {
     }
 }
 
+extension MissingPrograms {
+    static func fetchedKubeadm(_ version: KubernetesVersion) -> Self {
+        Self(among: [FetchedPrograms.path(of: "kubeadm", version)])
+    }
+}
+
 extension FactReader {
     /// The manifests that the kubeadm of a later version would write on a master; nil unless `upgrade.fetch` has left it there.
     func manifests(
@@ -88,7 +94,7 @@ extension FactReader {
         on master: Host,
         _ configuration: String
     ) async -> Look<NodeSettings.Value>? {
-        let program = MissingPrograms(among: [FetchedPrograms.path(of: "kubeadm", version)])
+        let program = MissingPrograms.fetchedKubeadm(version)
         guard case .seen(let missing) = await look(at: program, on: master.name), missing.isEmpty else { return nil }
         let outlook = KubeadmOutlook(
             for: live,

@@ -51,6 +51,38 @@ struct KubernetesListShellTests {
 
     private static let expired = "Error from server (Expired): The provided continue parameter is too old\n"
 
+    private func list(withCurl curl: String) async throws -> ProbeBatch.Answer {
+        let fields = ["certificate-authority", "client-certificate", "client-key"]
+        try tree.write("/kubernetes/admin.conf", fields.map { "\($0)-data: a2V5" }.asText)
+        try tree.write("/page", Self.page(["curl"]))
+        try tree.write("/1", Self.page(["kubectl"]))
+        try tree.program("curl", curl)
+        let arguments = [tree.root + "/kubernetes"] + ClusterPods(api).command.arguments.dropFirst()
+        return try await tree.run(RemoteCommand(Script.clusterPods, arguments))
+    }
+
+    @Test("a page that awk has printed in part is not completed by kubectl")
+    func killedReader() async throws {
+        defer { tree.remove() }
+        try tree.program("awk", #"[ ! -e @/killed ] || exec /usr/bin/awk "$@"; : >@/killed; printf pod; exit 2"#)
+        #expect(try await list(withCurl: "cat @/page").exitCode == 1)
+    }
+
+    @Test(
+        "kubectl asks again after a refusal of curl, but not after a timeout or half an answer",
+        arguments: [
+            ("cat @/page", ["demo/curl"]), ("echo 'curl: (22) 403' >&2; exit 22", ["demo/kubectl"]),
+            ("echo 'curl: (28) timed out' >&2; exit 28", nil),
+            ("case $* in *limit=500) head -c -3 @/page; exit 18 ;; *) cat @/page ;; esac", ["demo/curl"]),
+        ] as [(String, [String]?)]
+    )
+    func withCurl(curl: String, expected: [String]?) async throws {
+        defer { tree.remove() }
+        let answer = try await list(withCurl: curl)
+        #expect((try? ClusterPods(api).parse(answer))?.pods.map(\.id) == expected)
+        #expect(answer.exitCode == (expected == nil ? 124 : 0))
+    }
+
     @Test("page follows page, until there is none")
     func pages() async throws {
         defer { tree.remove() }

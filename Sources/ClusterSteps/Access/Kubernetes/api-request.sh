@@ -11,7 +11,7 @@ trusts_another_ca() {
     [ -n "$trusted" ] && [ -r "$kubernetes/pki/ca.crt" ] && [ "$trusted" != "$(cat "$kubernetes/pki/ca.crt")" ]
 }
 get() {
-    [ -n "$client_key" ] && said=$(quick_get "$1" exec 2>/dev/null)
+    can_get_quickly && said=$(quick_get "$1" 2>/dev/null)
     case $? in
     0) return 0 ;;
     28) said='(Timeout)'; return 1 ;;

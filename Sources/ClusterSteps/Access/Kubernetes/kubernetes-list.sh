@@ -26,7 +26,7 @@ common='
         }
         change[text] = sum + 0; lowest[text] = least + 0
     }
-    function finish(token) { if (isWhole) print "next " token >"/dev/stderr"; else if (NR) print "part" >"/dev/stderr" }'
+    function finish(token) { print (isWhole ? "next " token : NR ? "part" : "empty") >"/dev/stderr" }'
 reader='
     function within(key) { return path[depth] == "" ? key : path[depth] "." key }
     function note(text,   name) {
@@ -123,14 +123,25 @@ copier='
         }
     }
     END { finish(token) }'
-# PATH. Only kubectl explains a failure, so the request is repeated with kubectl unless curl may have printed part of the answer.
-get_page() {
-    quick_get "$1" 2>/dev/null
-    case $? in
-    0) ;;
-    28) return 124 ;;
-    18 | 23 | 56 | 92) return 1 ;;
-    *) K get --raw "$1" ;;
+# CLIENT AWK-ARGUMENT…: sets `told` to what the client and awk have said on standard error.
+read_page_with() {
+    page_client=$1
+    shift
+    { told=$eol$({ "$page_client" "$page_path" 2>&3 | LC_ALL=C awk -v OFS='\t' -v page="$page" "$@" 2>&3 >&4; } 3>&1); } 4>&1
+}
+get_with_kubectl() {
+    K get --raw "$1"
+    echo "code $?" >&2
+}
+# Only kubectl explains a failure, so it repeats the request if awk has got nothing from curl, and so has printed nothing.
+read_page() {
+    can_get_quickly || { read_page_with get_with_kubectl "$@"; return; }
+    read_page_with quick_get "$@"
+    # A pipeline loses curl's exit code, but its message begins with that code.
+    case $told in
+    *'curl: (28)'*) told="$told${eol}code 124" ;;
+    *"${eol}empty"*) read_page_with get_with_kubectl "$@" ;;
+    *) told="$told${eol}code 0" ;;
     esac
 }
 # All pages belong to one revision. If that revision has expired, or a page is too large for the timeout, the list restarts.
@@ -140,8 +151,8 @@ pages() {
     while :; do
         token=; page=0; if [ -n "$file" ]; then printf '{"apiVersion":"v1","kind":"List","items":[' >"$file"; else printf 'list\t%s\n' "$query"; fi
         while :; do
-            { told=$eol$({ { get_page "${query}limit=$size${token:+&continue=$token}" 2>&3; echo "code $?" >&3; } \
-                | LC_ALL=C awk -v OFS='\t' -v page="$page" "$@" 2>&3 >&4; } 3>&1); } 4>&1
+            page_path="${query}limit=$size${token:+&continue=$token}"
+            read_page "$@"
             case $told in *"${eol}next "*) ;; *) break ;; esac
             token=${told##*"${eol}next "}; token=${token%%"$eol"*}; page=$((page + 1))
             [ -n "$token" ] || return 0
@@ -156,7 +167,7 @@ pages() {
         esac
         [ "$tries" -ge 5 ] || continue
         code=${told##*"${eol}code "}; code=${code%%"$eol"*}
-        printf '%s\n' "$told" | grep -Ev '^(code [0-9]*|part)?$' >&2
+        printf '%s\n' "$told" | grep -Ev '^(code [0-9]*|part|empty)?$' >&2
         [ "$code" != 0 ] || { echo "the API server's answer ended early" >&2; code=1; }
         return "$code"
     done

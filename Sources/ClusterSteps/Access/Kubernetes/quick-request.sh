@@ -1,5 +1,5 @@
-# Defines `quick_get PATH [exec]`, which prints what the API server answers, for a fifth of the processor time that kubectl takes.
-# With `exec`, it replaces its subshell.
+# Defines `quick_get PATH`, which prints what the API server answers, for a fifth of the processor time that kubectl takes.
+# It replaces its subshell.
 #
 # The function supports only a kubeconfig as kubeadm writes it: one cluster, one user, and embedded certificates. It fails for any other,
 # and leaves it to kubectl to explain a failed request. Exit code 28 means a timeout.
@@ -39,17 +39,18 @@ decode_kubeconfig() {
 }
 command -v curl >/dev/null 2>&1 && [ -r "$conf" ] && read_kubeconfig && decode_kubeconfig || client_key=
 
-quick_get() { [ -n "$client_key" ] && [ -z "$named" ] && with_input "$client_key" get_with_key "$@"; }
+can_get_quickly() { [ -n "$client_key" ] && [ -z "$named" ]; }
+quick_get() { can_get_quickly && with_input "$client_key" get_with_key "$@"; }
 get_with_key() { with_input "$client_certificate" get_with_certificate "$@" 4<&0; }
 get_with_certificate() {
     # The API server indents its JSON for a client that calls itself curl.
-    with_input "$authority" ${2:+exec} curl -q --silent --fail --location --max-redirs 0 --globoff --user-agent rollbook \
+    with_input "$authority" exec curl -q --silent --show-error --fail --location --max-redirs 0 --globoff --user-agent rollbook \
         --max-time "$((limit * ${timeout_factor:-1}))" --capath /dev/null --cacert /dev/stdin --cert /dev/fd/3 --key /dev/fd/4 \
         "$server$1" 3<&0
 }
 # PATH: sets `raw_answer`. kubectl asks if curl cannot; after a timeout it would only wait as long again.
 get_raw() {
-    raw_answer=$(quick_get "$1" exec 2>/dev/null)
+    raw_answer=$(quick_get "$1" 2>/dev/null)
     case $? in
     0) ;;
     28) return 124 ;;

@@ -277,7 +277,7 @@ struct EtcdAccessShellTests {
         try host.program("etcdctl", "env | cut -d= -f1 | sort >@/environment")
         _ = try await read()
         let names = try String(contentsOfFile: host.root + "/environment", encoding: .utf8).split(separator: "\n")
-        #expect(Set(names).subtracting(["_", "PWD", "SHLVL"]) == ["ETCDCTL_API", "GOMAXPROCS", "PATH"])
+        #expect(Set(names).subtracting(["_", "PWD", "SHLVL"]) == ["ETCDCTL_API", "GOGC", "GOMAXPROCS", "PATH"])
     }
 
     @Test("the container is the process's own, not one of that name")

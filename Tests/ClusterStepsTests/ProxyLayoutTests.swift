@@ -20,15 +20,25 @@ struct ProxyLayoutTests {
         paths.keepalived = tree.root + "/keepalived.conf"
         let sample = Cluster.sample(workers: 0, loadBalancers: 1)
         cluster = Cluster(id: sample.id, paths: paths, hosts: sample.hosts)
-        try tree.program("systemctl", "case $1 in is-active) echo inactive ;; esac")
+        try activate("none")
+    }
+
+    private func activate(_ program: String) throws {
+        let show = """
+            [ "$1" != is-enabled ] || echo enabled
+            [ "$2" = -p ] || exit 0
+            shift 3
+            for unit; do
+                if [ "$unit" = \(program) ]; then state=active boot=enabled; else state=inactive boot=; fi
+                printf 'LoadState=loaded\\nActiveState=%s\\nUnitFileState=%s\\n\\n' "$state" "$boot"
+            done
+            """
+        try tree.program("systemctl", show)
     }
 
     private func install(_ program: String) throws {
         try tree.program(program, "exit 0")
-        try tree.program(
-            "systemctl",
-            "case $* in 'is-active \(program)') echo active ;; is-enabled*) echo enabled ;; esac"
-        )
+        try activate(program)
     }
 
     /// What the check and `health` say, and the lines that configuring adds, by file.

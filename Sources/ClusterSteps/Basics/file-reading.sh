@@ -6,6 +6,8 @@
 #   find_program NAME           sets `program_file` to where PATH has it
 #   resolve_path PATH           sets `resolved_path` as `readlink -f` prints it, which runs only if the path needs it
 #   has_word FILE WORD          whether a short text file has that word between blanks
+#   has_text FILE TEXT          whether a short text file has that text anywhere
+#   find_value FILE KEY         sets `file_value` to the first value of that key in a short YAML file, if it is one word
 # shellcheck disable=SC2034 # sets variables for the scripts that include it
 print_file() {
     [ -r "$1" ] && [ ! -d "$1" ] || return 1
@@ -34,6 +36,28 @@ resolve_path() {
         if [ -L "$path_part" ] || [ ! -e "$path_part" ]; then resolved_path=$(readlink -f -- "$1"); return; fi
         path_part=${path_part%/*}
     done
+}
+has_text() {
+    [ -f "$1" ] && [ -r "$1" ] || return 1
+    while read -r file_line || [ -n "$file_line" ]; do
+        case $file_line in *"$2"*) return 0 ;; esac
+    done <"$1"
+    return 1
+}
+find_value() {
+    file_value=
+    [ -f "$1" ] && [ -r "$1" ] || return 1
+    while IFS=' 	' read -r file_key file_line || [ -n "$file_key" ]; do
+        case "$file_key $file_line" in
+        "$2: "*) ;;
+        "- $2: "*) file_line=${file_line#*: } ;;
+        *) continue ;;
+        esac
+        file_value=${file_line#"${file_line%%[! \"\']*}"}
+        file_value=${file_value%%[[:space:]\"\']*}
+        return 0
+    done <"$1"
+    return 1
 }
 has_word() {
     [ -r "$1" ] || return 1

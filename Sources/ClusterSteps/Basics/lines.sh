@@ -5,6 +5,7 @@
 #   join_parts PART…            sets `joined` to them, with nothing between
 #   pick TEXT PREFIX            sets `picked` to the rest of the last line that begins with PREFIX, or to nothing
 #   print_lines TEXT PREFIX     prints the rest of each line that begins with PREFIX
+#   with_picked TEXT PREFIX COMMAND…    runs COMMAND once, with these rests as further arguments
 #   prefixed PREFIX LINE…       prints each line behind PREFIX
 #   once_each LINE…             prints each line that is new
 #   with_input TEXT COMMAND…    pipes the text into the command. In `$(…)`, `exec` before the command saves a process
@@ -46,6 +47,19 @@ print_among() {
     shift
     for pick_line; do
         case $pick_line in "$pick_prefix"*) printf '%s\n' "${pick_line#"$pick_prefix"}" ;; esac
+    done
+}
+with_picked() {
+    with_lines "$1" gather_among "$2"
+    shift 2
+    with_lines "$lines_gathered" "$@"
+}
+gather_among() {
+    lines_gathered=
+    pick_prefix=$1
+    shift
+    for pick_line; do
+        case $pick_line in "$pick_prefix"*) lines_gathered=$lines_gathered${pick_line#"$pick_prefix"}$eol ;; esac
     done
 }
 prefixed() {

@@ -6,7 +6,7 @@
 [ -n "$1" ] || { echo end; exit; }
 work=$(mktemp -d) || exit 1
 trap 'rm -rf "$work"' EXIT
-export KUBEADM_INIT_DRYRUN_DIR="$work"
+export GOMAXPROCS=1 GOGC=400 KUBEADM_INIT_DRYRUN_DIR="$work"
 
 # ADD-ON FLAG
 ask_kubeadm() { run_kubeadm 9 init phase addon "$1" "$2" --config "$work/given.yaml" >"$work/printed" 2>"$work/error"; }

@@ -1,7 +1,13 @@
-# Defines `endpoint FILE`, which prints the name that a kubeconfig has for the API servers; it fails for an address.
+# Defines `find_endpoint_name FILE`, which sets `named` to the name that a kubeconfig has for the API servers; to nothing for an address.
 #
 # With a name as controlPlaneEndpoint kubeadm leaves the VIP's address out of the certificates: clients ask for that name.
-endpoint() {
-    endpoint_name=$(sed -n '/^ *server: *https:/{s#^ *server: *https://\([^]:/[]*\).*#\1#;/[^0-9.]/{p;q;};}' "$1" 2>/dev/null)
-    [ -n "$endpoint_name" ] && printf '%s\n' "$endpoint_name"
+find_endpoint_name() {
+    named=
+    [ -r "$1" ] || return 0
+    while read -r endpoint_key endpoint_url _ || [ -n "$endpoint_key" ]; do
+        case "$endpoint_key $endpoint_url" in 'server: https://'*) named=${endpoint_url#https://} ;; *) continue ;; esac
+        named=${named%%[!A-Za-z0-9._-]*}
+        case $named in *[!0-9.]*) return 0 ;; esac
+    done <"$1"
+    named=
 }

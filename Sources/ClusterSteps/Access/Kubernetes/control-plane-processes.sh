@@ -7,14 +7,11 @@
 # `is_etcd_of DATA DIR` checks whether it is the etcd with that data directory, and not an application's etcd.
 is_component() {
     { read -r component <"$1/comm"; } 2>/dev/null || return 1
-    case $component in
-    kube-apiserver | kube-scheduler) ;;
-    kube-controller)
-        component=kube-controller-manager
-        grep -Eqsz "(^|/)$component\$" "$1/cmdline" || return 1 ;;
-    *) return 1 ;;
-    esac
-    [ ! -e "$1/ns/net" ] || [ "$1/ns/net" -ef /proc/self/ns/net ]
+    case $component in kube-apiserver | kube-scheduler | kube-controller) ;; *) return 1 ;; esac
+    [ ! -e "$1/ns/net" ] || [ "$1/ns/net" -ef /proc/self/ns/net ] || return 1
+    [ "$component" = kube-controller ] || return 0
+    component=kube-controller-manager
+    grep -Eqsz "(^|/)$component\$" "$1/cmdline"
 }
 is_etcd_of() {
     [ "$component" = etcd ] && grep -qsxzF -- "--data-dir=${1:-/}" "$2/cmdline"

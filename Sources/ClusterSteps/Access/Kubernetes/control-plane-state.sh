@@ -3,6 +3,7 @@
 # All requests run in parallel, so a hanging API server costs 5 s instead of 15 s.
 # shellcheck disable=SC2086 # lists are split into words on purpose
 # shellcheck disable=SC2154 # the libraries set `picked` and `unquoted`
+. Basics/clock-ticks.sh
 . Access/Kubernetes/kubectl.sh
 . Access/Kubernetes/control-plane-processes.sh
 . Access/Kubernetes/manifest-copy.sh
@@ -18,17 +19,17 @@ done
 manifests "$kubernetes/manifests"
 read_flags "$kubernetes/manifests/etcd.yaml"
 pick "$flags_of_pod" --data-dir=; data=$picked
-read -r up rest </proc/uptime; up=${up%.*}; ticks=$(getconf CLK_TCK)
+read -r up rest </proc/uptime; up=${up%.*}
 for d in /proc/[0-9]*; do
     is_component "$d" || is_etcd_of "$data" "$d" || continue
     { read -r stat <"$d/stat"; } 2>/dev/null || continue
     set -- ${stat##*) }
-    [ $# -lt 20 ] || printf 'age\t%s\t%s\n' "$component" "$((up - ${20} / ticks))"
+    [ $# -lt 20 ] || printf 'age\t%s\t%s\n' "$component" "$((up - ${20} / ticks_per_second))"
 done
 ask version /version gitVersion &
 ask livez /livez &
 if [ -n "$through" ]; then
-    server=$through; named=$(endpoint "$conf")
+    server=$through; find_endpoint_name "$conf"
     ask vip /readyz &
 fi
 wait

@@ -15,6 +15,9 @@
 pick "$found_kubelet" 'unit '; words_of_unit=$picked
 pick "$found_kubelet" 'process '; words_of_process=$picked
 
+# COMMAND…: runs it with the kubelet's sources, or with its files, as further arguments.
+with_kubelet_sources() { with_picked "$found_kubelet" 'source ' "$@"; }
+with_kubelet_files() { with_picked "$found_kubelet" 'file ' "$@"; }
 kubelet_sources() { print_lines "$found_kubelet" 'source '; }
 kubelet_files() { print_lines "$found_kubelet" 'file '; }
 kubelet_flag() {

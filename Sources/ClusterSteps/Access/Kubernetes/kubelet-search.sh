@@ -16,8 +16,6 @@ add_kubelet_sources() {
 }
 find_kubelet_sources() {
     sources_of_kubelet=
-    capture 10 systemctl show kubelet -p FragmentPath -p DropInPaths -p EnvironmentFiles -p MainPID || systemd_code=$?
-    unit_of_kubelet=$captured
     pick "$unit_of_kubelet" FragmentPath=
     if [ -f "$picked" ]; then
         add_kubelet_sources "$picked"
@@ -88,9 +86,10 @@ print_kubelet_settings() {
     }' "$@"
 }
 
-# Fails if systemd did not answer in time.
-describe_kubelet() {
-    systemd_code=0
+kubelet_properties='-p FragmentPath -p DropInPaths -p EnvironmentFiles -p MainPID -p ExecStart'
+# TEXT, what systemd shows of these properties: sets `files` to the configuration and its drop-ins.
+find_kubelet_files() {
+    unit_of_kubelet=$1
     find_kubelet_sources
     words_of_unit=
     [ -z "$sources_of_kubelet" ] || words_of_unit=$(with_lines "$sources_of_kubelet" kubelet_lines)
@@ -105,10 +104,18 @@ describe_kubelet() {
     done
     find_kubelet_flag config-dir
     [ ! -d "$flag_value" ] || files=$files$eol$(find -L "$flag_value" -type f -name '*.conf' | LC_ALL=C sort)
+}
 
+# Fails if systemd did not answer in time.
+describe_kubelet() {
+    systemd_code=0
+    capture 10 systemctl show kubelet $kubelet_properties || systemd_code=$?
+    find_kubelet_files "$captured"
     with_lines "$sources_of_kubelet" prefixed 'source '
     with_lines "$files" prefixed 'file '
     with_lines "$files" print_kubelet_settings
+    pick "$unit_of_kubelet" 'ExecStart={ path='
+    printf 'program %s\n' "${picked%% *}"
     printf 'process %s\nunit ' "$words_of_process"
     with_lines "$words_of_unit" printf '%s '
     [ "$systemd_code" != 124 ]

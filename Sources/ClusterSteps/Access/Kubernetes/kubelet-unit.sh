@@ -3,7 +3,10 @@
 . Basics/lines.sh
 . Basics/time-limit.sh
 kubelet_program() {
-    capture 10 systemctl show kubelet --value -p ExecStart || :
-    pick "$captured" '{ path='
+    pick "${found_kubelet-}" 'program '
+    if [ -z "$picked" ]; then
+        capture 10 systemctl show kubelet --value -p ExecStart || :
+        pick "$captured" '{ path='
+    fi
     [ -z "$picked" ] || printf '%s\n' "${picked%% *}"
 }

@@ -2,7 +2,8 @@
 # variables that the manifests have, in place of the host's.
 
 # KUBEADM'S-FOLDER: prints NAME=VALUE for each proxy variable that all three manifests have, because kubeadm gives all the same.
-manifest_proxies() (
+# The function ends its subshell.
+manifest_proxies() {
     variables=
     for program in kube-apiserver kube-controller-manager kube-scheduler; do
         grep -qsi '_proxy' "$1/manifests/$program.yaml" || exit 0
@@ -12,10 +13,10 @@ manifest_proxies() (
         variables=$(printf '%s\n' "$variables"; printf '%s\n' "$found" | sort -u)
     done
     printf '%s\n' "$variables" | awk 'tolower($0) ~ /^[a-z0-9_]*_proxy=./ && ++count[$0] == 3'
-)
+}
 
-# Prints the names of the proxy variables in the environment.
-host_proxies() { awk 'BEGIN { for (name in ENVIRON) if (tolower(name) ~ /^[a-z0-9_]*_proxy$/) print name }'; }
+# Prints the names of the proxy variables in the environment. The function replaces its subshell.
+host_proxies() { exec awk 'BEGIN { for (name in ENVIRON) if (tolower(name) ~ /^[a-z0-9_]*_proxy$/) print name }'; }
 
 # LINES: replaces the proxy variables of the environment by these.
 use_proxies() {

@@ -62,12 +62,12 @@ find_config_flag() {
         shift
     done
 }
-# The unit may name another file than the default one.
-containerd_configuration() (
+# The unit may name another file than the default one. The function replaces its subshell.
+containerd_configuration() {
     read_daemon cmdline
     with_lines "$of_daemon" find_config_flag
-    containerd ${file:+"--config=$file"} config dump 2>/dev/null
-)
+    exec containerd ${file:+"--config=$file"} config dump 2>/dev/null
+}
 # LINE…: prints the first folder of the `config_path` of CRI's registries; fails if it has none.
 print_config_path() {
     is_of_registries=

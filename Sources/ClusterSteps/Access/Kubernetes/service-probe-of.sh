@@ -1,8 +1,9 @@
 # Read-only: the fact `node.services`, parsed by ServiceProbe. $1 is what `kubelet_dns` prints. $2 and $3 are address and port of the
 # Service `kubernetes`; the other values are DNS pods, as ADDRESS/PORT.
 #
-# Few nodes have dig, so bash opens the sockets. Without bash, nothing is tried.
+# Few nodes have dig, so bash opens the sockets, unless the quick probe has got all answers. Without bash, no problem is reported.
 # shellcheck disable=SC2016 # expanded by bash
+. Access/Kubernetes/service-probe-quick.sh
 unset BASH_ENV
 # `network_of` may name a process from whose network they are opened. The function replaces its subshell.
 in_bash() { exec timeout "${timeout_factor:-1}" ${network_of:+nsenter -t "$network_of" -n} bash --norc -c "$@" 2>/dev/null; }
@@ -38,13 +39,16 @@ resolves() {
     printf '%s\t%s\t%s\n' "$2" "${1%/*}" "${code:-none}"
 }
 
-command -v bash >/dev/null 2>&1 || { echo end; exit; }
 server=${1% *}
 domain=${1#* }
-[ -z "$2" ] || connects "$2" "$3" &
-shift 3
+name=kubernetes.default.svc.${domain:-cluster.local}
+shift
+if probe_quickly "$name" "${server:+$server/53}" "$@"; then echo end; exit; fi
+command -v bash >/dev/null 2>&1 || { echo end; exit; }
+[ -z "$1" ] || connects "$1" "$2" &
+shift 2
 if [ -n "$server" ]; then
-    make_query "kubernetes.default.svc.${domain:-cluster.local}"
+    make_query "$name"
     for pod; do resolves "$pod" dns-pod & done
     resolves "$server/53" dns
 fi

@@ -2,5 +2,5 @@
 . Access/Kubernetes/api-request.sh
 . Access/Kubernetes/api-endpoint.sh
 
-server=$1; named=$(endpoint "$conf")
+server=$1; find_endpoint_name "$conf"
 ask vip /readyz; echo end

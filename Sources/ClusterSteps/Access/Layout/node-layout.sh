@@ -1,5 +1,6 @@
 # Read-only: the fact `node.layout`, parsed by NodeLayout. $1 kubeadm's folder, $2 the folder of certificates.
-# shellcheck disable=SC2154 # the libraries set `picked`, `captured` and `unquoted`
+# shellcheck disable=SC2154 # the libraries set `picked`, `captured` and `file_value`
+. Basics/file-reading.sh
 . Basics/time-limit.sh
 kubernetes=$1
 pki=$2
@@ -18,8 +19,6 @@ find_manifest() {
     done
     return 1
 }
-# KUBECONFIG: sets `unquoted`.
-read_server() { unquote "$(sed -n '/^ *server: */{s///p;q;}' "$kubernetes/$1" 2>/dev/null)"; }
 # FLAG…
 print_storage_flags() {
     for flag; do
@@ -55,18 +54,22 @@ kubelet_sources
 echo '[kubelet-configuration]'
 kubelet_files
 echo '[kubelet-server]'
-read_server kubelet.conf
-echo "$unquoted"
+find_value "$kubernetes/kubelet.conf" server
+echo "$file_value"
 echo '[packages]'
 for package in kubelet containerd containerd.io; do ! is_known "$package" || echo "$package"; done
 
-read_server admin.conf
-endpoint=$unquoted
+find_value "$kubernetes/admin.conf" server
+endpoint=$file_value
 echo '[endpoint]'
 echo "$endpoint"
 echo '[endpoint-addresses]'
 name=${endpoint#https://}
-[ -z "$name" ] || timeout 3 getent ahosts "${name%%[:/]*}" | cut -d' ' -f1 | sort -u
+name=${name%%[:/]*}
+case $name in
+*[!0-9.]*) timeout 3 getent ahosts "$name" | cut -d' ' -f1 | sort -u ;;
+*) echo "$name" ;;
+esac
 echo '[kube-vip]'
 [ -z "$kube_vip" ] || echo "$(kube_vip_setting address "$(kube_vip_setting vip_address -)") $(kube_vip_setting port 6443)"
 

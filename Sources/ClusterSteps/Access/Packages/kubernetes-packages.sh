@@ -10,7 +10,8 @@ read_packages "$@"
 
 echo '[manager]'; echo "$pm"
 echo '[packages]'; for n in "$@"; do
-    v=$(installed "$n")
+    find_installed "$n"
+    v=$installed_version
     [ -n "$v" ] || continue
     if is_held "$n"; then hold=held; else hold=free; fi
     echo "$n $v $hold ${plain_kubelet:+$(binary_path "$n")}"

@@ -30,20 +30,31 @@ read_packages() {
 ask_dpkg() {
     case $names_read in *" $1 "*) dpkg_states=; with_lines "$states_read" keep_states_of "$1" ;; *) query_dpkg "$1" ;; esac
 }
-keep_states_of() { for dpkg_state; do case $dpkg_state in "$1 "*) dpkg_states=$dpkg_states$dpkg_state$eol ;; esac; done; }
-print_installed() { for dpkg_state; do case $dpkg_state in *' installed '*) printf '%s\n' "${dpkg_state##* }" ;; esac; done; }
+keep_states_of() {
+    for dpkg_state; do
+        case $dpkg_state in "$1 "*) dpkg_states=$dpkg_states$dpkg_state$eol ;; esac
+    done
+}
+note_installed() {
+    for dpkg_state; do
+        case $dpkg_state in *' installed '*) installed_version=${installed_version:+$installed_version$eol}${dpkg_state##* } ;; esac
+    done
+}
 has_files() {
     for dpkg_state; do
         case $dpkg_state in *' not-installed '* | *' config-files '*) ;; *) return 0 ;; esac
     done
     return 1
 }
-installed() {
+# NAME: sets `installed_version`.
+find_installed() {
+    installed_version=
     case $pm in
-    apt-get) ask_dpkg "$1"; with_lines "$dpkg_states" print_installed ;;
-    *) rpm -q --qf '%{VERSION}-%{RELEASE}\n' "$1" 2>/dev/null | grep '^[0-9]' ;;
+    apt-get) ask_dpkg "$1"; with_lines "$dpkg_states" note_installed ;;
+    *) installed_version=$(rpm -q --qf '%{VERSION}-%{RELEASE}\n' "$1" 2>/dev/null | grep '^[0-9]') ;;
     esac
 }
+installed() { find_installed "$1" && print_lines "$installed_version" ''; }
 is_known() {
     case $pm in
     apt-get) ask_dpkg "$1"; with_lines "$dpkg_states" has_files ;;

@@ -38,5 +38,6 @@ binary_path() (
     esac
 )
 if [ -n "$plain_kubelet" ]; then
-    installed() (file=$(binary_path "$1") && version_of_binary "$1" "$file")
+    # shellcheck disable=SC2034 # as in package-queries.sh
+    find_installed() { installed_version=$(file=$(binary_path "$1") && version_of_binary "$1" "$file"); }
 fi

@@ -108,19 +108,31 @@ sources_of_kubeadm() {
     esac 2>/dev/null | sort -u | tr '\n' ' '
 }
 # Of two entries for one minor version, callers use the first.
-entries() (
-    named=$(entries_among '')
-    case $named in '' | *"$eol"*) ;; *) printf '%s\n' "$named"; exit 0 ;; esac
-    if [ -n "$named" ] && [ -z "$(printf '%s\n' "$named" | awk 'seen[$3]++')" ]; then printf '%s\n' "$named"; exit 0; fi
-    { entries_among "$(sources_of_kubeadm)"; printf '%s\n' "$named"; } | awk 'NF && !seen[$0]++'
-)
+entries() {
+    named_entries=$(entries_among '')
+    if [ -n "$named_entries" ] && with_lines "$named_entries" have_distinct_minors; then
+        printf '%s\n' "$named_entries"
+    else
+        with_lines "$(entries_among "$(sources_of_kubeadm)")$eol$named_entries" once_each
+    fi
+}
+# ENTRY…
+have_distinct_minors() {
+    entry_minors=' '
+    for entry_rest; do
+        entry_rest=${entry_rest#* * }
+        case $entry_minors in *" ${entry_rest%% *} "*) return 1 ;; esac
+        entry_minors="$entry_minors${entry_rest%% *} "
+    done
+}
 edited_entry() {
     entry_kind "$2"
     awk -v kind="$kind" -v mode="$1" -v old="$3" -v new="$4" -v old_suite="${5:--}" -v new_suite="${6:--}" "$entry_awk" "$2"
 }
 rewritten() { edited_entry rewrite "$@"; }
 alone() { edited_entry alone "$@"; }
-of_minor() { printf '%s\n' "$1" | awk -v to="$2" "$minor_awk"'{ print moved($0, to) }'; }
+# TEXT MINOR. The function replaces its subshell.
+of_minor() { with_input "$1" exec awk -v to="$2" "$minor_awk"'{ print moved($0, to) }'; }
 # FILE ID OPTIONS
 refresh() {
     case $pm in
@@ -137,8 +149,10 @@ refresh() {
         else zypper -n $3 --gpg-auto-import-keys refresh "$2"; fi ;;
     esac
 }
+# MINOR: prints the entry that is nearest to it. The function replaces its subshell.
 choose() {
-    entries | awk -v m="$1" '$3 == "-" { if (plain == "") plain = $0; next }
+    with_input "$(entries)" exec awk -v m="$1" '!NF { next }
+        $3 == "-" { if (plain == "") plain = $0; next }
         $3 + 0 <= m + 0 { if (low == "" || $3 + 0 > l) { low = $0; l = $3 + 0 }; next }
         { if (high == "" || $3 + 0 < h) { high = $0; h = $3 + 0 } }
         END { b = low != "" ? low : high != "" ? high : plain; if (b != "") print b }'

@@ -3,6 +3,7 @@
 # The package manager reads the entry that `package.repository` would write, with its own proxy, credentials and variables. The entry,
 # its keyring and the lists are in a private folder.
 # shellcheck disable=SC2034,SC2086 # lists are split into words on purpose; the libraries read `time_limit`
+. Access/Packages/listed-versions.sh
 . Access/Packages/package-manager.sh
 . Access/Packages/use-minor.sh
 
@@ -18,6 +19,8 @@ apt-get)
     # The hooks of an update write to the host.
     printf '%s\n' '#clear APT::Update;' "Dir::State::lists \"$private/lists\";" 'Dir::Cache::pkgcache "";' \
         'Dir::Cache::srcpkgcache "";' 'Acquire::Retries "1";' 'Acquire::http::Timeout "8";' >"$private/apt.conf"
+    # With no list of architectures, apt starts dpkg six times to get one. It adds the host's own to any list.
+    echo 'APT::Architectures { ""; };' >>"$private/apt.conf"
     source="-c $private/apt.conf" ;;
 dnf) source="--setopt=cachedir=$private/lists --setopt=timeout=8" ;;
 zypper) source="--cache-dir $private/lists --no-gpg-checks" ;;
@@ -39,9 +42,9 @@ use_new_entry() {
 best=$(choose "$minor")
 if [ -n "$best" ]; then use_entry "$private/entry" "$minor" "$given" $best; else use_new_entry; fi 2>"$private/said"
 code=$?
-said=$(cat "$private/said")
+[ "$code" = 0 ] || said=$(cat "$private/said")
 echo '[versions]'
-[ "$code" != 0 ] || offered kubeadm 2>/dev/null | sed 's/^[0-9]*://'
+[ "$code" != 0 ] || with_lines "$(offered kubeadm 2>/dev/null)" print_versions
 echo '[absent]'
 [ "$code" = 0 ] || ! printf '%s\n' "$said" | grep -Eq " 404 |File not found|Couldn't (open|read a) file" || echo yes
 echo '[problem]'

@@ -31,8 +31,10 @@ use_copy() {
 use_entry() {
     address=${3:-$(of_minor "$5" "$2")}
     copy=$1/${4##*/}
+    suite_of_minor=-
+    [ "$9" = - ] || suite_of_minor=$(of_minor "$9" "$2")
     # The address may have a login.
-    (umask 077; alone "$4" "$5" "$address" "$9" "$(of_minor "$9" "$2")" >"$copy") || exit 1
+    (umask 077; alone "$4" "$5" "$address" "$9" "$suite_of_minor" >"$copy") || exit 1
     use_copy "$1"
     (read_minor "$copy" "$address" "$2" "$7" "$8")
 }

@@ -13,7 +13,7 @@ port=${4##*:}
 loop=$5
 folder=$6/$2
 seconds=$7
-named=$(endpoint "$kubeconfig")
+find_endpoint_name "$kubeconfig"
 server=https://${named:-${vip%:*}}:$port
 umask 077
 

@@ -71,7 +71,7 @@ package struct HostCertificates: Fact {
         package var others: [Certificate]?
     }
 
-    /// Servers are asked all at once and for 4 s at most; of a file, only the certificate blocks leave the host.
+    /// Servers are asked for 5 s at most; of a file, only the certificate blocks leave the host.
     package var command: RemoteCommand {
         RemoteCommand(
             Script.hostCertificates,

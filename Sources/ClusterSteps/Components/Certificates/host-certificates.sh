@@ -2,8 +2,10 @@
 # shellcheck disable=SC2086,SC3013 # lists are split into words on purpose; dash has -ef
 # shellcheck disable=SC2154 # the libraries set `eol`, `tab`, `picked` and `public_blocks`
 . Access/Kubernetes/manifest-flags.sh
+. Basics/clock-ticks.sh
 . Basics/file-reading.sh
 . Components/Certificates/public-blocks.sh
+. Components/Certificates/served-certificates.sh
 pki=$1 etc=$2 address=$3
 # openssl spends most of its time on the system's CAs, which are not needed here.
 export SSL_CERT_FILE=/dev/null
@@ -106,7 +108,7 @@ list_missing() {
     for file in $server $peer; do [ -e "$file" ] || echo "$file $etc/manifests/etcd.yaml"; done
 }
 list_clients() {
-    ticks=
+    written=
     for folder in /proc/[0-9]*; do
         { read -r name <"$folder/comm"; } 2>/dev/null || continue
         case $name in kube-controller) file=controller-manager ;; kube-scheduler) file=scheduler ;; *) continue ;; esac
@@ -114,22 +116,10 @@ list_clients() {
         [ -e "$etc/$file.conf" ] || continue
         set -- ${stat##*) }
         shift 19
-        if [ -z "$ticks" ]; then
-            ticks=$(getconf CLK_TCK 2>/dev/null) || ticks=100
-            written=$(stat -c '%n %Y' "$etc/controller-manager.conf" "$etc/scheduler.conf" 2>/dev/null)
-        fi
+        [ -n "$written" ] || written=$(stat -c '%n %Y' "$etc/controller-manager.conf" "$etc/scheduler.conf" 2>/dev/null)
         pick "$written" "$etc/$file.conf "
-        echo "kube-$file $etc/$file.conf $((picked - (now - uptime + $1 / ticks)))"
+        echo "kube-$file $etc/$file.conf $((picked - (now - uptime + $1 / ticks_per_second)))"
     done
-}
-# ADDRESS:PORT FILE SIGN: asks only if the path SIGN exists. In a pipeline, all servers are asked at once, and no answers get mixed.
-ask() {
-    said=
-    [ ! -e "$3" ] || said=$(timeout 4 openssl s_client -connect "$1" </dev/null 2>/dev/null)
-    while IFS= read -r earlier; do printf '%s\n' "$earlier"; done
-    case $said in *'-----BEGIN CERTIFICATE-----'*) ;; *) return 0 ;; esac
-    printf 'served %s %s\n' "${1##*:}" "$2"
-    with_lines "$said" prefixed '>'
 }
 list_served() {
     [ -n "$address" ] && command -v openssl >/dev/null && command -v timeout >/dev/null || return 0
@@ -137,12 +127,12 @@ list_served() {
     [ -e "$kubelet" ] || kubelet=/var/lib/kubelet/pki/kubelet.crt
     apiserver=${apiserver:-$pki/apiserver.crt}; server=${server:-$pki/etcd/server.crt}; peer=${peer:-$pki/etcd/peer.crt}
     case $address in *:*) address="[$address]" ;; esac
-    if [ ! -e "$apiserver" ] && [ ! -e "$server" ] && [ ! -e "$peer" ]; then
-        ask 127.0.0.1:10250 "$kubelet" /var/lib/kubelet </dev/null
-        return
-    fi
-    ask "127.0.0.1:${port:-6443}" "$apiserver" "$apiserver" </dev/null | ask 127.0.0.1:10250 "$kubelet" /var/lib/kubelet |
-        ask 127.0.0.1:2379 "$server" "$server" | ask "$address:2380" "$peer" "$peer"
+    set --
+    [ ! -e "$apiserver" ] || set -- "$@" "127.0.0.1:${port:-6443}" "$apiserver"
+    [ ! -e /var/lib/kubelet ] || set -- "$@" 127.0.0.1:10250 "$kubelet"
+    [ ! -e "$server" ] || set -- "$@" 127.0.0.1:2379 "$server"
+    [ ! -e "$peer" ] || set -- "$@" "$address:2380" "$peer"
+    [ $# = 0 ] || print_served_certificates "$@"
 }
 report() {
     echo '[openssl]'; command -v openssl

@@ -5,7 +5,11 @@ say() { printf '[%s]\n%s\n' "$1" "$2"; }
 yes() { if "$@" >/dev/null 2>&1; then echo yes; fi; }
 say form "$form"; say name "$name"; say data "$data"; say wal "$wal"; say peer "$peer"; say client "$client"
 say source "$source"
-if [ "$form" = unit ]; then version=$(etcd --version 2>/dev/null | sed -n 's/^etcd Version: //p'); fi
+case $form in
+static-pod) version=$(sed -n '/^ *image: *[^ ]*etcd:v*\([^ "]*\)"*$/{s//\1/p;q;}' "$source") ;;
+unit) version=$(etcd --version 2>/dev/null | sed -n 's/^etcd Version: //p') ;;
+*) version= ;;
+esac
 say version "$version"; say fixed "$fixed"; say quota "$(flag quota-backend-bytes)"
 case $form in
 static-pod) [ "$source" = "$parked" ] && p=yes || p=; s=$(yes systemctl is-active kubelet) ;;

@@ -14,9 +14,10 @@
 # shellcheck disable=SC2086 # lists are split into words on purpose
 # shellcheck disable=SC2034 # sets variables for the scripts that include it
 . Access/Kubernetes/manifest-flags.sh
+. Basics/file-reading.sh
 pki=$1; shift; if [ -n "$pki" ]; then kubernetes=${pki%/*}; else kubernetes=$1; shift; fi
 if [ -n "$pki" ] && [ ! -d "$kubernetes/manifests" ] && [ -d /etc/kubernetes/manifests ]; then kubernetes=/etc/kubernetes; fi
-parked=/var/lib/rollbook-host/parked/etcd.yaml; form=none; source=; unit=; args=; envs=; root=; folder=; version=; fixed=
+parked=/var/lib/rollbook-host/parked/etcd.yaml; form=none; source=; unit=; args=; envs=; root=; folder=; fixed=
 # Sets `told` to what etcd takes from `args` and `envs`: a configuration file alone, else flags before variables.
 tell() {
     told=; conf=
@@ -60,11 +61,12 @@ find_installation() {
     done
     if [ "$form" = static-pod ]; then
         read_flags "$source"; args=$flags_of_pod
-        envs=$(awk '
+        envs=
+        [ -r "$source" ] || exit 9
+        ! has_text "$source" ETCD_ || envs=$(awk '
             /^ *- *name: *ETCD_/ { name = $NF; next }
             name != "" && /^ *value: / { sub(/^ *value: */, ""); gsub(/["\047]/, ""); print name "=" $0 }
             { name = "" }' "$source") || exit 9
-        version=$(sed -n '/^ *image: *[^ ]*etcd:v*\([^ "]*\)"*$/{s//\1/p;q;}' "$source")
     else
         shown=$(systemctl show -p LoadState -p FragmentPath -p WorkingDirectory -p ExecStart -p Environment -p EnvironmentFiles \
             etcd.service 2>/dev/null)
@@ -250,5 +252,5 @@ E() {
     set -- "${inner:-etcdctl}" --endpoints="$url" --dial-timeout=$((3 * ${timeout_factor:-1}))s --command-timeout="$LIMIT" \
         ${ca:+--cacert="$ca"} ${ca:+--cert="$cert"} ${ca:+--key="$key"} "$@"
     [ -z "$inner" ] || set -- nsenter -t "$pid" -m -n -r -w -- "$@"
-    if [ -n "$cid" ]; then crictl exec "$cid" "$@"; else env -i PATH="$PATH" ETCDCTL_API=3 GOMAXPROCS=1 "$@"; fi
+    if [ -n "$cid" ]; then crictl exec "$cid" "$@"; else env -i PATH="$PATH" ETCDCTL_API=3 GOMAXPROCS=1 GOGC=400 "$@"; fi
 }

@@ -16,8 +16,8 @@ patterns() {
     nginx) sed 's/#.*//' "$2" | tr '\n' ' ' | tr ';{}' '[\n*]' | sed -En 's/^[[:space:]]*include[[:space:]]+//p' ;;
     esac | awk '{ gsub(/["\047\r]/, "") } NF && !seen[$1]++ { print $1 }'
 }
-# PROGRAM MAIN FILE CALLERS: CALLERS are the files on the way here, so that an include loop ends.
-follow() (
+# PROGRAM MAIN FILE CALLERS: CALLERS are the files on the way here, so that an include loop ends. Call it in a subshell.
+follow() {
     case $4 in *"|$3|"*) exit 0 ;; esac
     grep -q include "$3" || exit 0
     resolve_path "$3"
@@ -28,10 +28,10 @@ follow() (
             [ -f "$file" ] || continue
             resolve_path "$file"
             printf 'include\t%s\t%s\t%s\n' "$real" "$pattern" "$resolved_path"
-            follow "$1" "$2" "$(realpath -s -- "$file")" "$4|$3|"
+            (follow "$1" "$2" "$(realpath -s -- "$file")" "$4|$3|")
         done
     done
-)
+}
 layout() {
     of_program=$1
     shift

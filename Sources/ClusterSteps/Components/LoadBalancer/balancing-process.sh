@@ -18,5 +18,7 @@ balancing() {
     [ ! -e /proc/net/ip_vs ] || ! grep -q '^TCP' /proc/net/ip_vs 2>/dev/null || echo 'ipvs host'
 }
 has_other_pids() {
-    [ ! "$1/ns/pid" -ef /proc/self/ns/pid ] && place=$(readlink "$1/ns/pid") && [ "$place" != "$(readlink /proc/self/ns/pid)" ]
+    [ ! "$1/ns/pid" -ef /proc/self/ns/pid ] || return 1
+    [ ! -e "$1/ns/pid" ] || return 0
+    place=$(readlink "$1/ns/pid") && [ "$place" != "$(readlink /proc/self/ns/pid)" ]
 }

@@ -13,7 +13,7 @@ for d in /proc/[0-9]*; do
     fi
 done
 for p in $pids; do
-    parent=$(sed -n 's/.*) [^ ]* \([0-9]*\) .*/\1/p' "/proc/$p/stat" 2>/dev/null)
+    read -r _ _ _ parent _ 2>/dev/null <"/proc/$p/stat" || continue
     case "$pids " in *" $parent "*) workers=$((workers + 1)) ;; esac
 done
 look() {

@@ -1,4 +1,5 @@
 # $1 the configuration of keepalived.
+. Basics/unit-states.sh
 . Components/LoadBalancer/balancing-process.sh
 
 # LINE…, each as `2: eth0    inet 10.1.1.5/24 …`
@@ -17,10 +18,7 @@ if command -v ip >/dev/null 2>&1; then
 else
     echo 'no ip'
 fi
-echo '[keepalived]'
-active=$(systemctl is-active keepalived 2>/dev/null)
-enabled=$(systemctl is-enabled keepalived 2>/dev/null)
-echo "keepalived ${active:-none} ${enabled:-none}"
+echo '[keepalived]'; print_unit_states keepalived
 echo '[configured]'; [ -s "$1" ] && echo yes
 echo '[processes]'; balancing
 echo '[end]'

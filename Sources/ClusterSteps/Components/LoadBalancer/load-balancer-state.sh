@@ -2,12 +2,13 @@
 # shellcheck disable=SC2086 # lists are split into words on purpose
 # shellcheck disable=SC2020 # several characters become the same one
 # shellcheck disable=SC2154 # the libraries set `eol` and `files_of_layout`
+. Basics/unit-states.sh
 . Components/LoadBalancer/balancing-process.sh
 . Components/LoadBalancer/balancer-includes.sh
 . Components/LoadBalancer/nginx-routing.sh
 
 export LC_ALL=C
-me=$(uname -n)
+{ read -r me </proc/sys/kernel/hostname; } 2>/dev/null || me=$(uname -n)
 me=${me%%.*}
 say() {
     echo "[$1]"
@@ -77,12 +78,7 @@ echo '[configured]'
 [ -s "$1" ] && echo haproxy
 [ -s "$2" ] && echo keepalived
 [ -s "$3" ] && echo nginx
-echo '[units]'
-for unit in haproxy keepalived nginx; do
-    active=$(systemctl is-active "$unit" 2>/dev/null)
-    enabled=$(systemctl is-enabled "$unit" 2>/dev/null)
-    echo "$unit ${active:-none} ${enabled:-none}"
-done
+echo '[units]'; print_unit_states haproxy keepalived nginx
 files=; root=
 for process in /proc/[0-9]*; do
     if read -r name 2>/dev/null <"$process/comm" && [ "$name" = haproxy ]; then

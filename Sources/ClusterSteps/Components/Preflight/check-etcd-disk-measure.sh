@@ -4,7 +4,8 @@
 # the WAL's usual record size.
 . Components/Etcd/etcd-data-folder.sh
 
-d=$(etcd_data "$2" "$1"); while [ ! -d "$d" ]; do d=${d%/*}; d=${d:-/}; done
+find_etcd_data "$2" "$1"
+d=$etcd_folder; while [ ! -d "$d" ]; do d=${d%/*}; d=${d:-/}; done
 free=$(df -Pk "$d" | awk 'NR == 2 { print $4 }')
 [ "$free" -gt 131072 ] || { echo "$d has $free KiB free, too few to write on" >&2; exit 1; }
 umask 077; t=$d/.rollbook-disk.$$; mkdir "$t" || exit 1

@@ -2,7 +2,8 @@
 # shellcheck disable=SC2154 # lines.sh sets `eol`, `tab` and `picked`
 . Components/Etcd/etcd-data-folder.sh
 
-set -- "$(etcd_data "$2" "$1")" "$2"
+find_etcd_data "$2" "$1"
+set -- "$etcd_folder" "$2"
 # PURPOSE FOLDER: notes it, with the nearest folder above it that exists.
 add() {
     at=$2

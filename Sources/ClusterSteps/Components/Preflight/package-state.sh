@@ -42,10 +42,10 @@ for f in /var/lib/dpkg/lock-frontend /var/lib/dpkg/lock /var/lib/apt/lists/lock 
     /var/lib/rpm/.rpm.lock /usr/lib/sysimage/rpm/.rpm.lock /run/dnf/rpmtransaction.lock; do
     [ ! -e "$f" ] || set -- "$@" "$f"
 done
-inodes=$(stat -Lc '%n %i' "$@" 2>/dev/null)
-file_systems=$(stat -fc '%n %T' "$@" 2>/dev/null)
 # Each as `PID:INODE`.
 holders=$(awk '$2 != "->" && $5 > 0 { n = split($6, p, ":"); print $5 ":" p[n] }' /proc/locks 2>/dev/null)
+inodes=${holders:+$(stat -Lc '%n %i' "$@" 2>/dev/null)}
+file_systems=${holders:+$(stat -fc '%n %T' "$@" 2>/dev/null)}
 for f; do
     pick "$inodes" "$f "; inode=$picked
     pick "$file_systems" "$f "; file_system=$picked

@@ -15,7 +15,8 @@ recent_log() {
 echo '[before]'; printf '%s\n' "$found_counters"
 echo '[log]'
 recent_log | LC_ALL=C grep -aE 'raft[.]node: [0-9a-f]+ (elected|changed) leader|"slow fdatasync"' |
-    sed -E 's/ .* at term ([0-9]+).*/ election \1/; t; s/ .*/ slow/' | tail -n 200
+    awk '{ row[NR % 200] = match($0, / at term [0-9]+/) ? $1 " election " substr($0, RSTART + 9, RLENGTH - 9) : $1 " slow" }
+        END { for (n = NR > 200 ? NR - 199 : 1; n <= NR; n++) print row[n % 200] }'
 pick "$found_counters" 'taken_at '
 read_ticks
 left=$((40 - (ticks - ${picked:-$ticks})))

@@ -1,26 +1,23 @@
 # Read-only: the fact `node.health`, parsed by NodeHealth. $1 kubeadm's folder.
-# shellcheck disable=SC2154 # the libraries set `eol`, `picked` and `captured`
+# shellcheck disable=SC2034,SC2154 # it shares its variables with the libraries
+# shellcheck disable=SC2086 # lists are split into words on purpose
+. Basics/file-reading.sh
 . Basics/time-limit.sh
+. Basics/unit-states.sh
 . Access/Kubernetes/control-plane-processes.sh
 . Access/Kubernetes/manifest-flags.sh
 . Access/Kubernetes/kubelet-dns.sh
+. Access/Kubernetes/kubelet-search.sh
 kubernetes=$1
 
-# LINE…, four for each unit.
-print_units() {
-    while [ $# -ge 4 ]; do
-        unit=$1$eol$2$eol$3$eol$4
-        shift 4
-        pick "$unit" LoadState=; [ "$picked" != not-found ] || continue
-        pick "$unit" Id=; printf '%s ' "$picked"
-        pick "$unit" ActiveState=; printf '%s ' "$picked"
-        pick "$unit" UnitFileState=; echo "$picked"
-    done
-}
-
 echo '[units]'
-capture 10 systemctl show -p Id,LoadState,ActiveState,UnitFileState kubelet containerd crio
-with_lines "$captured" print_units
+units='kubelet containerd crio'
+capture 10 systemctl show -p "$state_properties" $kubelet_properties $units
+shown_units=$captured
+for unit in $units; do
+    if next_unit "$unit"; then echo "$unit_state"; fi
+    [ "$unit" != kubelet ] || find_kubelet_files "$shown_unit"
+done
 echo '[running]'
 for process in /proc/[0-9]*; do
     if is_component "$process"; then echo "$component"; fi
@@ -33,12 +30,14 @@ for component in kube-controller-manager kube-scheduler; do
     echo "$component $picked"
 done
 echo '[image]'
-[ ! -e "$kubernetes/manifests/kube-apiserver.yaml" ] || sed -n 's/^ *-* *image://p' "$kubernetes/manifests/kube-apiserver.yaml" 2>/dev/null
-server=$(sed -n "s|^ *server: *[\"']*https://\([^\"' /]*\).*|\1|p" "$kubernetes/kubelet.conf" 2>/dev/null)
+! find_value "$kubernetes/manifests/kube-apiserver.yaml" image || echo "$file_value"
+find_value "$kubernetes/kubelet.conf" server
+case $file_value in https://*) server=${file_value#https://} ;; *) server= ;; esac
+server=${server%%/*}
 echo '[server]'
 echo "$server"
 echo '[resolved]'
 case $server in '['*) ;; *[a-zA-Z]*) timeout 2 getent ahosts "${server%:*}" | awk '!seen[$1]++ { print $1 }' ;; esac
 echo '[dns]'
-(kubelet_dns)
+with_lines "$files" kubelet_dns
 echo '[end]'

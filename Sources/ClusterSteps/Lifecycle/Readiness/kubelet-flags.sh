@@ -1,5 +1,5 @@
 # Read-only: the fact `kubelet.flags`, parsed by KubeletFlags. $1 kubeadm's folder, $2 a kubelet that checks the flags, if it exists.
-# shellcheck disable=SC2034 # kubelet-search.sh reads `names_files`
+# shellcheck disable=SC2034,SC2154 # it shares `names_files` and `program_file` with the libraries
 . Basics/time-limit.sh
 . Access/Kubernetes/kubelet-files.sh
 . Basics/file-reading.sh
@@ -19,7 +19,7 @@ flags_in_files() {
 }
 
 names_files=yes
-found=$(with_lines "$(kubelet_sources)" kubelet_lines | flags_in_files)
+found=$(with_kubelet_sources kubelet_lines | flags_in_files)
 echo '[flags]'
 printf '%s\n' "$found"
 echo '[unknown]'
@@ -35,10 +35,13 @@ references='configMap|configMapKeyRef|configMapRef|csi|ephemeral|imagePullSecret
 references="$references|secretKeyRef|secretRef|serviceAccountToken"
 grep -lsE "^[^#]*[ {\"](($references)\"?:|serviceAccountName\"?: *[\"']?[a-z0-9])" "${pods:-$1/manifests}"/*
 echo '[configurations]'
-kubelet_files | while IFS= read -r file; do
-    # kubeadm writes this one from the ConfigMap.
-    [ "$file" = /var/lib/kubelet/config.yaml ] || printf '%s %s\n' "$(base64 -w 0 <"$file" | grep . || echo -)" "$file"
-done
+print_configurations() {
+    for file; do
+        # kubeadm writes this one from the ConfigMap.
+        [ "$file" = /var/lib/kubelet/config.yaml ] || printf '%s %s\n' "$(base64 -w 0 <"$file" | grep . || echo -)" "$file"
+    done
+}
+with_kubelet_files print_configurations
 echo '[unpackaged]'
 # NAME PATH. What a script starts cannot be known, so only a binary counts.
 report_unpackaged() {
@@ -49,6 +52,6 @@ report_unpackaged() {
     [ "$resolved_path" != "$packaged" ] || return 0
     ! is_elf "$2" || echo "$2"
 }
-report_unpackaged kubeadm "$(command -v kubeadm)"
+! find_program kubeadm || report_unpackaged kubeadm "$program_file"
 report_unpackaged kubelet "$(kubelet_program)"
 echo '[end]'

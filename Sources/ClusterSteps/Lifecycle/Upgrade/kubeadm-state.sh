@@ -5,7 +5,8 @@
 . Lifecycle/Upgrade/kubeadm-files.sh
 . Components/Etcd/etcd-data-folder.sh
 
-set -- "$1" "$(etcd_data "$1" "$2")"
+find_etcd_data "$1" "$2"
+set -- "$1" "$etcd_folder"
 echo '[images]'
 read_images "$manifests"/*.yaml
 for c in $components; do

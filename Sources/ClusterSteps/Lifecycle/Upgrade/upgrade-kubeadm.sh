@@ -10,7 +10,10 @@
 . Access/Kubernetes/manifest-proxies.sh
 
 version=$2; role=$3; data=$4; servers=$5; run=$6; shift 6
-[ -z "$data" ] || data=$(etcd_data "$kubernetes" "$data")
+if [ -n "$data" ]; then
+    find_etcd_data "$kubernetes" "$data"
+    data=$etcd_folder
+fi
 say() { [ ! -d "$ROLLBOOK_OPERATION" ] || printf '%s\n' "$1" >"$ROLLBOOK_OPERATION/said"; }
 logs="/var/lib/rollbook-host/logs"; log=$logs/kubeadm-upgrade-$run.log
 (umask 077; mkdir -p "$logs" "${begun%/*}") || exit 1

@@ -7,6 +7,7 @@
 kit=$1
 if [ -n "$3" ]; then
     image=$3
+    version=$2
     has_image || fail "the image $image is not here"
 else
     locate "$kit" || fail "$kit does not run here, and its image is not here"

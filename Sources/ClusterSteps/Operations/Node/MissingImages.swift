@@ -6,7 +6,10 @@ struct MissingImages: ChangingFact {
     static let name = "host.missing-images"
     let command: RemoteCommand
 
-    init(among images: [String]) { command = RemoteCommand(Script.missingImages, images) }
+    /// It is not kept: it may have the password of a proxy.
+    private static let sources = Discovery("found_image_sources", Script.discoverImageSources, isKept: false)
+
+    init(among images: [String]) { command = RemoteCommand(Script.missingImages, images).using(Self.sources) }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> [String] {
         try SectionedOutput(complete: answer).lines("missing")

@@ -1,4 +1,6 @@
 # Read-only: the fact `kubelet.server`, parsed by KubeletServer. $1 kubeadm's folder.
+# shellcheck disable=SC2154 # file-reading.sh sets `file_value`
+. Basics/file-reading.sh
 echo '[server]'
-sed -n 's/^ *server: *//p' "$1/kubelet.conf" | tr -d "\"'" || exit 1
+! find_value "$1/kubelet.conf" server || echo "$file_value"
 echo '[end]'

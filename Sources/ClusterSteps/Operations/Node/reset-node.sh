@@ -77,7 +77,8 @@ delete_network() {
 systemctl disable -q --now kubelet || exit 1
 within 120 stop_pods || fail 'its containers do not stop, or the container runtime does not answer'
 unmount_volumes
-data=$(etcd_data "$2" "$3")
+find_etcd_data "$2" "$3"
+data=$etcd_folder
 # The manifests are deleted after the member is stopped. Once they are gone, any etcd.service belongs to another application.
 is_unit=no
 if [ "${6-}" = unit ] && [ -e "$2/manifests/kube-apiserver.yaml" ]; then is_unit=yes; fi

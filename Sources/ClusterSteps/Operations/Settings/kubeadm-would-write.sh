@@ -9,7 +9,7 @@
 kubeadm=${4:-kubeadm}
 work=$(mktemp -d) && mkdir "$work/written" || exit 1
 trap 'rm -rf "$work"' EXIT
-export KUBEADM_INIT_DRYRUN_DIR="$work/written"
+export GOMAXPROCS=1 GOGC=400 KUBEADM_INIT_DRYRUN_DIR="$work/written"
 
 # CONFIGURATION PHASE…
 write() {

@@ -1,0 +1,3 @@
+# Read-only: the discovery `found_image_sources`, for missing-images.sh.
+. Operations/Node/image-sources.sh
+describe_image_sources

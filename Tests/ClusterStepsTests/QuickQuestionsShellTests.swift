@@ -1,0 +1,78 @@
+import ClusterModel
+import RemoteShell
+import TestSupport
+import Testing
+
+@testable import ClusterSteps
+
+@Suite("The cheap ways to ask a host, in a real shell")
+struct QuickQuestionsShellTests {
+    private let host: HostTree
+
+    init() throws { host = try HostTree(try #require(HostName("master1"))) }
+
+    @Test("one answer of systemd gives the state of each unit, but is-enabled has the last word without a link")
+    func units() async throws {
+        defer { host.remove() }
+        let shown = [
+            "UnitFileState=enabled\nLoadState=loaded\nActiveState=failed\n",
+            "LoadState=not-found\nActiveState=inactive\nUnitFileState=\n",
+            "LoadState=loaded\nActiveState=active\nUnitFileState=enabled\n",
+        ]
+        try host.write("/etc/systemd/system/multi-user.target.wants/a.service", "")
+        try host.write("/shown", shown.joined(separator: "\n"))
+        try host.program("systemctl", "case $* in show*) cat @/shown ;; 'is-enabled c') echo disabled ;; esac")
+        let printed = try await host.run(RemoteCommand([Script.unitStates, "print_unit_states a b c d"], []))
+        #expect(printed.text == ["a failed enabled", "b inactive none", "c active disabled", "d none none"].asText)
+    }
+
+    @Test(
+        "a kubeconfig's server is read as people save it, and only a name counts as a name",
+        arguments: [
+            ("    server: https://api.example:6443\r\n", "https://api.example:6443|api.example"),
+            ("# server: https://old\n  server: https://api # new", "https://api|api"),
+            ("  - server:  'https://10.0.0.1:6443'\n", "https://10.0.0.1:6443|"),
+            ("  server: https://[fd00::1]:6443\n", "https://[fd00::1]:6443|"),
+            ("  tls-server-name: x\n", "|"),
+        ]
+    )
+    func server(text: String, expected: String) async throws {
+        defer { host.remove() }
+        try host.write("/conf", text)
+        let script: StaticString = #"find_value "$1" server; find_endpoint_name "$1"; echo "$file_value|$named""#
+        let command = RemoteCommand([Script.fileReading, Script.apiEndpoint, script], [host.root + "/conf"])
+        #expect(try await host.run(command).output == Array((expected + "\n").utf8))
+    }
+
+    @Test("a server that hangs or shows no certificate does not hide the others", arguments: ["exit 1", "sleep 60"])
+    func certificates(second: String) async throws {
+        defer { host.remove() }
+        let answer = "echo CONNECTED; echo -----BEGIN CERTIFICATE-----; echo of $3"
+        try host.program("openssl", "case $3 in b:2) \(second) ;; *) \(answer) ;; esac")
+        let script: StaticString = "print_served_certificates a:1 /a b:2 /b c:3 '/c c'"
+        let printed = try await host.run(RemoteCommand([Script.servedCertificates, script], []))
+        let begin = ">-----BEGIN CERTIFICATE-----"
+        let answers = printed.text.split(separator: "served ").sorted()
+        #expect(answers == ["1 /a\n\(begin)\n>of a:1\n", "3 /c c\n\(begin)\n>of c:3\n"])
+    }
+
+    @Test("the quick probe reports the name server's code, and nothing if one answer is missing", arguments: [1, 2])
+    func probe(answers: Int) async throws {
+        defer { host.remove() }
+        let script: StaticString = #"""
+            timeout_factor=10
+            perl -MIO::Socket::INET -e '
+                alarm 60; $| = 1;
+                my $server = IO::Socket::INET->new(LocalAddr => "127.0.0.1", Proto => "udp");
+                print $server->sockport, "\n";
+                for (1 .. $ARGV[0]) {
+                    $server->recv(my $query, 512);
+                    my $is_right = $query eq "RB\1\0\0\1\0\0\0\0\0\0\12kubernetes\3lab\0\0\1\0\1";
+                    $server->send("RB\205" . ($is_right ? "\203" : "\201"));
+                }' "$1" | { read -r port; probe_quickly kubernetes.lab. "127.0.0.1/$port" '' '' "127.0.0.1/$port"; }
+            """#
+        let printed = try await host.run(RemoteCommand([Script.serviceProbeQuick, script], ["\(answers)"]))
+        #expect(printed.text == (answers == 2 ? "dns-pod\t127.0.0.1\t3\ndns\t127.0.0.1\t3\n" : ""))
+        #expect((printed.exitCode == 0) == (answers == 2))
+    }
+}

@@ -1,4 +1,5 @@
 import Glibc
+import LocalFiles
 import SystemPackage
 
 /// An open private directory, below which every path is opened one component at a time and never through a link.
@@ -16,7 +17,10 @@ package final class Directory: Sendable {
         self.descriptor = descriptor
     }
 
-    deinit { try? descriptor.close() }
+    deinit {
+        descriptor.unlock()
+        try? descriptor.close()
+    }
 
     func path(of name: String) -> String { path == "/" ? "/" + name : path + "/" + name }
 
@@ -154,9 +158,9 @@ package final class Directory: Sendable {
     ///
     /// The kernel releases the lock when the last copy of the descriptor closes, so a killed process leaves no stale lock.
     func lock() throws(BackupError) -> Bool {
-        if flock(descriptor.rawValue, LOCK_EX | LOCK_NB) == 0 { return true }
-        guard errno == EWOULDBLOCK else { throw failure(errno, "lock", nil) }
-        return false
+        do throws(Errno) { return try descriptor.lockExclusively() } catch {
+            throw failure(error.rawValue, "lock", nil)
+        }
     }
 
     /// Bytes that this user may still write to the file system.

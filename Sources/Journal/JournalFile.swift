@@ -80,7 +80,9 @@ final class DiskJournalFile: JournalFile {
     deinit { close() }
 
     func close() {
-        if !isClosed.exchange(true, ordering: .relaxed) { descriptor.discard() }
+        guard !isClosed.exchange(true, ordering: .relaxed) else { return }
+        descriptor.unlock()
+        descriptor.discard()
     }
 
     func append(_ bytes: [UInt8]) throws(Errno) -> Int { try descriptor.writeOnce(bytes) }

@@ -59,6 +59,7 @@ package final class RunLock: Sendable {
         }
         guard let file else { return }
         try? file.cut(to: 0)
+        file.unlock()
         file.discard()
     }
 
@@ -89,6 +90,7 @@ package final class RunLock: Sendable {
                 try file.writeWhole(hint.bytes)
                 return .taken(RunLock(path: path, descriptor: file))
             } catch {
+                file.unlock()
                 file.discard()
                 throw error
             }

@@ -27,6 +27,11 @@ extension FileDescriptor {
         }
     }
 
+    /// Gives the lock back, if this open file has it.
+    ///
+    /// Closing is not enough: a program that is just being started has a copy of every descriptor, and would keep the lock until `exec`.
+    package func unlock() { _ = flock(rawValue, LOCK_UN) }
+
     /// `fallocate(2)` beyond the end, which stays where it is (`FALLOC_FL_KEEP_SIZE`).
     ///
     /// The C library shows it only to programs that ask for GNU extensions, which Swift's module of it does not, so it

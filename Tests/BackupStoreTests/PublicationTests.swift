@@ -3,6 +3,7 @@ import ClusterModel
 import FoundationEssentials
 import Glibc
 import Synchronization
+import SystemPackage
 import Testing
 
 @Suite("Publication of backup sets")
@@ -98,6 +99,19 @@ struct PublicationTests {
         #expect(throws: BackupError.busy(id.text)) { try store.recover(id) }
         try staged.discard()
         #expect(try store.catalogue().staging.isEmpty)
+    }
+
+    @Test("a lock ends with its holder, also while a program that is being started has a copy of the descriptor")
+    func lockWithCopy() throws {
+        let store = try sandbox.store()
+        let id = ClusterSupply.id()
+        var staged: StagedBackup? = try store.beginStaging(id)
+        let copy = try #require(staged).directory.descriptor.duplicate()
+        defer { try? copy.close() }
+        let other = try #require(staged).staging.subdirectory(id.text)
+        #expect(try !other.lock())
+        staged = nil
+        #expect(try other.lock())
     }
 
     @Test("bytes that are not those the host hashed get no name")

@@ -29,9 +29,14 @@ struct ChildProcess: Sendable {
 
     static let environment: Environment = .custom(["PATH": "/usr/bin:/bin", "LC_ALL": "C", "ETCDCTL_API": "3"])
 
-    private var environment: Environment {
+    private var configuration: Configuration {
         let added = variables.map { (Environment.Key(stringLiteral: $0), Optional($1)) }
-        return Self.environment.updating(Dictionary(uniqueKeysWithValues: added))
+        return Configuration(
+            executable: .path(FilePath(program)),
+            arguments: Arguments(arguments),
+            environment: Self.environment.updating(Dictionary(uniqueKeysWithValues: added)),
+            workingDirectory: directory.map { FilePath($0) }
+        )
     }
 
     var name: String { program.split(separator: "/").last.map(String.init) ?? program }
@@ -40,10 +45,7 @@ struct ChildProcess: Sendable {
     func run(time: any TimeSource) async throws(BackupError) -> Result {
         try await withDeadline(deadline, of: name, time: time) { [self] in
             let run = try await Subprocess.run(
-                .path(FilePath(program)),
-                arguments: Arguments(arguments),
-                environment: environment,
-                workingDirectory: directory.map { FilePath($0) },
+                configuration,
                 input: .none,
                 output: .string(limit: outputLimit),
                 error: .string(limit: outputLimit)
@@ -66,10 +68,7 @@ struct ChildProcess: Sendable {
     {
         try await withDeadline(deadline, of: name, time: time) { [self] in
             let run = try await Subprocess.run(
-                .path(FilePath(program)),
-                arguments: Arguments(arguments),
-                environment: environment,
-                workingDirectory: directory.map { FilePath($0) },
+                configuration,
                 input: .fileDescriptor(input, closeAfterSpawningProcess: false),
                 output: .fileDescriptor(output, closeAfterSpawningProcess: false),
                 error: .string(limit: outputLimit)
@@ -86,10 +85,7 @@ struct ChildProcess: Sendable {
     ) async throws(BackupError) -> Result {
         try await withDeadline(deadline, of: name, time: time) { [self] in
             let run = try await Subprocess.run(
-                .path(FilePath(program)),
-                arguments: Arguments(arguments),
-                environment: environment,
-                workingDirectory: directory.map { FilePath($0) },
+                configuration,
                 input: .inputWriter,
                 output: .fileDescriptor(output, closeAfterSpawningProcess: false),
                 error: .string(limit: outputLimit)

@@ -1,6 +1,6 @@
 /// Running CRC-32C (Castagnoli, reflected polynomial 0x82F63B78): the hash that `snapshot status` prints.
 ///
-/// Eight bytes at a time with eight tables ("slicing by 8", Kounavis and Berry 2005). Lookups need no bounds checks
+/// Sixteen bytes at a time with sixteen tables ("slicing", Kounavis and Berry 2005). Lookups need no bounds checks
 /// because a table's length is part of its type and its index is one byte.
 struct CRC32C {
     private typealias Table = InlineArray<256, UInt32>
@@ -13,21 +13,15 @@ struct CRC32C {
     mutating func update(_ bytes: Span<UInt8>) {
         var crc = state
         var index = 0
-        let wordsEnd = bytes.count & ~7
-        while index < wordsEnd {
-            let word = bytes.littleEndianUInt64(at: index) ^ UInt64(crc)
-            let low =
-                Self.tables[7][Int(UInt8(truncatingIfNeeded: word))]
-                ^ Self.tables[6][Int(UInt8(truncatingIfNeeded: word >> 8))]
-                ^ Self.tables[5][Int(UInt8(truncatingIfNeeded: word >> 16))]
-                ^ Self.tables[4][Int(UInt8(truncatingIfNeeded: word >> 24))]
-            let high =
-                Self.tables[3][Int(UInt8(truncatingIfNeeded: word >> 32))]
-                ^ Self.tables[2][Int(UInt8(truncatingIfNeeded: word >> 40))]
-                ^ Self.tables[1][Int(UInt8(truncatingIfNeeded: word >> 48))]
-                ^ Self.tables[0][Int(UInt8(truncatingIfNeeded: word >> 56))]
-            crc = low ^ high
-            index += 8
+        let blocksEnd = bytes.count & ~15
+        while index < blocksEnd {
+            // Only the first four bytes depend on the block before, so the processor can look up the others ahead.
+            let ahead =
+                Self.lookUp(bytes.littleEndianUInt32(at: index + 12), followedBy: 0)
+                ^ Self.lookUp(bytes.littleEndianUInt32(at: index + 8), followedBy: 4)
+                ^ Self.lookUp(bytes.littleEndianUInt32(at: index + 4), followedBy: 8)
+            crc = ahead ^ Self.lookUp(bytes.littleEndianUInt32(at: index) ^ crc, followedBy: 12)
+            index += 16
         }
         while index < bytes.count {
             crc = Self.tables[0][Int(UInt8(truncatingIfNeeded: crc) ^ bytes[index])] ^ (crc >> 8)
@@ -36,14 +30,23 @@ struct CRC32C {
         state = crc
     }
 
-    private static func makeTables() -> InlineArray<8, InlineArray<256, UInt32>> {
-        var tables = InlineArray<8, Table>(repeating: Table(repeating: 0))
+    /// What four bytes contribute to the checksum of a block that has `count` more bytes behind them.
+    @inline(__always)
+    private static func lookUp(_ word: UInt32, followedBy count: Int) -> UInt32 {
+        tables[count + 3][Int(UInt8(truncatingIfNeeded: word))]
+            ^ tables[count + 2][Int(UInt8(truncatingIfNeeded: word >> 8))]
+            ^ tables[count + 1][Int(UInt8(truncatingIfNeeded: word >> 16))]
+            ^ tables[count][Int(UInt8(truncatingIfNeeded: word >> 24))]
+    }
+
+    private static func makeTables() -> InlineArray<16, InlineArray<256, UInt32>> {
+        var tables = InlineArray<16, Table>(repeating: Table(repeating: 0))
         for byte in 0..<256 {
             var crc = UInt32(byte)
             for _ in 0..<8 { crc = crc & 1 == 1 ? (crc >> 1) ^ 0x82F6_3B78 : crc >> 1 }
             tables[0][byte] = crc
         }
-        for slice in 1..<8 {
+        for slice in 1..<16 {
             for byte in 0..<256 {
                 let previous = tables[slice - 1][byte]
                 tables[slice][byte] = tables[0][Int(UInt8(truncatingIfNeeded: previous))] ^ (previous >> 8)

@@ -29,6 +29,8 @@ struct SendSnapshotShellTests {
             for file in "$@"; do :; done
             case "$*" in *'snapshot save'*) ;; *) exit 0 ;; esac
             cat @/db >"$file.part" || exit 1
+            # All of it fits into the pipe, so the reader may not have begun yet.
+            for _ in $(seq 300); do [ -e "$file.part" ] || break; sleep 0.1; done
             [ ! -e "$file.part" ] || { echo 'the pipe still has its name' >&2; exit 1; }
             \(end)
             """

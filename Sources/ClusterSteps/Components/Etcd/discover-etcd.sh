@@ -17,7 +17,7 @@ take_stamp() {
 # Steps rely on etcdctl, so the gateway answers in its place only if both have worked.
 gateway_works() {
     [ "/proc/$pid/ns/net" -ef /proc/self/ns/net ] || return 1
-    case $(ask_gateway maintenance/status) in *'"raftAppliedIndex":'*) ;; *) return 1 ;; esac
+    case $(ask_gateway "$url/v3/maintenance/status") in *'"raftAppliedIndex":'*) ;; *) return 1 ;; esac
     LIMIT=${timeout_factor:-1}s
     E endpoint status >/dev/null
 }

@@ -2,12 +2,16 @@
 . Components/Etcd/known-etcd.sh
 . Components/Etcd/etcd-gateway.sh
 
-# Fails unless the member has a leader and no errors, and lists the members with quorum, as etcdctl does.
+# STATUS MEMBERS. Fails unless the member has a leader and no errors.
+print_if_healthy() {
+    [ $# = 2 ] || return 1
+    case $1 in *'"errors":'*) return 1 ;; *'"leader":'*) ;; *) return 1 ;; esac
+    printf 'status [{"Endpoint":"%s","Status":%s}]\nmembers %s\n' "$url" "$1" "$2"
+}
 print_from_gateway() {
-    status=$(ask_gateway maintenance/status) || return 1
-    case $status in *'"errors":'*) return 1 ;; *'"leader":'*) ;; *) return 1 ;; esac
-    members=$(ask_gateway cluster/member/list '{"linearizable":true}') || return 1
-    printf 'status [{"Endpoint":"%s","Status":%s}]\nmembers %s\n' "$url" "$status" "$members"
+    # With this header, a member without a leader refuses at once, and does not wait for quorum.
+    answers=$(ask_gateway --header 'Grpc-Metadata-hasleader: true' "$url/v3/maintenance/status" "$url/v3/cluster/member/list") || return 1
+    with_lines "$answers" print_if_healthy
 }
 
 has_gateway=

@@ -16,7 +16,7 @@ has_gateway=
 recall_or_find_etcd
 refuse() { printf '%s\n' "$1" | grep -v 'command terminated with exit code' >&2; exit 1; }
 # For a snapshot, etcdctl would wait an hour for a member that does not answer.
-if [ -z "$has_gateway" ] || ! (ask_gateway maintenance/status >/dev/null); then
+if [ -z "$has_gateway" ] || ! (ask_gateway "$url/v3/maintenance/status" >/dev/null); then
     said=$(E endpoint status 2>&1 >/dev/null) || refuse "$said"
 fi
 run=$1; top=; [ "$via" = host ] || top=/proc/$pid/root
@@ -25,7 +25,7 @@ for old in "$top"/rollbook-2*.db "$top$data"/.rollbook-2*.db; do [ ! -e "$old" ]
 zip='cat'; for p in $2; do
     if command -v "$p" >/dev/null 2>&1; then zip=$p; break; fi
 done
-case $zip in zstd) zip='zstd -3 -q -c' ;; gzip) zip='gzip -1 -c' ;; esac
+case $zip in zstd) zip='zstd -2 -q -c' ;; gzip) zip='gzip -1 -c' ;; esac
 file=; for d in /dev/shm /dev /run "" "$data"; do
     ! any_exists "$top$d"/rollbook-2*.part ||
         find "$top$d/" -maxdepth 1 -name 'rollbook-2*.part' -mmin +60 -exec rm -f -- {} + 2>/dev/null || :
@@ -35,6 +35,8 @@ done
 pipe=$top$file.part; trap 'rm -f -- "$pipe" "$top$file"' EXIT; trap 'exit 1' HUP INT TERM PIPE
 [ "$via" = host ] || chown --reference="/proc/$pid" "$pipe"
 exec 3<>"$pipe"; exec 4<"$pipe" 5>"$pipe"; exec 3>&-
+# With 1 MiB in the pipe instead of 64 KiB, etcdctl and the compressor seldom wait for each other. 1031 is F_SETPIPE_SZ.
+perl -e 'fcntl STDIN, 1031, 1 << 20' <&4 2>/dev/null || :
 # The first byte gets a frame of its own, so that the compressor can read all others from the pipe itself, without a copy.
 (
     exec 5>&- <&4

@@ -75,7 +75,10 @@ struct DiscoveryShellTests {
             default: header + #","leader":"2"}"#
             }
         let members = gateway == .withoutQuorum ? "exit 28" : #"echo '{"members":[{"ID":"2"}]}'"#
-        let curl = "case $* in */maintenance/status) echo '\(status)' ;; *linearizable*/member/list) \(members) ;; esac"
+        let curl = """
+            case $* in */maintenance/status*) echo '\(status)' ;; esac
+            case $* in *linearizable*/member/list) \(members) ;; esac
+            """
         try host.program("curl", gateway == .absent ? "exit 22" : curl)
         let ofEtcdctl = #"[{"Endpoint":"","Status":{"header":{"cluster_id":1,"member_id":2},"version":"etcdctl"}}]"#
         try host.program("etcdctl", gateway == .brokenEtcdctl ? "exit 126" : "echo '\(ofEtcdctl)'")
@@ -94,6 +97,47 @@ struct DiscoveryShellTests {
         #expect(value.version == [.healthy: "gateway", .brokenEtcdctl: ""][gateway, default: "etcdctl"])
         #expect(value.members.map(\.id) == (gateway == .healthy ? [2] : []))
         #expect((value.couldNotLook == true) == (gateway == .brokenEtcdctl))
+    }
+
+    private func flags(of pod: String) -> RemoteCommand {
+        let script: StaticString = #"read_flags "$1"; echo "flags: $flags_of_pod""#
+        return RemoteCommand([Script.manifestFlags, script], [host.root + "/kube dir/manifests/\(pod).yaml"])
+            .using(.flags(in: host.root + "/kube dir"))
+    }
+
+    @Test("the control plane's manifests are read once in each batch, and any other when it is needed")
+    func manifests() async throws {
+        defer { host.remove() }
+        try host.program("awk", #"printf . >>@/starts; exec /usr/bin/awk "$@""#)
+        let pods = ["etcd", "kube-apiserver", "other"]
+        for batch in 1...2 {
+            for pod in pods { try host.write("/kube dir/manifests/\(pod).yaml", "- a\n- --\(pod)=\(batch)\n- --last") }
+            let printed = try await read(flags(of: pods[0]), flags(of: pods[1]), flags(of: pods[2]))
+            #expect(printed == pods.map { "flags: --\($0)=\(batch)\n" })
+            #expect(starts == 2 * batch)
+        }
+        #expect(memory.discovered.isEmpty)
+    }
+
+    @Test("a manifest that could not be read does not count as one without flags")
+    func unreadManifest() async throws {
+        defer { host.remove() }
+        try host.program("awk", "exit 2")
+        try host.write("/kube dir/manifests/etcd.yaml", "- --name=a\n")
+        #expect(try await read(flags(of: "etcd")) == [""])
+        try host.write("/kube dir/manifests/kube-apiserver.yaml", "- --encryption-provider-config=/keys\n")
+        for script in [Script.encryptionFile, Script.sharedFiles] {
+            let folder = host.root + "/kube dir"
+            #expect(try await host.run(RemoteCommand(script, [folder, folder])).exitCode == 9)
+        }
+    }
+
+    @Test("a manifest that is moved away while it is read counts as absent")
+    func movedManifest() async throws {
+        defer { host.remove() }
+        try host.program("awk", #"rm "$2"; exit 2"#)
+        try host.write("/kube dir/manifests/other.yaml", "- --name=a\n")
+        #expect(try await read(flags(of: "other")) == ["flags: \n"])
     }
 
     private var version: RemoteCommand {

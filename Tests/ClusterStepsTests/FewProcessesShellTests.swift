@@ -37,7 +37,7 @@ struct FewProcessesShellTests {
               - --empty=
             """
         try host.write("/etcd.yaml", manifest)
-        let script: StaticString = #"manifest_flags "$1""#
+        let script: StaticString = #"read_flags "$1"; printf '%s\n' "$flags_of_pod""#
         let printed = try await host.run(RemoteCommand([Script.manifestFlags, script], [host.root + "/etcd.yaml"]))
         let json = "--json={\(String(repeating: "key:value,", count: 2000))}"
         let flags = ["--plain=a=b,c", "--quoted=with blank", "--apart=/a/path#1", "--windows=1", json, "--empty="]

@@ -54,6 +54,7 @@ struct HostTree {
                     ("\"/etc/", "\"\(root)/etc/"),
                     (" /var/lib/kubelet", " \(root)/var/lib/kubelet"),
                     ("_pem=/var/lib/kubelet", "_pem=\(root)/var/lib/kubelet"),
+                    (" /run/systemd/system/", " \(root)/run/systemd/system/"),
                     (" /usr/lib/systemd", " \(root)/usr/lib/systemd"),
                     ("/proc/", root + "/proc/"), ("|/etc/", "|\(root)/etc/"), ("|/var/", "|\(root)/var/"),
                     ("|/usr/", "|\(root)/usr/"), ("bound=/run/", "bound=\(root)/run/"),

@@ -64,7 +64,8 @@ struct KubernetesListShellTests {
     @Test("a page that awk has printed in part is not completed by kubectl")
     func killedReader() async throws {
         defer { tree.remove() }
-        try tree.program("awk", #"[ ! -e @/killed ] || exec /usr/bin/awk "$@"; : >@/killed; printf pod; exit 2"#)
+        let dying = "[ -e @/killed ] || { : >@/killed; printf pod; exit 2; }"
+        try tree.program("awk", #"case $* in *page=*) \#(dying) ;; esac; exec /usr/bin/awk "$@""#)
         #expect(try await list(withCurl: "cat @/page").exitCode == 1)
     }
 

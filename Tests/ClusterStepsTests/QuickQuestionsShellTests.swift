@@ -27,12 +27,50 @@ struct QuickQuestionsShellTests {
     }
 
     @Test(
+        "a unit that systemd remembers as disabled is asked about again if it has a link",
+        arguments: [nil, "/etc/systemd/system/b.target.requires", "/run/systemd/system/b.target.wants"]
+    )
+    func disabledUnit(folder: String?) async throws {
+        defer { host.remove() }
+        if let folder {
+            _ = try await host.run(RemoteCommand(#"mkdir -p "$1" && ln -s gone "$1/a.service""#, [host.root + folder]))
+        }
+        try host.write("/shown", "LoadState=loaded\nActiveState=active\nUnitFileState=disabled\n")
+        try host.program("systemctl", "case $1 in show) cat @/shown ;; *) echo enabled ;; esac")
+        let printed = try await host.run(RemoteCommand([Script.unitStates, "print_unit_states a"], []))
+        #expect(printed.text == "a active \(folder == nil ? "disabled" : "enabled")\n")
+    }
+
+    @Test(
+        "curl gets the CA, the certificate and the key of a plain kubeconfig, and is not used for any other",
+        arguments: [
+            ("client-key-data: a2V5", true), ("client-key-data: a2V5\r\n", true), ("client-key: /key", false),
+            ("client-key-data: a2V5\n  token: x", false), ("client-key-data: a2V5\nclient-key-data: a2V5", false),
+            ("client-key-data: a2V5!!!!", false), ("client-key-data:", false),
+        ]
+    )
+    func credentials(rest: String, isPlain: Bool) async throws {
+        defer { host.remove() }
+        let embedded = "  client-certificate-data: Y2VydA==\n  certificate-authority-data: Y2E=\n"
+        try host.write("/kubernetes/admin.conf", embedded + rest)
+        try host.program("curl", "cat; cat <&3; cat <&4")
+        try host.program("kubectl", "echo kubectl")
+        let script: StaticString = "get_raw /readyz; echo $raw_answer"
+        let command = RemoteCommand(
+            [Script.quickRequest, script],
+            [host.root + "/kubernetes", "127.0.0.1", "1", "30"]
+        )
+        #expect(try await host.run(command).text == (isPlain ? "ca cert key\n" : "kubectl\n"))
+    }
+
+    @Test(
         "a kubeconfig's server is read as people save it, and only a name counts as a name",
         arguments: [
             ("    server: https://api.example:6443\r\n", "https://api.example:6443|api.example"),
             ("# server: https://old\n  server: https://api # new", "https://api|api"),
             ("  - server:  'https://10.0.0.1:6443'\n", "https://10.0.0.1:6443|"),
             ("  server: https://[fd00::1]:6443\n", "https://[fd00::1]:6443|"),
+            ("users:\nclusters:\n  server: \"https://api:6443\"\n", "https://api:6443|api"),
             ("  tls-server-name: x\n", "|"),
         ]
     )

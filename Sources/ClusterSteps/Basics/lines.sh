@@ -2,7 +2,6 @@
 #
 #   with_lines TEXT COMMAND…    runs COMMAND once, with the lines of TEXT that are not empty as further arguments
 #   with_parts CHARACTERS TEXT COMMAND…    the same, with the parts between these characters
-#   join_parts PART…            sets `joined` to them, with nothing between
 #   pick TEXT PREFIX            sets `picked` to the rest of the last line that begins with PREFIX, or to nothing
 #   print_lines TEXT PREFIX     prints the rest of each line that begins with PREFIX
 #   with_picked TEXT PREFIX COMMAND…    runs COMMAND once, with these rests as further arguments
@@ -27,10 +26,6 @@ with_parts() {
     IFS=$lines_separators
     case $lines_options in *f*) ;; *) set +f ;; esac
     "$@"
-}
-join_parts() {
-    joined=
-    for lines_text; do joined=$joined$lines_text; done
 }
 pick() { with_lines "$1" pick_among "$2"; }
 pick_among() {

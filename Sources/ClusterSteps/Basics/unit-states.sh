@@ -8,6 +8,17 @@
 . Basics/lines.sh
 state_properties=LoadState,ActiveState,UnitFileState
 
+# STATE NAME: whether the links agree with that state. systemd caches it until a reload, and has none for a SysV init script.
+is_on_disk() {
+    case $1 in
+    enabled) any_exists /etc/systemd/system/*.wants/"$2.service" ;;
+    disabled)
+        for unit_folder in /etc/systemd/system/ /etc/systemd/system/* /run/systemd/system/ /run/systemd/system/*; do
+            [ ! -L "$unit_folder/$2.service" ] || return 1
+        done ;;
+    *) return 1 ;;
+    esac
+}
 next_unit() {
     # systemd answers in the order of the names, with an empty line between two units.
     shown_unit=${shown_units%%"$eol$eol"*}
@@ -18,10 +29,7 @@ next_unit() {
     pick "$shown_unit" LoadState=
     [ "${picked:-not-found}" != not-found ] || { unit_state="$unit_state none"; return 1; }
     pick "$shown_unit" UnitFileState=
-    # systemd caches this state until a reload, and has none for a SysV init script. is-enabled reads the disk.
-    if [ "$picked" != enabled ] || ! any_exists /etc/systemd/system/*.wants/"$1.service"; then
-        picked=$(systemctl is-enabled "$1" 2>/dev/null)
-    fi
+    is_on_disk "$picked" "$1" || picked=$(systemctl is-enabled "$1" 2>/dev/null)
     unit_state="$unit_state ${picked:-none}"
 }
 print_unit_states() {

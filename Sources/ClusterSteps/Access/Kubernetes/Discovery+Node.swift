@@ -7,4 +7,9 @@ extension Discovery {
     static let kubelet = Discovery("found_kubelet", Script.discoverKubelet, isKept: false)
     /// The versions of the kubelet, kubeadm and containerd, whose binaries are slow to start.
     static let versions = Discovery("found_versions", Script.discoverVersions, isKept: true)
+
+    /// The flags in the manifests of the control plane; they may have passwords too.
+    static func flags(in kubernetes: String) -> Discovery {
+        Discovery("found_flags", Script.discoverFlags, [kubernetes], isKept: false)
+    }
 }

@@ -76,7 +76,7 @@ struct KubernetesAPI: Sendable, Hashable {
         RemoteCommand(
             script,
             [kubernetes, master.clusterAddress, String(port), String(max(1, limit.components.seconds))] + arguments
-        )
+        ).using(.flags(in: kubernetes))
     }
 
     /// A command whose script reads lists, with 20 s for each page.

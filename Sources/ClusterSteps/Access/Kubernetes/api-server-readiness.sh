@@ -13,7 +13,8 @@ behind() {
 [ ! -f "$kubernetes/manifests/kube-apiserver.yaml" ] || echo manifest
 ask readyz /readyz &
 # This request uses kubectl: steps rely on kubectl, and like all Go clients it accepts fewer certificates than curl.
-(client_key=; ask cluster /api/v1/namespaces/kube-system uid) &
+# The answer is small, so kubectl need not collect garbage.
+(client_key=; export GOGC=400; ask cluster /api/v1/namespaces/kube-system uid) &
 behind
 wait
 echo end

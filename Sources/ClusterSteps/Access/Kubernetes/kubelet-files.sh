@@ -6,7 +6,7 @@
 #   kubelet_files                   its configuration, then the drop-ins below `--config-dir`, of which a later one wins
 #   kubelet_flag NAME [PREFIX]      the value of a flag; prints nothing and fails if it has none
 #   kubelet_setting KEY [PREFIX]    the value of a top-level key in its configuration, without quotes
-#   kubelet_static_pods             the folder of its static pods
+#   find_static_pods                sets `static_pods` to the folder of its static pods
 # shellcheck disable=SC2154,SC2034 # the libraries set `picked` and `flag_value`, and read the words
 . Access/Kubernetes/kubelet-unit.sh
 . Access/Kubernetes/kubelet-search.sh
@@ -29,4 +29,8 @@ kubelet_setting() {
     [ -z "$picked" ] || printf '%s%s\n' "${2-}" "$picked"
 }
 kubelet_node_name() { { kubelet_flag hostname-override || uname -n; } | tr '[:upper:]' '[:lower:]'; }
-kubelet_static_pods() { kubelet_flag pod-manifest-path || kubelet_setting staticPodPath; }
+find_static_pods() {
+    find_kubelet_flag pod-manifest-path
+    pick "$found_kubelet" 'setting staticPodPath='
+    static_pods=${flag_value:-$picked}
+}

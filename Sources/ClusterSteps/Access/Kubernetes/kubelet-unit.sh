@@ -1,12 +1,12 @@
-# Read-only: defines `kubelet_program`, which prints the binary that the kubelet's unit starts.
-# shellcheck disable=SC2154 # the libraries set `picked` and `captured`
+# Read-only: defines `find_kubelet_program`, which sets `kubelet_program` to the binary that the kubelet's unit starts.
+# shellcheck disable=SC2034,SC2154 # it shares its variables with the libraries and the including script
 . Basics/lines.sh
 . Basics/time-limit.sh
-kubelet_program() {
+find_kubelet_program() {
     pick "${found_kubelet-}" 'program '
     if [ -z "$picked" ]; then
         capture 10 systemctl show kubelet --value -p ExecStart || :
         pick "$captured" '{ path='
     fi
-    [ -z "$picked" ] || printf '%s\n' "${picked%% *}"
+    kubelet_program=${picked%% *}
 }

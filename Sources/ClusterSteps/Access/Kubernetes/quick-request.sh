@@ -7,37 +7,31 @@
 # shellcheck disable=SC2034 # sets `raw_answer` for the including script
 . Access/Kubernetes/kubectl.sh
 
-# Sets `authority`, `client_certificate` and `client_key`, in base64. Fails unless the kubeconfig is a plain one.
-read_kubeconfig() {
-    authority=; client_certificate=; client_key=; embedded_count=0; is_plain=yes
-    while read -r field content _ || [ -n "$field" ]; do
-        case $field in
-        certificate-authority-data:) authority=$content ;;
-        client-certificate-data:) client_certificate=$content ;;
-        client-key-data:) client_key=$content ;;
-        tls-server-name:* | proxy-url:* | token:* | tokenFile:* | exec:* | as:*) is_plain=; continue ;;
-        *) continue ;;
-        esac
-        embedded_count=$((embedded_count + 1))
-    done <"$conf"
-    [ -n "$is_plain" ] && [ "$embedded_count" = 3 ]
-}
-# BASE64: adds it to `encoded`, and `|||` behind it. Line feeds take the place of its padding, at which a decoder may stop.
-add_encoded() {
-    case $1 in *==) set -- "${1%==}oK" ;; *=) set -- "${1%=}K" ;; esac
-    encoded=$encoded${1}fHx8
-}
+# Prints the CA, the certificate and the key, each with `|` behind it, and replaces its subshell. Fails unless the kubeconfig is a plain one.
 decode_kubeconfig() {
-    encoded=
-    for content in "$authority" "$client_certificate" "$client_key"; do add_encoded "$content"; done
-    decoded=$(with_input "$encoded" exec base64 -d 2>/dev/null) || return 1
-    authority=${decoded%%'|||'*}
-    decoded=${decoded#*'|||'}
-    client_certificate=${decoded%%'|||'*}
-    decoded=${decoded#*'|||'}
-    client_key=${decoded%%'|||'*}
+    exec awk '
+        function decode(field,   text) {
+            text = embedded[field]
+            if (text == "") exit 1
+            # Line feeds take the place of the padding, at which a decoder may stop. "Cgp8" is two more, and the bar.
+            if (!sub(/==$/, "oK", text)) sub(/=$/, "K", text)
+            print text "Cgp8" | decoder
+        }
+        BEGIN { decoder = "exec base64 -d" }
+        { sub(/\r$/, "") }
+        $1 ~ /^(certificate-authority|client-certificate|client-key)-data:$/ { embedded[$1] = $2; count++ }
+        $1 ~ /^(tls-server-name|proxy-url|token|tokenFile|exec|as):/ { needsKubectl = 1 }
+        END {
+            if (needsKubectl || count != 3) exit 1
+            decode("certificate-authority-data:")
+            decode("client-certificate-data:")
+            decode("client-key-data:")
+            exit (close(decoder) != 0)
+        }' "$conf"
 }
-command -v curl >/dev/null 2>&1 && [ -r "$conf" ] && read_kubeconfig && decode_kubeconfig || client_key=
+take_credentials() { [ $# != 3 ] || { authority=$1; client_certificate=$2; client_key=$3; }; }
+client_key=
+if command -v curl >/dev/null 2>&1 && decoded=$(decode_kubeconfig 2>/dev/null); then with_parts '|' "$decoded" take_credentials; fi
 
 can_get_quickly() { [ -n "$client_key" ] && [ -z "$named" ]; }
 quick_get() { can_get_quickly && with_input "$client_key" get_with_key "$@"; }

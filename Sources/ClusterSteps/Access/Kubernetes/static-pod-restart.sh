@@ -2,6 +2,6 @@
 . Access/Kubernetes/static-pod.sh
 kubernetes=$1; manifest=$1/manifests/$2.yaml
 [ -f "$manifest" ] || fail "there is no $manifest"
-old=$(processes "$2")
+old=$(processes "$2") || exit
 relabel "$manifest"
 within 180 is_restarted "$2" "$old" || fail "$2 was not restarted within 3 min of the change of its manifest"

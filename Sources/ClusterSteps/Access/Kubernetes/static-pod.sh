@@ -4,7 +4,8 @@
 . Access/Kubernetes/manifest-flags.sh
 . Access/Kubernetes/manifest-editing.sh
 processes() (
-    data=$(manifest_flag "$kubernetes/manifests/$1.yaml" data-dir)
+    data=
+    if [ "$1" = etcd ]; then pick_flag "$kubernetes/manifests/etcd.yaml" data-dir; data=$picked; fi
     for process in /proc/[0-9]*; do
         is_component "$process" || is_etcd_of "$data" "$process" || continue
         [ "$component" != "$1" ] || printf ' %s ' "${process##*/}"

@@ -46,7 +46,8 @@ echo '[ca]'
 existing "$pki/ca.crt" "$pki/ca.key"
 
 echo '[kubelet]'
-kubelet_program
+find_kubelet_program
+echo "$kubelet_program"
 echo '[plain-kubelet]'
 echo "$plain_kubelet"
 echo '[kubelet-sources]'

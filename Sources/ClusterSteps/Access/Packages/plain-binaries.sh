@@ -27,7 +27,7 @@ version_of_binary() {
 }
 
 plain_kubelet=
-is_known kubelet || plain_kubelet=$(kubelet_program)
+is_known kubelet || { find_kubelet_program; plain_kubelet=$kubelet_program; }
 [ "${plain_kubelet##*/}" = kubelet ] && is_plain_binary "$plain_kubelet" || plain_kubelet=
 binary_path() (
     [ -n "$plain_kubelet" ] || exit 1

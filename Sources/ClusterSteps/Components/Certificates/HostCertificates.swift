@@ -73,11 +73,7 @@ package struct HostCertificates: Fact {
 
     /// Servers are asked for 5 s at most; of a file, only the certificate blocks leave the host.
     package var command: RemoteCommand {
-        RemoteCommand(
-            Script.hostCertificates,
-            [pki, kubernetes, address],
-            as: .root
-        )
+        RemoteCommand(Script.hostCertificates, [pki, kubernetes, address]).using(.flags(in: kubernetes))
     }
 
     package func parse(_ answer: ProbeBatch.Answer) throws -> Value {

@@ -9,14 +9,15 @@ terms_of() {
 }
 echo '[kubeadm]'; kubeadm version -o short 2>/dev/null
 echo '[node]'; node_name
-echo '[address]'; api_server_flag advertise-address
-echo '[port]'; api_server_flag secure-port
+echo '[address]'; pick_api_server_flag advertise-address; echo "$picked"
+echo '[port]'; pick_api_server_flag secure-port; echo "$picked"
 echo '[endpoint]'; api_endpoint
-echo '[services]'; api_server_flag service-cluster-ip-range
+echo '[services]'; pick_api_server_flag service-cluster-ip-range; echo "$picked"
 echo '[domain]'; kubelet_setting clusterDomain
 echo '[etcd]'
 for flag in advertise-client-urls initial-advertise-peer-urls; do
-    manifest_flag "$kubernetes/manifests/etcd.yaml" "$flag" | tr , '\n'
+    pick_flag "$kubernetes/manifests/etcd.yaml" "$flag"
+    with_parts , "$picked" printf '%s\n'
 done
 echo '[authority]'; terms_of "$(cat "$pki/ca.crt" 2>/dev/null)"
 echo '[leaf]'

@@ -20,7 +20,7 @@ wanted=
 old_processes=
 for name in etcd kube-apiserver kube-controller-manager kube-scheduler; do
     [ -f "$kubernetes/manifests/$name.yaml" ] || continue
-    running=$(processes "$name")
+    running=$(processes "$name") || exit
     [ -z "$running" ] || grep -qsx "$name" "$pending" || continue
     wanted="$wanted $name"
     old_processes="$old_processes $running"

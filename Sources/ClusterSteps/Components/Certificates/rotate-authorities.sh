@@ -8,7 +8,8 @@
 # FROM TO: changes the certificate that the controller manager signs with, unless the operator gave it another one.
 sign_with() {
     manifest=$kubernetes/manifests/kube-controller-manager.yaml
-    [ "$(manifest_flag "$manifest" cluster-signing-cert-file)" = "$1" ] || return 0
+    pick_flag "$manifest" cluster-signing-cert-file
+    [ "$picked" = "$1" ] || return 0
     set_flags "$manifest" "--cluster-signing-cert-file=$2"
 }
 # The controller manager refuses a bundle as the certificate that it signs with.

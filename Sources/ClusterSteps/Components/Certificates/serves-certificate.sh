@@ -1,12 +1,13 @@
 # Read-only: waits until the API server serves apiserver.crt. It may take a minute to notice a new file.
 . Components/Certificates/leaves.sh
-address=$(api_server_flag bind-address)
+pick_api_server_flag bind-address
+address=$picked
 case $address in
 '' | 0.0.0.0 | ::) address=localhost ;;
 *:*) address="[$address]" ;;
 esac
-port=$(api_server_flag secure-port)
-address=$address:${port:-6443}
+pick_api_server_flag secure-port
+address=$address:${picked:-6443}
 
 is_served() {
     served=$(timeout 4 openssl s_client -connect "$address" </dev/null 2>/dev/null | openssl x509 2>/dev/null)

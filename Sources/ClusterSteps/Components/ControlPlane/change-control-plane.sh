@@ -50,7 +50,7 @@ complaint() {
 
 old_processes=
 for name in $changed; do
-    old_processes="$old_processes $(processes "$name")"
+    old_processes="$old_processes $(processes "$name")" || exit
     relabel "$staged/new$kubernetes/manifests/$name.yaml"
 done
 put_new || roll_back 'its new files cannot be written'

@@ -22,7 +22,7 @@ last_words() {
     printf '%s\n' "${errors:-$log}" | tail -n 1 | cut -c1-400
 }
 # COMPONENT PROCESSES
-is_stopped() { ! have_one_in_common "$(processes "$1")" "$2"; }
+is_stopped() { still_running=$(processes "$1") && ! have_one_in_common "$still_running" "$2"; }
 # REASON
 roll_back() {
     # With the old labels, the kubelet would hold back the pods that it has just stopped. A label counts seconds.

@@ -7,15 +7,16 @@ allowed=$1
 duty=$2
 program=kube-controller-manager
 manifest=$kubernetes/manifests/$program.yaml
-lease=$(manifest_flag "$manifest" leader-elect-resource-name)
-namespace=$(manifest_flag "$manifest" leader-elect-resource-namespace)
+pick_flag "$manifest" leader-elect; elects=$picked
+pick_flag "$manifest" leader-elect-resource-name; lease=$picked
+pick_flag "$manifest" leader-elect-resource-namespace; namespace=$picked
 watched=$(processes $program)
 seen=
 
 has_ended() { [ -z "$watched" ] || [ "$(processes $program)" != "$watched" ]; }
 # The lease names only the host. Its last holder may be the previous process, so wait until the lease is renewed.
 leads() {
-    [ "$(manifest_flag "$manifest" leader-elect)" != false ] || return 0
+    [ "$elects" != false ] || return 0
     now=$(K -n "${namespace:-kube-system}" get lease "${lease:-$program}" \
         -o 'jsonpath={.spec.holderIdentity} {.spec.renewTime}' 2>/dev/null) || return 1
     case $now in "$(uname -n)_"*) ;; *) return 1 ;; esac

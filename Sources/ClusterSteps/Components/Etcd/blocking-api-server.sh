@@ -7,8 +7,8 @@
 . Access/Kubernetes/control-plane-processes.sh
 . Access/Kubernetes/manifest-flags.sh
 has_only_this_etcd() {
-    told_servers=$(api_server_etcd)
-    case ${told_servers%,} in
+    find_etcd_servers
+    case ${etcd_servers%,} in
     '' | *,*) return 1 ;;
     "$client") return 0 ;;
     # Another port there may be a proxy to all members.
@@ -17,7 +17,8 @@ has_only_this_etcd() {
     esac
 }
 is_used_by_kubelet() {
-    own=$(api_server_flag advertise-address):$(api_server_flag secure-port)
+    pick_api_server_flag advertise-address; own=$picked
+    pick_api_server_flag secure-port; own=$own:$picked
     used=$(sed -n 's|^ *server: *https://||p' "$kubernetes/kubelet.conf" 2>/dev/null | tr -d '[]')
     [ "$used" = "$own" ]
 }

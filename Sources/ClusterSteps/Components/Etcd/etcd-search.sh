@@ -131,10 +131,10 @@ find_process() {
         if [ -n "$data" ] && [ "$v" -ef "$data" ]; then near=$d; break; fi
         setting initial-advertise-peer-urls; [ -z "$known" ] || [ "$v" != "$known" ] || near=$d
         [ "$(readlink "$d/ns/net")" = "$(readlink /proc/self/ns/net)" ] || continue
-        servers=$(api_server_etcd)
+        find_etcd_servers
         setting listen-client-urls
         for u in $(printf '%s' "${v:-http://localhost:2379}" | tr , ' '); do
-            case ${servers:-":${u##*:},"} in *":${u##*:},"*) alone="$alone $d"; break ;; esac
+            case ${etcd_servers:-":${u##*:},"} in *":${u##*:},"*) alone="$alone $d"; break ;; esac
         done
     done
     if [ -z "$near" ]; then

@@ -1,8 +1,14 @@
 # Read-only: the fact `host.machine`, parsed by MachineIdentity.
 . Access/Kubernetes/kubelet-files.sh
 . Basics/file-reading.sh
+print_first_word() {
+    while read -r word || [ -n "$word" ]; do
+        word=${word%%[[:space:]#]*}
+        [ -z "$word" ] || { printf '%s\n' "$word"; return; }
+    done
+}
 echo '[hostname]'; uname -n
-echo '[static]'; [ -r /etc/hostname ] && sed 's/#.*//; s/[[:space:]]//g; /^$/d; q' /etc/hostname
+echo '[static]'; [ ! -r /etc/hostname ] || print_first_word </etc/hostname
 echo '[machine-id]'; print_file /etc/machine-id
 echo '[transient]'; grep -cs ' /etc/machine-id .* - tmpfs ' /proc/self/mountinfo
 echo '[container]'; container=$(systemd-detect-virt --container 2>/dev/null) && echo "$container"

@@ -7,7 +7,9 @@ struct NodeHealth: ChangingFact {
 
     let command: RemoteCommand
 
-    init(_ paths: ClusterPaths) { command = RemoteCommand(Script.nodeHealth, [paths.kubernetes]) }
+    init(_ paths: ClusterPaths) {
+        command = RemoteCommand(Script.nodeHealth, [paths.kubernetes]).using(.flags(in: paths.kubernetes))
+    }
 
     struct Value: Codable, Sendable, Hashable {
         /// The existing units of the kubelet and the container runtimes, by name.

@@ -30,10 +30,10 @@ if [ -x "$2" ]; then
     done
 fi
 echo '[dependent]'
-pods=$(kubelet_static_pods)
+find_static_pods
 references='configMap|configMapKeyRef|configMapRef|csi|ephemeral|imagePullSecrets|persistentVolumeClaim|resourceClaims|secret'
 references="$references|secretKeyRef|secretRef|serviceAccountToken"
-grep -lsE "^[^#]*[ {\"](($references)\"?:|serviceAccountName\"?: *[\"']?[a-z0-9])" "${pods:-$1/manifests}"/*
+grep -lsE "^[^#]*[ {\"](($references)\"?:|serviceAccountName\"?: *[\"']?[a-z0-9])" "${static_pods:-$1/manifests}"/*
 echo '[configurations]'
 print_configurations() {
     for file; do
@@ -53,5 +53,6 @@ report_unpackaged() {
     ! is_elf "$2" || echo "$2"
 }
 ! find_program kubeadm || report_unpackaged kubeadm "$program_file"
-report_unpackaged kubelet "$(kubelet_program)"
+find_kubelet_program
+report_unpackaged kubelet "$kubelet_program"
 echo '[end]'

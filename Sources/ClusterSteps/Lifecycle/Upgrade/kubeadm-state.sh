@@ -22,7 +22,11 @@ echo '[cut]'
 [ ! -f "$config" ] || ! any_exists "$tmp"/kubeadm-upgraded-manifests* ||
     find "$tmp" -maxdepth 1 -name 'kubeadm-upgraded-manifests*' -newer "$config" 2>/dev/null | head -n 1
 echo '[written]'
-find_program kubeadm && made=$(stat -Lc %Z "$program_file") && wrote=$(stat -c %Y "$config" 2>/dev/null) && [ "$wrote" -ge "$made" ] && echo yes
+if find_program kubeadm && times=$(stat -Lc '%Z %Y' "$program_file" "$config" 2>/dev/null); then
+    installed_at=${times%% *}
+    written_at=${times##* }
+    [ "$written_at" -lt "$installed_at" ] || echo yes
+fi
 echo '[begun]'; print_file "$begun"
 echo '[process]'; upgrading
 d=$tmp; [ -d "$d" ] || d=$kubernetes

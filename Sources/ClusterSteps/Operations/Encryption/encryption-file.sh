@@ -24,7 +24,8 @@ on_host() {
 }
 manifest=$1/manifests/kube-apiserver.yaml
 [ -f "$manifest" ] || manifest=/var/lib/rollbook-host/parked/kube-apiserver.yaml
-named=$(manifest_flag "$manifest" encryption-provider-config)
+pick_flag "$manifest" encryption-provider-config
+named=$picked
 [ -n "$named" ] || exit 0
 set -- "$(on_host "$manifest" "$named")"
 . Basics/pack-files.sh

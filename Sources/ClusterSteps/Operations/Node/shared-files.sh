@@ -5,7 +5,7 @@ pki=$1
 kubernetes=$2
 
 named_by_flags() {
-    manifest_flags "$1" | grep -v -e '-log-path=' -e '^--log-file=' | sed -n 's|^[^=]*=\(/.*\)|\1|p'
+    printf '%s\n' "$flags_of_pod" | grep -v -e '-log-path=' -e '^--log-file=' | sed -n 's|^[^=]*=\(/.*\)|\1|p'
 }
 # What is mounted from below the folder of kubernetes: a file that a flag names may name these.
 mounted() {
@@ -25,9 +25,12 @@ printf '%s\n' "$pki/sa.key" "$pki/sa.pub" "$pki/retired"
 if [ ! -e "$kubernetes/manifests/etcd.yaml" ]; then
     printf '%s\n' "$pki/apiserver-etcd-client.crt" "$pki/apiserver-etcd-client.key"
 fi
-for manifest in "$kubernetes"/manifests/kube-[acs]*.yaml; do
-    named_by_flags "$manifest"
-    mounted "$manifest"
-done | sort -u | while read -r file; do
+set --
+for manifest in "$kubernetes"/manifests/kube-[acs]*.yaml; do [ ! -r "$manifest" ] || set -- "$@" "$manifest"; done
+read_flags "$@"
+{
+    named_by_flags
+    for manifest; do mounted "$manifest"; done
+} | sort -u | while read -r file; do
     if [ -f "$file" ] && ! is_of_one_master "$file"; then echo "$file"; fi
 done

@@ -9,7 +9,7 @@
 . Basics/file-writing.sh
 . Access/Kubernetes/runtime-client.sh
 . Access/Kubernetes/kubelet-files.sh
-static_pods=$(kubelet_static_pods)
+find_static_pods
 test_manifest=$static_pods/rollbook-test.yaml
 tests=0
 

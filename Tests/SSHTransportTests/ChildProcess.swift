@@ -44,6 +44,8 @@ final class ChildProcess: Sendable {
     /// Waits for a line on standard error that contains `text`.
     @discardableResult
     func waitForLine(containing text: String) async throws -> String {
+        // The shell and the program write in any order, so an earlier wait may have read this line.
+        if let line = log.withLock({ $0 }).first(where: { $0.contains(text) }) { return line }
         for await line in lines {
             log.withLock { $0.append(line) }
             if line.contains(text) { return line }

@@ -1,4 +1,5 @@
 package import ClusterModel
+import LocalFiles
 import Glibc
 import SystemPackage
 
@@ -60,6 +61,7 @@ package struct KnownHostsAppender: Sendable {
                 next: "the same command again"
             )
         }
+        defer { descriptor.unlock() }
         let current = try KnownHostsFile.content(of: descriptor, path)
         var files = [KnownHosts.File(path: path, bytes: current)]
         for other in paths.dropFirst() {

@@ -43,7 +43,7 @@ dropping_chain() {
 }
 cut_off() { { dropping_chain input iif && dropping_chain output oif; } | nft -f -; }
 crash_pod() {
-    running=$(processes "$pod")
+    running=$(processes "$pod") || exit
     mv -T "$manifest" "$aside" || exit 1
     for process in $running; do kill -KILL "$process"; done
     # With a new label it is a different pod, so the kubelet applies no crash back-off.

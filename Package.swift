@@ -179,13 +179,13 @@ let package = Package(
 
         // Tests
         library("TestSupport", ["ClusterModel", "Journal", "RemoteShell", "RunEngine", subprocess, system]),
-        tests("ArchitectureTests"),
+        tests("ArchitectureTests", ["TestSupport"]),
         tests(
             "BackupStoreTests",
             ["BackupStore", "ClusterModel", "EtcdSnapshot", "TestSupport", system],
             fixtures: true
         ),
-        tests("CanaryTests", ["TestSupport", subprocess, system]),
+        tests("CanaryTests", ["TestSupport"]),
         tests("ClusterModelTests", ["ClusterModel", "TestSupport"], fixtures: true),
         tests(
             "ClusterStepsTests",

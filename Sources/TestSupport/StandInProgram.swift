@@ -25,7 +25,7 @@ package enum StandInProgram {
 
     /// Has a shell write the reader.
     ///
-    /// Foundation's `Process` crashed now and then when several tests were here at once.
+    /// Its callers are not async, so they cannot use `FinishedProgram`.
     private static func makeReader(at path: String) throws {
         let script = #"/usr/bin/printf '%s\n' "$2" >"$1" && /bin/chmod 755 "$1""#
         let words: [String] = ["/bin/sh", "-c", script, "sh", path, reader]

@@ -1,3 +1,4 @@
+import TestSupport
 import Foundation
 import Testing
 
@@ -31,6 +32,19 @@ struct SourceRules {
                 Issue.record("Sources/\(file.path): use `look(at:on:)`: \(line.trimmingCharacters(in: .whitespaces))")
             }
         }
+    }
+
+    /// In Swift 6.3.1 it reads past a buffer when some 1,360 files are open, as they are while tests run side by side.
+    ///
+    /// See https://github.com/swiftlang/swift-corelibs-foundation/pull/5472.
+    @Test("nothing starts a program with Foundation's Process, which crashes")
+    func foundationProcess() async throws {
+        let search = ["grep", "-rnE", "--include=*.swift", #"\bProcess(\(\)|\.(run|launchedProcess)\()"#]
+        let found = try await FinishedProgram.run(
+            search + ["Sources", "Tests", "Benchmarks", "Fuzz"],
+            in: SourceTree.root.path
+        )
+        #expect(found.exitCode == 1, "use FinishedProgram or BackgroundProgram:\n\(found.text)\(found.errors)")
     }
 
     @Test("nothing is forced, and nothing is left for later")
@@ -107,14 +121,7 @@ struct SourceRules {
         let manifest = try String(contentsOf: SourceTree.root.appending(path: "Package.swift"), encoding: .utf8)
         let wanted = manifest.matches(of: #/enableUpcomingFeature\("([A-Za-z]+)"\)/#).map { String($0.1) }
         #expect(wanted.count >= 4)
-        let compiler = Foundation.Process()
-        compiler.executableURL = URL(filePath: "/usr/bin/env")
-        compiler.arguments = ["swiftc", "-print-supported-features"]
-        let pipe = Pipe()
-        compiler.standardOutput = pipe
-        try compiler.run()
-        let known = String(decoding: pipe.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
-        compiler.waitUntilExit()
+        let known = try await FinishedProgram.run(["swiftc", "-print-supported-features"]).text
         for name in wanted { #expect(known.contains("\"\(name)\""), "\(name)") }
     }
 }

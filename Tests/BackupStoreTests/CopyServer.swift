@@ -1,4 +1,5 @@
 @testable import BackupStore
+import TestSupport
 import Foundation
 import Testing
 
@@ -13,18 +14,25 @@ final class CopyServer {
 
         var testDescription: String { rawValue }
 
-        var isInstalled: Bool {
+        static func installed() async -> [Kind] {
+            var kinds: [Kind] = []
+            for kind in allCases where await kind.isInstalled() { kinds.append(kind) }
+            return kinds
+        }
+
+        private func isInstalled() async -> Bool {
             switch self {
             case .folder, .webdav: true
-            case .s3: succeeds("/usr/bin/rclone", ["serve", "s3", "--auth-key", "rollbook,not-a-secret", "--help"])
-            case .moto: succeeds("/usr/bin/env", ["python3", "-c", "import moto.server"])
+            case .s3:
+                await succeeds("/usr/bin/rclone", ["serve", "s3", "--auth-key", "rollbook,not-a-secret", "--help"])
+            case .moto: await succeeds("/usr/bin/env", ["python3", "-c", "import moto.server"])
             }
         }
     }
 
     let configuration: String
     private let remote: String
-    private let process = Process()
+    private var server: BackgroundProgram?
 
     init(_ kind: Kind, in folder: String) async throws {
         configuration = folder + "/rclone.conf"
@@ -58,20 +66,20 @@ final class CopyServer {
             ]
         case .moto: command = ["python3", "-m", "moto.server", "-H", address, "-p", "8088"]
         }
-        process.executableURL = URL(filePath: "/usr/bin/env")
-        process.arguments = command
-        process.standardInput = FileHandle.nullDevice
-        process.standardOutput = FileHandle.nullDevice
-        process.standardError = FileHandle.nullDevice
-        try process.run()
+        server = try await BackgroundProgram(command)
         let end = ContinuousClock.now + .seconds(60)
-        while !succeeds("/usr/bin/rclone", ["--config", configuration, "--retries", "1", "mkdir", "place:bucket"]) {
-            guard ContinuousClock.now < end else { throw Failure("\(command) does not answer") }
+        while true {
+            let isLast = ContinuousClock.now >= end
+            if await succeeds(
+                "/usr/bin/rclone",
+                ["--config", configuration, "--retries", "1", "mkdir", "place:bucket"]
+            ) {
+                return
+            }
+            guard !isLast else { throw Failure("\(command) does not answer") }
             try await Task.sleep(for: .milliseconds(50))
         }
     }
-
-    deinit { if process.isRunning { process.terminate() } }
 
     func place(_ other: String? = nil, tools: ToolPath = .standard) throws(BackupError) -> RclonePlace {
         try RclonePlace(
@@ -84,15 +92,7 @@ final class CopyServer {
 }
 
 /// Whether a program ends with 0; it says nothing, and sees no settings of this machine.
-private func succeeds(_ program: String, _ arguments: [String]) -> Bool {
-    let process = Process()
-    process.executableURL = URL(filePath: program)
-    process.arguments = arguments
-    process.environment = ["PATH": "/usr/local/bin:/usr/bin:/bin"]
-    process.standardInput = FileHandle.nullDevice
-    process.standardOutput = FileHandle.nullDevice
-    process.standardError = FileHandle.nullDevice
-    guard (try? process.run()) != nil else { return false }
-    process.waitUntilExit()
-    return process.terminationStatus == 0
+private func succeeds(_ program: String, _ arguments: [String]) async -> Bool {
+    let environment = ["PATH": "/usr/local/bin:/usr/bin:/bin"]
+    return (try? await FinishedProgram.run([program] + arguments, environment: environment))?.exitCode == 0
 }

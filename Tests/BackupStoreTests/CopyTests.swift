@@ -16,7 +16,7 @@ struct CopyTests {
 
     @Test(
         "a place gets what it lacks, keeps what its policy says, and gives it back to a controller that has nothing",
-        arguments: CopyServer.Kind.allCases.filter(\.isInstalled)
+        arguments: await CopyServer.Kind.installed()
     )
     func roundTrip(_ kind: CopyServer.Kind) async throws {
         let server = try await CopyServer(kind, in: sandbox.path)

@@ -1,6 +1,4 @@
 import Foundation
-import Subprocess
-import SystemPackage
 import TestSupport
 
 /// A program of this machine and what it said, on both of its streams.
@@ -15,20 +13,13 @@ struct Outcome {
         _ environment: [String: String],
         in folder: String
     ) async throws -> Outcome {
-        let variables = environment.map { (Environment.Key(stringLiteral: $0.key), $0.value) }
-        let result = try await Subprocess.run(
-            .path("/usr/bin/timeout"),
-            arguments: Arguments(["-s", "KILL", "60", program] + arguments),
-            environment: .custom(Dictionary(uniqueKeysWithValues: variables)),
-            workingDirectory: FilePath(folder),
-            input: .none,
-            output: .bytes(limit: 16 << 20),
-            error: .bytes(limit: 16 << 20)
+        let result = try await FinishedProgram.run(
+            [program] + arguments,
+            environment: environment,
+            in: folder,
+            timeout: .seconds(60)
         )
-        return Outcome(
-            isSuccess: result.terminationStatus.isSuccess,
-            output: Data(result.standardOutput) + Data(result.standardError)
-        )
+        return Outcome(isSuccess: result.exitCode == 0, output: Data(result.output) + Data(result.errors.utf8))
     }
 }
 
@@ -37,7 +28,7 @@ final class LocalServer {
     let folder: String
     let address: String
     let port = 2222
-    private let process = Foundation.Process()
+    private let sshd: BackgroundProgram
 
     /// Starts it, with a user key that is encrypted with `passphrase`.
     init(folder: String, passphrase: String) async throws {
@@ -62,10 +53,9 @@ final class LocalServer {
         try Data((lines.joined(separator: "\n") + "\n").utf8).write(to: URL(filePath: "\(folder)/sshd_config"))
         let key = try String(contentsOfFile: "\(folder)/host.pub", encoding: .utf8)
         try Data("[\(address)]:\(port) \(key)".utf8).write(to: URL(filePath: "\(folder)/known_hosts"))
-        process.executableURL = URL(filePath: "/usr/sbin/sshd")
-        process.arguments = ["-D", "-f", "\(folder)/sshd_config", "-E", "\(folder)/sshd.log"]
-        process.standardInput = FileHandle.nullDevice
-        try process.run()
+        sshd = try await BackgroundProgram([
+            "/usr/sbin/sshd", "-D", "-f", "\(folder)/sshd_config", "-E", "\(folder)/sshd.log",
+        ])
         let end = ContinuousClock.now + .seconds(20)
         while !log.contains("Server listening") {
             guard ContinuousClock.now < end else { throw CocoaError(.fileReadUnknown) }
@@ -75,6 +65,4 @@ final class LocalServer {
 
     /// What the server logged: its end of the link, as syslog would have it.
     var log: String { (try? String(contentsOfFile: "\(folder)/sshd.log", encoding: .utf8)) ?? "" }
-
-    deinit { process.terminate() }
 }

@@ -3,6 +3,7 @@ import ClusterModel
 import FoundationEssentials
 import Synchronization
 import SystemPackage
+import Glibc
 import Testing
 
 @testable import Journal
@@ -222,12 +223,12 @@ final class Tmpfs {
         temporary = try TemporaryFolder()
         try makeFolder(path, mode: .folder)
         let options = "size=\(kilobytes)k,mode=0700"
-        guard try Program.run("/bin/mount", "-t", "tmpfs", "-o", options, "none", path.string).code == 0 else {
+        guard unsafe mount("none", path.string, "tmpfs", 0, options) == 0 else {
             throw CannotMount()
         }
     }
 
-    deinit { _ = try? Program.run("/bin/umount", "-l", path.string) }
+    deinit { _ = unsafe umount2(path.string, Int32(MNT_DETACH)) }
 
     /// Leaves not a byte free.
     func fill() {

@@ -1,3 +1,4 @@
+import TestSupport
 import LocalFiles
 import ClusterModel
 import SystemPackage
@@ -72,19 +73,22 @@ struct FixtureTests {
         "the shell script of Format.md verifies by hand what the program verifies",
         arguments: ["done", "held", "damaged"]
     )
-    func byHand(name: String) throws {
+    func byHand(name: String) async throws {
         let page = FixtureTests.tests.removingLastComponent().removingLastComponent().appending(
             "Sources/Journal/Format.md"
         )
         let text = String(decoding: try bytes(page), as: UTF8.self)
         let start = try #require(text.firstRange(of: "```sh\n")).upperBound
         let script = text[start...].prefix(upTo: try #require(text[start...].firstRange(of: "```\n")).lowerBound)
-        let result = try Program.run("/bin/sh", "-c", "cd \"$1\"\n" + script, "sh", folder(name).path.string)
+        let result = try await FinishedProgram.run(
+            ["/bin/sh", "-c", "exec 2>&1\n" + script],
+            in: folder(name).path.string
+        )
         if name == "damaged" {
-            #expect(result.code == 1 && result.output.hasPrefix("damaged: "))
+            #expect(result.exitCode == 1 && result.text.hasPrefix("damaged: "))
         } else {
             let head = try JournalHead(try bytes(folder(name).head))
-            #expect(result.code == 0 && result.output == "verified to \(head.hash)\n")
+            #expect(result.exitCode == 0 && result.text == "verified to \(head.hash)\n")
         }
     }
 

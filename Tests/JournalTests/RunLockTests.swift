@@ -1,3 +1,4 @@
+import TestSupport
 import LocalFiles
 import ClusterModel
 import FoundationEssentials
@@ -28,8 +29,11 @@ struct RunLockTests {
     func take() throws(JournalError) -> RunLock { try RunLock.take(path, hint: hint, what: "cluster prod") }
 
     /// Another process that holds the lock as `flock(1)` does, until it is killed.
-    func otherHolder() throws -> Program.Running {
-        try Program.start("exec 9<>\"$1\"; flock -x 9; echo held; exec sleep 60", path.string)
+    func otherHolder() async throws -> BackgroundProgram {
+        let script = #"exec 9<>"$1"; flock -w 60 -x 9 && echo held && exec sleep 600"#
+        let holder = try await BackgroundProgram(["/bin/sh", "-c", script, "sh", path.string])
+        try await holder.nextLine()
+        return holder
     }
 
     @Test("whoever comes second is told who holds the cluster")
@@ -59,17 +63,17 @@ struct RunLockTests {
     }
 
     @Test("a holder that is killed leaves nothing behind that could be in the way, 20 times")
-    func killedHolder() throws {
+    func killedHolder() async throws {
         for _ in 0..<20 {
-            let holder = try otherHolder()
+            let holder = try await otherHolder()
             #expect(throws: JournalError.locked(what: "cluster prod", holder: nil)) { try take() }
-            holder.kill()
+            try await holder.kill()
             try take().release()
         }
     }
 
     @Test("the words of a holder that is gone are not told as if it were there")
-    func staleHint() throws {
+    func staleHint() async throws {
         let gone = LockHint(
             run: hint.run,
             process: ProcessIdentity(pid: hint.process.pid, startTicks: 1, boot: hint.process.boot),
@@ -78,19 +82,19 @@ struct RunLockTests {
             since: hint.since
         )
         try publish(gone.bytes, as: "cluster-prod.lock", in: temporary.path, mode: .privateFile)
-        let holder = try otherHolder()
+        let holder = try await otherHolder()
         #expect(throws: JournalError.locked(what: "cluster prod", holder: nil)) { try take() }
-        holder.kill()
+        try await holder.kill()
         #expect(hint.process.isAlive && !gone.process.isAlive)
     }
 
     @Test("a child that outlives us does not keep the lock")
-    func childDoesNotInherit() throws {
+    func childDoesNotInherit() async throws {
         let lock = try take()
-        let child = try Program.start("echo started; exec sleep 60")
+        let child = try await BackgroundProgram(["sleep", "600"])
         lock.release()
         try take().release()
-        child.kill()
+        try await child.kill()
     }
 
     @Test("waiting ends with the lock, or with its deadline")

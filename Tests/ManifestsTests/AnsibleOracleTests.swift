@@ -1,3 +1,4 @@
+import TestSupport
 import ClusterModel
 import Foundation
 import Testing
@@ -74,14 +75,14 @@ struct AnsibleOracleTests {
 
     /// With ROLLBOOK_ANSIBLE=…/bin/ansible-inventory; ROLLBOOK_RECORD=1 also writes the first 40 to the fixture.
     @Test("random inventories have the values that Ansible gives them", .enabled(if: program != nil))
-    func live() throws {
+    func live() async throws {
         let program = try #require(Self.program)
         let seed = ProcessInfo.processInfo.environment["ROLLBOOK_SEED"].flatMap { UInt64($0) } ?? 1
         var maker = AnsibleInventoryMaker(seed: seed)
         var records: [AnsibleRecord] = []
         for _ in 0..<300 {
             let (main, files) = maker.next()
-            let record = AnsibleRecord(main: main, files: files, answer: try Self.ask(program, main, files))
+            let record = AnsibleRecord(main: main, files: files, answer: try await Self.ask(program, main, files))
             Self.compare(record)
             records.append(record)
         }
@@ -93,7 +94,8 @@ struct AnsibleOracleTests {
         try Data(lines.joined().utf8).write(to: Self.fixture)
     }
 
-    private static func ask(_ program: String, _ main: String, _ files: [String: String]) throws -> AnsibleAnswer? {
+    private static func ask(_ program: String, _ main: String, _ files: [String: String]) async throws -> AnsibleAnswer?
+    {
         let folder = FileManager.default.temporaryDirectory.appending(path: "rollbook-ansible-\(UUID().uuidString)")
         defer { try? FileManager.default.removeItem(at: folder) }
         for (path, text) in files {
@@ -104,22 +106,17 @@ struct AnsibleOracleTests {
             )
             try Data(text.utf8).write(to: file)
         }
-        let process = Foundation.Process()
-        process.executableURL = URL(filePath: program)
-        process.arguments = ["-i", folder.appending(path: main).path, "--list"]
-        process.currentDirectoryURL = FileManager.default.temporaryDirectory
-        process.environment = ProcessInfo.processInfo.environment.merging([
+        let environment = ProcessInfo.processInfo.environment.merging([
             "ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED": "True", "ANSIBLE_LOCALHOST_WARNING": "False",
             "LC_ALL": "C.UTF-8",
         ]) { $1 }
-        let output = Pipe()
-        process.standardOutput = output
-        process.standardError = FileHandle.nullDevice
-        try process.run()
-        let bytes = output.fileHandleForReading.readDataToEndOfFile()
-        process.waitUntilExit()
-        guard process.terminationStatus == 0 else { return nil }
-        return try AnsibleAnswer(list: JSONDecoder().decode([String: AnsibleValue].self, from: bytes))
+        let ansible = try await FinishedProgram.run(
+            [program, "-i", folder.appending(path: main).path, "--list"],
+            environment: environment,
+            in: FileManager.default.temporaryDirectory.path
+        )
+        guard ansible.exitCode == 0 else { return nil }
+        return try AnsibleAnswer(list: JSONDecoder().decode([String: AnsibleValue].self, from: Data(ansible.output)))
     }
 }
 

@@ -13,12 +13,12 @@ struct ShellQuotingTests {
     private static let batch = 2_000
 
     @Test("quoted texts come back byte for byte", arguments: Shell.allCases)
-    func property(_ shell: Shell) throws {
+    func property(_ shell: Shell) async throws {
         var random = SplitMix64(seed: 15)
         var compared = 0
         while compared < Self.count {
             let texts = (0..<min(Self.batch, Self.count - compared)).map { _ in text(&random) }
-            let output = try Self.echo(texts, through: shell)
+            let output = try await Self.echo(texts, through: shell)
             let wanted = Self.bytes(of: texts)
             if output != wanted {
                 let parts = output.split(separator: 0, omittingEmptySubsequences: false)
@@ -32,12 +32,12 @@ struct ShellQuotingTests {
     }
 
     @Test("every single character below 128, and every pair of those that shells obey", arguments: Shell.allCases)
-    func exhaustive(_ shell: Shell) throws {
+    func exhaustive(_ shell: Shell) async throws {
         let obeyed = Array("'\"\\$`!#&*()[]{}<>|;?~=%^@-+ \t\n\r\u{1}\u{7F}a0")
         let singles = (1...127).compactMap { Unicode.Scalar(UInt8($0)) }.map { String(Character($0)) }
         let pairs = obeyed.flatMap { first in obeyed.map { String([first, $0]) } }
         let texts = [""] + singles + pairs
-        #expect(try Self.echo(texts, through: shell) == Self.bytes(of: texts))
+        #expect(try await Self.echo(texts, through: shell) == Self.bytes(of: texts))
     }
 
     private static func bytes(of texts: [String]) -> [UInt8] {
@@ -47,9 +47,9 @@ struct ShellQuotingTests {
     }
 
     @Test("a quote with a combining mark after it is a quote", arguments: Shell.allCases)
-    func combiningMarks(_ shell: Shell) throws {
+    func combiningMarks(_ shell: Shell) async throws {
         let texts = ["'\u{301}; touch /nonexistent; '\u{301}", "a'\u{FE0F}b", "''\u{200D}'"]
-        #expect(try Self.echo(texts, through: shell) == Self.bytes(of: texts))
+        #expect(try await Self.echo(texts, through: shell) == Self.bytes(of: texts))
     }
 
     /// Texts of 0 to 40 characters, from one of five kinds of alphabet.
@@ -82,25 +82,20 @@ struct ShellQuotingTests {
     }
 
     /// What the shell prints for `texts` when they stand quoted in its script, each ended by NUL.
-    private static func echo(_ texts: [String], through shell: Shell) throws -> [UInt8] {
+    private static func echo(_ texts: [String], through shell: Shell) async throws -> [UInt8] {
         let folder = FileManager.default.temporaryDirectory.appending(path: "rollbook-quoting-\(UUID())")
         try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
         defer { try? FileManager.default.removeItem(at: folder) }
         let script = folder.appending(path: "script")
-        let output = folder.appending(path: "output")
         // printf is built in, so that no limit of exec counts.
         let lines = texts.map { "printf '%s\\0' \(quotedForShell($0))\n" }.joined()
         try Data(lines.utf8).write(to: script)
-        try Data().write(to: output)
-        let process = Foundation.Process()
-        process.executableURL = URL(filePath: "/usr/bin/env")
-        process.arguments = (shell == .busybox ? ["busybox", "sh"] : [shell.rawValue]) + [script.path]
-        process.environment = ["PATH": "/usr/bin:/bin", "LC_ALL": "C.UTF-8"]
-        process.standardInput = FileHandle.nullDevice
-        process.standardOutput = try FileHandle(forWritingTo: output)
-        try process.run()
-        process.waitUntilExit()
-        #expect(process.terminationStatus == 0)
-        return [UInt8](try Data(contentsOf: output))
+        let command = (shell == .busybox ? ["busybox", "sh"] : [shell.rawValue]) + [script.path]
+        let printed = try await FinishedProgram.run(
+            command,
+            environment: ["PATH": "/usr/bin:/bin", "LC_ALL": "C.UTF-8"]
+        )
+        #expect(printed.exitCode == 0, "\(printed.errors)")
+        return printed.output
     }
 }

@@ -1,3 +1,4 @@
+import TestSupport
 import Foundation
 import Testing
 
@@ -44,21 +45,14 @@ struct ManualTests {
     }
 
     @Test("groff renders every page without a warning", .enabled(if: hasGroff))
-    func renders() throws {
+    func renders() async throws {
         for page in ManualPage.all(of: try .program(), runbooks: try RunbookSource.shipped()) {
-            let process = Process()
-            let (input, output, errors) = (Pipe(), Pipe(), Pipe())
-            process.executableURL = URL(filePath: "/usr/bin/groff")
-            process.arguments = ["-man", "-ww", "-Tascii", "-P-cbou"]
-            (process.standardInput, process.standardOutput, process.standardError) = (input, output, errors)
-            try process.run()
-            try input.fileHandleForWriting.write(contentsOf: Data(page.text.utf8))
-            try input.fileHandleForWriting.close()
-            let text = String(decoding: output.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
-            let said = String(decoding: errors.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
-            process.waitUntilExit()
-            #expect(said.isEmpty, "\(page.name): \(said)")
-            #expect(text.contains("SYNOPSIS"), "\(page.name)")
+            let groff = try await FinishedProgram.run(
+                ["/usr/bin/groff", "-man", "-ww", "-Tascii", "-P-cbou"],
+                input: page.text
+            )
+            #expect(groff.errors.isEmpty, "\(page.name): \(groff.errors)")
+            #expect(groff.text.contains("SYNOPSIS"), "\(page.name)")
         }
     }
 }

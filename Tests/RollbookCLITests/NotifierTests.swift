@@ -69,7 +69,7 @@ final class NotifierTests {
 
     @Test("a webhook gets the notice, signed; a receiver that checks finds the signature right")
     func signed() async throws {
-        let server = try WebhookServer()
+        let server = try await WebhookServer()
         var policy = NotifyPolicy()
         policy.webhooks = [try webhook(server.url("/ok"), secret: try file("key", "the key\n"))]
         let notifier = try notifier(policy)
@@ -94,7 +94,7 @@ final class NotifierTests {
 
     @Test("the preset for Slack posts a text, with its special characters escaped and nothing that controls a terminal")
     func slack() async throws {
-        let server = try WebhookServer()
+        let server = try await WebhookServer()
         var policy = NotifyPolicy()
         policy.webhooks = [.init(address: .file(try file("url", server.url("/ok") + "\n")), preset: .slack)]
         try await notifier(policy).ended(failure, took: .seconds(250))
@@ -113,7 +113,7 @@ final class NotifierTests {
         .timeLimit(.minutes(2))
     )
     func silent() async throws {
-        let server = try WebhookServer()
+        let server = try await WebhookServer()
         var policy = NotifyPolicy()
         policy.webhooks = [
             try webhook(server.url("/never/T0K3N")), try webhook(server.url("/ok")), try webhook(server.url("/error")),
@@ -153,7 +153,7 @@ final class NotifierTests {
 
     @Test("what cannot be delivered is told by its place, with the reason")
     func reasons() async throws {
-        let server = try WebhookServer()
+        let server = try await WebhookServer()
         var policy = NotifyPolicy()
         policy.webhooks = [
             try webhook(server.url("/moved")), try webhook("http://127.0.0.1:1/x"),
@@ -216,7 +216,7 @@ final class NotifierTests {
 
     @Test("pings follow a run: start, success, fail, and a log entry when another run was active")
     func pings() async throws {
-        let server = try WebhookServer()
+        let server = try await WebhookServer()
         var policy = NotifyPolicy()
         policy.pings = [
             .init(address: .url(try #require(WebAddress(server.url("/check")))), runbooks: ["nightly-backup"])
@@ -237,7 +237,7 @@ final class NotifierTests {
 
     @Test("a lock that cannot be written is a failure, a held one a skip, and a first backup that fails counts 0 sets")
     func beforeTheLock() async throws {
-        let server = try WebhookServer()
+        let server = try await WebhookServer()
         var policy = NotifyPolicy()
         policy.backupPing = WebAddress(server.url("/backup"))
         policy.metricsFile = folder.appending(path: "runs.prom").path
@@ -266,7 +266,7 @@ final class NotifierTests {
 
     @Test("a no at the question is nobody's news: no ping, no webhook, no figure; the same refusal of the program is")
     func declined() async throws {
-        let server = try WebhookServer()
+        let server = try await WebhookServer()
         let metrics = folder.appending(path: "backup.prom").path
         var policy = NotifyPolicy()
         policy.webhooks = [try webhook(server.url("/hook"))]
@@ -287,7 +287,7 @@ final class NotifierTests {
 
     @Test("only who wants to know is told: by occasion, by runbook, pings never of an abandoned run")
     func filters() async throws {
-        let server = try WebhookServer()
+        let server = try await WebhookServer()
         var policy = NotifyPolicy()
         policy.webhooks = [
             try webhook(server.url("/success"), on: [.success]), try webhook(server.url("/failure"), on: [.failure]),
@@ -309,7 +309,7 @@ final class NotifierTests {
 
     @Test("backup.ping and backup.metricsFile are told of backups, and of no other run")
     func backupKeys() async throws {
-        let server = try WebhookServer()
+        let server = try await WebhookServer()
         let (runs, backups) = (folder.appending(path: "runs.prom").path, folder.appending(path: "backups.prom").path)
         var policy = NotifyPolicy()
         policy.backupPing = WebAddress(server.url("/backup"))

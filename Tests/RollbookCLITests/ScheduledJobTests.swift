@@ -145,16 +145,12 @@ final class ScheduledJobTests {
     }
 
     @Test("cron's shell gets every word as it is")
-    func cron() throws {
+    func cron() async throws {
         let words = [folder, "a|b", "(c)", ">d", "é", ""]
         let line = try #require(try units(["printf", "[%s]"] + words).crontab().split(separator: "\n").last)
         try #require(line.hasPrefix("5 2 * * * root ") && !line.replacing("\\%", with: "").contains("%"))
-        let (shell, output) = (Process(), Pipe())
-        shell.executableURL = URL(filePath: "/bin/sh")
-        shell.arguments = ["-c", String(line.trimmingPrefix("5 2 * * * root ").replacing("\\%", with: "%"))]
-        shell.standardOutput = output
-        try shell.run()
-        let said = String(decoding: try output.fileHandleForReading.readToEnd() ?? Data(), as: UTF8.self)
+        let command = String(line.trimmingPrefix("5 2 * * * root ").replacing("\\%", with: "%"))
+        let said = try await FinishedProgram.run(["/bin/sh", "-c", command]).text
         #expect(said == words.map { "[\($0)]" }.joined())
     }
 

@@ -1,5 +1,5 @@
 import Foundation
-import Synchronization
+import TestSupport
 
 /// A web server of Python's on loopback that keeps what it was sent.
 ///
@@ -15,7 +15,7 @@ final class WebhookServer: Sendable {
     }
 
     private static let program = """
-        import hashlib, hmac, http.server, json, os, sys, threading
+        import hashlib, hmac, http.server, json, os, threading
         told = threading.Lock()
         class Handler(http.server.BaseHTTPRequestHandler):
             def answer(self):
@@ -33,48 +33,24 @@ final class WebhookServer: Sendable {
             def log_message(self, *words): pass
         server = http.server.ThreadingHTTPServer(('127.0.0.1', 0), Handler)
         server.daemon_threads = True
-        threading.Thread(target=lambda: (sys.stdin.read(), os._exit(0)), daemon=True).start()
         threading.Timer(300, lambda: os._exit(1)).start()
         print(json.dumps(server.server_port), flush=True)
         server.serve_forever()
         """
 
     let port: Int
-    /// The server ends when this is closed, by whatever way the test ends.
-    private let input: Mutex<FileHandle>
-    private let requests: AsyncStream<String>
+    private let server: BackgroundProgram
 
-    init() throws {
-        let process = Process()
-        let (input, output) = (Pipe(), Pipe())
-        process.executableURL = URL(filePath: "/usr/bin/env")
-        process.arguments = ["python3", "-c", Self.program]
-        process.standardInput = input
-        process.standardOutput = output
-        process.standardError = FileHandle.nullDevice
-        try process.run()
-        guard let port = Self.line(of: output.fileHandleForReading).flatMap({ Int($0) }) else {
-            throw CocoaError(.fileReadUnknown)
-        }
-        self.input = Mutex(input.fileHandleForWriting)
-        self.port = port
-        let (requests, teller) = AsyncStream.makeStream(of: String.self)
-        self.requests = requests
-        // A thread of its own: reading blocks, and tests must not wait for each other's servers.
-        Thread.detachNewThread {
-            while let line = Self.line(of: output.fileHandleForReading) { teller.yield(line) }
-            teller.finish()
-        }
+    init() async throws {
+        server = try await BackgroundProgram(["python3", "-c", Self.program])
+        port = try JSONDecoder().decode(Int.self, from: Data(try await server.nextLine().utf8))
     }
-
-    deinit { input.withLock { try? $0.close() } }
 
     func url(_ path: String) -> String { "http://127.0.0.1:\(port)\(path)" }
 
     /// The next request; an error when none came until the server ended, which it does after five minutes.
     func next() async throws -> Request {
-        for await line in requests { return try JSONDecoder().decode(Request.self, from: Data(line.utf8)) }
-        throw CocoaError(.fileReadUnknown)
+        try JSONDecoder().decode(Request.self, from: Data(try await server.nextLine().utf8))
     }
 
     /// The paths of the next requests, in the order in which they came.
@@ -82,15 +58,5 @@ final class WebhookServer: Sendable {
         var paths: [String] = []
         for _ in 0..<count { paths.append(try await next().path) }
         return paths
-    }
-
-    /// Nil at the end of the file.
-    private static func line(of file: FileHandle) -> String? {
-        var bytes = Data()
-        while let byte = try? file.read(upToCount: 1)?.first {
-            if byte == UInt8(ascii: "\n") { return String(decoding: bytes, as: UTF8.self) }
-            bytes.append(byte)
-        }
-        return nil
     }
 }

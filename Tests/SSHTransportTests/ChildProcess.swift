@@ -63,7 +63,9 @@ final class ChildProcess: Sendable {
     @discardableResult
     static func run(_ command: [String]) throws -> String {
         let output = try pipe()
-        let child = try spawn(command, input: unsafe open("/dev/null", O_RDONLY | O_CLOEXEC), output: output.write)
+        let input = unsafe open("/dev/null", O_RDONLY | O_CLOEXEC)
+        defer { close(input) }
+        let child = try spawn(command, input: input, output: output.write)
         close(output.write)
         let reader = FileHandle(fileDescriptor: output.read, closeOnDealloc: true)
         let text = String(decoding: reader.readDataToEndOfFile(), as: UTF8.self)

@@ -25,12 +25,8 @@ enum OpenSSH {
         let name = "script-\(UUID().uuidString)"
         let file = try folder.write(script, to: name)
         let output = "\(file).out"
-        let process = Process()
-        process.executableURL = URL(fileURLWithPath: "/bin/sh")
-        process.arguments = ["-c", "exec /bin/sh '\(file)' >'\(output)' 2>'\(file).err' </dev/null"]
-        process.currentDirectoryURL = URL(fileURLWithPath: folder.path)
-        try process.run()
-        process.waitUntilExit()
+        let command = #"cd "$1" || exit; /bin/sh "$2" >"$3" 2>"$2.err" || :"#
+        try ChildProcess.run(["/bin/sh", "-c", command, "sh", folder.path, file, output])
         return String(decoding: try Data(contentsOf: URL(fileURLWithPath: output)), as: UTF8.self)
     }
 }

@@ -9,7 +9,7 @@ package final class BackgroundProgram: Sendable {
         let command: [String]
     }
 
-    /// The shell becomes the program. Its child kills their process group when standard input ends.
+    /// The shell becomes the program, and its child kills their process group when standard input ends.
     private static let script = #"exec 3<&0; { read end <&3; kill -KILL 0; } >/dev/null & exec "$@" </dev/null 3<&-"#
 
     private let command: [String]
@@ -20,7 +20,7 @@ package final class BackgroundProgram: Sendable {
     /// Returns when the program has been started.
     package init(_ command: [String]) async throws {
         let (lines, printed) = AsyncStream.makeStream(of: String.self)
-        let (untilStarted, starting) = AsyncStream.makeStream(of: Never.self)
+        let (untilStarted, starting) = AsyncStream.makeStream(of: Void.self)
         let (untilStopped, stopping) = AsyncStream.makeStream(of: Never.self)
         self.command = command
         self.lines = lines
@@ -38,9 +38,9 @@ package final class BackgroundProgram: Sendable {
                 platformOptions: options,
                 input: .inputWriter,
                 output: .sequence,
-                error: .discarded
+                error: .fileDescriptor(.standardError, closeAfterSpawningProcess: false)
             ) { execution in
-                starting.finish()
+                starting.yield()
                 try await withThrowingTaskGroup { group in
                     group.addTask {
                         for await _ in untilStopped {}
@@ -51,12 +51,13 @@ package final class BackgroundProgram: Sendable {
                 }
             }
         }
-        for await _ in untilStarted {}
+        for await _ in untilStarted { return }
+        try await running.value
     }
 
     deinit { stopping.finish() }
 
-    /// The next line of standard output. Throws if the program ends first.
+    /// The next line of standard output; throws if the program ends first.
     @discardableResult
     package func nextLine() async throws -> String {
         for await line in lines { return line }

@@ -10,7 +10,9 @@ package struct FinishedProgram: Sendable {
 
     package var text: String { String(decoding: output, as: UTF8.self) }
 
-    /// Runs `command`, and kills it after `timeout`. Without `environment` it gets that of the tests.
+    /// Runs `command`, and kills it after `timeout`.
+    ///
+    /// Without `environment` it gets that of the tests.
     package static func run(
         _ command: [String],
         input: String = "",
@@ -19,11 +21,15 @@ package struct FinishedProgram: Sendable {
         timeout: Duration = .seconds(600)
     ) async throws -> FinishedProgram {
         let variables = environment?.map { (Environment.Key(stringLiteral: $0.key), $0.value) }
+        // SIGKILL would end only `timeout`, which passes SIGTERM on to the program.
+        var options = PlatformOptions()
+        options.teardownSequence = [.gracefulShutDown(allowedDurationToNextStep: .seconds(5))]
         let result = try await Subprocess.run(
             .path("/usr/bin/timeout"),
             arguments: Arguments(["-s", "KILL", "\(timeout.components.seconds)"] + command),
             environment: variables.map { .custom(Dictionary(uniqueKeysWithValues: $0)) } ?? .inherit,
             workingDirectory: folder.map { FilePath($0) },
+            platformOptions: options,
             input: .string(input),
             output: .bytes(limit: 16 << 20),
             error: .string(limit: 16 << 20)

@@ -3,6 +3,7 @@ import LocalFiles
 import ClusterModel
 import FoundationEssentials
 import SystemPackage
+import Glibc
 import Testing
 
 @testable import Journal
@@ -91,6 +92,13 @@ struct RunLockTests {
     @Test("a child that outlives us does not keep the lock")
     func childDoesNotInherit() async throws {
         let lock = try take()
+        // Subprocess closes other descriptors by itself, but a ProxyCommand is started without it.
+        let files = FileManager.default
+        let open = try files.contentsOfDirectory(atPath: "/proc/self/fd").first {
+            (try? files.destinationOfSymbolicLink(atPath: "/proc/self/fd/\($0)")) == path.string
+        }
+        let descriptor = try #require(open.flatMap { Int32($0) })
+        #expect(fcntl(descriptor, F_GETFD) == FD_CLOEXEC)
         let child = try await BackgroundProgram(["sleep", "600"])
         lock.release()
         try take().release()

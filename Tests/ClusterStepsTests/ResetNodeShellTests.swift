@@ -54,6 +54,29 @@ struct ResetNodeShellTests {
         #expect(try await !host.run(RemoteCommand(Script.nodeTraces, places)).text.contains("/kubernetes/"))
     }
 
+    @Test("nothing is stopped, moved or deleted when etcd's data folder cannot be read from its manifest")
+    func unreadManifest() async throws {
+        let host = try HostTree(try #require(HostName("master3")))
+        defer { host.remove() }
+        try host.write("/kubernetes/manifests/etcd.yaml", "- --data-dir=@/real\n")
+        for folder in ["real", "data"] { try host.write("/\(folder)/member/snap/db", "data") }
+        for program in ["systemctl", "ctr", "crictl", "containerd", "findmnt"] {
+            try host.program(program, ": >@/called")
+        }
+        try host.program("awk", "exit 2")
+        let kubelet = try await host.run(RemoteCommand("readlink -m /var/lib/kubelet")).text
+        try #require(kubelet.contains("/rollbook-host-"), "the script would empty this machine's own folder")
+        let places = ["/kubernetes/pki", "/kubernetes", "/data"].map { host.root + $0 }
+        let reset = RemoteCommand(Script.resetNode, places + ["RUN", "attempt"])
+        func exists(_ path: String) -> Bool { FileManager.default.fileExists(atPath: host.root + path) }
+        #expect(try await host.run(reset).exitCode == 1)
+        #expect(!exists("/called") && exists("/kubernetes/manifests/etcd.yaml"))
+
+        try host.program("awk", #"exec /usr/bin/awk "$@""#)
+        #expect(try await host.run(reset).exitCode == 0)
+        #expect(exists("/real.removed-RUN/member") && exists("/data/member"))
+    }
+
     @Test("a host with a member of an external etcd is refused")
     func external() throws {
         let name = try #require(HostName("worker1"))

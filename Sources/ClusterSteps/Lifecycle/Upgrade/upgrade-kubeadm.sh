@@ -11,7 +11,7 @@
 
 version=$2; role=$3; data=$4; servers=$5; run=$6; shift 6
 if [ -n "$data" ]; then
-    find_etcd_data "$kubernetes" "$data"
+    find_etcd_data "$kubernetes" "$data" || fail "etcd's data folder cannot be read from $manifests/etcd.yaml"
     data=$etcd_folder
 fi
 say() { [ ! -d "$ROLLBOOK_OPERATION" ] || printf '%s\n' "$1" >"$ROLLBOOK_OPERATION/said"; }

@@ -74,18 +74,20 @@ delete_network() {
     return 0
 } >/dev/null 2>&1
 
-systemctl disable -q --now kubelet || exit 1
-within 120 stop_pods || fail 'its containers do not stop, or the container runtime does not answer'
-unmount_volumes
-find_etcd_data "$2" "$3"
-data=$etcd_folder
 # The manifests are deleted after the member is stopped. Once they are gone, any etcd.service belongs to another application.
 is_unit=no
 if [ "${6-}" = unit ] && [ -e "$2/manifests/kube-apiserver.yaml" ]; then is_unit=yes; fi
-if [ "$is_unit" = yes ]; then systemctl disable -q --now etcd || exit 1; fi
+data=
 if [ "$is_unit" = yes ] || [ -e "$2/manifests/etcd.yaml" ]; then
-    [ ! -e "$data/member" ] || move_etcd_data "$data" "$data.removed-$4"
+    find_etcd_data "$2" "$3" || fail "etcd's data folder cannot be read from $2/manifests/etcd.yaml or etcd.service; nothing was deleted"
+    data=$etcd_folder
 fi
+
+systemctl disable -q --now kubelet || exit 1
+within 120 stop_pods || fail 'its containers do not stop, or the container runtime does not answer'
+unmount_volumes
+if [ "$is_unit" = yes ]; then systemctl disable -q --now etcd || exit 1; fi
+if [ -n "$data" ] && [ -e "$data/member" ]; then move_etcd_data "$data" "$data.removed-$4"; fi
 delete_files "$1" "$2"
 [ "$5" = all ] || exit 0
 [ ! -e "$2/enc/encryption.yaml" ] || echo "the keys for Secrets stay in $2/enc: delete them before the host is given away"

@@ -95,10 +95,14 @@ struct StuckKubeletShellTests {
         #expect(text("/killed") == nil)
     }
 
-    @Test("etcd is started by a new kubelet when the old one waits for its predecessor")
-    func started() async throws {
+    @Test("etcd is started by a new kubelet when the old one waits for its predecessor", arguments: [true, false])
+    func started(isAPIServerReadable: Bool) async throws {
         defer { host.tree.remove() }
         try await run(Script.parkEtcd)
+        if !isAPIServerReadable {
+            try host.tree.write("/etc/kubernetes/manifests/kube-apiserver.yaml", "- --secure-port=6443\n")
+            try host.tree.program("awk", #"case $* in *kube-apiserver.yaml) exit 2 ;; esac; exec /usr/bin/awk "$@""#)
+        }
         try host.tree.program("sleep", "[ ! -e @/kubelet-restarts ] || systemctl kubelet")
         try await run(Script.startEtcd)
         #expect(text("/kubelet-restarts") == "restart\n")

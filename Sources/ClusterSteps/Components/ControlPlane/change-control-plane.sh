@@ -26,7 +26,8 @@ serves() {
 # port, or an etcd that was starting.
 has_crashed() {
     logs "$1" | grep -q '/[2-9][.]log$' && return 0
-    [ -z "$(processes "$1")" ] && logs "$1" | grep -q '/1[.]log$'
+    running=$(processes "$1") || return 1
+    [ -z "$running" ] && logs "$1" | grep -q '/1[.]log$'
 }
 serves_or_has_crashed() {
     serves "$1" && is_serving=yes && return 0

@@ -6,7 +6,8 @@
 
 has_started() {
     ! running || return 0
-    end_blocking_api_server
+    # This only saves time, so its failure must not end the script.
+    (end_blocking_api_server)
     return 1
 }
 case $form in

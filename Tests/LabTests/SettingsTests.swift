@@ -71,6 +71,49 @@ extension LabSuite {
             try await lab.kubectl("--request-timeout 0 -n demo rollout status deployment/web --timeout=3m")
         }
 
+        /// Runs the settings while awk fails in the leader's test, edits the changed manifests, and does what the message says.
+        private func retryUntested(_ flag: String, _ value: Int, _ controller: Controller) async throws -> Answer {
+            try controller.write(
+                "format: 1\ncontrollerManager: { flags: { \(flag): \(value) } }\n",
+                to: "settings.yaml"
+            )
+            let awk = "/usr/local/sbin/awk"
+            let failing = #"case $ROLLBOOK_OPERATION in *.lead) exit 2 ;; esac; exec /usr/bin/awk "$@""#
+            for master in UpgradeDrill.masters {
+                try await lab.shell(master, "printf '%s\\n' '#!/bin/sh' '\(failing)' >\(awk); chmod +x \(awk)")
+            }
+            let failed = try await controller.run(inputs, code: 5, saying: "untested")
+            let advice = try #require(failed.errors.firstMatch(of: /rollbook resume (\S+) --retry (\S+)/))
+            let manifest = "/etc/kubernetes/manifests/kube-controller-manager.yaml"
+            for master in UpgradeDrill.masters {
+                try await lab.shell(
+                    master,
+                    "rm \(awk); ! grep -q \(flag) \(manifest) || echo '# by hand' >>\(manifest)"
+                )
+            }
+            return try await controller.resume(String(advice.1), "--retry", String(advice.2))
+        }
+
+        @Test(
+            "a retry tests a change whose test could not run: it rolls a bad one back, and keeps a good one as it is now"
+        )
+        func untested() async throws {
+            try await lab.heal()
+            let controller = try Controller()
+            try await Clients.undisturbed(by: "changes that could not be tested") {
+                let bad = try await retryUntested("node-cidr-mask-size", 8, controller)
+                #expect(bad.code == 5 && bad.errors.contains("crashes as leader"), "\(bad)")
+                try await controller.abandonLast()
+                try #require(try await !manifests().joined().contains("node-cidr-mask-size"))
+
+                let good = try await retryUntested("concurrent-gc-syncs", 21, controller)
+                #expect(good.code == 0, "\(good)")
+            }
+            let after = try await manifests()
+            #expect(after.allSatisfy { $0.contains("concurrent-gc-syncs=21") })
+            #expect(after.count { $0.contains("# by hand") } == 1)
+        }
+
         @Test("flags, a volume and a file reach every master and kubeadm")
         func applied() async throws {
             try await lab.heal()

@@ -60,4 +60,10 @@ extension StepContext {
     func stage(_ texts: [String: String], mode: String = "600") async throws {
         try await output(of: RemoteCommand(Script.stageFiles, [changeName]), input: FileTexts.packed(texts, mode: mode))
     }
+
+    /// Replaces staged files, which no operation may be using; the saved old files stay.
+    func restage(_ texts: [String: String]) async throws {
+        let command = RemoteCommand(Script.stageFiles, [changeName, "replace"])
+        try await output(of: command, input: FileTexts.packed(texts, mode: "600"))
+    }
 }

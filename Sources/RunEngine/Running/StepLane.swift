@@ -142,6 +142,7 @@ struct StepAttempt {
                 next: retryCommand
             )
         }
+        let isUntested = typed.traits.testsOnRetry && state?.intent != nil
         if let stale = await staleness() {
             let isRepetition = (mayRepeat || executor.retry.contains(planned.id)) && state?.intent != nil
             guard isRepetition || stale.isDoneAlready else {
@@ -150,6 +151,7 @@ struct StepAttempt {
             }
             // An earlier attempt of this step may have changed the fact, so the current decision counts.
             switch stale.decision {
+            case .noop where isUntested: break
             case .noop(let reason), .warning(let reason, _):
                 try record(.skipped, reason, attempt: attempt)
                 return nil
@@ -159,6 +161,7 @@ struct StepAttempt {
         }
         if case .unknown = planned.decision {
             switch await decideAtItsTurn().decision {
+            case .noop where isUntested: break
             case .noop(let reason), .warning(let reason, _):
                 try record(.skipped, reason, attempt: attempt)
                 return nil

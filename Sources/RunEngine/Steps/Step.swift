@@ -123,6 +123,8 @@ package struct StepTraits: Sendable, Hashable {
     package var pairing: StepPairing?
     /// Whether a resumed run repeats the step, unless a later step of its stage has changed the host; for steps that only read.
     package var expires: Bool
+    /// Whether a retry performs the step even if the change is in place, because only the step itself can test that change.
+    package var testsOnRetry: Bool
 
     package init(
         _ stepClass: StepClass,
@@ -132,7 +134,8 @@ package struct StepTraits: Sendable, Hashable {
         isOutage: Bool = false,
         purpose: StepPurpose? = nil,
         pairing: StepPairing? = nil,
-        expires: Bool = false
+        expires: Bool = false,
+        testsOnRetry: Bool = false
     ) {
         self.stepClass = stepClass
         self.reversal = reversal
@@ -142,6 +145,7 @@ package struct StepTraits: Sendable, Hashable {
         self.purpose = purpose
         self.pairing = pairing
         self.expires = expires
+        self.testsOnRetry = testsOnRetry
     }
 }
 

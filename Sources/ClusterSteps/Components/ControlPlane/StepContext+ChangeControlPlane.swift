@@ -19,7 +19,7 @@ extension StepContext {
             limit: .seconds(3)
         )
         let outcome = try await guardedOutcome(change, deadline: (timeout + .minutes(2)) * 5) { $0.isEmpty ? nil : $0 }
-        guard outcome.ending() == .done else { throw try await failure(afterRollback: outcome.reason) }
+        guard outcome.ending() == .done else { throw try await failure(of: outcome) }
         try await proveAPIServer(of: master, within: .minutes(2))
     }
 
@@ -58,16 +58,25 @@ extension StepContext {
         case .done: return nil
         case .untested:
             return "\(target.name): its kube-controller-manager did not become leader, so its settings are untested"
-        default: throw try await failure(afterRollback: outcome.reason)
+        default: throw try await failure(of: outcome)
         }
     }
 
-    private func failure(afterRollback reason: String) async throws -> OperatorMessage {
+    private func failure(of outcome: OperationOutcome) async throws -> OperatorMessage {
+        guard outcome.ending() == .rolledBack else {
+            // The engine advises a retry. A new run would find the new files, and so have nothing to do and nothing to test.
+            return OperatorMessage(
+                .stepFailed,
+                outcome.reason,
+                state:
+                    "The master may have its new files, untested; the old ones are then in \(SavedFiles(changeName).old("/"))"
+            )
+        }
         let serves = (try? await proveAPIServer(of: target.requiredHost, within: .minutes(2))) != nil
         if serves { _ = try await BalancerRelease.release(.api, heldBy: run.text, on: [], self) }
         return OperatorMessage(
             .stepFailed,
-            reason,
+            outcome.reason,
             state: serves
                 ? "It serves again; later masters were not changed"
                 : "It does not serve, and stays out of the load balancers",

@@ -38,7 +38,7 @@ struct ApplySettings: RepeatableStep {
     static let reversal = Reversal.irreversible(
         reason: "masters restart one at a time only; run control-plane-settings with the old values"
     )
-    var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true) }
+    var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true, testsOnRetry: true) }
 
     @Parameter("the settings file on the admin machine") var file: String
     @Parameter("how long a component may take to serve, once the old one has stopped") var timeout = Duration.minutes(1)
@@ -184,9 +184,25 @@ struct ApplySettings: RepeatableStep {
             == nil
     }
 
+    /// Stages the manifests of an earlier attempt anew, because its copies would overwrite what was edited since.
+    private func prepareRetry(with files: [String: String], _ context: StepContext) async throws {
+        for component in parts.map(\.component) where try await context.hasChanged(component) {
+            // `decide` has not checked this if the settings are in place.
+            if component == .apiServer || component == .etcd {
+                try await requireOthersServe(context.facts, besides: context.target)
+            }
+            let manifest = component.manifest(in: context.cluster.paths)
+            try await context.restage(files.filter { $0.key == manifest })
+        }
+    }
+
     func perform(_ context: StepContext) async throws -> StepNote {
         let live = try await context.facts.read(files(context.cluster.paths), on: context.target.name)
-        try await context.changeControlPlane(wanted(live, context.cluster.paths), within: timeout)
+        let wanted = try wanted(live, context.cluster.paths)
+        if context.attempt > 1, !context.isAttaching {
+            try await prepareRetry(with: live.merging(wanted) { $1 }, context)
+        }
+        try await context.changeControlPlane(wanted, within: timeout)
         guard try await context.hasChanged(.controllerManager), try await !leadsElsewhere(context) else {
             return StepNote()
         }

@@ -27,6 +27,8 @@ package struct BackupSummary: Sendable, Hashable {
     package var cannotRestore: RestoreObstacle?
     /// The first backup of the same run, such as the one before an upgrade; nil if this backup is the first.
     package var firstOfRun: BackupID?
+    /// Whether an upgrade made this backup before its first change, so that a rollback needs it.
+    package var isBeforeUpgrade = false
 
     package init(
         id: BackupID,
@@ -79,6 +81,7 @@ package struct BackupSummary: Sendable, Hashable {
             databases: manifest.snapshots.map { DatabaseSize($0) }
         )
         if manifest.run.text != manifest.id.text { firstOfRun = BackupID(manifest.run.text) }
+        isBeforeUpgrade = manifest.beforeUpgrade == true
     }
 
     /// Whether retention and `backups status` count the backup: complete, verified to level 2 or higher, not known to be unreadable.

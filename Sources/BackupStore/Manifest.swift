@@ -27,6 +27,8 @@ package struct Manifest: Sendable, Hashable, Codable {
     package var identity: ClusterIdentity
     /// The names of the archives of the cluster's own binaries that were kept for this backup; nil for none.
     package var programs: [String]?
+    /// True if an upgrade made this backup before its first change, otherwise nil.
+    package var beforeUpgrade: Bool?
 
     package init(
         id: BackupID,

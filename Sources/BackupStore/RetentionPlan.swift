@@ -48,7 +48,7 @@ package struct RetentionPlan: Sendable {
     package var occasion: Occasion
     /// Names in the folder that have no readable manifest.
     package var unreadable: [String] = []
-    /// Backups that an unfinished run refers to.
+    /// Backups that an unfinished run or its rollback needs.
     package var inUse: Set<BackupID> = []
     /// The number of deletions an operator agreed to, for more than half of the good backups at once.
     package var confirmedCount: Int?
@@ -64,7 +64,7 @@ package struct RetentionPlan: Sendable {
     package func decide(_ backups: [BackupSummary]) -> RetentionDecision {
         let sorted = backups.sorted { $0.id > $1.id }
         let good = sorted.filter(\.isGood)
-        let rules = RetentionRules(good: good, policy: policy, now: now)
+        let rules = RetentionRules(sorted, policy: policy, inUse: inUse, now: now)
         var decision = RetentionDecision(delete: [], keep: [], refusal: nil)
         if let refusal = refusal(sorted, good) {
             decision.refusal = refusal
@@ -77,8 +77,6 @@ package struct RetentionPlan: Sendable {
         var goodVictims = 0
         for backup in sorted {
             var names = rules.names(of: backup.id)
-            if backup.pinned { names.append("pinned") }
-            if inUse.contains(backup.id) { names.append("in use by an unfinished run") }
             if backup.isGood, names.isEmpty, !makesRoom { names.append("the run made no new good backup") }
             if !backup.isGood, max(newerGood, newerWeak) < policy.minGood {
                 names.append("not good, and no \(policy.minGood) newer ones")
@@ -140,11 +138,13 @@ package struct RetentionPlan: Sendable {
     }
 }
 
-/// Which rules keep which good backups.
+/// Which rules keep which backups.
 private struct RetentionRules {
     private var kept: [BackupID: [String]] = [:]
 
-    init(good: [BackupSummary], policy: RetentionPolicy, now: UTCMoment) {
+    /// `backups` is newest first.
+    init(_ backups: [BackupSummary], policy: RetentionPolicy, inUse: Set<BackupID>, now: UTCMoment) {
+        let good = backups.filter(\.isGood)
         if let newest = good.first { kept[newest.id, default: []].append("newest") }
         for backup in good.prefix(max(0, policy.minGood)) { kept[backup.id, default: []].append("minGood") }
         for (index, backup) in good.prefix(max(0, policy.last)).enumerated() {
@@ -153,11 +153,25 @@ private struct RetentionRules {
         add("daily", policy.daily, good) { $0.id.moment.day }
         add("weekly", policy.weekly, good) { $0.id.moment.week }
         add("monthly", policy.monthly, good) { $0.id.moment.month }
-        // A rollback needs the backup from before the upgrade. The daily rule would keep only the later backup of that day.
-        for second in good where second.age(at: now) < .seconds(86400) * policy.daily {
-            guard let first = second.firstOfRun, good.contains(where: { $0.id == first }) else { continue }
-            kept[first, default: []].append("before an upgrade")
-            kept[second.id, default: []].append("after an upgrade")
+        addUpgrades(among: backups, for: .seconds(86400) * max(1, policy.daily), now: now)
+        for backup in backups {
+            if backup.pinned { kept[backup.id, default: []].append("pinned") }
+            if inUse.contains(backup.id) { kept[backup.id, default: []].append("in use by an unfinished run") }
+        }
+    }
+
+    /// A rollback needs the backup from before the upgrade. The daily rule would keep only the last backup of that day.
+    private mutating func addUpgrades(among backups: [BackupSummary], for period: Duration, now: UTCMoment) {
+        // A second run may have finished the upgrade, and a rollback then goes back to the backup of the first.
+        var closing: BackupSummary?
+        for backup in backups {
+            if backup.firstOfRun != nil {
+                closing = backup
+                if backup.age(at: now) < period { kept[backup.id, default: []].append("after an upgrade") }
+            } else if backup.isBeforeUpgrade || backup.id == closing?.firstOfRun {
+                let age = (closing ?? backup).age(at: now)
+                if age < period { kept[backup.id, default: []].append("before an upgrade") }
+            }
         }
     }
 

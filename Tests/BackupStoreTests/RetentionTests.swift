@@ -62,6 +62,29 @@ struct RetentionTests {
         #expect(removed(onDay: 6) == [] && removed(onDay: 8).contains(10))
     }
 
+    @Test("an upgrade's first backup stays from the moment it is made, also if it is degraded, and in the copies")
+    func halfDoneUpgrade() {
+        var first = set(10, result: .degraded)
+        first.isBeforeUpgrade = true
+        let all = [set(9), first] + (11...14).map { set($0) }
+        let keep = policy(last: 3, daily: 7)
+        #expect(hours(plan(15, keep).decide(all).delete.map(\.id)) == [9, 11])
+        let now = Self.id(15).moment
+        let copies = CopyPlan(here: [], there: all, policy: keep, interval: .seconds(86400), now: now, inUse: [Self.id(9)])
+        #expect(hours(copies.remove) == [11])
+    }
+
+    @Test("if a second run finishes the upgrade weeks later, the days of the first run's backup start again")
+    func continuedUpgrade() {
+        var (first, second, closing) = (set(10), set(500), set(501))
+        (first.isBeforeUpgrade, second.isBeforeUpgrade, closing.firstOfRun) = (true, true, second.id)
+        func removed(at hour: Int64) -> [Int64] {
+            let later = (1...3).map { set(hour - $0) }
+            return hours(plan(hour, policy(last: 3)).decide([first, second, closing] + later).delete.map(\.id))
+        }
+        #expect(removed(at: 510) == [] && removed(at: 530) == [10, 500, 501])
+    }
+
     private func hours(_ ids: [BackupID]) -> [Int64] { ids.map { ($0.moment.seconds - Self.origin) / 3600 } }
 
     @Test("each rule keeps the newest good set of each of the newest buckets")

@@ -10,13 +10,15 @@ import Testing
 
 @Suite("The controller's backups")
 struct LocalBackupsTests {
+    private static let plans = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
+        .appending(path: "ClusterStepsTests/Fixtures/plans")
+
     @Test("the backup of a restore that can be resumed or abandoned is in use")
     func inUse() throws {
         let root = FileManager.default.temporaryDirectory.appending(path: "rollbook-use-\(UUID().uuidString)")
         defer { try? FileManager.default.removeItem(at: root) }
         let state = try StateDirectory.prepare(at: FilePath(root.path))
-        let fixture = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-            .appending(path: "ClusterStepsTests/Fixtures/plans/etcd-restore-lab.json")
+        let fixture = Self.plans.appending(path: "etcd-restore-lab.json")
         let plan = String(decoding: try Data(contentsOf: fixture), as: UTF8.self)
         let cluster = Cluster.sample()
         let endings: [RunEnd.Result?] = [.done, .held, .abandoned, nil, .partial, .held]
@@ -32,5 +34,26 @@ struct LocalBackupsTests {
         }
         let local = LocalBackups(state: root.path, cluster: cluster, time: TestTime())
         #expect(try local.inUse().map(\.text).sorted() == [1, 3].map { "20261120T021500Z-0000000\($0)" })
+    }
+
+    @Test(
+        "the first backup of an upgrade is in use until that run, or a later one after it was abandoned, has finished",
+        arguments: [
+            ([RunEnd.Result.held], [0]), ([.done], []), ([.abandoned], [0]), ([.abandoned, .held], [0, 1]),
+            ([.abandoned, .done], []), ([.done, .abandoned], [1]),
+        ]
+    )
+    func upgrades(endings: [RunEnd.Result], kept: [Int]) throws {
+        let root = FileManager.default.temporaryDirectory.appending(path: "rollbook-use-\(UUID().uuidString)")
+        defer { try? FileManager.default.removeItem(at: root) }
+        let state = try StateDirectory.prepare(at: FilePath(root.path))
+        let plan = Array(try Data(contentsOf: Self.plans.appending(path: "rolling-upgrade-lab.json")))
+        let cluster = Cluster.sample()
+        let runs = try endings.enumerated().map { number, result in
+            let code: ExitCode = result == .held ? .stepFailed : .done
+            return try state.record(Int64(1000 * number), "rolling-upgrade", cluster.id, result, code, plan: plan)
+        }
+        let local = LocalBackups(state: root.path, cluster: cluster, time: TestTime())
+        #expect(try local.inUse().map(\.text).sorted() == kept.map { runs[$0].text })
     }
 }

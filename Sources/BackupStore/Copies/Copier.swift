@@ -52,6 +52,7 @@ package struct Copier: Sendable {
     package func update(
         policy: RetentionPolicy?,
         interval: Duration,
+        inUse: Set<BackupID> = [],
         withholding reason: String? = nil,
         progress: (String) -> Void
     ) async throws(BackupError) -> Outcome {
@@ -59,7 +60,7 @@ package struct Copier: Sendable {
         let here = try store.catalogue().sets
         let pinned = Set(here.filter(\.pinned).map(\.id))
         let there = folders.compactMap { $0.summary(isPinned: pinned.contains($0.id)) }
-        let plan = CopyPlan(here: here, there: there, policy: policy, interval: interval, now: time.now)
+        let plan = CopyPlan(here: here, there: there, policy: policy, interval: interval, now: time.now, inUse: inUse)
         var outcome = Outcome()
         var copies = Set(there.map(\.id))
         for (index, id) in plan.send.enumerated() {

@@ -16,7 +16,8 @@ package struct CopyPlan: Sendable, Hashable {
         there: [BackupSummary],
         policy: RetentionPolicy?,
         interval: Duration,
-        now: UTCMoment
+        now: UTCMoment,
+        inUse: Set<BackupID> = []
     ) {
         let known = Set(there.map(\.id))
         let new = here.filter { $0.encrypted && !known.contains($0.id) }
@@ -26,7 +27,14 @@ package struct CopyPlan: Sendable, Hashable {
             withheld = nil
             return
         }
-        let plan = RetentionPlan(policy: policy, interval: interval, now: now, occasion: .asked)
+        var plan = RetentionPlan(policy: policy, interval: interval, now: now, occasion: .asked)
+        plan.inUse = inUse
+        // The records that releases up to 0.2.0 wrote do not say which copies belong to an upgrade.
+        let there = there.map { copy in
+            var copy = copy
+            copy.firstOfRun = copy.firstOfRun ?? here.first { $0.id == copy.id }?.firstOfRun
+            return copy
+        }
         let wanted = plan.decide(there + new).keep.filter { !$0.rules.isEmpty }.map(\.id)
         send = wanted.filter { !known.contains($0) }
         let sent = Set(send)

@@ -26,6 +26,9 @@ package struct CopyRecord: Sendable, Hashable, Codable {
     ///
     /// The reason stays on the admin machine, because it names objects.
     var unreadable: Bool?
+    /// As in the manifest, which is encrypted at the place. A new admin machine needs these two for retention.
+    var beforeUpgrade: Bool?
+    var firstOfRun: BackupID?
 
     package var summary: BackupSummary { summary(isPinned: false) }
 
@@ -40,6 +43,8 @@ package struct CopyRecord: Sendable, Hashable, Codable {
             files: files.count
         )
         summary.unreadable = unreadable == true ? "it had failed level 4 when it was copied" : nil
+        summary.isBeforeUpgrade = beforeUpgrade == true
+        summary.firstOfRun = firstOfRun
         return summary
     }
 

@@ -91,7 +91,9 @@ struct CopyTransfer: Sendable {
             result: manifest.result.kind,
             level: summary.level,
             files: files,
-            unreadable: summary.unreadable == nil ? nil : true
+            unreadable: summary.unreadable == nil ? nil : true,
+            beforeUpgrade: manifest.beforeUpgrade,
+            firstOfRun: summary.firstOfRun
         )
     }
 

@@ -43,20 +43,24 @@ struct LocalBackups: BackupOutlook {
         )
     }
 
-    /// The backups that the plans of unfinished runs name: a stopped restore needs its backup to resume or to roll back.
     func inUse() throws -> Set<BackupID> {
         guard let folder = try StateDirectory.existing(at: FilePath(state)) else { return [] }
-        var found: Set<BackupID> = []
-        for id in try folder.runs() {
-            guard let place = try folder.existingRun(id), JournalReader.begin(of: place)?.cluster == cluster.id,
-                let run = try? JournalReader.verify(place), run.state.status == .open || run.state.status == .held,
-                let plan = run.plan.flatMap({ try? Plan.read($0, from: place.plan.string) })
-            else { continue }
-            for case .string(let text) in plan.steps.flatMap(\.parameters.values) {
-                if let backup = BackupID(text) { found.insert(backup) }
+        var needed = BackupsInUse()
+        for id in try folder.runs().sorted(by: { $0.text < $1.text }) {
+            guard let place = try folder.existingRun(id), JournalReader.begin(of: place)?.cluster == cluster.id else {
+                continue
             }
+            // A damaged journal does not show that its run has ended.
+            let run = try? JournalReader.verify(place)
+            let outcome: BackupsInUse.Outcome =
+                switch run?.state.status {
+                case .done, .partial: .finished
+                case .abandoned: .abandoned
+                default: .unfinished
+                }
+            needed.add(id, outcome) { run?.plan.flatMap { try? Plan.read($0, from: place.plan.string) } }
         }
-        return found
+        return needed.all
     }
 
     /// The id that an alias stands for; nil if there is no such backup.

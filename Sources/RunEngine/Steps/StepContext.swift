@@ -46,6 +46,11 @@ package struct StepContext: Sendable {
         return stages.indices.contains(history.stage) ? stages[history.stage].batches.flatMap(\.self) : []
     }
 
+    /// Whether the plan has a step of this kind with something to do, in a later stage than this one.
+    package func isFollowed(by kind: String) -> Bool {
+        history.plan.steps.contains { $0.kind == kind && $0.stage > stage && !$0.decision.isNothingToDo }
+    }
+
     /// What is known of the steps of these kinds, up to the stage of this one, in plan order.
     ///
     /// - Throws: when a recorded output cannot be read back.

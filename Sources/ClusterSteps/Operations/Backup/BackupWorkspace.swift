@@ -66,7 +66,7 @@ package protocol BackupOutlook: Sendable {
     func obstacle(databaseBytes: [Int64]) async -> OperatorMessage?
     /// What retention would do now.
     func retention() throws -> RetentionDecision
-    /// The backups that are needed by runs which can still be resumed or abandoned.
+    /// The backups that unfinished runs and their rollbacks need.
     func inUse() throws -> Set<BackupID>
     /// Where backups are published.
     var location: String { get }

@@ -66,6 +66,7 @@ struct CopyBackup: Step {
                 let outcome = try await copier.update(
                     policy: copy.retention,
                     interval: policy.interval,
+                    inUse: try context.service((any BackupOutlook).self).inUse(),
                     withholding: try context.reasonToKeepOlderBackups,
                     progress: context.progress
                 )

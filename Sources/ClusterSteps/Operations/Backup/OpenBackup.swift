@@ -74,7 +74,7 @@ struct OpenBackup: Step {
     ///
     /// The run's own id refers to the state before its changes, and the hosts keep their old files under that id.
     private func laterID(_ context: StepContext) throws -> BackupID? {
-        guard try !context.results(of: Self.kind, "upgrade.remember").isEmpty else { return nil }
+        guard try !context.results(of: Self.kind, BackupsInUse.upgradeKind).isEmpty else { return nil }
         return try BackupID(context.run).successor(at: context.time.now)
     }
 

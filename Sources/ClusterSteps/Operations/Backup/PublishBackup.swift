@@ -43,6 +43,7 @@ package struct PublishBackup: Step {
         if let own = try await controllerArchive(in: staged, context) { manifest.archives.append(own) }
         let programs = try programs(for: manifest, context)
         manifest.programs = programs.isEmpty ? nil : programs
+        if context.isFollowed(by: BackupsInUse.upgradeKind) { manifest.beforeUpgrade = true }
         return Output(try staged.publish(manifest))
     }
 

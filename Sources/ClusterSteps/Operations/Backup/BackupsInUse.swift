@@ -1,0 +1,42 @@
+package import BackupStore
+package import ClusterModel
+package import RunEngine
+
+/// The backups that retention must keep for the runs of a cluster, whatever its policy says.
+package struct BackupsInUse {
+    package enum Outcome { case unfinished, abandoned, finished }
+
+    /// The step that makes the backup before it the one that `upgrade-rollback` goes back to.
+    static let upgradeKind = "upgrade.remember"
+
+    private var ofUnfinishedRuns: Set<BackupID> = []
+    /// `abandon` does not roll back a control plane, so such an upgrade may still be half done.
+    private var ofAbandonedUpgrades: Set<BackupID> = []
+
+    package init() {}
+
+    package var all: Set<BackupID> { ofUnfinishedRuns.union(ofAbandonedUpgrades) }
+
+    /// Takes the runs oldest first; `readPlan` gives nil for a plan that cannot be read.
+    package mutating func add(_ run: RunID, _ outcome: Outcome, readPlan: () -> Plan?) {
+        if outcome == .finished, ofAbandonedUpgrades.isEmpty { return }
+        let own = [run.text].compactMap { BackupID($0) }
+        guard let plan = readPlan() else {
+            if outcome == .unfinished { ofUnfinishedRuns.formUnion(own) }
+            return
+        }
+        let isUpgrade = plan.steps.contains { $0.kind == Self.upgradeKind && !$0.decision.isNothingToDo }
+        let named = plan.steps.flatMap(\.parameters.values).compactMap(\.stringValue).compactMap { BackupID($0) }
+        switch outcome {
+        case .unfinished:
+            ofUnfinishedRuns.formUnion(named)
+            // A run that only makes a backup has nothing to roll back, and nobody resumes that of last month.
+            let makesBackup = plan.steps.contains { $0.kind == PublishBackup.kind }
+            if makesBackup, isUpgrade || plan.report != .backup { ofUnfinishedRuns.formUnion(own) }
+        case .abandoned:
+            if isUpgrade { ofAbandonedUpgrades.formUnion(own + named) }
+        case .finished:
+            if isUpgrade { ofAbandonedUpgrades = [] }
+        }
+    }
+}

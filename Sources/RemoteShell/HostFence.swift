@@ -125,6 +125,10 @@ package struct HostFence: Sendable, Hashable {
             fi
             echo "busy $id"; exit 0
         done
+        earlier=${owner#* }; earlier=${earlier%% *}
+        if [ -n "$earlier" ] && [ "$earlier" != "$2" ]; then
+            mkdir -p "$base/unfinished" && touch "$base/unfinished/$earlier" && sync "$base/unfinished" || exit 1
+        fi
         printf '%s\\n' "$1" >"$base/epoch.tmp" && printf '%s %s %s %s\\n' "$1" "$2" "$3" "$4" >"$base/owner.tmp" \\
             && sync "$base/epoch.tmp" "$base/owner.tmp" && mv "$base/epoch.tmp" "$base/epoch" \\
             && mv "$base/owner.tmp" "$base/owner" && sync "$base" || exit 1
@@ -136,6 +140,7 @@ package struct HostFence: Sendable, Hashable {
         base=/var/lib/rollbook-host
         if [ -e "$base/owner" ] && exec 9>>"$base/epoch.lock" && flock -w 20 9 && read -r epoch run rest <"$base/owner" \\
             && [ "$run" = "$2" ]; then rm -f "$base/owner"; sync "$base"; fi
+        [ ! -e "$base/unfinished/$2" ] || rm -f "$base/unfinished/$2"
 
         """
 }

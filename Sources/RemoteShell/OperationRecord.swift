@@ -115,6 +115,7 @@ package struct OperationRecord: Sendable, Hashable {
         if [ "$epoch" != - ] && [ "${held:-0}" -gt "$epoch" ]; then echo "fenced $held"; exit 0; fi
         if [ ! -d "$d" ]; then
             ls -t "$base/ops" | tail -n +201 | while read -r old; do
+                { cat "$base/owner"; ls "$base/unfinished"; } 2>/dev/null | grep -qF -- "Z-${old%%.*}" && continue
                 find "$base/ops/$old" -maxdepth 0 -mtime +30 -exec rm -rf {} +
             done
             new=$d.new.$$; rm -rf "$new"; mkdir "$new" || exit 1

@@ -1,6 +1,7 @@
 import ClusterModel
 import Foundation
 import RemoteShell
+import RunEngine
 import TestSupport
 import Testing
 
@@ -58,6 +59,40 @@ struct SavedFilesShellTests {
         try await run([Script.stagedFiles, #"save_old "$1""#], ["own.2", tree.root + "/app/file"])
         let left = try FileManager.default.contentsOfDirectory(atPath: tree.root + changes).sorted()
         #expect(left == ["kubelet", "own.1", "own.2", "own.repository"])
+    }
+
+    @Test("the copies of a held run stay, also after another run has owned the host, and expire once it has ended")
+    func held() async throws {
+        defer { tree.remove() }
+        let controller = HostFence.Controller(id: "aaaa", name: "ops")
+        let held = HostFence(epoch: 1, run: "20260101T000000Z-00000001", controller: controller)
+        let later = HostFence(epoch: 2, run: "20260601T000000Z-00000002", controller: controller)
+        let folder = "\(Self.store)/changes/\(held.run).1"
+        try tree.write(folder + "/old/file", "old\n")
+        let long = Date(timeIntervalSinceNow: -100 * 86400)
+        try FileManager.default.setAttributes([.modificationDate: long], ofItemAtPath: tree.root + folder)
+        let commands = [held.claim(takingOver: false), later.claim(takingOver: false), later.release, held.release]
+        var isKept: [Bool] = []
+        for (number, command) in commands.enumerated() {
+            _ = try await tree.run(command)
+            try await run([Script.stagedFiles, #"save_old "$1""#], ["own.\(number)", tree.root + "/app/file"])
+            isKept.append(text(folder + "/old/file") != nil)
+        }
+        #expect(isKept == [true, true, true, false])
+    }
+
+    @Test("a rollback whose saved copy is gone says so, and ends with 13")
+    func lostCopy() async throws {
+        defer { tree.remove() }
+        let trial = try ShellTrial()
+        defer { trial.remove() }
+        try trial.tree.write("/app/file", "old\n")
+        let put = ShellTrial.call("file.put", ["path": .string(trial.root + "/app/file"), "content": .string("new\n")])
+        let plan = try await trial.plan(put, ShellTrial.failing)
+        let journal = try await trial.run(plan).journal
+        try FileManager.default.removeItem(atPath: trial.root + Self.store + "/changes")
+        let ending = try await trial.abandon(plan, journal)
+        #expect(ending.exitCode == .partial && ending.problems.first?.event.contains("was not rolled back") == true)
     }
 
     @Test("staged files of format 1 are rolled back, with the mode that the file has")

@@ -102,6 +102,14 @@ struct FileReplacement {
     static func undo(_ path: String, _ sha256: String, _ context: StepContext) async throws {
         let command = RemoteCommand(Script.fileReplacementUndo, [context.changeName, path, sha256])
         let result = try await context.connection.run(command)
+        if result.exitCode == ScriptOutcome.unchanged.rawValue {
+            throw OperatorMessage(
+                .partial,
+                "\(path) was not rolled back: \(SavedFiles(context.changeName).folder) has no saved copy",
+                state: "The file stays as it is",
+                next: "edit it by hand; rollbook show \(context.run) has the planned change"
+            )
+        }
         guard result.succeeded else { throw OperatorMessage(.stepFailed, result.errorOutput.lastLine) }
     }
 }

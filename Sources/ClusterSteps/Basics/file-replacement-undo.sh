@@ -1,7 +1,8 @@
 # $1 the change, $2 path, $3 digest of what the step put there.
 . Basics/replaced-file.sh
+. Basics/script-outcome.sh
 rm -f -- "${path%/*}/.rollbook.$change".*
-is_saved "$path" || exit 0
+is_saved "$path" || end_as unchanged
 old=$staged/old$path
 if [ -e "$old" ]; then
     [ -f "$path" ] && [ ! -L "$path" ] || fail "$path is gone; what it was before this run is at $old"

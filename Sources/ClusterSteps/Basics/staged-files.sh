@@ -11,6 +11,7 @@
 # `paths` prints the staged files. `put_new` and `put_old` are `put_staged` and `put_back` for all of them.
 # shellcheck disable=SC2094 # the copy is read, and the original is written
 . Basics/file-writing.sh
+. Basics/unfinished-runs.sh
 changes=/var/lib/rollbook-host/changes
 staged=$changes/$1
 shift
@@ -36,11 +37,11 @@ record_old() (
     if [ -e "$2" ]; then copy_whole "$2" "$staged/old$1"; else rm -f -- "$staged/old$1"; fi || exit 1
     printf '%s\n' "${3:-saved}" | replace "$staged/written$1"
 )
-# Removes the changes of other runs after 90 days. The kubelet's change belongs to no run, so it never expires, and removes nothing.
+# Removes the changes of finished runs after 90 days. The kubelet's change belongs to no run, so it never expires, and removes nothing.
 expire() (
     name=${staged##*/}
     case $name in *.*) ;; *) exit 0 ;; esac
-    find "$1" -mindepth 1 -maxdepth 1 -mtime +90 ! -name "${name%%.*}*" ! -name kubelet -exec rm -rf -- {} + 2>/dev/null
+    find "$1" -mindepth 1 -maxdepth 1 -mtime +90 ! -name "${name%%.*}*" ! -name kubelet 2>/dev/null | remove_if_finished
 )
 save_old() (
     ! is_saved "$1" || exit 0

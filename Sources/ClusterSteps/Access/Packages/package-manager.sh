@@ -13,6 +13,7 @@
 . Basics/file-writing.sh
 . Basics/script-outcome.sh
 
+. Basics/unfinished-runs.sh
 store="/var/lib/rollbook-host/packages"; DEBIAN_FRONTEND=noninteractive; ZYPP_LOCK_TIMEOUT=300
 # After any installation, Ubuntu's needrestart restarts each service that has an old library, also on a host that is serving.
 NEEDRESTART_SUSPEND=1
@@ -79,7 +80,7 @@ require_not_rolled_back() {
 }
 note() {
     (umask 077; mkdir -p "$store/before") || exit 1
-    find "$store/before" -type f -mtime +30 -exec rm -f {} +
+    find "$store/before" -type f -mtime +30 | remove_if_finished
     run=$1; shift
     for item in "$@"; do
         n=${item%%=*}; n=${n#\?}; f=$store/before/$run-$n

@@ -6,11 +6,19 @@
 . Access/Packages/binary-store.sh
 
 run=$1; shift
+# NAME FOLDER: whether the rollback of an unfinished run would install the version in that folder.
+is_needed_for_rollback() (
+    for noted in "$store"/before/*-"$1"; do
+        if is_of_unfinished_run "$noted" && grep -qxF -- "${2##*/}" "$noted"; then exit 0; fi
+    done
+    exit 1
+)
 # NAME VERSION FILE
 keep_replaced() {
     (umask 077; mkdir -p -- "$replaced/$2") && copy_file "$3" "$replaced/$2/$1" && touch -- "$replaced/$2/$1" || return 1
     # shellcheck disable=SC2012 # the names are versions
     ls -t "$replaced"/*/"$1" | tail -n +4 | while IFS= read -r oldest; do
+        if is_needed_for_rollback "$1" "${oldest%/*}"; then continue; fi
         rm -f -- "$oldest"
         rmdir --ignore-fail-on-non-empty -- "${oldest%/*}"
     done

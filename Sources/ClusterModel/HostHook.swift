@@ -8,7 +8,7 @@ package struct HostHook: Sendable, Hashable, Codable {
     }
 
     package struct Command: Sendable, Hashable, Codable {
-        /// The text for `/bin/sh`, exactly as the inventory has it.
+        /// The script, exactly as the inventory has it.
         package let run: String
         package let on: Place
         private let timeoutMs: Int64

@@ -46,6 +46,7 @@ package struct CommandFrame: Sendable {
     private var script: String {
         """
         LC_ALL=C; PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin; export LC_ALL PATH; umask 077
+        \(ScriptEnvironment.lines(for: command.privilege))
         printf "\\nRB1 %s BEGIN\\n" \(nonce)
         set --\(command.arguments.map { " " + quotedForShell($0) }.joined())
         \(command.script)

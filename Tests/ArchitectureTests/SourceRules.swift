@@ -47,6 +47,13 @@ struct SourceRules {
         #expect(found.exitCode == 1, "use FinishedProgram or BackgroundProgram:\n\(found.text)\(found.errors)")
     }
 
+    @Test("curl never reads the .curlrc of root")
+    func curlConfiguration() async throws {
+        let search = ["grep", "-rnP", "--include=*.sh", #"^[^#]*(?<!")\bcurl +(?!-q )[-"$]"#, "Sources"]
+        let found = try await FinishedProgram.run(search, in: SourceTree.root.path)
+        #expect(found.exitCode == 1, "make -q the first argument:\n\(found.text)\(found.errors)")
+    }
+
     @Test("nothing is forced, and nothing is left for later")
     func forced() {
         let words = ["try!", "as!", "fatalError(", "TODO", "FIXME", "XXX"]

@@ -81,8 +81,8 @@ struct FileReplacement {
             Script.fileReplacement,
             [
                 context.changeName, path, content.sha256, found.kind == .absent ? "absent" : found.sha256,
-                mode ?? "", owner ?? "", group ?? "", check ?? "", isSecret ? "0600" : "0644",
-            ]
+                mode ?? "", owner ?? "", group ?? "", isSecret ? "0600" : "0644",
+            ] + (check.map { OperatorScript($0).commandLine() } ?? [])
         )
         let result = try await context.connection.run(
             command,

@@ -68,8 +68,7 @@ extension HookStep {
             "ROLLBOOK_DUTIES=\(duties.joined(separator: ","))",
             "ROLLBOOK_RUNBOOK=\(context.plan.runbook)",
             "ROLLBOOK_RUN=\(context.run)",
-            "/bin/sh", "-e", "-c", "--", command.run, name,
-        ]
+        ] + OperatorScript(command.run).commandLine(name: name, stopsAtError: true)
     }
 
     /// The name with which `--ignore` skips the command that has this key in the inventory.

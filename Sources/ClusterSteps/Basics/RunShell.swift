@@ -11,7 +11,7 @@ struct RunShell: Step {
     static let summary = "A script of your own"
     static let stepClass = StepClass.guarded
 
-    @Parameter("what /bin/sh runs on the host", as: .script) var script: String
+    @Parameter("what runs on the host, in /bin/sh unless it needs another program", as: .script) var script: String
     @Parameter("the script's $1, $2, …") var arguments: [String] = []
     @Parameter("false if the script only reads; otherwise a probe is needed") var changes = true
     @Parameter("read-only script: exit 0 when there is nothing to do (any more), 1 when there is", as: .script)
@@ -136,13 +136,13 @@ struct RunShell: Step {
     }
 
     private func command(_ text: String) -> RemoteCommand {
-        RemoteCommand(ShellProbe.runner, [text, "rollbook"] + arguments, as: self.as)
+        OperatorScript(text).command(arguments, as: self.as)
     }
 
     /// The operation record is started as root, so the script must switch to the login user.
     private func operation(_ text: String, _ context: StepContext) -> RemoteCommand {
         guard self.as == .login, !isLocal, let user = context.target.host?.ssh.user else { return command(text) }
-        return RemoteCommand(Script.runShellLoginRunner, [user, text, "rollbook"] + arguments)
+        return RemoteCommand(Script.runShellLoginRunner, [user] + OperatorScript(text).commandLine(arguments))
     }
 }
 
@@ -171,15 +171,13 @@ struct ShellProbe: Fact {
     }
 
     static let name = "shell.probe"
-    /// Runs an operator's script with its arguments; the script is passed as a value, never pasted into another script.
-    static let runner: StaticString = "exec /bin/sh -c \"$@\""
 
     let script: String
     let arguments: [String]
     let privilege: RemoteCommand.Privilege
 
     var command: RemoteCommand {
-        RemoteCommand(Self.runner, [script, "rollbook"] + arguments, as: privilege)
+        OperatorScript(script).command(arguments, as: privilege)
     }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {

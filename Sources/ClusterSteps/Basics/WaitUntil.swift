@@ -40,7 +40,8 @@ struct WaitUntil: Step {
     }
 
     func perform(_ context: StepContext) async throws -> Output {
-        let command = RemoteCommand(Self.runner, [run, "rollbook"] + arguments, as: self.as)
+        let line = ["timeout", "60"] + OperatorScript(run).commandLine(arguments)
+        let command = RemoteCommand(Script.runOperatorScript, line, as: self.as)
         var questions = 0
         return try await context.wait(within: timeout, every: pause, failure: "still waiting for \(purpose)") {
             questions += 1
@@ -64,8 +65,6 @@ struct WaitUntil: Step {
             return .notYet(problem, next: "rollbook resume \(context.run) waits again")
         }
     }
-
-    private static let runner: StaticString = "exec timeout 60 /bin/sh -c \"$@\""
 
     private static func trimmed(_ text: String) -> String {
         let isBlank: (Character) -> Bool = { $0.isWhitespace }

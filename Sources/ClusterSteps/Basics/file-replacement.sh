@@ -1,10 +1,12 @@
-# $1 the change, $2 path, $3 digest of what is wanted, $4 digest of what is there or `absent`, $5 mode, $6 owner, $7 group, $8 check,
-# $9 mode of a new file; the content on standard input.
+# $1 the change, $2 path, $3 digest of what is wanted, $4 digest of what is there or `absent`, $5 mode, $6 owner, $7 group,
+# $8 mode of a new file, then the command line of the check, if any; the content on standard input.
 #
 # The temporary name begins with a dot, so tools that read whole folders (kubelet, cron, sudo, sysctl) skip the file. The content is not
 # staged, because it may be a secret, of which no second copy should stay.
+. Basics/login-environment.sh
 . Basics/replaced-file.sh
-wanted=$2; expected=$3; mode=$4; owner=$5; group=$6; check=$7; mode_if_new=$8
+wanted=$2; expected=$3; mode=$4; owner=$5; group=$6; mode_if_new=$7
+shift 7
 now() { if [ -L "$1" ]; then echo link; elif [ -f "$1" ]; then digest_of "$1"; elif [ -e "$1" ]; then echo other
     else echo absent; fi; }
 dir=${path%/*}; dir=${dir:-/}
@@ -20,8 +22,8 @@ else cp --attributes-only --preserve=all -- "$path" "$tmp" || exit 1; fi
 [ -z "$mode" ] || chmod -- "$mode" "$tmp" || exit 1
 cat >"$tmp" || exit 1
 [ "$(digest_of "$tmp")" = "$wanted" ] || fail 'it did not arrive as it was sent'
-if [ -n "$check" ]; then
-    said=$(timeout 60 /bin/sh -c "$check" rollbook "$tmp" </dev/null 2>&1) \
+if [ $# != 0 ]; then
+    said=$(restore_login_environment; timeout 60 "$@" "$tmp" </dev/null 2>&1) \
         || fail "the check of the new file ended with $?: $(printf '%s\n' "$said" | tail -n 1)"
     [ "$(digest_of "$tmp")" = "$wanted" ] || fail 'the check changed the new file'
 fi

@@ -49,7 +49,7 @@ enum InventorySchema {
     ]
 
     static let hookCommand = [
-        SchemaField("run", .text, required: true, "What /bin/sh -e runs. Plans contain it, so write no secrets here."),
+        SchemaField("run", .text, required: true, "A shell script. Plans contain it, so write no secrets here."),
         SchemaField(
             "on",
             words(HostHook.Place.self),

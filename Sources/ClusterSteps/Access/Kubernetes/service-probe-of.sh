@@ -4,7 +4,6 @@
 # Few nodes have dig, so bash opens the sockets, unless the quick probe has got all answers. Without bash, no problem is reported.
 # shellcheck disable=SC2016 # expanded by bash
 . Access/Kubernetes/service-probe-quick.sh
-unset BASH_ENV
 # `network_of` may name a process from whose network they are opened. The function replaces its subshell.
 in_bash() { exec timeout "${timeout_factor:-1}" ${network_of:+nsenter -t "$network_of" -n} bash --norc -c "$@" 2>/dev/null; }
 

@@ -21,7 +21,7 @@ rm -f -- "${file%/*}/.$name".*
 draft=$(mktemp "${file%/*}/.$name.XXXXXX") || exit 1
 trap 'rm -f -- "$draft"' EXIT
 if [ -n "$url" ]; then
-    said=$(curl -fsSL --connect-timeout 20 --max-time 1100 -o "$draft" -- "$url" 2>&1) || fail "$url: $(echo "$said" | head -n 1)"
+    said=$(curl -q -fsSL --connect-timeout 20 --max-time 1100 -o "$draft" -- "$url" 2>&1) || fail "$url: $(echo "$said" | head -n 1)"
 else
     cat >"$draft" || fail "$draft cannot be written"
 fi

@@ -11,7 +11,7 @@ fetch_key() {
     proxy=$(apt-config dump --format '%v%n' Acquire::https::Proxy 2>/dev/null | head -n 1)
     case $proxy in http*) https_proxy=${https_proxy:-$proxy}; export https_proxy ;; esac
     if command -v curl >/dev/null 2>&1; then
-        curl -fsSL --proto =https,file --proto-redir =https --max-time 60 --retry 2 -o "$2" "$1"
+        curl -q -fsSL --proto =https,file --proto-redir =https --max-time 60 --retry 2 -o "$2" "$1"
     else
         log=$(wget -S -T 60 -t 2 -O "$2" "$1" 2>&1) || { printf '%s\n' "$log"; return 1; }
         ! printf '%s\n' "$log" | grep -i '^ *location: *http:'

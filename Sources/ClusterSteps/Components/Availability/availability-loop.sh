@@ -6,7 +6,7 @@ behind=$3
 newline='
 '
 
-request() { curl -sS -w '\n%{http_code} %{time_total}' --max-time 10 -K "$folder/curl" "$@" 2>&1; }
+request() { curl -q -sS -w '\n%{http_code} %{time_total}' --max-time 10 -K "$folder/curl" "$@" 2>&1; }
 
 # A server-side apply also creates the ConfigMap.
 write() {

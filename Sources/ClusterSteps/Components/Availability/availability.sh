@@ -17,7 +17,7 @@ find_endpoint_name "$kubeconfig"
 server=https://${named:-${vip%:*}}:$port
 umask 077
 
-ask() { curl -sS --max-time 5 -K "$folder/curl" "$@"; }
+ask() { curl -q -sS --max-time 5 -K "$folder/curl" "$@"; }
 field() { sed -n "s/^ *$1: *//p" "$kubeconfig" | head -n1 | base64 -d; }
 
 write_credentials() {

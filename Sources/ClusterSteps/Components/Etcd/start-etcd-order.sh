@@ -10,7 +10,7 @@ if printf '%s
 ' "$args" "$envs" | grep -Eqi 'initial[-_]?corrupt'; then
     for peer in "$@"; do
         while [ "$(date +%s)" -lt "$end" ]; do
-            curl -sk --noproxy '*' --max-time 1 -o /dev/null "$peer/version"
+            curl -q -sk --noproxy '*' --max-time 1 -o /dev/null "$peer/version"
             case $? in 7 | 28) sleep 0.1 ;; *) break ;; esac
         done
     done

@@ -7,12 +7,12 @@ holds_vip() { [ -n "$vip" ] && ip -o addr show to "$vip" | grep -q .; }
 answers() {
     target=$own
     if holds_vip; then target=$shared; fi
-    curl -gsk --noproxy '*' -m 2 -o /dev/null -w '%{http_code}' "https://$target/version" | grep -qE '^(200|40[13])'
+    curl -q -gsk --noproxy '*' -m 2 -o /dev/null -w '%{http_code}' "https://$target/version" | grep -qE '^(200|40[13])'
 }
 # Whatever answers there counts, or at least resolves the address: it may be another cluster's.
 is_vip_elsewhere() {
     [ "$program" = keepalived ] && ! holds_vip || return 1
-    curl -gsk --noproxy '*' -m 2 -o /dev/null "https://$shared/version"
+    curl -q -gsk --noproxy '*' -m 2 -o /dev/null "https://$shared/version"
     case $? in 7 | 28 | 127) ip neighbour show to "$vip" | grep -q REACHABLE ;; esac
 }
 note_state() {

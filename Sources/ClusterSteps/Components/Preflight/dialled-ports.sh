@@ -6,7 +6,6 @@ for program in bash timeout; do
 done
 echo '[dialled]'
 export LC_ALL=C
-unset BASH_ENV
 dial() {
     said=$(timeout 3 bash --norc -c 'exec 3<>"/dev/tcp/$0/$1"' "$1" "$2" 2>&1)
     code=$?

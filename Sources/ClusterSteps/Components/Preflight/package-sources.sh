@@ -94,6 +94,6 @@ echo '[dial]'
     case $u in https://*) port=443 ;; http://*) port=80 ;; *) continue ;; esac
     host=${u#*://}; host=${host%%/*}; host=${host##*@}
     case $host in *:*) port=${host##*:}; host=${host%:*} ;; esac
-    timeout 3 env -u BASH_ENV bash --norc -c 'exec 3<>"/dev/tcp/$0/$1"' "$host" "$port" 2>/dev/null || echo "$host:$port"
+    timeout 3 bash --norc -c 'exec 3<>"/dev/tcp/$0/$1"' "$host" "$port" 2>/dev/null || echo "$host:$port"
 done
 echo '[end]'

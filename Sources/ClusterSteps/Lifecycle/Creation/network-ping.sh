@@ -7,7 +7,7 @@ answers() {
         nsenter -t "$pid" -n ping -q -c 1 -W 1 "$1" >/dev/null
     else
         # A test pod listens on no port, so a refusal is its answer.
-        LC_ALL=C timeout 1 nsenter -t "$pid" -n env -u BASH_ENV bash --norc -c 'exec 3<>"/dev/tcp/$0/9"' "$1" 2>&1 | grep -q refused
+        LC_ALL=C timeout 1 nsenter -t "$pid" -n bash --norc -c 'exec 3<>"/dev/tcp/$0/9"' "$1" 2>&1 | grep -q refused
     fi
 }
 

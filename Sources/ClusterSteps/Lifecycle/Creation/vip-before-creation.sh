@@ -14,7 +14,7 @@ is_neighbour() {
 }
 
 echo '[taken]'
-if timeout 2 env -u BASH_ENV bash --norc -c 'exec 3<>"/dev/tcp/$0/$1"' "$1" "$2" 2>/dev/null; then
+if timeout 2 bash --norc -c 'exec 3<>"/dev/tcp/$0/$1"' "$1" "$2" 2>/dev/null; then
     status=$(curl -q -gsk --noproxy '*' -m 3 -o /dev/null -w '%{http_code}' "https://$3/version" 2>/dev/null)
     case $status in 200 | 401 | 403) echo api ;; *) echo host ;; esac
 elif ping -q -c 1 -W 1 "$1" >/dev/null 2>&1 || is_neighbour "$1"; then

@@ -3,12 +3,12 @@ address=$1; shift
 if command -v curl >/dev/null 2>&1; then
     case $address in *:*) host="[$address]" ;; *) host=$address ;; esac
     is_open() {
-        curl -sk --noproxy '*' --max-time $((3 * ${timeout_factor:-1})) -o /dev/null "https://$host:$1/"
+        curl -q -sk --noproxy '*' --max-time $((3 * ${timeout_factor:-1})) -o /dev/null "https://$host:$1/"
         case $? in 6 | 7 | 28 | 127) return 1 ;; esac
     }
 elif command -v bash >/dev/null 2>&1; then
     # shellcheck disable=SC2016 # expanded by bash
-    is_open() { timeout 3 env -u BASH_ENV bash --norc -c 'exec 3<>"/dev/tcp/$0/$1"' "$address" "$1"; }
+    is_open() { timeout 3 bash --norc -c 'exec 3<>"/dev/tcp/$0/$1"' "$address" "$1"; }
 else
     echo unable
     is_open() { return 1; }

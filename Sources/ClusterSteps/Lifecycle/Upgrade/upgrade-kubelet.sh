@@ -19,7 +19,7 @@ healthy() {
     current || return 1
     [ "${port:-10248}" != 0 ] && command -v curl >/dev/null 2>&1 || return 0
     lacks="http://127.0.0.1:${port:-10248}/healthz is not ok"
-    [ "$(curl -s --noproxy '*' --max-time 2 "http://127.0.0.1:${port:-10248}/healthz")" = ok ]
+    [ "$(curl -q -s --noproxy '*' --max-time 2 "http://127.0.0.1:${port:-10248}/healthz")" = ok ]
 }
 if current && [ "$(systemctl show -p NeedDaemonReload --value kubelet)" != yes ]; then
     echo 'it runs already'

@@ -138,7 +138,7 @@ package struct OfflineAPIServer {
         within seconds: Int = 600
     ) async throws -> Response {
         let answer = try await backup.room.run([
-            "curl", "--silent", "--insecure", "--globoff", "--max-time", String(seconds), "--header", "@header",
+            "curl", "-q", "--silent", "--insecure", "--globoff", "--max-time", String(seconds), "--header", "@header",
             "--header", "Accept: \(type)", "--write-out", "%{stderr}%{http_code}",
             "https://127.0.0.1:\(Self.port)\(path)",
         ])

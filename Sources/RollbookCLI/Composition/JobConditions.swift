@@ -21,6 +21,12 @@ struct JobConditions {
         cluster = isHere ? try ClusterContext.loadInventory(inventory, surroundings).cluster : nil
     }
 
+    /// The cluster's id, or else the name of its inventory.
+    var clusterName: String { cluster?.id.text ?? URL(filePath: inventory).deletingPathExtension().lastPathComponent }
+
+    /// The folder with the backups of all clusters.
+    var backups: String { surroundings.stateDirectory(state) + "/backups" }
+
     /// Left out only where the job is sure to find the same folder.
     var stateOption: [String] {
         let isChosen = state != nil || surroundings.environment["ROLLBOOK_STATE_DIR"]?.isEmpty == false
@@ -30,7 +36,7 @@ struct JobConditions {
     /// The mount of the backups; nil if the job is for another machine, whose mounts are unknown.
     var mount: String? {
         guard let cluster, Self.isProgram(program) else { return nil }
-        let folder = "\(surroundings.stateDirectory(state))/backups/\(cluster.id)"
+        let folder = "\(backups)/\(cluster.id)"
         return MountPoints(touching: folder).separateMount(of: folder)
     }
 

@@ -16,7 +16,7 @@ struct ScheduledJob {
         var state: String?
     }
 
-    /// The runbook's own name, or `health-CLUSTER`.
+    /// The job's name: `RUNBOOK`, `RUNBOOK-CLUSTER` or `health-CLUSTER`.
     let runbook: String
     let words: [String]
     /// The disk or share of the backups, which the job requires.
@@ -58,14 +58,14 @@ struct ScheduledJob {
         for (name, isYes) in answers.sorted(by: { $0.key < $1.key }) {
             words += ["--answer", "\(name)=\(isYes ? "yes" : "no")"]
         }
-        try self.init(entry.runbook.name, words, warnings: here.warnings)
+        try self.init(JobName(job: here, surroundings: surroundings).of(entry.runbook.name), words, warnings: here.warnings)
         self.mount = mount
     }
 
     /// The job that writes a cluster's health into a file for node_exporter; without `metrics`, into Debian's folder for that.
     init(metrics: String?, places: Places, _ surroundings: Surroundings) throws {
         let here = try JobConditions(places, surroundings)
-        let id = here.cluster?.id.text ?? URL(filePath: here.inventory).deletingPathExtension().lastPathComponent
+        let id = here.clusterName
         let file = surroundings.absolute(metrics ?? "/var/lib/prometheus/node-exporter/rollbook-health-\(id).prom")
         let folder = URL(filePath: file).deletingLastPathComponent().path
         let remedy = "name a file in the folder of node_exporter's --collector.textfile.directory with --output"

@@ -85,6 +85,7 @@ extension StepCatalogue {
             MachineIdentity(),
             MissingImages(among: ["registry.k8s.io/kube-apiserver:v1.99.0"]),
             MissingPaths(among: ["/run/kms/kms.sock", "/etc"]),
+            RealPaths(of: ["/var/run", "/etc"]),
             MissingPrograms(among: ["nft", "python3"]),
             NameResolution(paths: paths),
             NodeExposure(of: host),

@@ -71,19 +71,20 @@ struct ManifestReadingTests {
         let texts = Dictionary(uniqueKeysWithValues: [
             pod("kube-vip", "/etc/kubernetes/super-admin.conf"), pod("proxy", "/etc/kubernetes/pki/"),
             pod("etcd", "/etc/kubernetes/pki/etcd"), pod("exporter", "/"), pod("other", "/etc/kubernetes/pki2"),
+            pod("through-link", "/etc/kubernetes/ssl/ca.crt"),
             pod("once", "/etc/kubernetes/admin.conf", policy: "Never"), ("/etc/kubernetes/manifests/junk.yaml", "["),
         ])
         let answer = ProbeBatch.Answer(exitCode: 0, output: Array(FileTexts.packed(texts).utf8))
+        let fact = StaticPodReaders(ClusterPaths())
+        let real = RealPaths.Value(targets: ["/etc/kubernetes/pki": "/etc/kubernetes/ssl"])
+        let readers = fact.readers(among: try fact.parse(answer), real)
         #expect(
-            try StaticPodReaders(ClusterPaths()).parse(answer) == [
-                .init(
-                    container: "kube-vip",
-                    hostPath: "/etc/kubernetes/super-admin.conf",
-                    mountPath: "/in",
-                    readsKubeconfig: true
-                ),
-                .init(container: "proxy", hostPath: "/etc/kubernetes/pki", mountPath: "/in", readsKubeconfig: false),
+            readers.map(\.mount) == [
+                .init(container: "kube-vip", hostPath: "/etc/kubernetes/super-admin.conf", mountPath: "/in"),
+                .init(container: "proxy", hostPath: "/etc/kubernetes/pki", mountPath: "/in"),
+                .init(container: "through-link", hostPath: "/etc/kubernetes/ssl/ca.crt", mountPath: "/in"),
             ]
         )
+        #expect(readers.map(\.readsKubeconfig) == [true, false, false])
     }
 }

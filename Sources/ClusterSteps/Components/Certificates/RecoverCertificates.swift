@@ -80,7 +80,7 @@ struct RecoverCertificates: RepeatableStep {
             )
         }
         actions.append("restart the components that cannot work")
-        let readers = try await facts.read(StaticPodReaders(facts.cluster.paths), on: target.name)
+        let readers = try await StaticPodReaders.on(target.name, facts)
         let others = readers.filter(\.readsKubeconfig).map(\.container)
         if !others.isEmpty { actions.append("restart \(others.listed) if a kubeconfig changes") }
         return .change([PlannedChange(actions.joined(separator: "; "), diff: findings.map { "  \($0)" })])
@@ -97,7 +97,7 @@ struct RecoverCertificates: RepeatableStep {
         try await context.perform(repairs)
         // Restart these pods before waiting for the API, because one of them may hold the VIP.
         if try await context.freshFacts().certificates(on: host).pending.contains(Self.otherPods) {
-            for reader in try await context.facts.read(StaticPodReaders(paths), on: host) where reader.readsKubeconfig {
+            for reader in try await StaticPodReaders.on(host, context.facts) where reader.readsKubeconfig {
                 try await context.restart(reader, waiting: false)
             }
         }

@@ -126,6 +126,12 @@ list_served() {
     kubelet=/var/lib/kubelet/pki/kubelet-server-current.pem
     [ -e "$kubelet" ] || kubelet=/var/lib/kubelet/pki/kubelet.crt
     apiserver=${apiserver:-$pki/apiserver.crt}; server=${server:-$pki/etcd/server.crt}; peer=${peer:-$pki/etcd/peer.crt}
+    # A served certificate is compared with its file by the name that `list_files` has printed, and a flag may use a link.
+    for file in $listed; do
+        [ ! "$apiserver" -ef "$file" ] || apiserver=$file
+        [ ! "$server" -ef "$file" ] || server=$file
+        [ ! "$peer" -ef "$file" ] || peer=$file
+    done
     case $address in *:*) address="[$address]" ;; esac
     set --
     [ ! -e "$apiserver" ] || set -- "$@" "127.0.0.1:${port:-6443}" "$apiserver"

@@ -5,17 +5,25 @@
 . Components/Certificates/authority-pairs.sh
 . Access/Kubernetes/manifest-editing.sh
 
-# FROM TO: changes the certificate that the controller manager signs with, unless the operator gave it another one.
+signing_flags='cluster-signing-cert-file cluster-signing-kubelet-serving-cert-file cluster-signing-kubelet-client-cert-file
+    cluster-signing-kube-apiserver-client-cert-file cluster-signing-legacy-unknown-cert-file'
+
+# FROM TO, both below `pki`: changes the certificate that the controller manager signs with, unless the operator gave it another one.
 sign_with() {
     manifest=$kubernetes/manifests/kube-controller-manager.yaml
-    pick_flag "$manifest" cluster-signing-cert-file
-    [ "$picked" = "$1" ] || return 0
-    set_flags "$manifest" "--cluster-signing-cert-file=$2"
+    for signing_flag in $signing_flags; do
+        pick_flag "$manifest" "$signing_flag"
+        [ "$picked" -ef "$pki/$1" ] || continue
+        # The pod has the folder only under the flag's name for it. With Kubespray that is `ssl`, and `pki` is a link.
+        mounted_pki=${picked%/"$1"}
+        [ "$mounted_pki" -ef "$pki" ] || mounted_pki=$pki
+        set_flags "$manifest" "--$signing_flag=$mounted_pki/$2"
+    done
 }
 # The controller manager refuses a bundle as the certificate that it signs with.
 sign_with_first_of_bundle() {
     openssl x509 -in "$pki/ca.crt" | replace "$rotation/signing.crt" 644 || exit 1
-    sign_with "$pki/ca.crt" "$rotation/signing.crt"
+    sign_with ca.crt rotation/signing.crt
 }
 
 case $1 in
@@ -52,6 +60,6 @@ serve)
 drop)
     for authority in $authorities; do trust "$authority" "$new/$authority.crt"; done
     embed_authority
-    sign_with "$rotation/signing.crt" "$pki/ca.crt"
+    sign_with rotation/signing.crt ca.crt
     ;;
 esac

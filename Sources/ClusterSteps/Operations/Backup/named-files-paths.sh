@@ -3,6 +3,7 @@
 # shellcheck disable=SC2221,SC2222 # every line of patterns starts with the empty one, so that tests do not relocate its paths
 usable() {
     case $1/ in "$data"/*) return 1 ;; esac
+    [ ! "$1" -ef "$data" ] || return 1
     case $1 in
         '' |/proc/*|/sys/*|/dev/*|/run/*|/var/run|/var/run/*|/var/lock|/var/log|/var/log/*) return 1 ;;
         '' |/var/lib/containerd|/var/lib/containerd/*|/var/lib/docker|/var/lib/docker/*) return 1 ;;

@@ -9,15 +9,17 @@ named_by_flags() {
 }
 # What is mounted from below the folder of kubernetes: a file that a flag names may name these.
 mounted() {
-    sed -n "s|^ *path: *\($kubernetes/.*\)|\1|p" "$1" | grep -vxF "$pki" |
-        xargs -r -I{} find {} -type f -size -64k ! -name '*.log'
+    sed -n "s|^ *path: *\($kubernetes/.*\)|\1|p" "$1" | while IFS= read -r volume; do
+        [ "$volume" -ef "$pki" ] || find "$volume" -type f -size -64k ! -name '*.log'
+    done
 }
+# A flag may name the same file through a link.
 is_of_one_master() {
-    case $1 in
-    "$pki"/apiserver* | "$pki"/front-proxy-client.* | "$pki"/etcd/*) return 0 ;;
-    "$kubernetes/scheduler.conf" | "$kubernetes/controller-manager.conf") return 0 ;;
-    *) return 1 ;;
-    esac
+    for own_file in "$pki"/apiserver* "$pki"/front-proxy-client.* "$pki"/etcd/* \
+        "$kubernetes/scheduler.conf" "$kubernetes/controller-manager.conf"; do
+        [ ! "$1" -ef "$own_file" ] || return 0
+    done
+    return 1
 }
 
 for name in ca front-proxy-ca etcd/ca; do printf '%s\n' "$pki/$name.crt" "$pki/$name.key"; done

@@ -131,7 +131,7 @@ struct ApplySettings: RepeatableStep {
         let server = ControlPlaneSettings.Component.apiServer
         let path = server.manifest(in: facts.cluster.paths)
         let keys = try await EncryptionConfiguration.of(target.name, facts)
-        try SettingsHazards.requireKept(keys, replacing: wanted.keys)
+        try await SettingsHazards.requireKept(keys, replacing: wanted.keys.sorted(), on: target.name, facts)
         guard let old = live[path], let new = wanted[path] else { return }
         let hazards = SettingsHazards(
             old: try ComponentSettings(manifest: old, program: server.program),

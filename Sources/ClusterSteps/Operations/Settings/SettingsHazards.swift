@@ -36,8 +36,15 @@ struct SettingsHazards {
     }
 
     /// An API server without its keys may start all the same, and then cannot read Secrets.
-    static func requireKept(_ keys: EncryptionConfiguration?, replacing paths: some Collection<String>) throws {
-        if let keys, keys.mayHoldKeys, paths.contains(keys.path) { throw lossOf(keys) }
+    static func requireKept(
+        _ keys: EncryptionConfiguration?,
+        replacing paths: [String],
+        on master: HostName,
+        _ facts: any FactReader
+    ) async throws {
+        guard let keys, keys.mayHoldKeys else { return }
+        let real = try await facts.read(RealPaths(of: paths + [keys.path]), on: master)
+        if paths.contains(where: { real[$0] == real[keys.path] }) { throw lossOf(keys) }
     }
 
     func requireStillNamed(_ keys: EncryptionConfiguration?) throws {

@@ -31,9 +31,11 @@ package enum Guess: String, Sendable, Hashable, CaseIterable {
     case installer
     /// kube-proxy reaches the API through a proxy on each worker, which a new worker seems to lack.
     case localProxy = "local-api-proxy"
+    /// A changed controller manager or scheduler does not seem to become the leader.
+    case leaderTest = "leader-test"
 
     /// What the operator must know in order to ignore the refusal.
-    var exception: String {
+    package var exception: String {
         switch self {
         case .disruptionBudget: "a Kubernetes operator moves these pods when their node is cordoned"
         case .evictionWebhook: "the API servers can reach that webhook"
@@ -49,6 +51,7 @@ package enum Guess: String, Sendable, Hashable, CaseIterable {
         case .kubeVIPRights: "kube-vip takes the VIP without a lease"
         case .installer: "you no longer use that installer on this cluster"
         case .localProxy: "you set up that proxy on the new worker yourself"
+        case .leaderTest: "the component works, and only its election is unusual"
         }
     }
 }

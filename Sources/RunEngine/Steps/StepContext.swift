@@ -46,6 +46,14 @@ package struct StepContext: Sendable {
         return stages.indices.contains(history.stage) ? stages[history.stage].batches.flatMap(\.self) : []
     }
 
+    /// The other hosts of this stage on which a step of the same kind and parameters had work, and has succeeded.
+    package var hostsThatDidTheSame: [HostName] {
+        let steps = history.plan.steps(ofStage: stage)
+        guard let own = steps.first(where: { $0.id == step }) else { return [] }
+        let same = steps.filter { $0.kind == own.kind && $0.parameters == own.parameters && $0.host != own.host }
+        return same.filter { history.state[$0.id]?.phase == .ok }.map(\.host)
+    }
+
     /// Whether the plan has a step of this kind with something to do, in a later stage than this one.
     package func isFollowed(by kind: String) -> Bool {
         history.plan.steps.contains { $0.kind == kind && $0.stage > stage && !$0.decision.isNothingToDo }

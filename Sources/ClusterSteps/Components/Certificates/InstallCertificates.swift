@@ -38,7 +38,8 @@ struct InstallCertificates: RepeatableStep, SigningFolderStep {
             "install \(new.listed), then restart the control plane, one component at a time",
             diff: hasKubeadm ? [] : ["  checked with openssl only: there is no kubeadm on this master"]
         )
-        return .change([install] + (try await StaticPodReaders.changes(on: target.name, facts)))
+        let readers = try await StaticPodReaders.changes(on: target.name, facts)
+        return .change([install] + readers + LeaderTest().changes(on: target, facts))
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {

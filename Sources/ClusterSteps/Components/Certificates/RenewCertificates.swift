@@ -71,7 +71,7 @@ package struct RenewCertificates: Step {
                     diff: outlook.remarks.map { "  \($0)" },
                     commands: (wanted.isEmpty ? ["all"] : wanted).map { "kubeadm certs renew \($0)" }
                 )
-            ] + readers
+            ] + readers + LeaderTest().changes(on: target, facts)
         )
     }
 

@@ -20,8 +20,9 @@ struct RestartComponent: Step {
         guard pods.placed.contains(component.rawValue) else {
             return .blocked(OperatorMessage(.refused, "this master has no manifest for \(component.rawValue)"))
         }
-        return pods.obstacle(in: target.cluster.paths).map(Decision.blocked)
-            ?? .change([PlannedChange("restart \(component.rawValue), and wait until the API server serves")])
+        if let obstacle = pods.obstacle(in: target.cluster.paths) { return .blocked(obstacle) }
+        let restart = PlannedChange("restart \(component.rawValue), and wait until the API server serves")
+        return .change([restart] + LeaderTest(of: [component.rawValue]).changes(on: target, facts))
     }
 
     func perform(_ context: StepContext) async throws -> Component {
@@ -29,6 +30,7 @@ struct RestartComponent: Step {
         let restart = StaticPodRestart.command(component.rawValue, in: context.target.cluster.paths.kubernetes)
         try await context.guarded(restart, deadline: StaticPodRestart.timeout)
         try await context.proveAPIServer(of: master, within: timeout)
+        try await LeaderTest(of: [component.rawValue]).runIfDue(context)
         return component
     }
 

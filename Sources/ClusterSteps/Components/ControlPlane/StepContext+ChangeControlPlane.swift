@@ -31,38 +31,8 @@ extension StepContext {
         return try await !freshFacts().read(FileDigests([staged]), on: target.name).isEmpty
     }
 
-    /// Makes this master's changed controller manager the leader, and rolls the change back if it fails as leader.
-    ///
-    /// A standby starts no controllers, so a wrong controller flag shows only in the leader. The others are paused until their lease has
-    /// expired; writing to the lease instead would leave two active leaders for some seconds.
-    ///
-    /// - Returns: a note if the change was not verified, because a master outside the plan was not paused and may have kept the lease.
-    func proveControllerManager(within timeout: Duration) async throws -> String? {
-        let areAllPaused = target.otherMasters.count == cluster.hosts(in: .master).count - 1
-        let seconds = timeout.components.seconds
-        func runOnOthers(_ arguments: [String]) async throws {
-            let command = RemoteCommand(Script.pauseControllerManager, [cluster.paths.kubernetes] + arguments)
-            for other in target.otherMasters { try await output(of: command, on: other) }
-        }
-        try await runOnOthers(["pause", String(seconds + 30)])
-        let proof = KubernetesAPI(on: try target.requiredHost, in: cluster).command(
-            Script.leadOrRollBack,
-            with: [changeName, String(seconds), areAllPaused ? "must" : "may"],
-            limit: .seconds(3)
-        )
-        let outcome = try await guardedOutcome(proof, part: "lead", deadline: timeout + .minutes(10)) {
-            $0.isEmpty ? nil : $0
-        }
-        try await runOnOthers(["restart"])
-        switch outcome.ending(earlier: [3: .untested]) {
-        case .done: return nil
-        case .untested:
-            return "\(target.name): its kube-controller-manager did not become leader, so its settings are untested"
-        default: throw try await failure(of: outcome)
-        }
-    }
-
-    private func failure(of outcome: OperationOutcome) async throws -> OperatorMessage {
+    /// The message for a staged change that has failed; a master that has rolled back gets clients again.
+    func failure(of outcome: OperationOutcome) async throws -> OperatorMessage {
         guard outcome.ending() == .rolledBack else {
             // The engine advises a retry. A new run would find the new files, and so have nothing to do and nothing to test.
             return OperatorMessage(

@@ -15,7 +15,7 @@ struct UpgradeKubeadm: Step {
     static let reversal = Reversal.irreversible(
         reason: "kubeadm cannot roll back to an older version; finish the upgrade instead"
     )
-    var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true) }
+    var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true, testsOnRetry: true) }
     /// On a worker, kubeadm writes files and restarts nothing.
     func disrupts(_ target: StepTarget) -> Bool { target.host?.has(.master) == true }
 
@@ -115,7 +115,7 @@ struct UpgradeKubeadm: Step {
             return .blocked(OperatorMessage(.refused, "no supported package manager found (apt-get, dnf or zypper)"))
         }
         try seen.packages.requireReplaceableKubeadm()
-        if Self.hasEtcd(target), let lacks = Self.lackOfSpace(seen.state) { return .blocked(lacks) }
+        if Self.hasEtcd(target), let lacks = seen.state.lackOfSpace { return .blocked(lacks) }
         let images = seen.state.images.filter { $0.key.hasPrefix("kube-") }.values.map {
             $0.replacing(/(:[^:\/]*)?(@.*)?$/, with: "", maxReplacements: 1)
         }
@@ -143,12 +143,13 @@ struct UpgradeKubeadm: Step {
         changes.append(
             PlannedChange(
                 actions.joined(separator: "; "),
-                diff: host.role == .master ? Self.diff(seen.state, to: version) : [],
+                diff: host.role == .master ? seen.state.diff(to: version) : [],
                 commands: commands + [(["kubeadm"] + command(on: host, target)).joined(separator: " ")]
             )
         )
         if host.role == .master {
             changes += try await addOns.remarks(on: host, accepting: acceptLoss, UnboundFacts(facts))
+            changes += LeaderTest().changes(on: target, facts)
         }
         if host.role == .master, renewCertificates {
             changes += try await StaticPodReaders.changes(on: host.name, facts)
@@ -178,35 +179,18 @@ struct UpgradeKubeadm: Step {
         return flags
     }
 
-    private static func diff(_ state: KubeadmState.Value, to version: KubernetesVersion) -> [String] {
-        KubeadmState.components.filter { $0 != "etcd" }.flatMap { pod -> [String] in
-            guard let image = state.images[pod], state.version(of: pod) != version else { return [] }
-            let name = image.split(separator: "@").first ?? ""
-            let base = name.lastIndex(of: ":").map { name[..<$0] } ?? name
-            return ["- image: \(image)", "+ image: \(base):\(version.tag)"]
-        }
-    }
-
-    /// kubeadm copies etcd's data with every run, and never removes a copy.
-    private static func lackOfSpace(_ state: KubeadmState.Value) -> OperatorMessage? {
-        let need = 2 * state.etcdBytes + (1 << 30)
-        guard state.freeBytes + state.spareBytes < need else { return nil }
-        return OperatorMessage(
-            .refused,
-            "kubeadm copies etcd's data: \(byteCount(need)) have to be free beside /etc/kubernetes/tmp, "
-                + "there are \(byteCount(state.freeBytes))",
-            state: "Nothing was changed",
-            next: "look for old copies: du -sh /etc/kubernetes/tmp/*"
-        )
-    }
-
     func perform(_ context: StepContext) async throws -> Output {
         guard let host = context.target.host else { throw StepFault("a step on this machine upgrades nothing") }
+        if context.attempt > 1, !context.isAttaching, try await isUpgraded(context) {
+            try await LeaderTest().runIfDue(context)
+            return Output(previous: "", command: "", log: Self.log(of: context))
+        }
         if host.role == .worker { try await catchUp(host, context) }
         if upgradesAddOns(context), addOns.replacesKubeadm { try await addOns.remember(on: host, context) }
         let before = try await context.install(packages, version)
         let outcome = try await runKubeadm(on: host, version.description, part: "main", context)
         if host.role == .master, renewCertificates { try await context.restartReaders() }
+        try await LeaderTest().runIfDue(context)
         if upgradesAddOns(context) { try await addOns.run(context) }
         let removed = outcome.text.lines.compactMap { $0.wholeMatch(of: /removed (.+)/).map { String($0.1) } }
         let command = outcome.text.split(separator: "\n").last { $0.hasPrefix("command ") }
@@ -216,6 +200,11 @@ struct UpgradeKubeadm: Step {
             log: Self.log(of: context),
             removed: removed.isEmpty ? nil : removed
         )
+    }
+
+    private func isUpgraded(_ context: StepContext) async throws -> Bool {
+        guard case .done = try await look(context.freshFacts(), at: context.target).situation else { return false }
+        return upgradesAddOns(context) ? try await !addOns.isUnfinished(context.freshFacts()) : true
     }
 
     private func upgradesAddOns(_ context: StepContext) -> Bool {
@@ -283,11 +272,8 @@ struct UpgradeKubeadm: Step {
             if upgradesAddOns(context), try await addOns.isUnfinished(context.freshFacts()) {
                 return .notDone(detail: "kube-proxy and CoreDNS are not upgraded yet")
             }
-            let output = Output(
-                previous: "",
-                command: "",
-                log: Self.log(of: context)
-            )
+            if LeaderTest().isDue(in: context) { return .notDone(detail: "it has not been tested as leader") }
+            let output = Output(previous: "", command: "", log: Self.log(of: context))
             return .done(output: output, detail: "it is at \(version)")
         case .packageIsOld: return .notDone(detail: "kubeadm is not at \(version)")
         case .notBegun: return .notDone(detail: "kubeadm is installed, and has not started")

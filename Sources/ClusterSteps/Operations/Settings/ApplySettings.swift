@@ -96,14 +96,7 @@ struct ApplySettings: RepeatableStep {
         }
         var changes = Self.changes(from: live, to: wanted, in: paths)
         changes.append(PlannedChange("restart \(restarted.map(\.program).listed); roll back if that fails"))
-        if restarted.contains(.controllerManager), !target.otherMasters.isEmpty {
-            changes.append(
-                PlannedChange(
-                    "unless an updated kube-controller-manager leads by then: pause and restart the others, so that this one leads"
-                )
-            )
-        }
-        return .change(changes)
+        return .change(changes + LeaderTest(of: restarted.map(\.program)).changes(on: target, facts))
     }
 
     /// What a file held before is not shown: it may have been a credential.
@@ -165,12 +158,11 @@ struct ApplySettings: RepeatableStep {
         }
     }
 
-    /// Whether another master has the wanted controller manager, and leads with it now.
+    /// Whether another master has the wanted component, and leads with it now.
     ///
     /// Having the files is not enough, because that master's own verification may have been interrupted.
-    private func leadsElsewhere(_ context: StepContext) async throws -> Bool {
+    private func leadsElsewhere(_ component: ControlPlaneSettings.Component, _ context: StepContext) async throws -> Bool {
         let paths = context.cluster.paths
-        let component = ControlPlaneSettings.Component.controllerManager
         let api = KubernetesAPI(on: try context.target.requiredHost, in: context.cluster)
         let question = ["-n", "kube-system", "get", "lease", component.program, "--ignore-not-found"]
         let holder = try await api.kubectl(question + ["-o", "jsonpath={.spec.holderIdentity}"], in: context)
@@ -178,7 +170,7 @@ struct ApplySettings: RepeatableStep {
         guard let leader = context.target.otherMasters.first(where: { $0.isCalled(name) }) else { return false }
         let facts = context.freshFacts()
         let state = try await facts.read(ControlPlaneState(of: leader, in: context.cluster), on: leader.name)
-        // A crashed controller manager keeps the lease for a while, but its process is young.
+        // A crashed leader keeps the lease for a while, but its process is young.
         guard state.ages[component.program] ?? 0 >= 30 else { return false }
         return try wanted(try await facts.read(files(paths), on: leader.name), paths)[component.manifest(in: paths)]
             == nil
@@ -203,9 +195,11 @@ struct ApplySettings: RepeatableStep {
             try await prepareRetry(with: live.merging(wanted) { $1 }, context)
         }
         try await context.changeControlPlane(wanted, within: timeout)
-        guard try await context.hasChanged(.controllerManager), try await !leadsElsewhere(context) else {
-            return StepNote()
+        var untested: [String] = []
+        for component in parts.map(\.component) where LeaderTest.candidates.contains(component.program) {
+            guard try await context.hasChanged(component), try await !leadsElsewhere(component, context) else { continue }
+            untested.append(component.program)
         }
-        return StepNote(try await context.proveControllerManager(within: timeout))
+        return StepNote(try await LeaderTest(of: untested, within: timeout).run(context, failure: context.failure))
     }
 }

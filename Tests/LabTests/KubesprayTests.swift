@@ -122,6 +122,24 @@ extension LabSuite {
             try await controller.expectIdle("certificates-recover")
         }
 
+        @Test("the CAs are rotated although pki is a link, and the controller managers sign with the new one")
+        func rotated() async throws {
+            let controller = try Controller()
+            let flag = "grep cluster-signing-cert-file /etc/kubernetes/manifests/kube-controller-manager.yaml"
+            let subject = "openssl x509 -noout -subject -in /etc/kubernetes/ssl/ca.crt"
+            let before = (flag: try await lab.shell("master2", flag), subject: try await lab.shell("master2", subject))
+            let answer = try await controller.run(["ca-rotate"])
+            print(answer.errors)
+            try await controller.waitUntilWell()
+            try await lab.kubectl("--request-timeout 0 delete pods -A -l app")
+            try await lab.kubectl("--request-timeout 0 -n kube-system delete pods -l k8s-app")
+            try await controller.run(["ca-rotate-finish"])
+            #expect(try await lab.shell("master2", flag) == before.flag)
+            #expect(try await lab.shell("master2", subject) != before.subject)
+            try await lab.play("sign-request.sh", on: ["master2"])
+            try await controller.waitUntilWell()
+        }
+
         @Test("etcd is defragmented, and a master and a worker are patched and rebooted")
         func maintained() async throws {
             let controller = try Controller()

@@ -62,6 +62,71 @@ struct OperatorObjectsTests {
         #expect(said.contains(comesBack ? "create; its status is not restored" : "would run again"), "\(said)")
     }
 
+    @Test("a resource with ready pods has not finished, whatever its status says")
+    func running() throws {
+        let database = try object("things.example.com/Database/a", "status: { status: Completed }")
+        let pods = try object(
+            "statefulsets.apps/StatefulSet/b",
+            "status: { readyReplicas: 1 }",
+            meta: owner("Database", "a")
+        )
+        #expect(try line(of: database, among: [pods]).contains(": create") && line(of: database).contains("left out"))
+    }
+
+    @Test("a missing workload of a cluster-wide resource is named, with the way to restore its owner")
+    func outerOwner() throws {
+        let meta =
+            "ownerReferences: [{ apiVersion: nvidia.com/v1, kind: ClusterPolicy, name: gpu, uid: x, controller: true }]"
+        let driver = try object("deployments.apps/Deployment/driver", "status: { readyReplicas: 1 }", meta: meta)
+        #expect(try line(of: driver).hasSuffix("--objects clusterpolicy.nvidia.com/gpu"))
+        #expect(try line(of: driver, live: [driver]).contains("left out"))
+    }
+
+    @Test(
+        "no second PV is created for storage that another PV has",
+        arguments: [
+            ("csi: { driver: d, volumeHandle: a }", "csi: { driver: d, volumeHandle: a }", true),
+            ("csi: { driver: d, volumeHandle: a }", "csi: { driver: d, volumeHandle: b }", false),
+            ("nfs: { server: nas, path: /a/b }", "nfs: { server: NAS, path: /a//b/ }", true),
+            (
+                "nfs: { server: nas, path: /a/b }",
+                "csi: { driver: nfs.csi.k8s.io, volumeAttributes: { server: nas, share: /a, subdir: b } }", true
+            ),
+            ("iscsi: { iqn: x, lun: 1 }", "iscsi: { iqn: x, lun: 2 }", false),
+            ("hostPath: { path: /a }", "local: { path: /a }, ON w1", true),
+            ("local: { path: /a }, ON w2", "local: { path: /a }, ON w1", false),
+        ]
+    )
+    func sameStorage(saved: String, live: String, isRefused: Bool) throws {
+        func volume(_ name: String, _ source: String) throws -> ClusterObject {
+            let spec = source.replacing(/ON (\w+)/) {
+                "nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [{ values: [\($0.1)] }] }] } }"
+            }
+            return try object(
+                "persistentvolumes/PersistentVolume/\(name)",
+                "spec: { persistentVolumeReclaimPolicy: Retain, \(spec) }"
+            )
+        }
+        let claim = try object("persistentvolumeclaims/PersistentVolumeClaim/data", "spec: { volumeName: old }")
+        var said: String
+        do { said = try line(of: claim, among: [volume("old", saved)], live: [volume("new", live)]) } catch let refusal
+            as OperatorMessage
+        {
+            said = refusal.event
+        }
+        #expect(said.contains(isRefused ? "belongs to the PV new" : "binds to its volume old"), "\(said)")
+    }
+
+    @Test("a Service loses only what the API server names")
+    func allocations() throws {
+        let spec = "spec: { clusterIP: 10.96.0.7, ports: [{ nodePort: 30080 }, { nodePort: 30443 }] }"
+        let service = try object("services/Service/front", spec).value
+        let moved = service.withoutAllocations(namedIn: "spec.clusterIPs: Invalid value")
+        #expect(moved.nodePorts == [30080, 30443] && moved["spec", "clusterIP"] == nil)
+        let squatted = service.withoutAllocations(namedIn: "spec.ports[0].nodePort: Invalid value: 30080")
+        #expect(squatted.nodePorts == [30443] && squatted["spec", "clusterIP"] != nil)
+    }
+
     @Test("a status that is an ordinary field comes back, and an overwrite keeps the live one")
     func ordinaryStatus() throws {
         let saved = try object("things.example.com/Workflow/a", "status: { phase: Succeeded }")

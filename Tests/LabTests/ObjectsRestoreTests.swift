@@ -107,11 +107,11 @@ extension LabSuite {
                 """
             )
             let names = ["objects-restore", "namespace=shop", "objects=svc/web,Secret/db"]
-            let first = try await controller.run(names, saying: "it has NEW ones")
+            let first = try await controller.run(names, code: 13, saying: "because 30080 was not available")
             let word =
                 "kubectl -n shop get secret db -o jsonpath='{.data.word}' | base64 -d; kubectl -n shop get cm terms --ignore-not-found"
             #expect(try await onMaster(word) == "changed")
-            let second = try await controller.run(names + ["overwrite=true"])
+            let second = try await controller.run(names + ["overwrite=true"], code: 13, saying: "30080")
             #expect(try await onMaster(word) == "shop-canary-4711")
             try await expectNoSecret(in: controller, first, second)
 

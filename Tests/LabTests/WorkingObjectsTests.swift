@@ -108,5 +108,33 @@ extension LabSuite {
             let stale = try await controller.rollbook("apply", "stale.json", "--yes")
             #expect(stale.code == 8 && stale.errors.contains("/configmaps/leader changed"), "\(stale)")
         }
+
+        @Test("what had pods counts, whoever owns it; a disk in use gets no second PV; a free node port is kept")
+        func owned() async throws {
+            let controller = try Controller()
+            try await lab.play("owned-workloads.sh", on: ["master1"], "all")
+            try await controller.backup()
+            try await onMaster(
+                """
+                kubectl get pv owned -o yaml | sed 's/^  name: owned/  name: twin/; s|/srv/owned|/srv/owned/|' >/root/twin.yaml
+                kubectl delete ns/owned installation/main pv/owned --timeout=3m
+                kubectl create -f /root/twin.yaml
+                kubectl create service clusterip squatter --tcp=80 --clusterip=10.96.0.77
+                """
+            )
+            let restore = ["objects-restore", "namespace=owned", "timeout=5s"]
+            try await controller.run(restore, code: 4, saying: "belongs to the PV twin")
+            try await onMaster("kubectl delete pv twin")
+
+            let answer = try await controller.run(restore, code: 13, saying: "databases.owned.lab/main has 0 of 1 pods")
+            print(answer.errors)
+            #expect(answer.errors.contains("deployments.apps/driver has 0 of 1 pods"), "\(answer)")
+            #expect(try await onMaster("kubectl -n owned get service front -o jsonpath='{..nodePort}'") == "30443")
+            let owner = try #require(answer.errors.firstMatch(of: /restore it with --objects (\S+\/\w+)/)).1
+            try await controller.run(["objects-restore", "--objects", String(owner)])
+            try await lab.play("owned-workloads.sh", on: ["master1"], "workloads")
+            try await controller.run(restore)
+            try await onMaster("kubectl delete ns/owned pv/owned service/squatter --wait=false")
+        }
     }
 }

@@ -107,15 +107,40 @@ struct RestoreObjects: RepeatableStep {
             $1
         }
 
+        let moved = try await movedNodePorts(of: written.map(\.object), writer)
         guard failures.isEmpty else {
             throw OperatorMessage(
                 .partial,
-                "not restored: " + failures.sorted { $0.key < $1.key }.map { "\($0): \($1)" }.joined(separator: "; "),
+                "not restored: "
+                    + (failures.sorted { $0.key < $1.key }.map { "\($0): \($1)" } + moved).joined(separator: "; "),
                 state: "What was restored until then stays",
                 next: "remove the cause, then run objects-restore again: it does only what is left"
             )
         }
-        return note(on: plan.entries, remarks)
+        let note = note(on: plan.entries, remarks)
+        guard moved.isEmpty else {
+            throw OperatorMessage(
+                .partial,
+                moved.joined(separator: "; "),
+                state: note.note,
+                next:
+                    "point the clients at the new port; or free the old one (kubectl get services -A shows who has it), "
+                    + "and set it with kubectl -n \(namespace) edit service"
+            )
+        }
+        return note
+    }
+
+    /// The pods of such a Service are ready, and still no client reaches them.
+    private func movedNodePorts(of objects: [ClusterObject], _ writer: ObjectWriter) async throws -> [String] {
+        var moved: [String] = []
+        for service in objects where service.isOf("services") && !service.value.nodePorts.isEmpty {
+            let now = try await writer.live(at: service.path)?.nodePorts ?? []
+            for (old, new) in zip(service.value.nodePorts, now) where old != new {
+                moved.append("\(service.label) has the node port \(new), because \(old) was not available")
+            }
+        }
+        return moved
     }
 
     /// Waits for operators such as CloudNativePG, which finds its old data only in PVCs without an owner.

@@ -3,8 +3,7 @@ import RunEngine
 
 /// `objects.ready`: waits until the restored workloads have as many ready pods as they had in the backup.
 ///
-/// A workload counts as restored if it, or the custom resource that controls it, has the annotation of this backup. So a second
-/// run also checks what the first run created.
+/// Every workload of the selection counts, whether `objects.restore` has created it or left it out. So a wrong decision there shows here.
 struct WaitForRestoredPods: RepeatableStep {
     static let kind = "objects.ready"
     static let summary = "Wait until restored workloads have the ready pods that they had in the backup"
@@ -32,9 +31,9 @@ struct WaitForRestoredPods: RepeatableStep {
         try await ObjectsInBackup(backup, namespace: namespace, objects: objects, identity: identity, facts)
     }
 
-    /// The roots with ready pods that this selection could restore.
+    /// The roots with ready pods, except for static pods, which come from files on their nodes.
     private func roots(_ then: ReadyPods) -> [ClusterObject] {
-        then.roots.filter { then.graph.reasonToLeaveOut($0) == nil }
+        then.roots.filter { !$0.value.isBeingDeleted && $0.controller?["kind"] != .string("Node") }
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
@@ -74,15 +73,16 @@ struct WaitForRestoredPods: RepeatableStep {
                 unread = failure.message
                 return .notYet(failure.message.event, next: "")
             }
-            // Waiting does not help an object that was never created.
-            return lacking.first { !$0.family.isEmpty }.map { .notYet($0.text, next: "") } ?? .done(())
+            // Waiting does not help an object that was never created, unless an operator creates it.
+            return lacking.first { !$0.family.isEmpty || $0.root.controller != nil }.map { .notYet($0.text, next: "") }
+                ?? .done(())
         }
         if let unread { throw unread }
         guard !lacking.isEmpty else { return StepNote() }
         let events = await warningEvents(saved.api, context)
         throw OperatorMessage(
             .partial,
-            lacking.map { "\($0.text): \(reason(for: $0, events))" }.joined(separator: "; "),
+            lacking.map { "\($0.text): \(reason(for: $0, in: then.graph, events))" }.joined(separator: "; "),
             state: "The restored objects stay, and Kubernetes keeps trying",
             next: "kubectl -n \(namespace) get events; remove the cause, then run objects-restore again to check "
                 + "(for slow pods, with --timeout 15m)"
@@ -101,10 +101,11 @@ struct WaitForRestoredPods: RepeatableStep {
         return roots.compactMap { root in
             let before = then.count(of: root)
             guard let live = now.graph.all.first(where: { $0.path == root.path }) else {
-                return Shortfall(root: root, ready: 0, expected: before, family: [])
+                let isReplaced = root.controller != nil && now.countBeside(root) >= then.countBeside(root)
+                return isReplaced ? nil : Shortfall(root: root, ready: 0, expected: before, family: [])
             }
-            guard live.value.restoredFrom == backup else { return nil }
-            let (ready, expected) = (now.updatedCount(of: live), min(before, live.wantedPods ?? before))
+            let ready = live.value.restoredFrom == backup ? now.updatedCount(of: live) : now.count(of: live)
+            let expected = min(before, live.wantedPods ?? before)
             return ready < expected
                 ? Shortfall(root: root, ready: ready, expected: expected, family: now.family(of: live)) : nil
         }
@@ -146,8 +147,12 @@ struct WaitForRestoredPods: RepeatableStep {
     /// The reason that Kubernetes gives for a shortfall, redacted.
     ///
     /// The reason may include the output of a probe, which can contain a password.
-    private func reason(for shortfall: Shortfall, _ events: [JSONValue]) -> String {
-        guard !shortfall.family.isEmpty else { return "it is not in the cluster" }
+    private func reason(for shortfall: Shortfall, in saved: ObjectGraph, _ events: [JSONValue]) -> String {
+        guard !shortfall.family.isEmpty else {
+            let leftOut = saved.reasonToLeaveOut(shortfall.root).map { "it was left out, because \($0.text)" }
+            let why = saved.adviceOnOuterOwner(of: shortfall.root) ?? leftOut
+            return "it is not in the cluster" + (why.map { "; \($0)" } ?? "")
+        }
         let uids = shortfall.family.compactMap { $0.value["metadata", "uid"] }
         let event = events.first { $0["involvedObject", "uid"].map(uids.contains) == true }
         guard let explanation = shortfall.family.flatMap(\.complaints).first ?? event?.reasonAndMessage else {

@@ -172,17 +172,26 @@ extension JSONValue {
         return volume
     }
 
-    /// A Service that gets whatever address and node ports are free.
-    var withoutAllocations: JSONValue {
+    /// A Service without those of its addresses and node ports whose fields the API server's refusal names.
+    func withoutAllocations(namedIn refusal: String) -> JSONValue {
         var service = self
-        if self["spec", "clusterIP"]?.stringValue != "None" {
+        if refusal.contains("spec.clusterIP"), self["spec", "clusterIP"]?.stringValue != "None" {
             service["spec", "clusterIP"] = nil
             service["spec", "clusterIPs"] = nil
         }
-        service["spec", "healthCheckNodePort"] = nil
-        service["spec", "ports"] = self["spec", "ports"].map { ports in
-            .array(ports.items.map { .object($0.entries.filter { $0.key != "nodePort" }) })
+        // A taken port for health checks is an internal error, in which the field is two words.
+        if refusal.contains(/(?i)healthCheck ?NodePort/) { service["spec", "healthCheckNodePort"] = nil }
+        guard var ports = self["spec", "ports"]?.items else { return service }
+        for index in ports.indices where refusal.contains("spec.ports[\(index)].nodePort") {
+            ports[index]["nodePort"] = nil
         }
+        service["spec", "ports"] = .array(ports)
         return service
+    }
+
+    /// Those of a Service, at which load balancers outside of the cluster may point.
+    var nodePorts: [Int] {
+        let ofPorts = (self["spec", "ports"]?.items ?? []).map { $0["nodePort"] }
+        return (ofPorts + [self["spec", "healthCheckNodePort"]]).compactMap { $0?.number }
     }
 }

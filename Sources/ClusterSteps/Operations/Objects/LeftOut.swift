@@ -52,7 +52,18 @@ extension ObjectGraph {
         if depth < Self.longestChain, let reason = reasonFromOwners(of: object, depth: depth) { return reason }
         if object.restoresData { return .restoresData }
         if object.takesSnapshot { return .newSnapshot }
-        return object.hasFinished ? .finished : nil
+        // Some operators call a running database "Completed".
+        return object.hasFinished && !serving.contains(object.path) ? .finished : nil
+    }
+
+    /// What to do about a running workload whose controller is a custom resource outside of the namespace; nil for any other object.
+    func adviceOnOuterOwner(of object: ClusterObject) -> String? {
+        guard serving.contains(object.path), case .leftToOperator(let kind) = reasonToLeaveOut(object),
+            let controller = object.controller, owner(controller) == nil, let name = controller["name"]?.stringValue
+        else { return nil }
+        let group = controller["apiVersion"]?.stringValue?.prefix { $0 != "/" } ?? ""
+        return "it is left to the \(kind) \(name), which is in no namespace. "
+            + "If that is gone too, restore it with --objects \(kind.lowercased()).\(group)/\(name)"
     }
 
     /// The paused Deployment that owns a ReplicaSet with pods, and so would not recreate it.

@@ -66,7 +66,9 @@ struct LiveObjects: ChangingFact {
 extension LiveObjects {
     /// For a plan about these objects of a backup.
     init(for graph: ObjectGraph, through api: KubernetesAPI) {
-        let objects = graph.candidates + graph.runnable.flatMap(\.needs).filter(\.isRequired).map(\.object)
+        let ofOuterOwners = graph.all.filter { graph.adviceOnOuterOwner(of: $0) != nil }
+        let objects =
+            graph.candidates + ofOuterOwners + graph.runnable.flatMap(\.needs).filter(\.isRequired).map(\.object)
         // A PVC may still exist although its PV is gone.
         let claims = objects.compactMap(\.claimPath)
         // PVCs that are newer than the backup can be in danger too.

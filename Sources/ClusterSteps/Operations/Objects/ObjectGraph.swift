@@ -4,6 +4,8 @@ import ClusterModel
 struct ObjectGraph {
     let all: [ClusterObject]
     private let byKindAndName: [[String]: [ClusterObject]]
+    /// The paths of the objects that control ready pods which are meant to keep running.
+    private(set) var serving: Set<String> = []
 
     /// Owners can name each other in a circle.
     static let longestChain = 8
@@ -11,6 +13,10 @@ struct ObjectGraph {
     init(_ all: [ClusterObject]) {
         self.all = all
         byKindAndName = Dictionary(grouping: all) { [$0.resource.kind, $0.name] }
+        for workload in all where workload.keepsRunningPods && workload.readyPods > 0 {
+            let controllers = sequence(first: workload) { [self] in $0.controller.flatMap(owner) }
+            serving.formUnion(controllers.prefix(Self.longestChain).map(\.path))
+        }
     }
 
     /// What an entry of `ownerReferences` names; nil if that is not among the objects.

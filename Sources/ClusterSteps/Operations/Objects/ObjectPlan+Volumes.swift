@@ -86,6 +86,27 @@ extension ObjectPlan {
         }
     }
 
+    /// Kubernetes does not know that two PVs are one disk, so two databases could write to the same files.
+    func requireUnusedStorage(_ live: LiveObjects.Value) throws(OperatorMessage) {
+        for entry in entries where entry.object.isOf("persistentvolumes") {
+            guard case .create = entry.action, let storage = VolumeStorage(of: entry.object) else { continue }
+            // PVs that shared their storage in the backup were meant to, and an earlier attempt may have restored one of them.
+            let others = live.volumes.filter { volume in
+                !graph.all.contains { $0.path == volume.path && VolumeStorage(of: $0) == storage }
+            }
+            guard let twin = others.first(where: { VolumeStorage(of: $0)?.isSame(as: storage) == true }) else {
+                continue
+            }
+            let claim = ["namespace", "name"].compactMap { twin.value["spec", "claimRef", $0]?.stringValue }
+            let user = claim.isEmpty ? "" : " of the PVC \(claim.joined(separator: "/"))"
+            throw .refusal(
+                "the storage of the PV \(entry.object.name) belongs to the PV \(twin.name)\(user) now",
+                next:
+                    "create the PVC yourself, with the volume that it should have, or name only other objects in --objects; then plan again"
+            )
+        }
+    }
+
     private static func mayStillHaveStorage(_ volume: ClusterObject) -> Bool {
         volume.isNamed || volume.value["spec", "persistentVolumeReclaimPolicy"]?.stringValue == "Retain"
     }

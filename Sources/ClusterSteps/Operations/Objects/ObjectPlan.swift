@@ -39,6 +39,7 @@ struct ObjectPlan {
         let missing = followNeeds(live)
         try pairClaimsWithVolumes(live)
         returnVolumesToLostClaims(live)
+        try requireUnusedStorage(live)
         for index in entries.indices { entries[index].noteWhatIsLost() }
         entries += missing
     }
@@ -48,6 +49,9 @@ struct ObjectPlan {
         _ live: LiveObjects.Value,
         overwrites: Bool
     ) throws(OperatorMessage) -> Action {
+        if live.objects[object.path] == nil, let advice = graph.adviceOnOuterOwner(of: object) {
+            return .missing(why: advice)
+        }
         if let why = graph.reasonToLeaveOut(object) { return .leaveOut(why) }
         if Self.awaitsAdoption(object, live) { return .create(object.forCreating) }
         guard let present = live.objects[object.path] else { return try action(onMissing: object, live) }

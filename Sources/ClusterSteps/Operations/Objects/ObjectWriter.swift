@@ -49,7 +49,7 @@ struct ObjectWriter {
         }
     }
 
-    /// If another Service has taken the address or node port, the Service gets free ones, or keeps those that it has now.
+    /// If another Service has taken the address or a node port, the Service gets a free one for that alone, or keeps its present one.
     private func put(
         _ verb: String,
         _ value: JSONValue,
@@ -60,10 +60,12 @@ struct ObjectWriter {
             return .done(remark: nil)
         }
         if reason == .alreadyExists { return try await adopt(object) }
-        guard reason == .invalid, object.isOf("services") else { return outcome(reason, why) }
-        // If anything else is invalid, this is refused too.
-        let again = try await write(verb, marked(value.withoutAllocations), to: path, object)
-        return again.map(outcome) ?? .done(remark: "its address or node port was taken, so it has NEW ones")
+        let rest = object.isOf("services") ? value.withoutAllocations(namedIn: why) : value
+        guard rest != value else { return outcome(reason, why) }
+        // The API server names one taken field at a time.
+        let again = try await put(verb, rest, at: path, object)
+        guard case .done(nil) = again, rest["spec", "clusterIP"] != value["spec", "clusterIP"] else { return again }
+        return .done(remark: "its cluster IP was not available, so it has a NEW one")
     }
 
     /// Kubernetes makes the account `default` in every new namespace, without the pull secrets that the backup's may have.

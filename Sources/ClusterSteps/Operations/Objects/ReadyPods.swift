@@ -12,13 +12,7 @@ struct ReadyPods {
     init(_ objects: [ClusterObject]) {
         let graph = ObjectGraph(objects)
         let counted = objects.filter { object in
-            guard object.resource.keepsPodsRunning, !object.value.isBeingDeleted else { return false }
-            // Do not wait for a pod that is meant to finish. The pods of KubeVirt's VMs only look like such pods.
-            let mayEnd =
-                object.isOf("pods")
-                && ["Never", "OnFailure"].contains(object.value["spec", "restartPolicy"]?.stringValue)
-            if mayEnd, object.controller?["kind"]?.stringValue != "VirtualMachineInstance" { return false }
-            return object.controller.flatMap(graph.owner)?.resource.keepsPodsRunning != true
+            object.keepsRunningPods && object.controller.flatMap(graph.owner)?.resource.keepsPodsRunning != true
         }
         self.graph = graph
         workloads = Dictionary(grouping: counted) { graph.root(of: $0).path }
@@ -32,6 +26,14 @@ struct ReadyPods {
     /// Like `count(of:)`, but without pods of an earlier template, which say nothing about an overwritten workload.
     func updatedCount(of root: ClusterObject) -> Int {
         (workloads[root.path] ?? []).map { $0.isObserved ? max(0, $0.readyPods - $0.outdatedPods) : 0 }.reduce(0, +)
+    }
+
+    /// The ready pods of all roots with the same controller, which may give its workloads new names.
+    func countBeside(_ root: ClusterObject) -> Int {
+        let siblings = roots.filter { other in
+            ["kind", "name"].allSatisfy { other.controller?[$0] == root.controller?[$0] }
+        }
+        return siblings.map(count).reduce(0, +)
     }
 
     /// The root and all that it controls.
@@ -51,7 +53,14 @@ extension ServedResource {
 extension ClusterObject {
     private func status(_ field: String) -> Int { value["status", field]?.number ?? 0 }
 
-    fileprivate var readyPods: Int {
+    /// False for a pod that is meant to finish; the pods of KubeVirt's VMs only look like such pods.
+    var keepsRunningPods: Bool {
+        guard resource.keepsPodsRunning, !value.isBeingDeleted else { return false }
+        let mayEnd = isOf("pods") && ["Never", "OnFailure"].contains(value["spec", "restartPolicy"]?.stringValue)
+        return !mayEnd || controller?["kind"]?.stringValue == "VirtualMachineInstance"
+    }
+
+    var readyPods: Int {
         if isOf("pods") { return value.hasCondition("Ready") ? 1 : 0 }
         return status(isOf("daemonsets.apps") ? "numberReady" : "readyReplicas")
     }

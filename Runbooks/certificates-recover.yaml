@@ -35,7 +35,7 @@ rollback: Not needed. The old files are in `/var/lib/rollbook-host/certificates/
 seeAlso: Docs/Certificates.md
 
 needs: [kubeadm]
-compareHealth: true
+recovery: true
 
 inputs:
   names:

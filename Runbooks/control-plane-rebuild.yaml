@@ -45,6 +45,8 @@ seeAlso: Docs/Recovery.md
 
 needs: [kubeadm, rebuildable-etcd, ca-key]
 
+recovery: true
+
 inputs:
   backup:
     shared: true

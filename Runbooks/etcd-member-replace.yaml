@@ -46,7 +46,7 @@ rollback: >-
 seeAlso: Docs/Etcd.md
 
 needs: [kubeadm]
-compareHealth: true
+recovery: true
 
 inputs:
   host:
@@ -138,6 +138,12 @@ stages:
     on: "${inputs.host}"
     steps:
       - { uses: loadBalancer.enable-backend, with: { timeout: 10m, required: false } }
+    gate: [controlplane.ready]
+
+  # After the gate, because a hook may put the master back into a load balancer that Rollbook does not know.
+  - name: Hooks
+    on: "${inputs.host}"
+    steps:
       - { uses: hook.after, with: { duties: [api, etcd] } }
 
   - name: What clients noticed

@@ -55,7 +55,7 @@ rollback: >-
   stopped. Encryption keys that were added for reading stay.
 seeAlso: Docs/Recovery.md
 
-compareHealth: true
+recovery: true
 
 inputs:
   backup:

@@ -47,7 +47,7 @@ rollback: >-
 seeAlso: Docs/Upgrade.md
 
 needs: [kubeadm, manage-versions, packages-or-binaries]
-compareHealth: true
+recovery: true
 
 inputs:
   backup:

@@ -30,10 +30,14 @@ package struct FindingName: Sendable, Hashable, Codable, CustomStringConvertible
 
     package var onAnyHost: FindingName { FindingName(part, subject: subject) }
 
-    /// Whether one of `names` is this name, or stands for it.
+    /// The name that stands for this finding alone: a bare `dns` would also stand for the DNS of every host.
+    package var exact: FindingName { subject == nil && host == nil ? FindingName(part, subject: "cluster") : self }
+
+    /// Whether one of `names` is this name, or stands for it; the subject `shop` also stands for `shop/web`.
     package func isCovered(by names: Set<FindingName>) -> Bool {
-        [host, nil].contains { host in
-            names.contains(FindingName(part, subject: subject, on: host)) || names.contains(FindingName(part, on: host))
+        let subjects = [exact.subject, subject.map { String($0.prefix { $0 != "/" }) }, nil]
+        return [host, nil].contains { host in
+            subjects.contains { names.contains(FindingName(part, subject: $0, on: host)) }
                 || names.contains(FindingName(nil, on: host))
         }
     }

@@ -33,6 +33,8 @@ package enum Guess: String, Sendable, Hashable, CaseIterable {
     case localProxy = "local-api-proxy"
     /// A changed controller manager or scheduler does not seem to become the leader.
     case leaderTest = "leader-test"
+    /// A part of the cluster's health cannot be read before the first change, so the run could not notice damage to it.
+    case healthBaseline = "health-baseline"
 
     /// What the operator must know in order to ignore the refusal.
     package var exception: String {
@@ -52,6 +54,7 @@ package enum Guess: String, Sendable, Hashable, CaseIterable {
         case .installer: "you no longer use that installer on this cluster"
         case .localProxy: "you set up that proxy on the new worker yourself"
         case .leaderTest: "the component works, and only its election is unusual"
+        case .healthBaseline: "you watch these parts yourself during the whole run"
         }
     }
 }

@@ -26,6 +26,16 @@ package struct HealthSnapshot: Sendable, Hashable, Codable {
     package var findings: [Finding]
     /// What was not seen to work, besides the findings themselves: parts that could not be checked, and all parts of a failed host.
     package var unverified: [FindingName]
+    /// Why the cluster is not seen to be up; a journal does not keep this.
+    package var outages: [String] = []
+    /// The reads that failed although their hosts answer, so that a second try may work; a journal does not keep this.
+    package var unread: [String] = []
+
+    /// If one of these parts is down, nothing else on its host can be expected to work.
+    package static let foundations: Set<HealthPart> = [.host, .runtime, .kubelet, .node]
+    package static let controlPlane: Set<HealthPart> = [
+        .etcd, .etcdData, .etcdLeader, .etcdMembers, .apiServer, .scheduler, .controllerManager,
+    ]
 
     package init(findings: [Finding] = [], unverified: [FindingName] = []) {
         self.findings = findings
@@ -40,6 +50,8 @@ package struct HealthSnapshot: Sendable, Hashable, Codable {
         let failed = Set(earlier.findings.filter { $0.state != .warning }.map(\.name))
         return findings.filter { finding in
             let known = finding.state == .warning ? reported : failed
+            // An application has a baseline of its own, from just before its host's turn.
+            if finding.name.part == .application { return !finding.name.isCovered(by: ignored) }
             return !known.contains(finding.name) && !finding.name.isCovered(by: excused)
         }
     }

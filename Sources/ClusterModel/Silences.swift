@@ -25,6 +25,8 @@ package enum HealthPart: String, Sendable, Hashable, Codable, CaseIterable {
     case podNetwork = "pod-network"
     case aggregatedAPI = "aggregated-api"
     case dns, service, webhook, backup
+    /// Only runs have such findings: `health` does not judge a cluster by its applications.
+    case application
 
     /// The parts that can be silenced: their findings may be intended, or caused by a cluster's own network rules.
     ///

@@ -14,3 +14,10 @@ extension String {
     /// A finding with the command that helps, on one line.
     package func followed(by next: String?) -> String { next.map { "\(self). Next: \($0)" } ?? self }
 }
+
+extension [String] {
+    /// `a, b and 3 more`.
+    package func shortened(to limit: Int) -> String {
+        prefix(limit).joined(separator: ", ") + (count > limit ? " and \(count - limit) more" : "")
+    }
+}

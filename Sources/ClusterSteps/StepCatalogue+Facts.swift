@@ -124,6 +124,7 @@ extension StepCatalogue {
             SwapState(),
             SysctlState(in: cluster),
             TroubledPods(api),
+            NodeCapacities(api),
             VIPBeforeCreation(cluster.vip ?? "", in: cluster),
             VIPFromAfar(url: cluster.vipURL ?? ""),
             VIPReadiness(from: host, in: cluster),

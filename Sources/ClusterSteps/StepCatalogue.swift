@@ -201,6 +201,7 @@ extension StepRegistry {
         registry.takeOut = .shipped
         registry.routes = KubernetesRoutes()
         registry.layout = ClusterLayoutCheck()
+        registry.forecast = { await DowntimeForecast(of: $0, $1) }
         return registry
     }()
 }

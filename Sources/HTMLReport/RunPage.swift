@@ -68,6 +68,7 @@ package struct RunPage {
             rows.append(("took", duration.brief + sessions))
         }
         rows += ClientExperience(plan, reported.state, records: reported.records).lines.map { ("clients", $0) }
+        rows += ApplicationHistory(reported.records).lines(in: plan).map { ("applications", $0) }
         let history = HealthHistory(reported.records)
         rows += history.lines(in: plan).map { ("health", $0) }
         rows += history.ignoredNames(in: plan).names.map { ("ignored", $0) }

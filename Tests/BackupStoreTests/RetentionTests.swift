@@ -70,7 +70,14 @@ struct RetentionTests {
         let keep = policy(last: 3, daily: 7)
         #expect(hours(plan(15, keep).decide(all).delete.map(\.id)) == [9, 11])
         let now = Self.id(15).moment
-        let copies = CopyPlan(here: [], there: all, policy: keep, interval: .seconds(86400), now: now, inUse: [Self.id(9)])
+        let copies = CopyPlan(
+            here: [],
+            there: all,
+            policy: keep,
+            interval: .seconds(86400),
+            now: now,
+            inUse: [Self.id(9)]
+        )
         #expect(hours(copies.remove) == [11])
     }
 

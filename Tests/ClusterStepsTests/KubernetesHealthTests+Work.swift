@@ -92,6 +92,13 @@ extension KubernetesHealthTests {
         #expect(worse(dns { _, target in target == "cloud-7" ? 0 : nil }, than: health) == [])
     }
 
+    @Test("neither a host without DNS nor a dead DNS pod excuses a host that had answers")
+    func narrowDNSExcuse() {
+        let after = dns { host, _ in ["master3", "worker1"].contains(host) ? nil : 0 }
+        #expect(worse(after, than: dns { host, _ in host == "master3" ? nil : 0 }) == ["dns/queries@worker1 down"])
+        #expect(worse(after, than: dns { _, target in target == "cloud-7" ? nil : 0 }).count == 2)
+    }
+
     @Test("hosts that may not query other nodes' pods, and have a cache that answers, are no finding")
     func closedDNSPods() {
         #expect(dns { host, target in target == "service" || target == host ? 0 : nil }.findings == [])

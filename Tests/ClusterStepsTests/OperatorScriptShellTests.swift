@@ -38,7 +38,9 @@ struct OperatorScriptShellTests {
 
     @Test(
         "a script for /bin/sh stays there",
-        arguments: ["grep '[[:space:]]$' f", "echo $((1 == 1))", "true # not [[ this ]]", "awk '$1 == 2' f", #"echo "a &> b""#]
+        arguments: [
+            "grep '[[:space:]]$' f", "echo $((1 == 1))", "true # not [[ this ]]", "awk '$1 == 2' f", #"echo "a &> b""#,
+        ]
     )
     func plain(script: String) { #expect(OperatorScript(script).interpreter == ["/bin/sh"]) }
 
@@ -46,7 +48,10 @@ struct OperatorScriptShellTests {
     func environment() async throws {
         let login = #"export HOME=/home/ops TAR_OPTIONS="--exclude *.key" GZIP= https_proxy=proxy; unset KUBERC"#
         let script: StaticString = #"echo "$HOME,${TAR_OPTIONS-none},${GZIP-none},${KUBERC-none},$https_proxy""#
-        #expect(try await run(RemoteCommand(script), login: login).output.text == "/nonexistent/rollbook,none,none,off,proxy\n")
+        #expect(
+            try await run(RemoteCommand(script), login: login).output.text
+                == "/nonexistent/rollbook,none,none,off,proxy\n"
+        )
         let own = OperatorScript(script.description).command([], as: .root)
         #expect(try await run(own, login: login).output.text == "/home/ops,--exclude *.key,,none,proxy\n")
     }

@@ -16,12 +16,7 @@ extension LabSuite {
 
         private func controller() async throws -> Controller {
             try await lab.heal()
-            let controller = try Controller()
-            let inventory = text(of: controller.inventory).replacing(
-                "cluster:\n",
-                with: "cluster:\n  settleTimeout: 90s\n"
-            )
-            try controller.write(inventory, to: "inventory.yaml")
+            let controller = try Controller.impatient()
             try await controller.waitUntilWell()
             return controller
         }

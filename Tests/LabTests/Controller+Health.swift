@@ -35,6 +35,14 @@ struct HealthAnswer: Decodable, CustomStringConvertible {
 }
 
 extension Controller {
+    /// A controller whose runs wait only 90 s for a cluster that has got worse.
+    static func impatient() throws -> Controller {
+        let controller = try Controller()
+        let inventory = text(of: controller.inventory).replacing("cluster:\n", with: "cluster:\n  settleTimeout: 90s\n")
+        try controller.write(inventory, to: "inventory.yaml")
+        return controller
+    }
+
     /// Runs `health`.
     ///
     /// Most controllers of tests have made no backup, which is then silenced as an operator would.

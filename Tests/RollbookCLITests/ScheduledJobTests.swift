@@ -35,7 +35,18 @@ final class ScheduledJobTests {
         program: String = "echo",
         environment: [String: String] = [:]
     ) throws -> ScheduledJob {
-        let surroundings = Surroundings(
+        let places = ScheduledJob.Places(program: program, inventory: inventory)
+        return try ScheduledJob(
+            runbook: runbook,
+            inputs: GivenInputs(values: inputs),
+            answers: answers,
+            places: places,
+            surroundings(environment)
+        )
+    }
+
+    private func surroundings(_ environment: [String: String] = [:]) -> Surroundings {
+        Surroundings(
             environment: ["ROLLBOOK_STATE_DIR": "state", "PATH": "/none:/bin"].merging(environment) { $1 },
             home: folder,
             user: "root",
@@ -49,14 +60,22 @@ final class ScheduledJobTests {
             tellsOnTerminal: false,
             asksOnTerminal: false
         )
-        let places = ScheduledJob.Places(program: program, inventory: inventory)
-        return try ScheduledJob(
-            runbook: runbook,
-            inputs: GivenInputs(values: inputs),
-            answers: answers,
-            places: places,
-            surroundings
-        )
+    }
+
+    @Test("a job has its cluster's name only if there is another cluster, and an installed job keeps its name")
+    func names() throws {
+        try FileManager.default.createDirectory(atPath: folder + "/systemd/system", withIntermediateDirectories: true)
+        func name(_ inventory: String) throws -> String {
+            let job = try JobConditions(ScheduledJob.Places(program: "echo", inventory: inventory), surroundings())
+            return JobName(job: job, surroundings: surroundings(), settings: folder).of("backup")
+        }
+        #expect(try name("i.yaml") == "backup")
+        try write("s.yaml", "format: 1\ncluster: { id: staging }\nmasters: [{ name: m1, address: 10.0.0.2 }]\n")
+        #expect(try name("i.yaml") == "backup-prod" && name("s.yaml") == "backup-staging")
+        try write("systemd/system/rollbook-backup.service", units(job("nightly-backup").words).service)
+        #expect(try name("i.yaml") == "backup")
+        try FileManager.default.removeItem(atPath: folder + "/i.yaml")
+        #expect(try name("s.yaml") == "backup-staging")
     }
 
     private func units(_ words: [String]) -> ScheduledUnits {

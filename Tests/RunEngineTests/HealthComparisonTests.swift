@@ -10,14 +10,22 @@ struct HealthComparisonTests {
     private final class Source: HealthSource {
         let findings: @Sendable () -> [HealthSnapshot.Finding]
         let asked = Mutex<[Int]>([])
+        let change: @Sendable (inout HealthSnapshot) -> Void
 
-        init(_ findings: @escaping @Sendable () -> [HealthSnapshot.Finding]) { self.findings = findings }
+        init(
+            _ findings: @escaping @Sendable () -> [HealthSnapshot.Finding],
+            change: @escaping @Sendable (inout HealthSnapshot) -> Void = { _ in }
+        ) {
+            (self.findings, self.change) = (findings, change)
+        }
 
         func hosts(toAskAfter batch: [HostName], in cluster: Cluster) -> Set<HostName> { Set(batch) }
 
         func snapshot(of cluster: Cluster, asking hosts: Set<HostName>) async -> HealthSnapshot {
             asked.withLock { $0.append(hosts.count) }
-            return HealthSnapshot(findings: findings())
+            var snapshot = HealthSnapshot(findings: findings())
+            change(&snapshot)
+            return snapshot
         }
 
         func quickSnapshot(
@@ -160,13 +168,67 @@ struct HealthComparisonTests {
     }
 
     @Test(
-        "a Node that is in no inventory may come back with a restore, but with no other run",
-        arguments: [true, false]
+        "nodes outside the plan hold nothing, unless most of the inventory's workers fail",
+        arguments: [
+            (["node@spot1", "system-pods/cilium@spot1", "node@spot2"], false),
+            (["node@worker2", "dns@worker2"], false),
+            (["node@worker2", "node@worker3"], true), (["dns@worker2"], true), (["node@master1"], true),
+        ]
     )
-    func returningNode(isRestore: Bool) async throws {
-        let step = StepCall.toy("add", ["key": .string("k"), "entry": .string("e"), "outage": .bool(isRestore)])
-        let ending = try await run(.toy([Self.turns([step])]), seeing: damage("node@worker9")).ending
-        #expect(ending.exitCode == (isRestore ? .done : .deadline))
+    func otherNodes(names: [String], isHeld: Bool) async throws {
+        var stage = RunbookStage.toy(on: "masters", [.add("k", "e")])
+        stage.comparesHealth = true
+        let source = Source { [trial] in trial.hosts["master1"].effects.isEmpty ? [] : names.map { Self.finding($0) } }
+        #expect(try await run(.toy([stage]), seeing: source).ending.exitCode == (isHeld ? .deadline : .done))
+    }
+
+    @Test("the printed names continue the run, and cover no host that is still to come")
+    func printedNames() async throws {
+        let source = Source { [trial] in
+            let first =
+                trial.hosts["worker1"].effects.isEmpty ? [] : ["dns", "dns/queries@master1", "dns/queries@worker1"]
+            return (first + (trial.hosts["worker2"].effects.isEmpty ? [] : ["dns/queries@worker2"])).map {
+                Self.finding($0)
+            }
+        }
+        let (ending, plan, first) = try await run(seeing: source)
+        let printed = try #require(ending.problems.first?.next?.split(separator: " ").last)
+        let second = try trial.resumed(first, of: plan)
+        try second.note(HealthHistory.note(ignoring: IgnoredNames.names(in: String(printed))))
+        #expect(try await execute(plan, second, source).problems.first?.next?.hasSuffix(" dns/queries@worker2") == true)
+    }
+
+    @Test(
+        "a baseline is read again, and nothing changes without one, unless the operator says so",
+        arguments: [(20, "dns", true), (1000, "dns", false), (1000, "health-baseline", true)]
+    )
+    func baseline(seconds: Int, ignored: String, starts: Bool) async throws {
+        let source = Source(
+            { [] },
+            change: { [trial] in $0.unread = trial.time.elapsed < .seconds(seconds) ? ["pods"] : [] }
+        )
+        let (ending, _, journal) = try await run(inputs: ["ignore": ignored], seeing: source)
+        #expect(ending.exitCode == (starts ? .done : .deadline) && trial.hosts["worker1"].effects.isEmpty != starts)
+        #expect((HealthHistory(journal.records).before != nil) == starts)
+    }
+
+    @Test("a repair of a broken cluster does not wait for a baseline")
+    func repair() async throws {
+        let source = Source({ [Self.finding("etcd@master1")] }, change: { $0.unread = ["pods"] })
+        #expect(try await run(seeing: source).ending.exitCode == .done && trial.time.elapsed == .zero)
+    }
+
+    @Test(
+        "a recovery ends with 13 if the cluster or a repaired host is still down",
+        arguments: [("api-server@master1", false, false), ("node@worker1", false, true), ("node@worker1", true, false)]
+    )
+    func recovery(name: String, isDown: Bool, isDone: Bool) async throws {
+        var runbook = Runbook.toy([.toy(on: "masters", [.add("k", "e")])])
+        runbook.isRecovery = true
+        let source = Source({ [Self.finding(name)] }, change: { $0.outages = isDown ? ["no DNS"] : [] })
+        let ending = try await run(runbook, seeing: source).ending
+        #expect(ending.exitCode == (isDone ? .done : .partial))
+        #expect(ending.problems.allSatisfy { $0.event.hasPrefix("the cluster has not recovered") })
     }
 
     @Test("a turn that an earlier session left unfinished is finished before any comparison")

@@ -44,7 +44,9 @@ struct OperatorScript {
         let hints = ["[[", "((", "==", "&>", "<<<", "<(", "source ", "pipefail", "$'"]
         guard hints.contains(where: { text.contains($0) }) else { return false }
         let commentsAndQuotes = #/(?m)(?:^|\s)\#.*$|\\.|'[^']*'|"(?:[^"\\]|\\.)*"/#
-        let code = text.replacing(commentsAndQuotes) { $0.output.hasPrefix("'") ? "''" : $0.output.contains("\n") ? "\n" : "x" }
+        let code = text.replacing(commentsAndQuotes) {
+            $0.output.hasPrefix("'") ? "''" : $0.output.contains("\n") ? "\n" : "x"
+        }
         let signs = [
             #/(?:^|[\s;&|(!])\[\[\s/#,
             #/(?:^|[\s;&|!])\(\([^()]*\)\)/#,

@@ -26,6 +26,7 @@ package enum RunbookLoader {
         refuseReference(in: summary?.value, "summary", at: summary?.mark ?? top.mark, log: top.log)
         let report = top.choice("report", Runbook.Report.self)?.value ?? Runbook.Report.none
         let hops = top.choice("hops", Runbook.Hops.self)?.value ?? .all
+        let isRecovery = top.boolean("recovery")?.value ?? false
         let comparesHealth = top.boolean("compareHealth")?.value
         let needs = top.choices("needs", ClusterNeed.self)
         let inputs = InputReader(top)
@@ -74,6 +75,7 @@ package enum RunbookLoader {
         runbook.report = report
         runbook.hops = hops
         runbook.comparesHealth = comparesHealth
+        runbook.isRecovery = isRecovery
         runbook.needs = needs
         runbook.help = help
         return runbook

@@ -19,6 +19,7 @@ enum RunbookSchema {
                 "first: run only the first minor version, and start no run for the later ones."
             ),
             SchemaField("compareHealth", .boolean, "Whether a run fails if it leaves the cluster worse than before."),
+            SchemaField("recovery", .boolean, "Whether a run fails unless the cluster is up at its end."),
             SchemaField(
                 "needs",
                 .list(.words(ClusterNeed.allCases.map(\.rawValue))),

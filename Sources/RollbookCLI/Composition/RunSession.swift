@@ -189,6 +189,11 @@ struct RunSession: Sendable {
             parallel: context.parallel,
             silences: context.inventory.silences
         )
+        executor.applications = ClusterApplications(
+            connections: context.connections,
+            parallel: context.parallel,
+            silences: context.inventory.silences
+        )
         executor.isPlanOfAnotherBuild = plan.program != Version.build
         return executor
     }

@@ -58,7 +58,11 @@ struct ScheduledJob {
         for (name, isYes) in answers.sorted(by: { $0.key < $1.key }) {
             words += ["--answer", "\(name)=\(isYes ? "yes" : "no")"]
         }
-        try self.init(JobName(job: here, surroundings: surroundings).of(entry.runbook.name), words, warnings: here.warnings)
+        try self.init(
+            JobName(job: here, surroundings: surroundings).of(entry.runbook.name),
+            words,
+            warnings: here.warnings
+        )
         self.mount = mount
     }
 

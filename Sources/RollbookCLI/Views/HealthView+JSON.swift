@@ -1,6 +1,7 @@
 import BackupStore
 import ClusterModel
 import ClusterSteps
+import RunEngine
 
 extension HealthView {
     var json: JSONValue {
@@ -106,6 +107,13 @@ extension HealthView {
         fields["pods"] =
             kubernetes.pods.map {
                 counts(["system": $0.system, "unready": $0.unready, "restarted": $0.restarted, "pending": $0.pending])
+            } ?? .null
+        fields["applications"] =
+            health.applications.map { count in
+                .object([
+                    "total": .integer(Int64(count.total)), "complete": .integer(Int64(count.complete)),
+                    "down": .array(count.down.map { .object(["kind": .string($0.kind), "name": .string($0.id)]) }),
+                ])
             } ?? .null
         fields["etcdLately"] =
             kubernetes.etcdWork.map {

@@ -1,6 +1,7 @@
 import BackupStore
 import ClusterModel
 import ClusterSteps
+import RunEngine
 import FoundationEssentials
 
 /// What `health` says, for people and for machines.
@@ -73,6 +74,7 @@ struct HealthView {
         } else if !workers.isEmpty {
             rows.append(("workers", "\(workers.count { $0.failure == nil }) of \(workers.count) answer"))
         }
+        if let applications { rows.append(("applications", applications)) }
         if let versions { rows.append(("Kubernetes", versions)) }
         rows.append(("backup", health.backup?.text.map { "verified, \($0) old" } ?? "none verified on this machine"))
         if let obstacle = health.backup?.cannotRebuild { rows.append(("rebuild", obstacle.text)) }
@@ -110,6 +112,13 @@ struct HealthView {
             tries.tried == 0 ? "\(what) not tried" : "\(what) from \(tries.worked) of \(tries.tried) nodes"
         }
         return rows + [("network", "\(counted("DNS", kubernetes.dns)), \(counted("a Service", kubernetes.service))")]
+    }
+
+    private var applications: String? {
+        guard let count = health.applications else { return nil }
+        let down = count.down.map(\.id).shortened(to: isVerbose ? .max : 5)
+        return "\(count.complete) of \(count.total) have all their pods"
+            + (down.isEmpty ? "" : "; no ready pod: \(down)")
     }
 
     /// `1.33.4, kubelets 1.32.9 to 1.33.4; supported until 2026-06-28`.

@@ -29,7 +29,18 @@ struct PlanVerdict {
             + labelled("lost", active.flatMap(\.outline.losses))
             + labelled("cannot be undone", irreversible)
             + labelled("noticed", outage + active.compactMap(\.outline.notice))
+            + labelled("down for a while", downtime)
             + labelled("time", active.isEmpty ? [] : [time])
+    }
+
+    /// The applications that will have no ready pod.
+    private var downtime: [String] {
+        guard let forecast = plan.downtime else { return [] }
+        if let why = forecast.unknown { return ["unknown: \(why)"] }
+        guard !forecast.applications.isEmpty else { return ["no application is expected to lose all its ready pods"] }
+        let shown = forecast.applications.prefix(isVerbose ? .max : 5).map(\.text)
+        let more = forecast.applications.count - shown.count
+        return shown + (more > 0 ? ["and \(more) more (-v lists them)"] : [])
     }
 
     private var outage: [String] {

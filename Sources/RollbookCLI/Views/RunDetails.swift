@@ -27,6 +27,7 @@ struct RunDetails {
             lines.append("  took      \(RunTime(took: duration, sessions: state.sessions).text)")
         }
         lines += clients.lines.map { "  clients   \($0)" }
+        lines += ApplicationHistory(recorded.records).lines(in: plan).map { "  apps      \($0)" }
         let history = HealthHistory(recorded.records)
         lines += history.lines(in: plan).map { "  health    \($0)" }
         lines += history.ignoredNames(in: plan).names.map { "  ignored   \($0)" }
@@ -86,8 +87,23 @@ struct RunDetails {
                 "durationMs": recorded.duration.map { .integer($0.milliseconds) } ?? .null,
                 "sessions": .integer(Int64(state.sessions)), "problems": state.end?.summary["problems"] ?? .array([]),
                 "next": next.map { .string($0) } ?? .null, "failedRequests": .array(failedRequests),
+                "downtime": downtime,
             ])
         }
+    }
+
+    /// The applications that had no ready pod; null if none is known and not every turn was measured.
+    private var downtime: JSONValue {
+        let history = ApplicationHistory(recorded.records)
+        let all = history.downtimes(in: plan).map { downtime -> JSONValue in
+            .object([
+                "kind": .string(downtime.application.kind), "name": .string(downtime.application.id),
+                "hosts": .array(downtime.hosts.map { .string($0.text) }),
+                "durationMs": downtime.isOver ? .integer(downtime.duration.milliseconds) : .null,
+                "upperBound": .bool(downtime.isUpperBound),
+            ])
+        }
+        return all.isEmpty && !history.isComplete ? .null : .array(all)
     }
 
     /// The same details, for the run's HTML page.

@@ -41,10 +41,11 @@ enum RunSummary {
         return facts + state.notes(of: plan)
     }
 
-    /// What is new since the start of a run that is done: warnings, and findings that the operator has ignored.
+    /// What the applications noticed, and what is new since the start of a run that is done: warnings, and findings that the operator has ignored.
     static func health(of plan: Plan, _ recorded: RecordedRun) -> [String] {
         let findings = HealthHistory(recorded.records).newFindings(in: plan)
-        guard recorded.state.status == .done, !findings.isEmpty else { return [] }
-        return ["new in health: \(findings.summary)"]
+        let applications = [ApplicationHistory(recorded.records).summary(in: plan)].compactMap(\.self)
+        guard recorded.state.status == .done, !findings.isEmpty else { return applications }
+        return applications + ["new in health: \(findings.summary)"]
     }
 }

@@ -123,7 +123,11 @@ package struct Planner: Sendable {
         }
         steps = Self.withoutVainStages(steps, drafts.map(\.source.isPreparation))
         let touched = try await hosts(of: drafts)
-        return Plan(
+        let comparison = PlannedComparison(
+            except: inputs.removedHosts(of: whole, in: cluster),
+            recovery: whole.isRecovery ? true : nil
+        )
+        var plan = Plan(
             v: Plan.formatVersion,
             program: request.program,
             createdAt: request.moment,
@@ -135,11 +139,13 @@ package struct Planner: Sendable {
             hosts: touched,
             without: without.isEmpty ? nil : cluster.hosts.map(\.name).filter(without.contains),
             skipped: request.skipped.isEmpty ? nil : request.skipped.sorted(),
-            health: whole.comparesHealth ? PlannedComparison(except: inputs.removedHosts(of: whole, in: cluster)) : nil,
+            health: whole.comparesHealth ? comparison : nil,
             layout: layout.isEmpty ? nil : layout,
             stages: stages,
             steps: steps
         )
+        plan.downtime = await registry.forecast?(plan, facts)
+        return plan
     }
 
     /// A plan covers one minor version: the state for a later upgrade is not known until the first has run.

@@ -28,6 +28,8 @@ package struct Plan: Sendable, Hashable, Codable {
     package let layout: [String]?
     package let stages: [PlannedStage]
     package let steps: [PlannedStep]
+    /// Nil if no step stops pods.
+    package var downtime: DowntimeForecast?
 
     /// Canonical bytes: keys sorted, no white space, integers only.
     package func bytes() throws -> [UInt8] {
@@ -49,7 +51,8 @@ package struct Plan: Sendable, Hashable, Codable {
             health: health,
             layout: layout,
             stages: stages,
-            steps: []
+            steps: [],
+            downtime: downtime
         )
         let framed = Array(try encoder.encode(frame))
         // Only a number and names of hosts sort behind it, so the last match is the plan's own member.
@@ -214,6 +217,8 @@ package struct PlannedStage: Sendable, Hashable, Codable {
 package struct PlannedComparison: Sendable, Hashable, Codable {
     /// The hosts that the run is meant to remove.
     package let except: [HostName]
+    /// True if the cluster must be up at the end, whatever it was before; otherwise nil.
+    package var recovery: Bool?
 }
 
 /// A gate, and its state when the plan was made.
@@ -240,7 +245,7 @@ package struct PlannedStep: Sendable, Hashable, Codable {
         /// Whether the step is decided at its turn, so that facts read during planning do not bind it.
         var isDecidedLater: Bool { if case .unknown = self { true } else { false } }
 
-        var isNothingToDo: Bool {
+        package var isNothingToDo: Bool {
             switch self {
             case .noop, .warning: true
             case .change, .unknown, .blocked: false

@@ -15,6 +15,8 @@ package struct Runbook: Sendable, Hashable {
     package var help = RunbookHelp()
     /// Whether its runs compare the cluster's health with that before them; nil leaves that to its stages and includes.
     package var comparesHealth: Bool?
+    /// Whether it repairs a broken cluster, which must be up at the end.
+    package var isRecovery = false
     package var needs: [ClusterNeed] = []
 
     /// Whether all minor versions are run or only the first, if an input has `laterHops`.

@@ -12,6 +12,8 @@ package struct WholeRunbook: Sendable {
     private(set) var includedInputs: [RunbookInput] = []
     /// Whether a run compares the cluster's health with that before it.
     package private(set) var comparesHealth = false
+    /// Whether it, or a runbook that it includes, repairs a broken cluster.
+    private(set) var isRecovery = false
     /// The needs of the runbook itself, and of those that it includes.
     package private(set) var needs: [ClusterNeed] = []
 
@@ -21,7 +23,8 @@ package struct WholeRunbook: Sendable {
     package init(_ runbook: Runbook, including find: (String) throws -> Runbook) throws {
         inputs = runbook.acceptedInputs
         stages = try expand(runbook, within: [], find)
-        comparesHealth = runbook.comparesHealth ?? (comparesHealth || stages.contains(where: \.comparesHealth))
+        comparesHealth =
+            runbook.comparesHealth ?? (comparesHealth || isRecovery || stages.contains(where: \.comparesHealth))
     }
 
     /// Kinds of all steps.
@@ -35,6 +38,7 @@ package struct WholeRunbook: Sendable {
         guard !outer.contains(runbook.name) else {
             throw OperatorMessage(.invalidInput, at: runbook.name, "runbooks include each other in a cycle")
         }
+        if runbook.isRecovery { isRecovery = true }
         needs = (needs + runbook.needs).uniqued
         return try runbook.stages.flatMap { stage in
             guard let name = stage.include else { return [stage] }

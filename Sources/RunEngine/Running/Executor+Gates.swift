@@ -9,7 +9,7 @@ extension Executor {
     /// A gate that needs something to be healthy for a while checks that itself. It knows since when that is so, and does not wait again
     /// for time that has already passed.
     private static let timeBetweenReads = Duration.seconds(2)
-    private static let gateDeadline = Duration.seconds(600)
+    static let gateDeadline = Duration.seconds(600)
 
     /// The first closed condition of a stage that is about to start, or nil if all are open; temporary failures are checked again.
     func closedRequirement(of stage: PlannedStage) async throws -> OperatorMessage? {
@@ -35,6 +35,7 @@ extension Executor {
         _ watch: inout HealthWatch
     ) async throws -> OperatorMessage? {
         var wait = GateWait(batch: batch, stage: stage, deadline: time.uptime + Self.gateDeadline)
+        wait.isWatched = watch.checksApplications(of: batch, in: stage)
         guard watch.isDue(in: stage) else { return try await closedGate(&wait, untilOpen: Self.goodReads) }
         if let closed = try await closedGate(&wait, untilOpen: 1) { return closed }
         // To keep the turn short, health is read during the remaining checks of the gates, and reuses what the first has read.
@@ -52,6 +53,7 @@ extension Executor {
         let batch: [HostName]
         let stage: PlannedStage
         let deadline: Duration
+        var isWatched = false
         /// How many checks in a row found all gates open.
         var goodReads = 0
         /// How many checks found a gate closed.
@@ -77,7 +79,7 @@ extension Executor {
             wait.facts = facts
             var closed: OperatorMessage?
             for gate in stage.gates where closed == nil {
-                let look = try await look(at: gate, of: stage, after: wait.batch, facts)
+                let look = try await look(at: gate, of: stage, after: wait, facts)
                 if wait.reported.updateValue(look, forKey: gate.kind)?.text != look.text { report(look, of: stage) }
                 closed = look.closed
                 if look.isFinal { return closed }
@@ -135,7 +137,7 @@ extension Executor {
     private func look(
         at planned: PlannedGate,
         of stage: PlannedStage,
-        after batch: [HostName]? = nil,
+        after wait: GateWait? = nil,
         _ facts: FactCache
     ) async throws -> GateLook {
         let began = time.uptime
@@ -147,10 +149,11 @@ extension Executor {
                 of: gate,
                 RecordingFactReader(cluster: plan.cluster, cache: facts, views: services),
                 on: GateOccasion(
-                    after: batch,
+                    after: wait?.batch,
                     without: plan.without ?? [],
                     planned: Set(plan.hosts.map(\.name)),
-                    history: history
+                    history: history,
+                    comparesApplications: wait?.isWatched ?? false
                 )
             )
         } catch let message as OperatorMessage {

@@ -87,7 +87,7 @@ extension Executor {
         let budget = FailureLimit(budget: stage.maxFailures)
         /// Hosts of batches that had nothing left to do: one check of the gates covers all of them.
         var unproven: [HostName] = []
-        for batch in stage.batches {
+        for (number, batch) in stage.batches.enumerated() {
             if stop.requested != nil { return (problems, true) }
             let isChanging = isChanging(batch, ofStage: index)
             if isChanging {
@@ -99,7 +99,9 @@ extension Executor {
                 if watch.isDue(in: stage), let worse = try await watch.compare(in: stage) {
                     return (problems + [worse], true)
                 }
-                try await watch.prepare(for: batch, ofStage: index)
+                if let unread = try await watch.prepare(for: Turn(stage: index, batch: number)) {
+                    return (problems + [unread], true)
+                }
             }
             let failures = try await run(batch, ofStage: index, stage, budget)
             problems += failures.map { tolerated($0, stage) }

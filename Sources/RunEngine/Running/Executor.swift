@@ -29,6 +29,9 @@ package struct Executor: Sendable {
     package var isPlanOfAnotherBuild = false
     /// Without a source, the run does not compare the cluster's health.
     package var health: (any HealthSource)?
+    /// Without a source, the comparison of health leaves out the applications.
+    package var applications: (any ApplicationSource)?
+    let applicationHistory: ApplicationHistory
     /// What earlier sessions have recorded about the cluster's health.
     let history: HealthHistory
     /// The guesses and findings that the plan or a `resume` has named.
@@ -63,6 +66,7 @@ package struct Executor: Sendable {
         self.journal = journal
         self.outputs = outputs
         history = HealthHistory(records)
+        applicationHistory = ApplicationHistory(records)
         ignored = history.ignoredNames(in: plan)
         partlyDone = Set(
             records.compactMap { record in

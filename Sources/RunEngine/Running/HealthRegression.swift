@@ -13,7 +13,7 @@ struct HealthRegression {
             at: HealthHistory.gate,
             event,
             state: "\(origin). The run has stopped before its next change",
-            next: "rollbook health; fix the cause, then rollbook resume \(run). "
+            next: "\(diagnosis); fix the cause, then rollbook resume \(run). "
                 + "To continue without a fix: rollbook resume \(run) --ignore \(names.joined(separator: ","))"
         )
     }
@@ -24,8 +24,38 @@ struct HealthRegression {
             at: HealthHistory.gate,
             event,
             state: "\(origin). The run has no steps left",
-            next: "rollbook health"
+            next: diagnosis
         )
+    }
+
+    /// For a recovery whose steps are done, and whose cluster does not work.
+    var unrepaired: OperatorMessage {
+        OperatorMessage(
+            .partial,
+            at: HealthHistory.gate,
+            "the cluster has not recovered: \(findings.summary)",
+            state: "The run has no steps left, and need not be repeated",
+            next: "fix the cause, then check the cluster: rollbook health"
+        )
+    }
+
+    static func withoutBaseline(_ problem: String, of run: RunID, ignoring names: [String]) -> OperatorMessage {
+        OperatorMessage(
+            .deadline,
+            at: HealthHistory.gate,
+            "Rollbook cannot read what works now, so it could not notice damage: \(problem)",
+            state: "The run has stopped before its next change",
+            next: "rollbook health; fix the cause, then rollbook resume \(run). "
+                + "To continue without that check: rollbook resume \(run) --ignore \(names.joined(separator: ","))"
+        )
+    }
+
+    /// `health` does not explain why a pod of an application fails.
+    private var diagnosis: String {
+        guard let name = findings.first?.name, name.part == .application, let subject = name.subject else {
+            return "rollbook health"
+        }
+        return "kubectl -n \(subject.prefix { $0 != "/" }) get pods,events -o wide"
     }
 
     private var event: String {
@@ -43,9 +73,8 @@ struct HealthRegression {
         return "This was first seen after \(noun) \(steps.suffix(3).joined(separator: ", "))\(earlier)"
     }
 
-    /// The narrowest short list of names that covers all findings.
-    private var names: [String] {
-        let groups = Dictionary(grouping: findings.map(\.name), by: \.onAnyHost)
-        return groups.map { wide, names in Set(names).count == 1 ? names[0] : wide }.map(\.description).sorted()
-    }
+    /// Each finding by its own name, because a wider one would turn off the check for the hosts that are still to come.
+    ///
+    /// The message must fit into a record of the journal, so after very many findings, the next stop names the rest.
+    private var names: [String] { findings.map(\.name.exact.description).uniqued.prefix(40).sorted() }
 }

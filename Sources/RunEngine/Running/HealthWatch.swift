@@ -5,13 +5,13 @@ import Journal
 ///
 /// A watch does nothing if the plan compares no health, or if the run has changed nothing yet.
 struct HealthWatch: Sendable {
-    private static let pause = Duration.seconds(5)
     /// A part that fails only some of the time passes one check by chance.
     private static let goodChecksAfterFailure = 3
 
     private let executor: Executor
     private let source: (any HealthSource)?
     private var before: HealthSnapshot?
+    private var applications: ApplicationWatch
     private let ignored: Set<FindingName>
     /// The changes since the last comparison that found nothing worse.
     private var changes: [PlannedStep]
@@ -21,11 +21,13 @@ struct HealthWatch: Sendable {
     private var isInsideTurn: Bool
 
     private var plan: Plan { executor.plan }
+    private var isRecovery: Bool { plan.health?.recovery == true }
 
     init(_ executor: Executor) {
         self.executor = executor
         source = executor.plan.health == nil ? nil : executor.health
         before = executor.history.before
+        applications = ApplicationWatch(executor)
         let removed = (executor.plan.health?.except ?? []).map { FindingName(nil, on: $0) }
         ignored = executor.ignored.findings.union(removed)
         let started = Set(executor.history.uncomparedSteps)
@@ -43,19 +45,67 @@ struct HealthWatch: Sendable {
         stage.comparesHealth == true && source != nil && before != nil && !changes.isEmpty && !isInsideTurn
     }
 
-    /// Records the cluster's health if this batch makes the run's first change.
-    mutating func prepare(for batch: [HostName], ofStage index: Int) async throws {
-        guard before == nil, let source else { return }
-        let steps = batch.flatMap { executor.steps(ofStage: index, on: $0) }
-        guard steps.contains(where: { !$0.decision.isNothingToDo && executor.changesHost($0) }) else { return }
+    /// Whether a comparison is going to wait for the pods that were on these hosts.
+    func checksApplications(of batch: [HostName], in stage: PlannedStage) -> Bool {
+        guard stage.comparesHealth == true else { return false }
+        // `--ignore health` has never turned off the wait for evicted pods.
+        guard !batch.contains(where: { FindingName(nil, on: $0).isCovered(by: ignored) }) else { return false }
+        return !applications.watchedHosts(in: stage).isEmpty
+    }
+
+    /// Records what works before a batch changes anything; returns why the run must stop if that cannot be read.
+    mutating func prepare(for turn: Turn) async throws -> OperatorMessage? {
+        let stage = plan.stages[turn.stage]
+        guard source != nil, stage.batches[turn.batch].contains(where: { executor.willChange($0, inStage: turn.stage) })
+        else { return nil }
+        if before == nil, let unread = try await recordHealth(in: stage) { return unread }
+        let nodes = applications.nodesToRecord(before: turn)
+        guard let before, !nodes.isEmpty else { return nil }
+        let names = nodes.map { FindingName(.application, on: $0.name) }
+        let isOptional = isRecovery || before.isBroken || names.allSatisfy { $0.isCovered(by: ignored) }
         let began = executor.time.uptime
-        let snapshot = await source.snapshot(of: plan.cluster, asking: allHosts)
-        // A cancelled read reports every host as unreachable, which would excuse any later damage.
-        try Task.checkCancellation()
+        let problem = try await executor.repeating(for: isOptional ? .zero : plan.cluster.settleTimeout) {
+            guard !before.hasNoAPI else { return "the API was down before the run" }
+            let problem = try await applications.record(nodes, before: turn)
+            if let problem, !isOptional {
+                try report("reading the pods again: \(problem)", passed: false, in: stage, since: began)
+            }
+            return problem
+        }
+        guard let problem else { return nil }
+        guard isOptional else {
+            return HealthRegression.withoutBaseline(problem, of: executor.run, ignoring: names.map(\.description))
+        }
+        try applications.recordNothing(before: turn)
+        return nil
+    }
+
+    /// What could not be read now would be excused for the whole run, so it is read again. A repair does not wait for that.
+    private mutating func recordHealth(in stage: PlannedStage) async throws -> OperatorMessage? {
+        guard let source else { return nil }
+        let began = executor.time.uptime
+        let isOptional = isRecovery || executor.ignored.contains(.healthBaseline) || ignored.contains(FindingName(nil))
+        var snapshot = HealthSnapshot()
+        let problem = try await executor.repeating(for: plan.cluster.settleTimeout) {
+            snapshot = await source.snapshot(of: plan.cluster, asking: allHosts)
+            // A cancelled read reports every host as unreachable, which would excuse any later damage.
+            try Task.checkCancellation()
+            guard let unread = snapshot.unread.first, !isOptional, !snapshot.isBroken else { return nil }
+            try report("reading the health again: \(unread)", passed: false, in: stage, since: began)
+            return unread
+        }
+        if let problem {
+            return HealthRegression.withoutBaseline(
+                problem,
+                of: executor.run,
+                ignoring: [Guess.healthBaseline.rawValue]
+            )
+        }
         try record(snapshot, as: .before)
         before = snapshot
         let detail = "before the first change: " + (snapshot.findings.isEmpty ? "healthy" : snapshot.findings.summary)
-        try report(detail, passed: true, in: plan.stages[index], since: began)
+        try report(detail, passed: true, in: stage, since: began)
+        return nil
     }
 
     /// Takes note of what a batch has changed.
@@ -87,10 +137,7 @@ struct HealthWatch: Sendable {
     ) async throws
         -> OperatorMessage?
     {
-        let watch = self
-        guard let (last, worse) = try await settle(in: stage, startingWith: early, { await watch.snapshot() }) else {
-            return nil
-        }
+        guard let (last, worse) = try await settle(in: stage, startingWith: early, isEnd: false) else { return nil }
         guard !worse.isEmpty else {
             changes = []
             return nil
@@ -100,53 +147,81 @@ struct HealthWatch: Sendable {
     }
 
     /// Compares the health of all hosts after the last stage; returns why the run must not end with 0.
-    func compareAtEnd() async throws -> OperatorMessage? {
-        guard let source, let stage = plan.stages.last else { return nil }
-        let settled = try await settle(in: stage) { await source.snapshot(of: plan.cluster, asking: allHosts) }
-        guard let (last, worse) = settled else { return nil }
+    mutating func compareAtEnd() async throws -> OperatorMessage? {
+        guard let stage = plan.stages.last, let (last, worse) = try await settle(in: stage, isEnd: true) else {
+            return nil
+        }
         try record(last, as: .after)
-        return worse.isEmpty ? nil : regression(worse).atEnd
+        if isRecovery { try await applications.recordCount(waiting: worse.isEmpty) }
+        guard !worse.isEmpty else { return nil }
+        let isRepaired = !isRecovery || rules?.unrepaired(in: last, on: repairedHosts).isEmpty == true
+        return isRepaired ? regression(worse).atEnd : regression(worse).unrepaired
+    }
+
+    private var rules: HealthRules? {
+        before.map {
+            HealthRules(plan: plan, before: $0, excused: ignored.union(unfinished.map { FindingName(nil, on: $0) }))
+        }
+    }
+
+    private var repairedHosts: Set<HostName> {
+        let state = executor.journal.state
+        return Set(plan.steps.filter { state[$0.id]?.phase == .ok && executor.changesHost($0) }.map(\.host))
     }
 
     /// Checks until nothing is worse, the timeout has passed, or the run is asked to stop; nil without anything to compare with.
-    private func settle(
+    private mutating func settle(
         in stage: PlannedStage,
         startingWith early: HealthSnapshot? = nil,
-        _ check: () async -> HealthSnapshot?
+        isEnd: Bool
     ) async throws -> (last: HealthSnapshot, worse: [HealthSnapshot.Finding])? {
-        guard let before else { return nil }
-        let excused = ignored.union(unfinished.map { FindingName(nil, on: $0) })
-        let deadline = executor.time.uptime + plan.cluster.settleTimeout
+        guard let source, let rules else { return nil }
+        let start = executor.time.uptime
+        let baselines = isEnd ? applications.allBaselines : applications.baselines(after: changes)
         var unused = early
         var goodChecksNeeded = 1
         var reported: String?
+        // In a large cluster, some pod is always being replaced. So at the end, an application has to pass only once.
+        var neverPassed: Set<FindingName>?
         while true {
             let began = executor.time.uptime
-            if unused == nil { unused = await check() }
-            guard let now = unused.take() else { return nil }
+            if unused == nil {
+                unused = isEnd ? await source.snapshot(of: plan.cluster, asking: allHosts) : await snapshot()
+            }
+            guard var now = unused.take() else { return nil }
+            var lacking = await applications.findings(since: baselines, ignoring: ignored)
             try Task.checkCancellation()
-            let worse = now.findings(newSince: before, ignoring: excused).filter(countsAsDamage)
+            if isEnd, !lacking.contains(where: { $0.state == .unknown }) {
+                lacking = lacking.filter { neverPassed?.contains($0.name) ?? true }
+                neverPassed = Set(lacking.map(\.name))
+            }
+            now.findings += lacking
+            let unrepaired = isEnd && isRecovery ? rules.unrepaired(in: now, on: repairedHosts) : []
+            let worse = (unrepaired + rules.damage(in: now)).uniqued
             if worse.isEmpty {
                 goodChecksNeeded -= 1
-                if goodChecksNeeded == 0 {
-                    try report("nothing is worse than before the run", passed: true, in: stage, since: began)
-                    return (now, [])
-                }
             } else {
                 if worse.contains(where: { $0.state == .down }) { goodChecksNeeded = Self.goodChecksAfterFailure }
                 if worse.summary != reported { try report(worse.summary, passed: false, in: stage, since: began) }
                 reported = worse.summary
-                if executor.time.uptime >= deadline || executor.stop.requested != nil { return (now, worse) }
             }
-            try await executor.time.sleep(for: Self.pause)
+            let isLate = executor.time.uptime >= start + timeout(for: worse) || executor.stop.requested != nil
+            if worse.isEmpty ? goodChecksNeeded == 0 : isLate {
+                try applications.recordOutages()
+                let verdict =
+                    isEnd && isRecovery
+                    ? "the cluster is up, and the repaired hosts serve" : "nothing is worse than before the run"
+                if worse.isEmpty { try report(verdict, passed: true, in: stage, since: began) }
+                return (now, worse)
+            }
+            try await executor.time.sleep(for: Executor.healthPause)
         }
     }
 
-    private func countsAsDamage(_ finding: HealthSnapshot.Finding) -> Bool {
-        guard finding.state != .warning else { return false }
-        guard let host = finding.name.host, plan.cluster.host(named: host) == nil else { return true }
-        // A restore brings back the Nodes of hosts that have left the cluster since the backup.
-        return !plan.steps.contains { $0.outage == true }
+    /// Applications that start without an error get as long as a gate waits, because large images and databases take their time.
+    private func timeout(for worse: [HealthSnapshot.Finding]) -> Duration {
+        let areStarting = worse.allSatisfy { $0.name.part == .application && $0.state == .starting }
+        return areStarting ? max(plan.cluster.settleTimeout, Executor.gateDeadline) : plan.cluster.settleTimeout
     }
 
     private var allHosts: Set<HostName> { Set(plan.cluster.hosts.map(\.name)).subtracting(plan.without ?? []) }
@@ -160,8 +235,8 @@ struct HealthWatch: Sendable {
     private static func isUnfinished(_ host: HostName, _ stage: Int, _ executor: Executor) -> Bool {
         let state = executor.journal.state
         let steps = executor.steps(ofStage: stage, on: host)
-        let hasStarted = steps.contains { state[$0.id]?.intent != nil && executor.changesHost($0) }
-        return hasStarted && steps.contains { !(state[$0.id]?.isSatisfied ?? false) }
+        return executor.hasBegunToChange(host, inStage: stage)
+            && steps.contains { !(state[$0.id]?.isSatisfied ?? false) }
     }
 
     private func record(_ snapshot: HealthSnapshot, as moment: HealthHistory.Moment) throws {

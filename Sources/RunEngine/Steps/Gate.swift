@@ -26,16 +26,25 @@ package struct GateOccasion: Sendable {
     package let planned: Set<HostName>?
     /// Nil while a plan is made.
     let history: RunHistory?
+    /// Whether the comparison of health is going to wait for the pods of this batch.
+    package let comparesApplications: Bool
 
     package init(after batch: [HostName]? = nil, without: [HostName] = [], planned: Set<HostName> = []) {
         self.init(after: batch, without: without, planned: planned, history: nil)
     }
 
-    init(after batch: [HostName]?, without: [HostName], planned: Set<HostName>, history: RunHistory?) {
+    init(
+        after batch: [HostName]?,
+        without: [HostName],
+        planned: Set<HostName>,
+        history: RunHistory?,
+        comparesApplications: Bool = false
+    ) {
         self.batch = batch
         self.without = without
         self.planned = planned.isEmpty ? nil : planned
         self.history = history
+        self.comparesApplications = comparesApplications
     }
 
     /// What is known of the run's steps of these kinds so far, in plan order.

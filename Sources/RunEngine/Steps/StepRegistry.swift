@@ -11,6 +11,8 @@ package struct StepRegistry: KindCatalogue {
     package var takeOut: TakeOutRules?
     package var routes: (any RouteFinder)?
     package var layout: (any LayoutCheck)?
+    /// Predicts who will notice a plan, from the facts that its steps were decided on.
+    package var forecast: (@Sendable (Plan, FactCache) async -> DowntimeForecast?)?
 
     package init() {}
 

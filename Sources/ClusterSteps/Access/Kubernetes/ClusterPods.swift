@@ -1,7 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// The fields of a pod that matter for draining a node.
+/// The fields of a pod that matter when its node leaves service.
 struct PodEntry: Codable, Sendable, Hashable {
     let namespace: String
     let name: String
@@ -19,6 +19,9 @@ struct PodEntry: Codable, Sendable, Hashable {
     /// Why a container is waiting, such as `ImagePullBackOff`; empty if none is.
     let waiting: String
     let labels: [String: String]
+    /// Nil, like `placement`, in output that earlier releases recorded.
+    var progress: PodProgress?
+    var placement: PodPlacement?
 
     var id: String { "\(namespace)/\(name)" }
     /// The pod's owner is not one of Kubernetes' built-in controllers.
@@ -29,16 +32,31 @@ struct PodEntry: Codable, Sendable, Hashable {
     var isFinished: Bool { phase == "Succeeded" || phase == "Failed" }
 }
 
-/// The owner of pods: kind, namespace and name.
-struct WorkloadName: Codable, Sendable, Hashable, Comparable, CustomStringConvertible {
-    let kind: String
-    let namespace: String
-    let name: String
+/// Since when a pod runs, or why it does not.
+struct PodProgress: Codable, Sendable, Hashable {
+    var restartPolicy = "Always"
+    /// When the condition Ready last changed.
+    var since: UTCMoment?
+    /// When its youngest running container started.
+    var started: UTCMoment?
+    var restarts = 0
+    /// Why the container with the most restarts ended last; after a reboot, that is `Unknown`.
+    var ending = ""
+    /// Why it is not ready, in Kubernetes' words.
+    var obstacle = ""
+}
 
-    var description: String { "\(kind) \(namespace)/\(name)" }
-
-    static func < (left: Self, right: Self) -> Bool {
-        (left.namespace, left.name, left.kind) < (right.namespace, right.name, right.kind)
+extension PodProgress {
+    fileprivate init?(_ columns: [String]) {
+        guard columns.count >= 6 else { return nil }
+        self.init(
+            restartPolicy: columns[0],
+            since: ClusterNodes.moment(columns[1]),
+            started: ClusterNodes.moment(columns[2]),
+            restarts: Int(columns[3]) ?? 0,
+            ending: columns[4],
+            obstacle: columns[5]
+        )
     }
 }
 
@@ -73,20 +91,21 @@ struct ClusterPods: Fact {
     static func read(_ answer: ProbeBatch.Answer) throws -> Value {
         Value(
             pods: try KubernetesRows(answer).about("pod", columns: 12).map { row in
-                let owner = row[5].split(separator: "/", maxSplits: 1).map(String.init)
-                return PodEntry(
+                PodEntry(
                     namespace: row[0],
                     name: row[1],
                     node: row[2],
                     phase: row[3],
                     isTerminating: !row[4].isEmpty,
-                    owner: owner.count == 2 ? WorkloadName(kind: owner[0], namespace: row[0], name: owner[1]) : nil,
+                    owner: WorkloadName(row[5], in: row[0]),
                     isMirror: !row[6].isEmpty,
                     hasLocalData: !row[7].isEmpty,
                     isReady: row[8] == "True",
                     created: ClusterNodes.moment(row[9]),
                     waiting: row[10].split(separator: " ").first.map(String.init) ?? "",
-                    labels: LabelSelector.pairs(row[11])
+                    labels: LabelSelector.pairs(row[11]),
+                    progress: PodProgress(Array(row.dropFirst(12))),
+                    placement: PodPlacement(Array(row.dropFirst(18)))
                 )
             }
         )

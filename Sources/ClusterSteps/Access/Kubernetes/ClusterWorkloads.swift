@@ -32,11 +32,16 @@ struct DisruptionBudget: Codable, Sendable, Hashable {
     }
 }
 
-/// A ReplicaSet, StatefulSet or ReplicationController that wants pods.
+/// A ReplicaSet, StatefulSet, DaemonSet or ReplicationController that wants pods.
 struct WorkloadEntry: Codable, Sendable, Hashable {
     let workload: WorkloadName
     let desired: Int
     let ready: Int
+    /// What controls a ReplicaSet, such as its Deployment.
+    var owner: WorkloadName?
+
+    /// What its users call it.
+    var application: WorkloadName { owner ?? workload }
 }
 
 /// PodDisruptionBudgets, and the workloads that recreate evicted pods.
@@ -59,6 +64,10 @@ struct ClusterWorkloads: Fact {
         let workloads: [WorkloadEntry]
         /// Nil when the whole cluster has none.
         let daemonSets: [WorkloadName]?
+        /// The DaemonSets that want pods; nil for none.
+        var daemons: [WorkloadEntry]?
+
+        var all: [WorkloadEntry] { workloads + (daemons ?? []) }
     }
 
     var command: RemoteCommand { api.listing(Script.clusterWorkloads, with: namespaces) }
@@ -66,6 +75,10 @@ struct ClusterWorkloads: Fact {
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         let rows = try KubernetesRows(answer)
         let daemons = try rows.about("daemons", columns: 2)
+        let wanting = daemons.filter { $0.count >= 4 }.map { row in
+            let name = WorkloadName(kind: "DaemonSet", namespace: row[0], name: row[1])
+            return WorkloadEntry(workload: name, desired: Int(row[2]) ?? 0, ready: Int(row[3]) ?? 0)
+        }.filter { $0.desired > 0 }
         return Value(
             budgets: try rows.about("budget", columns: 9).map { row in
                 DisruptionBudget(
@@ -84,11 +97,13 @@ struct ClusterWorkloads: Fact {
                 WorkloadEntry(
                     workload: WorkloadName(kind: row[0], namespace: row[1], name: row[2]),
                     desired: Int(row[3]) ?? 0,
-                    ready: Int(row[4]) ?? 0
+                    ready: Int(row[4]) ?? 0,
+                    owner: row[0] == "ReplicaSet" && row.count > 5 ? WorkloadName(row[5], in: row[1]) : nil
                 )
             },
             daemonSets: daemons.isEmpty && namespaces.isEmpty
-                ? nil : daemons.map { WorkloadName(kind: "DaemonSet", namespace: $0[0], name: $0[1]) }
+                ? nil : daemons.map { WorkloadName(kind: "DaemonSet", namespace: $0[0], name: $0[1]) },
+            daemons: wanting.isEmpty ? nil : wanting
         )
     }
 

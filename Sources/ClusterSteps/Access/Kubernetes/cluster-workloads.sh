@@ -3,10 +3,13 @@
 
 # Skip workloads without replicas. Most ReplicaSets are of that kind, kept as the history of Deployments.
 workloads() {
-    list "$1" 'metadata spec status' '
+    list "$1" 'metadata.ownerReferences spec status' '
         function ended(at) {
-            if (at == "" && seen["spec.replicas"] + 0) print "workload", "'"$2"'", seen["metadata.namespace"], seen["metadata.name"],
-                seen["spec.replicas"], seen["status.readyReplicas"]
+            if (at == "metadata.ownerReferences" && seen[at ".controller"] == "true") owner = seen[at ".kind"] "/" seen[at ".name"]
+            if (at != "") return
+            if (seen["spec.replicas"] + 0) print "workload", "'"$2"'", seen["metadata.namespace"], seen["metadata.name"],
+                seen["spec.replicas"], seen["status.readyReplicas"], owner
+            owner = ""
         }'
 }
 read_namespace() {
@@ -23,8 +26,11 @@ read_namespace() {
                 (seen["spec.selector"] == "" ? "" : "selects"), seen["spec.selector.matchLabels"], rules, owners
             rules = owners = ""
         }' || return
-    list /apis/apps/v1"$within"/daemonsets metadata '
-        function ended(at) { if (at == "") print "daemons", seen["metadata.namespace"], seen["metadata.name"] }' || return
+    list /apis/apps/v1"$within"/daemonsets 'metadata status' '
+        function ended(at) {
+            if (at == "") print "daemons", seen["metadata.namespace"], seen["metadata.name"],
+                seen["status.desiredNumberScheduled"], seen["status.numberReady"]
+        }' || return
     workloads "/apis/apps/v1$within/replicasets" ReplicaSet && workloads "/apis/apps/v1$within/statefulsets" StatefulSet &&
         workloads "/api/v1$within/replicationcontrollers" ReplicationController
 }

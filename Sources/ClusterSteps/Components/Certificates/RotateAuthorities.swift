@@ -56,7 +56,10 @@ struct RotateAuthorities: RepeatableStep, ConsequentialStep {
         guard host.has(.master) else { return .change([PlannedChange("\(action); restart kubelet")]) }
         try await facts.requireRestartablePods(on: host.name)
         let readers = try await StaticPodReaders.changes(on: host.name, facts)
-        return .change([PlannedChange("\(action); restart \((components + ["kubelet"]).listed)")] + readers + LeaderTest().changes(on: target, facts))
+        return .change(
+            [PlannedChange("\(action); restart \((components + ["kubelet"]).listed)")] + readers
+                + LeaderTest().changes(on: target, facts)
+        )
     }
 
     /// `serve` takes its terms from the certificate that `issue` created, so it needs no API.

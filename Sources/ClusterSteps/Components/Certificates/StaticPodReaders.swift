@@ -69,7 +69,8 @@ struct StaticPodReaders: ChangingFact {
             }
             // A single file in the folder may be a link that leads out of it.
             let ofCertificates = mounts.first {
-                ($0.hostPath + "/").hasPrefix(paths.pki + "/") || (real[$0.hostPath] + "/").hasPrefix(real[paths.pki] + "/")
+                ($0.hostPath + "/").hasPrefix(paths.pki + "/")
+                    || (real[$0.hostPath] + "/").hasPrefix(real[paths.pki] + "/")
             }
             return ofCertificates.map { Reader(mount: $0, readsKubeconfig: false) }
         }

@@ -28,7 +28,9 @@ struct LeaderTest {
         ]
     }
 
-    private func isWanted(_ facts: any FactReader) -> Bool { !components.isEmpty && !facts.ignored.contains(.leaderTest) }
+    private func isWanted(_ facts: any FactReader) -> Bool {
+        !components.isEmpty && !facts.ignored.contains(.leaderTest)
+    }
 
     /// Whether no other master of this stage has finished the same step, and so the test.
     func isDue(in context: StepContext) -> Bool {
@@ -87,7 +89,9 @@ struct LeaderTest {
 
     private func lead(_ context: StepContext) async throws -> OperationOutcome {
         let areAllPaused = context.target.otherMasters.count == context.cluster.hosts(in: .master).count - 1
-        let arguments = [String(timeout.components.seconds), areAllPaused ? "must" : "may", components.joined(separator: " ")]
+        let arguments = [
+            String(timeout.components.seconds), areAllPaused ? "must" : "may", components.joined(separator: " "),
+        ]
         let command = KubernetesAPI(on: try context.target.requiredHost, in: context.cluster)
             .command(Script.testLeaders, with: [context.changeName] + arguments, limit: .seconds(3))
         return try await context.guardedOutcome(command, part: "lead", deadline: timeout + .minutes(10)) {

@@ -28,6 +28,8 @@ package struct ClusterHealth: Sendable {
     package let silenced: [(finding: HealthFinding, reason: String)]
     /// Nil if only hosts, etcd, API servers and load balancers were checked.
     package let kubernetes: KubernetesHealth?
+    /// Never a part of the verdict; nil if they were not asked for, or could not be read.
+    package var applications: ApplicationCount?
     /// Nil if the backups on the admin machine cannot be read.
     package let backup: BackupAge?
     /// Masters with an API server that is ready.
@@ -65,6 +67,10 @@ package struct ClusterHealth: Sendable {
         if depth == .full { cluster = await cluster.findingFront(cache) }
         await cache.prefetch(HostObservation.facts(in: cluster, depth: depth))
         let below = await read(cache.reader(of: cluster), depth: depth)
+        async let applications = countApplications(
+            through: means == nil ? nil : below.readyMasters.first,
+            cache.reader(of: below.cluster)
+        )
         let above = await KubernetesObservation(
             of: below.observations.filter { $0.failure == nil }.map(\.host),
             readyMasters: below.readyMasters.compactMap(cluster.host),
@@ -75,7 +81,7 @@ package struct ClusterHealth: Sendable {
         let damage =
             means == nil
             ? nil : await DamageObservation(after: below.observations, nodes: above.nodes, cache, in: cluster)
-        return ClusterHealth(
+        var health = ClusterHealth(
             cluster,
             below.observations,
             isServedFromAfar: below.isServedFromAfar,
@@ -85,6 +91,15 @@ package struct ClusterHealth: Sendable {
             means: means ?? RepairMeans(),
             silences: silences
         )
+        health.applications = await applications
+        return health
+    }
+
+    private static func countApplications(through name: HostName?, _ facts: any FactReader) async -> ApplicationCount? {
+        guard let master = name.flatMap(facts.cluster.host) else { return nil }
+        let list = ClusterWorkloads(KubernetesAPI(on: master, in: facts.cluster))
+        guard case .seen(let workloads) = await facts.look(at: list, on: master.name) else { return nil }
+        return ApplicationCount(workloads)
     }
 
     /// Evaluates the observations of all hosts of the cluster, given in the cluster's order.

@@ -66,7 +66,7 @@ struct DNSFindings {
         let what = "DNS pod \(pod.name) at \(pod.address.host) is Ready, but \(behaviour) \(hosts)"
         let network = "check the firewall and the CNI plugin between these nodes: \(Self.pods(on: pod.node))"
         let next = first.code == nil ? network : "kubectl -n kube-system logs \(pod.name)"
-        return HealthFinding(.down, .dns, on: names[pod.node], what, next: next).about(Self.queries)
+        return HealthFinding(.down, .dns, on: names[pod.node], what, next: next).about(Self.queries + "/pod")
             .explained(by: .host, .runtime, .kubelet, .node)
             .movingWithPods()
     }
@@ -81,12 +81,14 @@ struct DNSFindings {
         let isRefused = asked.allSatisfy { $0.probe.answerCode ?? 0 != 0 }
         // An access list may refuse only hosts, but a server that fails does so for pods too.
         let isFailing = asked.allSatisfy { $0.probe.answerCode == ServiceProbe.serverFailure }
+        // As long as one host gets answers, the fault is that of the others, and excuses no further host.
+        let isAnsweredNowhere = asked.allSatisfy { $0.probe.dnsProblem != nil }
         return hosts.compactMap { host, probe in
             guard let problem = probe.dnsProblem else { return nil }
             let finding = HealthFinding(.down, .dns, on: host, problem, next: Self.listing)
                 .explained(by: .service, .node)
                 .explained(by: places.map { .init(.host, on: $0) })
-                .movingWithPods()
+                .movingWithPods(isAnsweredNowhere)
             if isFailing { return finding.asOutage(Self.outage) }
             let weak = finding.about(Self.queries)
             return isRefused ? weak.asOutage(Self.outage).certain(false) : weak

@@ -1,8 +1,6 @@
 import ClusterModel
 
 extension HealthSnapshot {
-    /// If one of these parts is down, nothing else on its host can be expected to work.
-    private static let foundations: Set<HealthPart> = [.host, .runtime, .kubelet, .node]
     /// While etcd has an alarm, it takes no writes, so leases expire and Nodes go stale whatever a run does.
     private static let inNeedOfWrites: [HealthPart] = [
         .scheduler, .controllerManager, .node, .nodeCondition, .capacity, .systemPods, .pendingPods, .podNetwork,
@@ -32,6 +30,14 @@ extension HealthSnapshot {
                 + starting.map { Finding($0.name, .starting, $0.what) },
             unverified: (failedHosts.map { FindingName(nil, on: $0) } + moving + sandboxes + unchecked + stale).uniqued
         )
+        outages = health.outages
+        unread = health.kubernetes?.unread ?? []
+        guard outages.isEmpty else { return }
+        if !health.isSeenToWork { outages.append("no API server is seen to serve") }
+        // After a restore, the API calls the DNS pods ready until their kubelets report.
+        if health.kubernetes?.dns.worked == 0, found.contains(where: { $0.part == .dns }) {
+            outages.append("cluster DNS answers no node")
+        }
     }
 }
 

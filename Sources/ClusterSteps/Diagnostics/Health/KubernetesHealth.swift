@@ -41,6 +41,8 @@ package struct KubernetesHealth: Sendable {
     /// The findings that starting pods will have if they do not become ready.
     let starting: [HealthFinding]
     let unchecked: [FindingName]
+    /// Why parts that a run compares could not be read.
+    let unread: [String]
     /// Whether everything that affects the number of spare hosts could be checked.
     let isWhole: Bool
 
@@ -66,17 +68,18 @@ package struct KubernetesHealth: Sendable {
         versions = Set(seen.hosts.values.compactMap(\.apiVersion)).sorted()
         kubeletVersions = Set((seen.nodes?.nodes ?? []).compactMap(\.version)).sorted()
         reliances = Reliance.all(in: cluster, observations, seen, leaderships: leaderships, readyMasters: readyMasters)
-        isWhole = seen.unseen.isEmpty
+        isWhole = seen.unseen.isEmpty && seen.unseenLogs.isEmpty
 
         let names = NodeNames(seen.nodes, of: cluster)
         starting = seen.pods.map { PodFindings(pods: $0, names: names).starting } ?? []
         unchecked = seen.unchecked(in: cluster)
+        unread = seen.unseen.map { "\($0.host): \($0.what)" }
         let servers = observations.compactMap(\.api).filter(\.isReady)
         var found = NodeFindings(cluster: cluster, seen: seen).all
         found += etcdWork?.findings ?? []
         found += leaderships.flatMap(\.findings)
         found += seen.pods.map { PodFindings(pods: $0, names: names).all } ?? []
         found += ServiceFindings(cluster: cluster, seen: seen, names: names, servers: servers).all
-        findings = found + seen.unseen.map { .unseen(on: $0.host, $0.what) }
+        findings = found + (seen.unseen + seen.unseenLogs).map { .unseen(on: $0.host, $0.what) }
     }
 }

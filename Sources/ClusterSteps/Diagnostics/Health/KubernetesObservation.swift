@@ -13,6 +13,8 @@ struct KubernetesObservation: Sendable {
     var behind: [String] = []
     /// What could not be read although its host answers, and why.
     var unseen: [(host: HostName, what: String)] = []
+    /// The same for etcd's logs, which never show that a part is down.
+    var unseenLogs: [(host: HostName, what: String)] = []
 
     /// The facts that need no API, for prefetching.
     static func facts(in cluster: Cluster) -> [FactRequest] {
@@ -55,7 +57,10 @@ struct KubernetesObservation: Sendable {
         await probeServices(from: nodeHosts.filter { nodes?.node(of: $0) != nil }.map(\.name), cache, facts)
         await cache.prefetch(activityRequests)
         for host in members {
-            activity[host.name] = await read(EtcdActivity(cluster.paths), as: "etcd's log", on: host.name, facts)
+            switch await facts.look(at: EtcdActivity(cluster.paths), on: host.name) {
+            case .seen(let value): activity[host.name] = value
+            case .couldNotLook(let why): unseenLogs.append((host.name, "etcd's log: \(why.event)"))
+            }
         }
     }
 

@@ -3,7 +3,7 @@ import RunEngine
 
 extension DrainOutlook {
     /// Whether one list of all pods costs less than a list for each of so many nodes.
-    private static func readsAllPods(for drained: Int, among nodes: ClusterNodes.Value) -> Bool {
+    static func readsAllPods(for drained: Int, among nodes: ClusterNodes.Value) -> Bool {
         drained * 10 >= nodes.nodes.count
     }
 

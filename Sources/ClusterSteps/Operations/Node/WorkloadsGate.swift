@@ -5,6 +5,8 @@ import RunEngine
 ///
 /// The gate is meant to run after a batch. Workloads that were already broken, that others are rolling out, or that quotas or admission
 /// block only cause a warning, because waiting for this run would not fix them. It looks at the namespaces of the evicted pods.
+///
+/// The comparison of health asks more, and knows whose fault a missing pod is. So the gate decides only where that does not run.
 struct WorkloadsGate: Gate {
     static let kind = "kubernetes.workloads"
     static let summary = "Workloads that lost pods to this run have as many ready replicas as before"
@@ -16,6 +18,7 @@ struct WorkloadsGate: Gate {
     }
 
     func evaluate(_ facts: any FactReader, on occasion: GateOccasion) async throws -> GateVerdict {
+        if occasion.comparesApplications { return .open(detail: "the gate health waits for the pods", remarks: []) }
         let evicted = try EvictedWorkloads(try occasion.results(of: CordonNode.kind, DrainNode.kind))
         let api = try await KubernetesAPI.chosen(facts)
         if evicted.count == 0, occasion.batch != nil {

@@ -51,7 +51,8 @@ struct KubeProxyRestart {
             // One restart is tolerated, because the previous container may still have held the port.
             let crashed = pods.first { $0.restarts - earlierRestarts[$0.name, default: 0] > 1 }
             if let crashed { return .done(crashed) }
-            if let node = nodes.first(where: { node in !pods.contains { $0.node == node && !$0.started.isEmpty } }) {
+            let lacking = nodes.filter { node in !pods.contains { $0.node == node && !$0.started.isEmpty } }
+            if let node = try await withoutLostNodes(lacking).first {
                 steady = nil
                 return .notYet("kube-proxy does not run on \(node)", next: "")
             }
@@ -67,6 +68,14 @@ struct KubeProxyRestart {
             return
                 "kube-proxy ends on \(crashed.node): \(await crashed.lastError(api, context) ?? "its log has no error")"
         }
+    }
+
+    /// A node outside the inventory may be taken away at any time, as a spot node is.
+    private func withoutLostNodes(_ nodes: [String]) async throws -> [String] {
+        guard !nodes.isEmpty else { return [] }
+        let seen = try await context.freshFacts().read(ClusterNodes(api), on: api.master.name)
+        let awaited = seen.nodes.filter(\.isReady) + context.cluster.nodes.compactMap(seen.node)
+        return nodes.filter(Set(awaited.map(\.name)).contains)
     }
 
     /// The given nodes that cannot reach a newly created Service.

@@ -161,7 +161,10 @@ struct ApplySettings: RepeatableStep {
     /// Whether another master has the wanted component, and leads with it now.
     ///
     /// Having the files is not enough, because that master's own verification may have been interrupted.
-    private func leadsElsewhere(_ component: ControlPlaneSettings.Component, _ context: StepContext) async throws -> Bool {
+    private func leadsElsewhere(
+        _ component: ControlPlaneSettings.Component,
+        _ context: StepContext
+    ) async throws -> Bool {
         let paths = context.cluster.paths
         let api = KubernetesAPI(on: try context.target.requiredHost, in: context.cluster)
         let question = ["-n", "kube-system", "get", "lease", component.program, "--ignore-not-found"]
@@ -197,7 +200,9 @@ struct ApplySettings: RepeatableStep {
         try await context.changeControlPlane(wanted, within: timeout)
         var untested: [String] = []
         for component in parts.map(\.component) where LeaderTest.candidates.contains(component.program) {
-            guard try await context.hasChanged(component), try await !leadsElsewhere(component, context) else { continue }
+            guard try await context.hasChanged(component), try await !leadsElsewhere(component, context) else {
+                continue
+            }
             untested.append(component.program)
         }
         return StepNote(try await LeaderTest(of: untested, within: timeout).run(context, failure: context.failure))

@@ -31,6 +31,9 @@ failures:
   - code: 14
     cause: A node is not Ready.
     fix: Fix the cause that the message names, then run `rollbook resume RUN`.
+  - code: 13
+    cause: All steps are done, but the cluster or a repaired host does not work.
+    fix: Run `rollbook health`, and fix what it names.
 rollback: Not needed. The old files are in `/var/lib/rollbook-host/certificates/RUN`.
 seeAlso: Docs/Certificates.md
 

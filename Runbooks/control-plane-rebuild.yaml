@@ -40,6 +40,9 @@ failures:
   - code: 14
     cause: The API works, but a node is not Ready.
     fix: Run `rollbook health`, then `rollbook resume RUN`.
+  - code: 13
+    cause: All steps are done, but the cluster or a repaired host does not work.
+    fix: Run `rollbook health`, and fix what it names.
 rollback: None for the masters, which were empty before. Until an API server starts, `rollbook abandon RUN` gives an external etcd its old data back.
 seeAlso: Docs/Recovery.md
 
@@ -164,3 +167,9 @@ stages:
   - name: First backup
     deferred: true
     include: nightly-backup
+
+  # The restored /etc/cni/net.d alone makes a Node Ready, also if the CNI plugin cannot run there.
+  - name: Pod network of the new masters
+    on: masters
+    steps:
+      - { uses: network.prove, with: { rebuilt: true } }

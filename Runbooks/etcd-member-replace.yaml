@@ -40,6 +40,9 @@ failures:
   - code: [5, 14]
     cause: The new member does not catch up.
     fix: Read its log on the host, then run `rollbook resume RUN`.
+  - code: 13
+    cause: All steps are done, but the cluster or a repaired host does not work.
+    fix: Run `rollbook health`, and fix what it names.
 rollback: >-
   Until the promotion, `rollbook abandon RUN` removes the learner. The old data is never started again. It stays in a folder
   whose name ends with `.before-RUN`; delete it after a day.

@@ -50,6 +50,9 @@ failures:
   - code: [5, 14]
     cause: An etcd member does not stop, or does not start.
     fix: Read its log on the host, then run `rollbook resume RUN`.
+  - code: 13
+    cause: All steps are done, but the cluster or a repaired host does not work.
+    fix: Run `rollbook health`, and fix what it names.
 rollback: >-
   Until the first API server starts, `rollbook abandon RUN` puts the old data back. After that, it only starts what is still
   stopped. Encryption keys that were added for reading stay.

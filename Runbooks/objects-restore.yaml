@@ -32,7 +32,7 @@ failures:
     cause: An object has changed since the plan was made.
     fix: Start again.
   - code: 13
-    cause: The API refused some objects, or some pods are not ready.
+    cause: The API refused some objects, some pods are not ready, or a Service has another node port.
     fix: Remove the cause that the message names, and start again.
 rollback: None, because deleting the objects again could delete their volumes. Take a backup before you use `--overwrite`.
 seeAlso: Docs/Recovery.md

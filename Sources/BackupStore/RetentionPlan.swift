@@ -138,6 +138,11 @@ package struct RetentionPlan: Sendable {
     }
 }
 
+extension RetentionPolicy {
+    /// How long the backups of an upgrade are kept.
+    package var timeForRollback: Duration { .seconds(86400) * max(1, daily) }
+}
+
 /// Which rules keep which backups.
 private struct RetentionRules {
     private var kept: [BackupID: [String]] = [:]
@@ -153,7 +158,7 @@ private struct RetentionRules {
         add("daily", policy.daily, good) { $0.id.moment.day }
         add("weekly", policy.weekly, good) { $0.id.moment.week }
         add("monthly", policy.monthly, good) { $0.id.moment.month }
-        addUpgrades(among: backups, for: .seconds(86400) * max(1, policy.daily), now: now)
+        addUpgrades(among: backups, for: policy.timeForRollback, now: now)
         for backup in backups {
             if backup.pinned { kept[backup.id, default: []].append("pinned") }
             if inUse.contains(backup.id) { kept[backup.id, default: []].append("in use by an unfinished run") }
@@ -165,9 +170,11 @@ private struct RetentionRules {
         // A second run may have finished the upgrade, and a rollback then goes back to the backup of the first.
         var closing: BackupSummary?
         for backup in backups {
-            if backup.firstOfRun != nil {
+            if let first = backup.firstOfRun {
                 closing = backup
-                if backup.age(at: now) < period { kept[backup.id, default: []].append("after an upgrade") }
+                if backup.age(at: now) < period, backups.contains(where: { $0.id == first }) {
+                    kept[backup.id, default: []].append("after an upgrade")
+                }
             } else if backup.isBeforeUpgrade || backup.id == closing?.firstOfRun {
                 let age = (closing ?? backup).age(at: now)
                 if age < period { kept[backup.id, default: []].append("before an upgrade") }

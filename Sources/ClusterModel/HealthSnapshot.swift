@@ -30,6 +30,10 @@ package struct HealthSnapshot: Sendable, Hashable, Codable {
     package var outages: [String] = []
     /// The reads that failed although their hosts answer, so that a second try may work; a journal does not keep this.
     package var unread: [String] = []
+    /// Whether cluster DNS answers no node, which some networks intend; a journal does not keep this.
+    package var isDNSSilent = false
+    /// How many Nodes the cluster has; a journal does not keep this.
+    package var nodes = 0
 
     /// If one of these parts is down, nothing else on its host can be expected to work.
     package static let foundations: Set<HealthPart> = [.host, .runtime, .kubelet, .node]

@@ -86,6 +86,7 @@ struct ApplicationScene {
             pods: pods
         )
         state.boots[KubernetesHealthTests.worker] = boot
+        state.desiredByOperator[owner] = desired
         return state
     }
 }

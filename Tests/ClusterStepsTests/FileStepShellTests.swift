@@ -282,7 +282,7 @@ struct FileStepShellTests {
         let old = Array("old\n".utf8).sha256
         let command = RemoteCommand(
             Script.fileReplacement,
-            ["run.step", trial.root + "/etc/app.conf", new.sha256, old, "", "", "", "", "0644"]
+            ["run.step", trial.root + "/etc/app.conf", new.sha256, old, "", "", "", "0644"]
         )
         let host = try #require(EngineTrial().cluster.hosts.first)
         func attempt() async throws -> Bool {

@@ -25,10 +25,8 @@ struct LoadBalancerShellTests {
                 ("/proc/[0-9]*", "'\\''\(folder.path)'\\''/processes/[0-9]*"),
                 ("me=${me%%.*}", "me=lb1"),
                 // As below sshd, with a start file that would keep each dial waiting.
-                (
-                    "export LC_ALL=C",
-                    "export LC_ALL=C HOME=\(folder.path) SSH_CLIENT=x SHLVL=0 BASH_ENV=\(folder.path)/.bashrc"
-                ),
+                ("export LC_ALL=C", "export LC_ALL=C HOME=\(folder.path) SSH_CLIENT=x SHLVL=0"),
+                ("LC_ALL=C; PATH=", "export BASH_ENV=\(folder.path)/.bashrc; LC_ALL=C; PATH="),
             ]
         )
         let result = try await FramedConnection(transport, become: .no).run(fact.command)

@@ -115,14 +115,18 @@ struct OperatorObjectsTests {
             said = refusal.event
         }
         #expect(said.contains(isRefused ? "belongs to the PV new" : "binds to its volume old"), "\(said)")
+        let both = try [volume("old", saved), volume("new", live)]
+        #expect(((try? line(of: claim, among: [both[0]], live: both)) == nil) == isRefused, "the old PV still exists")
+        #expect(try line(of: claim, among: both, live: [both[1]]).contains("binds"), "they shared it in the backup")
     }
 
     @Test("a Service loses only what the API server names")
     func allocations() throws {
-        let spec = "spec: { clusterIP: 10.96.0.7, ports: [{ nodePort: 30080 }, { nodePort: 30443 }] }"
+        let spec =
+            "spec: { clusterIP: 10.96.0.7, ports: [{ nodePort: 30080 }, { nodePort: 30443 }, { nodePort: 30080 }] }"
         let service = try object("services/Service/front", spec).value
         let moved = service.withoutAllocations(namedIn: "spec.clusterIPs: Invalid value")
-        #expect(moved.nodePorts == [30080, 30443] && moved["spec", "clusterIP"] == nil)
+        #expect(moved.nodePorts == [30080, 30443, 30080] && moved["spec", "clusterIP"] == nil)
         let squatted = service.withoutAllocations(namedIn: "spec.ports[0].nodePort: Invalid value: 30080")
         #expect(squatted.nodePorts == [30443] && squatted["spec", "clusterIP"] != nil)
     }

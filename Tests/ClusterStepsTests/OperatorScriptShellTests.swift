@@ -23,7 +23,9 @@ struct OperatorScriptShellTests {
             "#!/bin/bash\nif [[ $1 != 1 ]]; then exit 1; fi", "\n#! /usr/bin/env bash\nlist=(0 1); [ ${list[1]} = $1 ]",
             "#!/bin/bash -e\n[ $1 = 1 ]\ntrue", "#!/bin/sh\nif [[ $1 != 1 ]]; then exit 1; fi",
             "# it's a guard\nif [[ $1 != '1' ]]; then exit 1; fi", "if [ \"$1\" == 0 ]; then exit 1; fi",
-            "if (( $1 != 1 )); then exit 1; fi", "[ $1 = 1 ] &>/dev/null", "#!/usr/bin/perl\nexit($ARGV[0] != 1)",
+            "if (( $1 != 1 )); then exit 1; fi", "[ $1 = 1 ] &>/dev/null",
+            "if (( $(echo $1) != 1 )); then exit 1; fi", #"if [ "$EUID" -ge 0 ]; then [ $1 = 1 ]; fi"#,
+            "#!/usr/bin/perl\nexit($ARGV[0] != 1)",
         ]
     )
     func guards(script: String) async throws {
@@ -54,5 +56,16 @@ struct OperatorScriptShellTests {
         )
         let own = OperatorScript(script.description).command([], as: .root)
         #expect(try await run(own, login: login).output.text == "/home/ops,--exclude *.key,,none,proxy\n")
+    }
+
+    @Test("a download takes the proxy from .curlrc, and nothing that changes its output")
+    func download() async throws {
+        let tree = try HostTree(try #require(HostName("worker1")))
+        defer { tree.remove() }
+        try tree.write("/.curlrc", "write-out = more\nproxy = http://127.0.0.1:1\nnoproxy = none\n")
+        try tree.write("/sum", "abc")
+        let command = RemoteCommand(Script.releaseTexts, ["file://\(tree.root)/sum", "http://127.0.0.1:2/"])
+        let said = try await run(command, login: "export HOME=\(tree.root)").output.text
+        #expect(said.contains(" text abc\n") && said.contains("127.0.0.1 port 1"), "\(said)")
     }
 }

@@ -47,7 +47,6 @@ enum ShippedHosts {
                             .sorted()
                     }
                 }
-                if script.has("kill_paused=") || script.has("crashes as leader") { return CommandResult(text: "") }
                 if let answer = balancerFiles(&host, script, arguments) { return answer }
                 if let text = SimulatedSettings.answer(script, arguments, isMaster: isMaster) {
                     return CommandResult(text: text)

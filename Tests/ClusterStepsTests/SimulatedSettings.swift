@@ -24,6 +24,10 @@ enum SimulatedSettings {
         if let ofAddOns = SimulatedAddOns.answer(script, arguments) { return ofAddOns }
         return switch script {
         case "\(Script.nodeSettings)", "\(Script.kubeadmWouldWrite)": isMaster ? ofMaster : ofWorker
+        case "\(Script.pauseCandidates)", "\(Script.testLeaders)": ""
+        case "\(Script.leaderElections)": "[leases]\n[address]\n[servers]\n[end]\n"
+        case "\(Script.realPaths)":
+            "[paths]\n" + arguments.map { "\($0)\t\($0)" }.asText + "[end]\n"
         case "\(Script.fileDigests)": "[digests]\n" + arguments.map { "1234567 \($0)" }.asText + "[end]\n"
         case "\(Script.configMapText)" where arguments.contains("kubelet-config"):
             ConfigMapText.answer(["kubelet": usual["/var/lib/kubelet/config.yaml"] ?? ""])

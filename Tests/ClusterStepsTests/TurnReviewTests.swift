@@ -7,10 +7,11 @@ import Testing
 @Suite("Whether the pods of worker1 are back after its turn")
 struct TurnReviewTests {
     /// The clock of the admin machine reads 0 at the start of the turn.
-    private func review(_ before: String, _ after: ApplicationScene) -> TurnReview {
+    private func review(_ before: String, _ after: ApplicationScene, hasPassed: Bool = false) -> TurnReview {
         let pods = ApplicationScene(after.kind, before).state.baseline(of: ApplicationScene.hosts("worker1"))
         let clock = UTCMoment(seconds: ApplicationScene.start)
-        let baseline = TurnBaseline(of: Turn(stage: 0, batch: 0), at: UTCMoment(seconds: 0), clock: clock, pods: pods)
+        var baseline = TurnBaseline(of: Turn(stage: 0, batch: 0), at: UTCMoment(seconds: 0), clock: clock, pods: pods)
+        baseline.hasPassed = hasPassed
         return TurnReview(baseline, after.state, lostNodes: ["worker9"])
     }
 
@@ -21,6 +22,7 @@ struct TurnReviewTests {
             ("DaemonSet", "1 2", "1nvx 2nv", 2), ("DaemonSet", "1 2x", "1x 2x", 2), ("ReplicaSet", "1 2", "-n 2", 2),
             ("ReplicaSet", "1 2", "1x 2", 2), ("ReplicaSet", "1 2", "2", 2), ("ReplicaSet", "1 1", "2n 2nx", 2),
             ("ReplicaSet", "1", "9nx", 1), ("StatefulSet", "1 2", "1nx 2", 2), ("Cluster", "1 2", "1nx 2", 2),
+            ("Cluster", "1 2", "2", 2),
             ("Pod", "1", "1x", 1),
         ]
     )
@@ -31,16 +33,25 @@ struct TurnReviewTests {
     @Test(
         "rollouts, scaling, deletions, Jobs, older faults and other nodes hold nothing",
         arguments: [
-            ("DaemonSet", "1 2", "1r 2x", 2), ("DaemonSet", "1 2", "", 0), ("DaemonSet", "1 2", "2", 1),
-            ("DaemonSet", "1 2", "1nvx 2", 2), ("DaemonSet", "1x 2", "1x 2", 2), ("DaemonSet", "1f 2", "1x 2", 2),
+            ("DaemonSet", "1 2", "1r 2x", 2), ("DaemonSet", "1 2", "", 0), ("DaemonSet", "1x 2", "1x 2", 2),
+            ("DaemonSet", "1f 2", "1x 2", 2),
             ("ReplicaSet", "1 2", "2n 2x", 2), ("ReplicaSet", "1 2", "2", 1), ("ReplicaSet", "1 2", "", 0),
             ("ReplicaSet", "1 2", "2n 2 -n -n", 4), ("ReplicaSet", "1 2", "9nx 2", 2),
             ("ReplicaSet", "1 2 2x", "2 2x", 2),
-            ("StatefulSet", "1 2", "1nvx 2", 2), ("Job", "1", "1x", 1), ("Cluster", "1", "", 0), ("Pod", "1", "", 0),
+            ("Job", "1", "1x", 1), ("Cluster", "1", "", 0), ("Cluster", "1 2", "2", 1), ("Pod", "1", "", 0),
         ]
     )
     func notHeld(kind: String, before: String, after: String, desired: Int) {
         #expect(review(before, ApplicationScene(kind, after, desired: desired)).lacking.isEmpty)
+    }
+
+    @Test(
+        "what the turn itself may have caused is excused only once the turn has passed",
+        arguments: [("DaemonSet", "2"), ("DaemonSet", "1nvx 2"), ("StatefulSet", "1nvx 2"), ("Cluster", "2")]
+    )
+    func ambiguous(kind: String, after: String) {
+        #expect(review("1 2", ApplicationScene(kind, after)).lacking.count == 1)
+        #expect(review("1 2", ApplicationScene(kind, after), hasPassed: true).lacking.isEmpty)
     }
 
     @Test("the finding has the workload, the host, and Kubernetes' reason")
@@ -70,7 +81,7 @@ struct TurnReviewTests {
             ("StatefulSet", "1", "1n", "node.drain 25"), ("StatefulSet", "1 1", "2n 2l", "node.drain 25"),
             ("ReplicaSet", "1 1", "2n 2l", "none"), ("ReplicaSet", "1 2", "2n 2", "none"),
             ("ReplicaSet", "1", "1", "none"),
-            ("ReplicaSet", "1", "", "none"),
+            ("ReplicaSet", "1", "", "none"), ("Pod", "1", "", "node.drain"),
         ]
     )
     func outages(kind: String, before: String, after: String, expected: String) {

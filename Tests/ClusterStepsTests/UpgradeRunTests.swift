@@ -52,6 +52,35 @@ struct UpgradeRunTests {
         }
     }
 
+    @Test(
+        "a controller manager that crashes as leader stops the upgrade, and a retry tests it without a second kubeadm"
+    )
+    func leader() async throws {
+        let world = World()
+        let usual = world.trial.hosts["master1"].responder
+        world.trial.hosts["master1"].responder = { host, script, arguments in
+            guard script == Script.testLeaders.description else { return usual?(&host, script, arguments) }
+            host.values["tests", default: ""] += "+"
+            return CommandResult(
+                exitCode: host.values["tests"] == "+" ? 1 : 0,
+                text: "",
+                errorText: "it crashes as leader\n"
+            )
+        }
+        let plan = try await world.plan()
+        let journal = try world.trial.journal(for: plan)
+        let first = try await world.trial.executor(for: plan, on: journal).execute()
+        #expect(
+            first.problems.first?.event == "it crashes as leader"
+                && !world.trial.hosts["master2"].effects.contains("upgrade node")
+        )
+
+        var executor = world.trial.executor(for: plan, on: try world.trial.resumed(journal, of: plan))
+        executor.retry = [try #require(StepID("2.master1.kubeadm.upgrade"))]
+        #expect(try await executor.execute().result == .done && world.trial.hosts["master1"].values["tests"] == "++")
+        #expect(world.trial.hosts["master1"].effects.count { $0.hasPrefix("upgrade") } == 1)
+    }
+
     private static let done =
         ["master1", "master2", "master3"].map { "\($0) 32 1.32.13 1.32.13 1.32.13 1.32.13 1.32.13" }
         + ["worker1 32 1.32.13 1.32.13 1.32.13 1.32.13 -"]

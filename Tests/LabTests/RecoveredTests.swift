@@ -31,9 +31,9 @@ extension LabSuite {
             #expect(try await lab.kubectl("--server https://10.77.0.12:6443 get --raw /readyz") == "ok")
         }
 
-        @Test("a rebuild onto masters that lack a CNI binary ends with 13, and names the workloads without pods")
+        @Test("a rebuild onto masters that lack a CNI binary is held, and the printed resume finishes it")
         func rebuilt() async throws {
-            let controller = try Controller.impatient()
+            let controller = try Controller()
             let pinned =
                 #"{"spec":{"template":{"spec":{"nodeSelector":{"node-role.kubernetes.io/control-plane":""}}}}}"#
             try await lab.kubectl("-n kube-system patch deployment coredns -p \(pinned)")
@@ -43,19 +43,14 @@ extension LabSuite {
             try await lab.play("health-faults.sh", on: UpgradeDrill.masters, "no-cni", "make")
             let repository = "repository=http://packages.lab/core:/stable:/v\(Lab.minor())/deb/"
             let rebuild = ["control-plane-rebuild", "backup=latest", "confirm=lab", repository]
-            let answer = try await controller.run(
-                rebuild,
-                code: 13,
-                saying: "the cluster has not recovered: cluster DNS"
-            )
-            print(answer.errors)
-            #expect(answer.errors.contains(#"failed to find plugin "bridge""#), "\(answer)")
-            #expect(
-                answer.output.contains("kube-system/coredns") && answer.errors.contains("rollbook health"),
-                "\(answer)"
-            )
+            let held = try await controller.run(rebuild, code: 14, saying: "the pod network of master1 is not up")
+            print(held.errors)
 
             try await lab.play("health-faults.sh", on: UpgradeDrill.masters, "no-cni", "undo")
+            let run = try #require(held.output.firstMatch(of: /Next: rollbook resume (\S+)/)).1
+            let resumed = try await controller.resume(String(run))
+            print(resumed.errors + resumed.output)
+            #expect(resumed.code == 0 && resumed.output.contains("workloads have their pods"), "\(resumed)")
             try await controller.waitUntilWell()
         }
     }

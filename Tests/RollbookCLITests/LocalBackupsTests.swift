@@ -49,11 +49,14 @@ struct LocalBackupsTests {
         let state = try StateDirectory.prepare(at: FilePath(root.path))
         let plan = Array(try Data(contentsOf: Self.plans.appending(path: "rolling-upgrade-lab.json")))
         let cluster = Cluster.sample()
+        let time = TestTime()
         let runs = try endings.enumerated().map { number, result in
             let code: ExitCode = result == .held ? .stepFailed : .done
             return try state.record(Int64(1000 * number), "rolling-upgrade", cluster.id, result, code, plan: plan)
         }
-        let local = LocalBackups(state: root.path, cluster: cluster, time: TestTime())
+        let local = LocalBackups(state: root.path, cluster: cluster, time: time)
+        if endings.first == .abandoned { #expect(try local.inUse().contains { $0.text == runs[0].text }) }
+        time.advance(by: .seconds(8 * 86400))
         #expect(try local.inUse().map(\.text).sorted() == kept.map { runs[$0].text })
     }
 }

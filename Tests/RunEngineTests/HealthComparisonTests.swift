@@ -173,6 +173,7 @@ struct HealthComparisonTests {
             (["node@spot1", "system-pods/cilium@spot1", "node@spot2"], false),
             (["node@worker2", "dns@worker2"], false),
             (["node@worker2", "node@worker3"], true), (["dns@worker2"], true), (["node@master1"], true),
+            (["node@spot1", "node@spot2", "node@spot3"], true),
         ]
     )
     func otherNodes(names: [String], isHeld: Bool) async throws {

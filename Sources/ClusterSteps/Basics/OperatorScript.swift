@@ -41,18 +41,24 @@ struct OperatorScript {
 
     private static func hasBashSyntax(_ text: String) -> Bool {
         // Plans ask this for each host, and few scripts have any of these.
-        let hints = ["[[", "((", "==", "&>", "<<<", "<(", "source ", "pipefail", "$'"]
+        let hints = [
+            "[[", "((", "==", "&>", "<<<", "<(", "source ", "pipefail", "$'", "..", "UID", "HOSTNAME", "SECONDS",
+            "RANDOM",
+        ]
         guard hints.contains(where: { text.contains($0) }) else { return false }
         let commentsAndQuotes = #/(?m)(?:^|\s)\#.*$|\\.|'[^']*'|"(?:[^"\\]|\\.)*"/#
-        let code = text.replacing(commentsAndQuotes) {
-            $0.output.hasPrefix("'") ? "''" : $0.output.contains("\n") ? "\n" : "x"
+        let code = text.replacing(commentsAndQuotes) { match -> Substring in
+            // The shell still reads what follows a dollar sign between double quotes.
+            if match.output.hasPrefix("\""), match.output.contains("$") { return match.output }
+            return match.output.hasPrefix("'") ? "''" : match.output.contains("\n") ? "\n" : "x"
         }
         let signs = [
             #/(?:^|[\s;&|(!])\[\[\s/#,
-            #/(?:^|[\s;&|!])\(\([^()]*\)\)/#,
+            #/(?:^|[\s;&|!])\(\(.*\)\)/#,
             #/(?:\[|test)\s[^\n;\]]*\s==\s/#,
             #/(?m)(?:^|[;&|])\s*source\s/#,
-            #/&>|<<<|\s<\(|o\s+pipefail|\$'/#,
+            #/&>|<<<|\s<\(|o\s+pipefail|\$'|\{\d+\.\.\d+\}/#,
+            #/\$\{?(?:E?UID|HOSTNAME|SECONDS|RANDOM)(?!\w)/#,
         ]
         return signs.contains { code.contains($0) }
     }

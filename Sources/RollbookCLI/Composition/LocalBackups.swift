@@ -52,9 +52,10 @@ struct LocalBackups: BackupOutlook {
             }
             // A damaged journal does not show that its run has ended.
             let run = try? JournalReader.verify(place)
+            let age = Duration.seconds(time.now.seconds - (run?.records.last?.time.seconds ?? 0))
             let outcome: BackupsInUse.Outcome =
                 switch run?.state.status {
-                case .done, .partial: .finished
+                case .done, .partial: age < cluster.backup.retention.timeForRollback ? .justFinished : .finished
                 case .abandoned: .abandoned
                 default: .unfinished
                 }

@@ -35,6 +35,8 @@ package struct TurnBaseline: Sendable, Hashable, Codable {
         package var readyInCluster = 1
         package var areAll = false
         package var revisions: [String] = []
+        package var generation: Int?
+        package var group: String?
         package var boot: String?
         package var started: UTCMoment?
 
@@ -51,6 +53,8 @@ package struct TurnBaseline: Sendable, Hashable, Codable {
     package let moment: UTCMoment
     package let clock: UTCMoment
     package var pods: [Pods]
+    /// True once the run has seen these pods come back, and has gone on; a journal does not keep this.
+    package var hasPassed: Bool?
 
     package init(of turn: Turn, at moment: UTCMoment, clock: UTCMoment, pods: [Pods]) {
         (self.turn, self.moment, self.clock, self.pods) = (turn, moment, clock, pods)

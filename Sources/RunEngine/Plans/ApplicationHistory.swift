@@ -111,6 +111,8 @@ package struct ApplicationHistory: Sendable {
                     $0.stage >= baseline.turn.stage && $0.host == outage.host && $0.kind == outage.cause
                 }
                 let start = outage.from ?? cause.flatMap { starts[$0.id] }
+                // No step of the run has evicted the pod, so somebody else has deleted it.
+                if outage.cause != nil, start == nil, outage.application.kind == "Pod" { continue }
                 var downtime = found[outage.application] ?? Downtime(application: outage.application)
                 downtime.hosts = (downtime.hosts + [outage.host]).uniqued
                 downtime.isUpperBound = downtime.isUpperBound || start == nil

@@ -22,9 +22,11 @@ struct ApplicationWatch: Sendable {
 
     private func hosts(of turn: Turn) -> [HostName] { plan.stages[turn.stage].batches[turn.batch] }
 
-    /// The hosts that have a baseline in this stage.
-    func watchedHosts(in stage: PlannedStage) -> Set<HostName> {
-        Set(history.baselines.map(\.turn).filter { plan.stages[$0.stage] == stage }.flatMap(hosts))
+    /// Whether each of these hosts that the stage changes has a baseline.
+    func covers(_ batch: [HostName], in stage: PlannedStage) -> Bool {
+        guard let index = plan.stages.firstIndex(of: stage) else { return false }
+        let watched = Set(history.baselines.map(\.turn).filter { $0.stage == index }.flatMap(hosts))
+        return hasBaselines && batch.allSatisfy { watched.contains($0) || !executor.willChange($0, inStage: index) }
     }
 
     /// The nodes whose pods must be recorded now; none if an earlier session has begun the turn.
@@ -61,23 +63,28 @@ struct ApplicationWatch: Sendable {
 
     mutating func recordNothing(before turn: Turn) throws { try write(ApplicationHistory.notes(unread: turn)) }
 
-    var allBaselines: [TurnBaseline] { history.baselines }
+    /// All baselines; those of other turns than the ones of these uncompared steps have passed.
+    func allBaselines(after steps: [PlannedStep]) -> [TurnBaseline] {
+        let changed = Dictionary(grouping: steps, by: \.stage).mapValues { Set($0.map(\.host)) }
+        return history.baselines.map { baseline in
+            var baseline = baseline
+            baseline.hasPassed = changed[baseline.turn.stage]?.isDisjoint(with: hosts(of: baseline.turn)) != false
+            return baseline
+        }
+    }
 
     /// The baselines of the turns that these steps belong to.
     ///
     /// A pod may crash only after a while, so the DaemonSets of the turn before them are checked once more.
     func baselines(after steps: [PlannedStep]) -> [TurnBaseline] {
-        let changed = Dictionary(grouping: steps, by: \.stage).mapValues { Set($0.map(\.host)) }
-        let first = history.baselines.firstIndex {
-            changed[$0.turn.stage]?.isDisjoint(with: hosts(of: $0.turn)) == false
-        }
-        guard let first else { return [] }
-        guard var previous = history.baselines[..<first].last, isMeasured(previous.turn) else {
-            return Array(history.baselines[max(0, first - 1)...])
-        }
-        previous.pods = previous.pods.filter(\.belongToNode)
-        return [previous] + history.baselines[first...]
+        let all = allBaselines(after: steps)
+        guard let first = all.firstIndex(where: { $0.hasPassed == false }) else { return [] }
+        guard var previous = all[..<first].last else { return all }
+        if isMeasured(previous.turn) { previous.pods = previous.pods.filter(\.belongToNode) }
+        return [previous] + all[first...]
     }
+
+    var hasBaselines: Bool { !history.baselines.isEmpty }
 
     private func isMeasured(_ turn: Turn) -> Bool { history.outages[turn]?.allSatisfy { $0.until != nil } ?? false }
 

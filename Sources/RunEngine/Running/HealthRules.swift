@@ -10,35 +10,46 @@ struct HealthRules {
     func damage(in now: HealthSnapshot) -> [HealthSnapshot.Finding] {
         let worse = now.findings(newSince: before, ignoring: excused).filter { $0.state != .warning }
         guard !worse.isEmpty else { return [] }
-        let own = Set(plan.cluster.hosts.map(\.name)).subtracting(plan.without ?? []).subtracting(
-            lostBystanders(in: worse)
-        )
-        return worse.filter { $0.name.host.map(own.contains) ?? true }
+        let bystanders = lostWorkers(in: worse).union(foreignNodes(in: worse, of: now.nodes)).union(plan.without ?? [])
+        return worse.filter { $0.name.host.map(bystanders.contains) != true }
+    }
+
+    private func failedHosts(in findings: [HealthSnapshot.Finding]) -> Set<HostName> {
+        Set(findings.filter { $0.isAbout(HealthSnapshot.foundations) }.compactMap(\.name.host))
     }
 
     /// Failed workers that the plan has no steps for; none if most workers have failed, as after a wrong change of a load balancer.
-    private func lostBystanders(in worse: [HealthSnapshot.Finding]) -> Set<HostName> {
+    private func lostWorkers(in worse: [HealthSnapshot.Finding]) -> Set<HostName> {
         let workers = Set(plan.cluster.hosts.filter { $0.roles == [.worker] }.map(\.name))
-        let failed = workers.intersection(
-            worse.filter { $0.isAbout(HealthSnapshot.foundations) }.compactMap(\.name.host)
-        )
+        let failed = failedHosts(in: worse).intersection(workers)
         return failed.count * 2 > workers.count ? [] : failed.subtracting(plan.steps.map(\.host))
+    }
+
+    /// The nodes that are in no inventory; none if most of them, and at least three, have failed together.
+    private func foreignNodes(in worse: [HealthSnapshot.Finding], of nodes: Int) -> Set<HostName> {
+        let foreign = Set(worse.compactMap(\.name.host)).subtracting(plan.cluster.hosts.map(\.name))
+        // A restore brings back the Nodes of hosts that have left the cluster since the backup.
+        if plan.steps.contains(where: { $0.outage == true }) { return foreign }
+        let failed = failedHosts(in: worse).intersection(foreign).count
+        return failed >= 3 && failed * 2 > nodes - plan.cluster.nodes.count ? [] : foreign
     }
 
     /// What a recovery must not leave behind, even if it was so before.
     func unrepaired(in now: HealthSnapshot, on repaired: Set<HostName>) -> [HealthSnapshot.Finding] {
         let vital = HealthSnapshot.foundations.union(HealthSnapshot.controlPlane)
+        let masters = Set(plan.cluster.hosts(in: .master).map(\.name))
         let earlier = Set(before.findings.map(\.name))
         let ofHosts = now.findings.filter { finding in
-            guard finding.state != .warning, finding.name.host.map(repaired.contains) == true else { return false }
-            // One application's own mistake can also keep its pod from getting a sandbox.
-            return finding.isAbout(vital) || finding.isAbout([.podNetwork]) && !earlier.contains(finding.name)
+            guard finding.state != .warning, let host = finding.name.host, repaired.contains(host) else { return false }
+            if finding.isAbout(vital) { return true }
+            return masters.contains(host) && finding.isAbout([.podNetwork, .unseen]) && !earlier.contains(finding.name)
         }
-        let outages = now.outages.map { HealthSnapshot.Finding(FindingName(nil), .down, $0) }
-        let unread = now.unread.map {
-            HealthSnapshot.Finding(FindingName(.unseen), .unknown, "cannot be checked: \($0)")
+        var ofCluster = now.outages.map { HealthSnapshot.Finding(FindingName(nil), .down, $0) }
+        // Without these lists, an outage of the schedulers or of DNS would not show.
+        if now.outages.isEmpty, [.node, .service].contains(where: { now.unverified.contains(FindingName($0)) }) {
+            ofCluster = now.findings.filter { $0.state == .unknown }
         }
-        return (outages + ofHosts + unread).filter { !$0.name.isCovered(by: excused) }
+        return (ofCluster + ofHosts).filter { !$0.name.isCovered(by: excused) }
     }
 }
 

@@ -7,6 +7,8 @@ import Journal
 struct HealthWatch: Sendable {
     /// A part that fails only some of the time passes one check by chance.
     private static let goodChecksAfterFailure = 3
+    /// After a restore, the API calls the DNS pods ready until their kubelets report.
+    private static let timeToReport = Duration.seconds(60)
 
     private let executor: Executor
     private let source: (any HealthSource)?
@@ -50,7 +52,7 @@ struct HealthWatch: Sendable {
         guard stage.comparesHealth == true else { return false }
         // `--ignore health` has never turned off the wait for evicted pods.
         guard !batch.contains(where: { FindingName(nil, on: $0).isCovered(by: ignored) }) else { return false }
-        return !applications.watchedHosts(in: stage).isEmpty
+        return applications.covers(batch, in: stage)
     }
 
     /// Records what works before a batch changes anything; returns why the run must stop if that cannot be read.
@@ -62,10 +64,12 @@ struct HealthWatch: Sendable {
         let nodes = applications.nodesToRecord(before: turn)
         guard let before, !nodes.isEmpty else { return nil }
         let names = nodes.map { FindingName(.application, on: $0.name) }
-        let isOptional = isRecovery || before.isBroken || names.allSatisfy { $0.isCovered(by: ignored) }
+        let isRepair = isRecovery || before.isBroken && !applications.hasBaselines
+        let isOptional = isRepair || names.allSatisfy { $0.isCovered(by: ignored) }
         let began = executor.time.uptime
         let problem = try await executor.repeating(for: isOptional ? .zero : plan.cluster.settleTimeout) {
-            guard !before.hasNoAPI else { return "the API was down before the run" }
+            // The API of a cluster that was down would report pods as they were before the outage.
+            if isRepair, before.hasNoAPI { return "the API was down before the run" }
             let problem = try await applications.record(nodes, before: turn)
             if let problem, !isOptional {
                 try report("reading the pods again: \(problem)", passed: false, in: stage, since: began)
@@ -177,7 +181,7 @@ struct HealthWatch: Sendable {
     ) async throws -> (last: HealthSnapshot, worse: [HealthSnapshot.Finding])? {
         guard let source, let rules else { return nil }
         let start = executor.time.uptime
-        let baselines = isEnd ? applications.allBaselines : applications.baselines(after: changes)
+        let baselines = isEnd ? applications.allBaselines(after: changes) : applications.baselines(after: changes)
         var unused = early
         var goodChecksNeeded = 1
         var reported: String?
@@ -199,7 +203,9 @@ struct HealthWatch: Sendable {
             let unrepaired = isEnd && isRecovery ? rules.unrepaired(in: now, on: repairedHosts) : []
             let worse = (unrepaired + rules.damage(in: now)).uniqued
             if worse.isEmpty {
-                goodChecksNeeded -= 1
+                let mayBeStale =
+                    isEnd && isRecovery && now.isDNSSilent && executor.time.uptime < start + Self.timeToReport
+                if !mayBeStale { goodChecksNeeded -= 1 }
             } else {
                 if worse.contains(where: { $0.state == .down }) { goodChecksNeeded = Self.goodChecksAfterFailure }
                 if worse.summary != reported { try report(worse.summary, passed: false, in: stage, since: began) }

@@ -22,6 +22,8 @@ struct PodEntry: Codable, Sendable, Hashable {
     /// Nil, like `placement`, in output that earlier releases recorded.
     var progress: PodProgress?
     var placement: PodPlacement?
+    /// The API group of `owner`.
+    var ownerGroup: String?
 
     var id: String { "\(namespace)/\(name)" }
     /// The pod's owner is not one of Kubernetes' built-in controllers.
@@ -105,7 +107,8 @@ struct ClusterPods: Fact {
                     waiting: row[10].split(separator: " ").first.map(String.init) ?? "",
                     labels: LabelSelector.pairs(row[11]),
                     progress: PodProgress(Array(row.dropFirst(12))),
-                    placement: PodPlacement(Array(row.dropFirst(18)))
+                    placement: PodPlacement(Array(row.dropFirst(18))),
+                    ownerGroup: row.dropFirst(25).first?.split(separator: "/").dropLast().first.map(String.init)
                 )
             }
         )

@@ -39,6 +39,8 @@ struct WorkloadEntry: Codable, Sendable, Hashable {
     let ready: Int
     /// What controls a ReplicaSet, such as its Deployment.
     var owner: WorkloadName?
+    /// Of a DaemonSet; it rises when somebody changes the DaemonSet.
+    var generation: Int?
 
     /// What its users call it.
     var application: WorkloadName { owner ?? workload }
@@ -64,7 +66,7 @@ struct ClusterWorkloads: Fact {
         let workloads: [WorkloadEntry]
         /// Nil when the whole cluster has none.
         let daemonSets: [WorkloadName]?
-        /// The DaemonSets that want pods; nil for none.
+        /// The same with their pods; nil for none.
         var daemons: [WorkloadEntry]?
 
         var all: [WorkloadEntry] { workloads + (daemons ?? []) }
@@ -75,10 +77,15 @@ struct ClusterWorkloads: Fact {
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         let rows = try KubernetesRows(answer)
         let daemons = try rows.about("daemons", columns: 2)
-        let wanting = daemons.filter { $0.count >= 4 }.map { row in
+        let counted = daemons.filter { $0.count >= 5 }.map { row in
             let name = WorkloadName(kind: "DaemonSet", namespace: row[0], name: row[1])
-            return WorkloadEntry(workload: name, desired: Int(row[2]) ?? 0, ready: Int(row[3]) ?? 0)
-        }.filter { $0.desired > 0 }
+            return WorkloadEntry(
+                workload: name,
+                desired: Int(row[2]) ?? 0,
+                ready: Int(row[3]) ?? 0,
+                generation: Int(row[4])
+            )
+        }
         return Value(
             budgets: try rows.about("budget", columns: 9).map { row in
                 DisruptionBudget(
@@ -103,7 +110,7 @@ struct ClusterWorkloads: Fact {
             },
             daemonSets: daemons.isEmpty && namespaces.isEmpty
                 ? nil : daemons.map { WorkloadName(kind: "DaemonSet", namespace: $0[0], name: $0[1]) },
-            daemons: wanting.isEmpty ? nil : wanting
+            daemons: counted.isEmpty ? nil : counted
         )
     }
 

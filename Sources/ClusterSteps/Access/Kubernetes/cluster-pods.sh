@@ -56,8 +56,10 @@ list "/api/v1/pods${1:+?fieldSelector=$1}" \
     $progress_objects $placement_objects" "$progress_columns$placement_columns"'
     function ended(at) {
         if (at ~ /^status/) note_progress(at); else note_placement(at)
-        if (at == "metadata.ownerReferences" && seen[at ".controller"] == "true")
+        if (at == "metadata.ownerReferences" && seen[at ".controller"] == "true") {
             owner = owner seen[at ".kind"] "/" seen[at ".name"]
+            version = seen[at ".apiVersion"]
+        }
         if (at == "spec.volumes" && seen[at ".emptyDir"] != "") local = "local"
         if (at == "status.conditions" && seen[at ".type"] == "Ready") ready = seen[at ".status"]
         if (at == "status.containerStatuses.state.waiting") waiting = waiting seen[at ".reason"] " "
@@ -65,7 +67,7 @@ list "/api/v1/pods${1:+?fieldSelector=$1}" \
         print "pod", seen["metadata.namespace"], seen["metadata.name"], seen["spec.nodeName"], seen["status.phase"],
             (seen["metadata.deletionTimestamp"] == "" ? "" : "terminating"), owner,
             (seen["metadata.annotations.kubernetes.io/config.mirror"] == "" ? "" : "mirror"), local, ready,
-            seen["metadata.creationTimestamp"], waiting, seen["metadata.labels"], take_progress(), take_placement()
-        owner = local = ready = waiting = ""
+            seen["metadata.creationTimestamp"], waiting, seen["metadata.labels"], take_progress(), take_placement(), version
+        owner = version = local = ready = waiting = ""
     }' || exit
 echo end

@@ -29,7 +29,7 @@ read_namespace() {
     list /apis/apps/v1"$within"/daemonsets 'metadata status' '
         function ended(at) {
             if (at == "") print "daemons", seen["metadata.namespace"], seen["metadata.name"],
-                seen["status.desiredNumberScheduled"], seen["status.numberReady"]
+                seen["status.desiredNumberScheduled"], seen["status.numberReady"], seen["metadata.generation"]
         }' || return
     workloads "/apis/apps/v1$within/replicasets" ReplicaSet && workloads "/apis/apps/v1$within/statefulsets" StatefulSet &&
         workloads "/api/v1$within/replicationcontrollers" ReplicationController

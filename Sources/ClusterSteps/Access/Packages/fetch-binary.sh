@@ -4,6 +4,7 @@
 . Access/Packages/package-queries.sh
 . Access/Packages/plain-binaries.sh
 . Access/Packages/binary-store.sh
+. Access/Packages/download.sh
 . Basics/file-writing.sh
 
 version=$1; name=$2; sum=$3; url=$4
@@ -21,7 +22,7 @@ rm -f -- "${file%/*}/.$name".*
 draft=$(mktemp "${file%/*}/.$name.XXXXXX") || exit 1
 trap 'rm -f -- "$draft"' EXIT
 if [ -n "$url" ]; then
-    said=$(curl -q -fsSL --connect-timeout 20 --max-time 1100 -o "$draft" -- "$url" 2>&1) || fail "$url: $(echo "$said" | head -n 1)"
+    said=$(download -fsSL --connect-timeout 20 --max-time 1100 -o "$draft" -- "$url" 2>&1) || fail "$url: $(echo "$said" | head -n 1)"
 else
     cat >"$draft" || fail "$draft cannot be written"
 fi

@@ -5,6 +5,8 @@
 # shellcheck disable=SC2154 # lines.sh sets `eol`
 . Basics/lines.sh
 pm=; for p in apt-get dnf zypper; do if command -v "$p" >/dev/null 2>&1; then pm=$p; break; fi; done
+# zypper reads the login for its proxy from root's .curlrc.
+[ "$pm" != zypper ] || HOME=${ROLLBOOK_LOGIN_HOME:-$HOME}
 is_dnf5() { case $(readlink -f "$(command -v dnf)") in */dnf5) ;; *) return 1 ;; esac; }
 all=--disableexcludes=all
 lenient='--setopt=*.skip_if_unavailable=true'

@@ -3,6 +3,7 @@
 #
 # The old keys stay, since other repositories may use them. gpgv takes the first copy of a key, so the new one comes first.
 # shellcheck disable=SC2034,SC2154 # shares variables with the script that includes it
+. Access/Packages/download.sh
 
 # URL FILE. With plain HTTP, an attacker on the network could choose who signs the packages of all nodes. So a key is never fetched over
 # HTTP, not even after a redirect.
@@ -11,7 +12,7 @@ fetch_key() {
     proxy=$(apt-config dump --format '%v%n' Acquire::https::Proxy 2>/dev/null | head -n 1)
     case $proxy in http*) https_proxy=${https_proxy:-$proxy}; export https_proxy ;; esac
     if command -v curl >/dev/null 2>&1; then
-        curl -q -fsSL --proto =https,file --proto-redir =https --max-time 60 --retry 2 -o "$2" "$1"
+        download -fsSL --proto =https,file --proto-redir =https --max-time 60 --retry 2 -o "$2" "$1"
     else
         log=$(wget -S -T 60 -t 2 -O "$2" "$1" 2>&1) || { printf '%s\n' "$log"; return 1; }
         ! printf '%s\n' "$log" | grep -i '^ *location: *http:'

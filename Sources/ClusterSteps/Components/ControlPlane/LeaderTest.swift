@@ -9,12 +9,15 @@ struct LeaderTest {
     static let candidates = ["kube-controller-manager", "kube-scheduler"]
 
     private let components: [String]
-    private let timeout: Duration
+    private var timeout: Duration
+    /// Whether the components may be newer than the API servers of the other masters.
+    private let isUpgrade: Bool
 
     /// Tests those of the changed components that elect a leader.
-    init(of changed: [String] = candidates, within timeout: Duration = .minutes(1)) {
+    init(of changed: [String] = candidates, within timeout: Duration = .minutes(1), isUpgrade: Bool = false) {
         components = Self.candidates.filter(changed.contains)
         self.timeout = timeout
+        self.isUpgrade = isUpgrade
     }
 
     /// What the plan says.
@@ -61,6 +64,21 @@ struct LeaderTest {
         failure: (OperationOutcome) async throws -> OperatorMessage
     ) async throws -> String? {
         guard isWanted(context.facts) else { return nil }
+        let master = try context.target.requiredHost
+        let elections = try await context.facts.read(LeaderElections(context.cluster.paths), on: master.name)
+        if isUpgrade, !context.target.otherMasters.isEmpty, !elections.useOwnAPIServer {
+            return
+                "\(master.name): its \(components.listed) use other masters' older API servers, so they were not made leaders"
+        }
+        var patient = self
+        patient.timeout += .seconds(elections.leaseSeconds)
+        return try await patient.takeLeases(context, failure: failure)
+    }
+
+    private func takeLeases(
+        _ context: StepContext,
+        failure: (OperationOutcome) async throws -> OperatorMessage
+    ) async throws -> String? {
         let outcome: OperationOutcome
         do {
             try await signalOthers(["pause", String(timeout.components.seconds + 30)], context)

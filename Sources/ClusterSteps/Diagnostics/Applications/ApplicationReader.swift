@@ -46,6 +46,15 @@ struct ApplicationReader {
         state.replacePods(in: namespaces, with: try await pods(lists(in: namespaces)))
     }
 
+    /// Asks whether these pods are still wanted, if a custom resource owns them; without an answer, they are.
+    func addOwners(of lacking: [TurnBaseline.Pods], to state: inout ApplicationState) async {
+        for entry in lacking {
+            guard let group = entry.group else { continue }
+            let look = await facts.look(at: CustomOwner(entry.owner, group: group, api), on: api.master.name)
+            if case .seen(let owner) = look { state.desiredByOperator[entry.owner] = owner.desired }
+        }
+    }
+
     func boots(of hosts: [HostName]) async -> [HostName: String] {
         await cache.prefetch(hosts.map { FactRequest(HostIdentity(), on: $0) })
         var boots: [HostName: String] = [:]

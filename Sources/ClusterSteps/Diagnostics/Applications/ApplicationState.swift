@@ -10,6 +10,8 @@ struct ApplicationState {
     let budgets: [DisruptionBudget]
     /// The boot ids of the hosts that answer.
     var boots: [HostName: String] = [:]
+    /// How many pods some custom resources want.
+    var desiredByOperator: [WorkloadName: Int] = [:]
     private let owners: [WorkloadName: [WorkloadEntry]]
     private var podsByOwner: [WorkloadName: [PodEntry]] = [:]
 
@@ -64,8 +66,11 @@ struct ApplicationState {
                     entry.application = application
                     entry.count = pods.count
                     entry.readyInCluster = max(ofOwner.count, readyCount(of: owner))
-                    entry.areAll = ofApplication.count >= readyCount(ofApplication: application)
+                    // A static pod, such as that of kube-vip, has its replicas under other names.
+                    entry.areAll = !pods[0].isMirror && ofApplication.count >= readyCount(ofApplication: application)
                     entry.revisions = pods.compactMap(\.revision).uniqued
+                    entry.generation = workloads[owner]?.generation
+                    entry.group = pods[0].isOfOperator ? pods[0].ownerGroup : nil
                     entry.boot = boots[host]
                     entry.started = pods.compactMap { $0.progress?.started }.max()
                     found.append(entry)
@@ -104,7 +109,7 @@ extension PodEntry {
 
 extension ApplicationCount {
     init(_ workloads: ClusterWorkloads.Value) {
-        let all = Dictionary(grouping: workloads.all, by: \.application).map { name, parts in
+        let all = Dictionary(grouping: workloads.all.filter { $0.desired > 0 }, by: \.application).map { name, parts in
             Shortfall(name, ready: parts.map(\.ready).reduce(0, +), desired: parts.map(\.desired).reduce(0, +))
         }
         let lacking = all.filter { $0.ready < $0.desired }

@@ -52,6 +52,7 @@ package struct ClusterApplications: ApplicationSource {
             state.boots = await boots
             let unclear = Set(baselines.flatMap { TurnReview($0, state).namespacesToRead })
             try await reader.add(unclear, to: &state)
+            await reader.addOwners(of: baselines.flatMap { TurnReview($0, state).lacking }, to: &state)
             let lostNodes = Set(state.nodes.nodes.filter { !$0.isReady }.map(\.name))
                 .subtracting(state.nodes.names(of: cluster.nodes).keys)
             return baselines.map { baseline in

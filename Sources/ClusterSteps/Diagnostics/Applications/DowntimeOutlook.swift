@@ -47,7 +47,7 @@ struct DowntimeOutlook {
         var found: [WorkloadName: DowntimeForecast.Application] = [:]
         for batch in batches {
             for name in names {
-                guard var own = replicas[name], found[name] == nil else { continue }
+                guard var own = replicas[name], found[name] == nil, !own[0].pod.isMirror else { continue }
                 let places = own.compactMap { $0.node.flatMap { hosts[$0] } }.uniqued.sorted()
                 let fates = own.indices.compactMap { stop(replica: $0, of: &own, in: batch) }
                 replicas[name] = own

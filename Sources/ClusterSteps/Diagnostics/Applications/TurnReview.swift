@@ -20,6 +20,8 @@ struct TurnReview {
         byOwner = Dictionary(grouping: before.pods, by: \.owner)
     }
 
+    private var hasPassed: Bool { before.hasPassed == true }
+
     /// The namespaces for which the pods of the turn's nodes and the status of the workloads are not enough.
     var namespacesToRead: Set<String> {
         let unclear = before.pods.filter { entry in
@@ -41,15 +43,16 @@ struct TurnReview {
         let working = successors.count { works($0) || isFaultOfOthers($0, entry) }
         if entry.belongToNode {
             guard successors.isEmpty, let workload else { return working > 0 || successors.isEmpty }
-            // A DaemonSet that has all its pods elsewhere no longer wants this node.
-            return now.pods(of: entry.owner).count >= workload.desired
+            // An unchanged DaemonSet also leaves a node that has lost a label in its turn, such as that of its GPU.
+            let isMeant = hasPassed || workload.generation != entry.generation
+            return isMeant && now.pods(of: entry.owner).count >= workload.desired
         }
         if successors.count(where: { $0.node == entry.node && works($0) }) >= entry.count { return true }
         if working >= countInBatch(entry) || hasEnoughByStatus(entry) { return true }
-        // Only its operator knows how many pods a custom resource wants.
-        guard let workload else { return working == successors.count }
+        // A custom resource need not say how many pods it wants.
+        let desired = workload?.desired ?? now.desiredByOperator[entry.owner] ?? (hasPassed ? 0 : entry.readyInCluster)
         // It was scaled down, and the pods that fail are not those of this turn.
-        return working == successors.count && now.pods(of: entry.owner).count { !$0.isFinished } >= workload.desired
+        return working == successors.count && now.pods(of: entry.owner).count { !$0.isFinished } >= desired
     }
 
     private func countInBatch(_ entry: TurnBaseline.Pods) -> Int {
@@ -95,11 +98,13 @@ struct TurnReview {
         return new <= old
     }
 
-    /// Whether the pod fails because a spot node is gone, or because somebody has rolled out a template that works nowhere.
+    /// Whether the pod fails because a spot node is gone, or because somebody has since rolled out a template that works nowhere.
+    ///
+    /// Within the turn, a new template is no excuse: the eviction or the reboot itself may have brought it to this pod.
     private func isFaultOfOthers(_ pod: PodEntry, _ entry: TurnBaseline.Pods) -> Bool {
         let siblings = now.pods(of: entry.owner)
         if lostNodes.contains(pod.node) { return siblings.contains(where: \.isReady) }
-        guard let revision = pod.revision, !entry.revisions.contains(revision) else { return false }
+        guard hasPassed, let revision = pod.revision, !entry.revisions.contains(revision) else { return false }
         return !siblings.contains { $0.revision == revision && $0.isReady }
     }
 
@@ -134,7 +139,7 @@ struct TurnReview {
 
     private func outage(of entry: TurnBaseline.Pods) -> ApplicationOutage? {
         let own = successors(of: entry)
-        guard !own.isEmpty || !isBack(entry) else { return nil }
+        guard !own.isEmpty || !isBack(entry) || entry.owner.kind == "Pod" else { return nil }
         let ready = now.owners(of: entry.application).flatMap(now.pods).filter(works)
         // After a reboot, the kubelet may report a ready pod again without any change of the condition.
         let firstReady = ready.compactMap { pod in

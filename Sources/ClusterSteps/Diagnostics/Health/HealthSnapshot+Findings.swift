@@ -32,12 +32,9 @@ extension HealthSnapshot {
         )
         outages = health.outages
         unread = health.kubernetes?.unread ?? []
-        guard outages.isEmpty else { return }
-        if !health.isSeenToWork { outages.append("no API server is seen to serve") }
-        // After a restore, the API calls the DNS pods ready until their kubelets report.
-        if health.kubernetes?.dns.worked == 0, found.contains(where: { $0.part == .dns }) {
-            outages.append("cluster DNS answers no node")
-        }
+        if outages.isEmpty, !health.isSeenToWork { outages.append("no API server is seen to serve") }
+        isDNSSilent = health.kubernetes?.dns.worked == 0 && found.contains { $0.part == .dns }
+        nodes = health.kubernetes?.nodes?.total ?? 0
     }
 }
 

@@ -11,19 +11,20 @@ struct ProveNetwork: RepeatableStep {
     static let stepClass = StepClass.idempotent
 
     @Parameter("true: check only from this host, and only if it joins in this run") var joining = false
+    @Parameter("true: check only from this host, which this run has rebuilt") var rebuilt = false
 
     private static let witnesses = 2
     private static let firewall = "check that the firewalls forward pod traffic, and allow the CNI plugin's ports"
     private static let proxies = "kubectl -n kube-system get pods -o wide, and the logs of kube-proxy and CoreDNS"
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        guard joining else {
+        guard joining || rebuilt else {
             let summary = "start a pod on each node, ping all of them from each, try a Service and DNS, and delete them"
             return .change([PlannedChange(summary)])
         }
         // No precondition may be left: at this step's turn, the host is a node.
         let host = try target.requiredHost
-        if try await UnboundFacts(facts).isNode(host, creating: false) { return .noop("already a node") }
+        if !rebuilt, try await UnboundFacts(facts).isNode(host, creating: false) { return .noop("already a node") }
         if Self.isIgnored(host, facts) { return .warning(Self.unchecked(host)) }
         let summary = "start test pods here and on two older nodes, try the network, a Service and DNS, and delete them"
         return .change([PlannedChange(summary)])
@@ -32,7 +33,7 @@ struct ProveNetwork: RepeatableStep {
     func perform(_ context: StepContext) async throws -> StepNote {
         let api = try await KubernetesAPI.chosen(context.facts)
         let nodes = try await context.freshFacts().read(ClusterNodes(api), on: api.master.name)
-        let host = joining ? try context.target.requiredHost : nil
+        let host = joining || rebuilt ? try context.target.requiredHost : nil
         // A host's name may be too long for a label.
         let check = context.cluster.hosts.firstIndex { $0.name == host?.name }.map { "host-\($0 + 1)" } ?? "all"
         let pods = TestPods(check: check, api, context)

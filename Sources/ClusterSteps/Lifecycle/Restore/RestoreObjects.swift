@@ -125,7 +125,7 @@ struct RestoreObjects: RepeatableStep {
                 state: note.note,
                 next:
                     "point the clients at the new port; or free the old one (kubectl get services -A shows who has it), "
-                    + "and set it with kubectl -n \(namespace) edit service"
+                    + "and set it with kubectl -n \(namespace) edit service. Then run objects-restore again, to check the pods"
             )
         }
         return note

@@ -182,7 +182,7 @@ struct UpgradeKubeadm: Step {
     func perform(_ context: StepContext) async throws -> Output {
         guard let host = context.target.host else { throw StepFault("a step on this machine upgrades nothing") }
         if context.attempt > 1, !context.isAttaching, try await isUpgraded(context) {
-            try await LeaderTest().runIfDue(context)
+            try await LeaderTest(isUpgrade: true).runIfDue(context)
             return Output(previous: "", command: "", log: Self.log(of: context))
         }
         if host.role == .worker { try await catchUp(host, context) }
@@ -190,7 +190,7 @@ struct UpgradeKubeadm: Step {
         let before = try await context.install(packages, version)
         let outcome = try await runKubeadm(on: host, version.description, part: "main", context)
         if host.role == .master, renewCertificates { try await context.restartReaders() }
-        try await LeaderTest().runIfDue(context)
+        try await LeaderTest(isUpgrade: true).runIfDue(context)
         if upgradesAddOns(context) { try await addOns.run(context) }
         let removed = outcome.text.lines.compactMap { $0.wholeMatch(of: /removed (.+)/).map { String($0.1) } }
         let command = outcome.text.split(separator: "\n").last { $0.hasPrefix("command ") }

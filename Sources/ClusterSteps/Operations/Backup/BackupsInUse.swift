@@ -4,7 +4,12 @@ package import RunEngine
 
 /// The backups that retention must keep for the runs of a cluster, whatever its policy says.
 package struct BackupsInUse {
-    package enum Outcome { case unfinished, abandoned, finished }
+    package enum Outcome {
+        case unfinished, abandoned
+        /// A rollback would still go back to the backup of an abandoned upgrade that this run has continued.
+        case justFinished
+        case finished
+    }
 
     /// The step that makes the backup before it the one that `upgrade-rollback` goes back to.
     static let upgradeKind = "upgrade.remember"
@@ -19,7 +24,7 @@ package struct BackupsInUse {
 
     /// Takes the runs oldest first; `readPlan` gives nil for a plan that cannot be read.
     package mutating func add(_ run: RunID, _ outcome: Outcome, readPlan: () -> Plan?) {
-        if outcome == .finished, ofAbandonedUpgrades.isEmpty { return }
+        if outcome == .justFinished || outcome == .finished && ofAbandonedUpgrades.isEmpty { return }
         let own = [run.text].compactMap { BackupID($0) }
         guard let plan = readPlan() else {
             if outcome == .unfinished { ofUnfinishedRuns.formUnion(own) }
@@ -35,6 +40,7 @@ package struct BackupsInUse {
             if makesBackup, isUpgrade || plan.report != .backup { ofUnfinishedRuns.formUnion(own) }
         case .abandoned:
             if isUpgrade { ofAbandonedUpgrades.formUnion(own + named) }
+        case .justFinished: break
         case .finished:
             if isUpgrade { ofAbandonedUpgrades = [] }
         }

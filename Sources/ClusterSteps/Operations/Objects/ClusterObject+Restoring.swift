@@ -182,7 +182,11 @@ extension JSONValue {
         // A taken port for health checks is an internal error, in which the field is two words.
         if refusal.contains(/(?i)healthCheck ?NodePort/) { service["spec", "healthCheckNodePort"] = nil }
         guard var ports = self["spec", "ports"]?.items else { return service }
-        for index in ports.indices where refusal.contains("spec.ports[\(index)].nodePort") {
+        // TCP and UDP can share a node port, and the API server then names only the first.
+        let taken = ports.indices.filter { refusal.contains("spec.ports[\($0)].nodePort") }.map {
+            ports[$0]["nodePort"]
+        }
+        for index in ports.indices where taken.contains(ports[index]["nodePort"]) {
             ports[index]["nodePort"] = nil
         }
         service["spec", "ports"] = .array(ports)

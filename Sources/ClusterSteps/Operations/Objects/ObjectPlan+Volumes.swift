@@ -88,11 +88,20 @@ extension ObjectPlan {
 
     /// Kubernetes does not know that two PVs are one disk, so two databases could write to the same files.
     func requireUnusedStorage(_ live: LiveObjects.Value) throws(OperatorMessage) {
+        let claimed = entries.compactMap { entry -> String? in
+            guard case .create(let claim) = entry.action, entry.object.isOf("persistentvolumeclaims") else {
+                return nil
+            }
+            return claim["spec", "volumeName"]?.stringValue
+        }
         for entry in entries where entry.object.isOf("persistentvolumes") {
-            guard case .create = entry.action, let storage = VolumeStorage(of: entry.object) else { continue }
-            // PVs that shared their storage in the backup were meant to, and an earlier attempt may have restored one of them.
+            let isCreated = entry.isChange && live.objects[entry.object.path] == nil
+            guard isCreated || claimed.contains(entry.object.name), let storage = VolumeStorage(of: entry.object) else {
+                continue
+            }
+            // PVs that shared their storage in the backup were meant to.
             let others = live.volumes.filter { volume in
-                !graph.all.contains { $0.path == volume.path && VolumeStorage(of: $0) == storage }
+                !graph.all.contains { $0.path == volume.path && VolumeStorage(of: $0)?.isSame(as: storage) == true }
             }
             guard let twin = others.first(where: { VolumeStorage(of: $0)?.isSame(as: storage) == true }) else {
                 continue
@@ -102,7 +111,7 @@ extension ObjectPlan {
             throw .refusal(
                 "the storage of the PV \(entry.object.name) belongs to the PV \(twin.name)\(user) now",
                 next:
-                    "create the PVC yourself, with the volume that it should have, or name only other objects in --objects; then plan again"
+                    "name only other objects in --objects; or, if both may use it, create the PV and the PVC yourself, and plan again"
             )
         }
     }

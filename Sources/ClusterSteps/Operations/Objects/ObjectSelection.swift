@@ -56,7 +56,8 @@ package struct ObjectSelection: Sendable, Hashable {
                 objects += try await reader.dependents(of: objects, in: namespace) + own.map(\.asNeededOnly)
             }
             var seen: Set<String> = []
-            return try await reader.withNeeds(objects.filter { seen.insert($0.path).inserted })
+            objects = try await reader.withNeeds(objects.filter { seen.insert($0.path).inserted })
+            return try await objects + reader.volumes(sharedWith: objects)
         }
     }
 
@@ -139,6 +140,24 @@ package struct ObjectSelection: Sendable, Hashable {
                 }
             }
             return objects
+        }
+
+        /// The other PVs that had the same storage, such as one NFS export for several namespaces.
+        func volumes(sharedWith objects: [ClusterObject]) async throws -> [ClusterObject] {
+            let own = objects.filter { $0.isOf("persistentvolumes") }
+            let storages = own.compactMap(VolumeStorage.init)
+            guard !storages.isEmpty else { return [] }
+            return try await all(in: nil) { $0.fullName == "persistentvolumes" }.filter { volume in
+                guard let storage = VolumeStorage(of: volume), !own.contains(where: { $0.name == volume.name }) else {
+                    return false
+                }
+                return storages.contains(where: storage.isSame)
+            }.map { volume in
+                // Its PVC is not selected, so the plan must not repair it.
+                var volume = volume.asNeededOnly
+                volume.value["spec", "claimRef"] = nil
+                return volume
+            }
         }
 
         /// A Secret that a KMS encrypts cannot be read, and the cluster may well have it: it counts as not in the backup.

@@ -2,7 +2,8 @@
 . Access/Kubernetes/kubernetes-list.sh
 
 # The columns of PodProgress.
-progress_objects='status.containerStatuses.state.running status.containerStatuses.lastState.terminated status.initContainerStatuses.state.waiting'
+progress_objects='status.containerStatuses.state.running status.containerStatuses.lastState.terminated
+    status.containerStatuses.state.terminated status.initContainerStatuses.state.waiting'
 progress_columns='
     function words(at) { return seen[at ".reason"] (seen[at ".message"] == "" ? "" : ": " substr(seen[at ".message"], 1, 240)) }
     function note_progress(at) {
@@ -12,6 +13,7 @@ progress_columns='
         }
         else if (at == "status.conditions" && seen[at ".type"] == "PodScheduled" && seen[at ".status"] != "True") obstacle = words(at)
         else if (at ~ /[.]state[.]waiting$/ && obstacle ~ /^(PodInitializing|ContainerCreating)?$/) obstacle = words(at)
+        else if (at == "status.containerStatuses.state.terminated") obstacle = seen[at ".reason"] ": exit code " seen[at ".exitCode"]
         else if (at == "status.containerStatuses") {
             if (seen[at ".state.running.startedAt"] > started) started = seen[at ".state.running.startedAt"]
             if (seen[at ".restartCount"] + 0 > restarts + 0) {

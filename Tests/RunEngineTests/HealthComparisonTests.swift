@@ -232,6 +232,16 @@ struct HealthComparisonTests {
         #expect(ending.problems.allSatisfy { $0.event.hasPrefix("the cluster has not recovered") })
     }
 
+    @Test("a recovery that has changed nothing still asks whether the cluster is up")
+    func idleRecovery() async throws {
+        var runbook = Runbook.toy([.toy(on: "masters", [.read("k")])])
+        runbook.isRecovery = true
+        #expect(
+            try await run(runbook, seeing: Source({ [] }, change: { $0.outages = ["no DNS"] })).ending.exitCode
+                == .partial
+        )
+    }
+
     @Test("a turn that an earlier session left unfinished is finished before any comparison")
     func insideTurn() async throws {
         trial.hosts.watch { [trial] call in if call.isChanging { trial.stop.stop(.interrupt) } }

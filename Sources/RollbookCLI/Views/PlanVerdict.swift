@@ -37,7 +37,7 @@ struct PlanVerdict {
     private var downtime: [String] {
         guard let forecast = plan.downtime else { return [] }
         if let why = forecast.unknown { return ["unknown: \(why)"] }
-        guard !forecast.applications.isEmpty else { return ["no application is expected to lose all its ready pods"] }
+        guard !forecast.applications.isEmpty else { return ["no application: each should keep a ready pod"] }
         let shown = forecast.applications.prefix(isVerbose ? .max : 5).map(\.text)
         let more = forecast.applications.count - shown.count
         return shown + (more > 0 ? ["and \(more) more (-v lists them)"] : [])

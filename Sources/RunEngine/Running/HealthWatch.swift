@@ -152,7 +152,10 @@ struct HealthWatch: Sendable {
 
     /// Compares the health of all hosts after the last stage; returns why the run must not end with 0.
     mutating func compareAtEnd() async throws -> OperatorMessage? {
-        guard let stage = plan.stages.last, let (last, worse) = try await settle(in: stage, isEnd: true) else {
+        guard let stage = plan.stages.last else { return nil }
+        // A recovery that had nothing to do must not call a broken cluster recovered either.
+        if isRecovery, before == nil { _ = try await recordHealth(in: stage) }
+        guard let (last, worse) = try await settle(in: stage, isEnd: true) else {
             return nil
         }
         try record(last, as: .after)

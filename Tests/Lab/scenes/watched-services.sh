@@ -45,7 +45,12 @@ if [ "$1" = start ]; then
 else
     for name in $names; do
         systemctl stop "client-$name"
-        awk -v name="$name" '$1 != 0 && last { down += $2 - last } { last = $2 } END { printf "%s %.0f\n", name, down }' "/root/client-$name"
+        # A few requests also fail while kube-proxy learns that one of several pods has ended.
+        awk -v name="$name" '
+            $1 != 0 { failures++; last_failure = $2; next }
+            failures >= 8 { down += last_failure - last_answer }
+            { failures = 0; last_answer = $2 }
+            END { printf "%s %.0f\n", name, down }' "/root/client-$name"
     done
     kubectl delete namespace watched --wait=false >/dev/null
 fi

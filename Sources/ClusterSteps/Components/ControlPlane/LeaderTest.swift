@@ -25,8 +25,7 @@ struct LeaderTest {
         guard isWanted(facts), !target.otherMasters.isEmpty else { return [] }
         return [
             PlannedChange(
-                "on the first master that changes: test \(components.listed) as leader; "
-                    + "those of the other masters are paused and restarted for that"
+                "test the first changed \(components.listed) as leader, and pause and restart the others for that"
             )
         ]
     }

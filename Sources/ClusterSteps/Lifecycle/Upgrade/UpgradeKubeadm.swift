@@ -140,6 +140,7 @@ struct UpgradeKubeadm: Step {
                 ? "upgrade the control plane and the kubelet's configuration to \(version)"
                 : "write the kubelet's configuration of \(version)"
         )
+        if host.role == .master { actions += LeaderTest().changes(on: target, facts).map(\.summary) }
         changes.append(
             PlannedChange(
                 actions.joined(separator: "; "),
@@ -149,7 +150,6 @@ struct UpgradeKubeadm: Step {
         )
         if host.role == .master {
             changes += try await addOns.remarks(on: host, accepting: acceptLoss, UnboundFacts(facts))
-            changes += LeaderTest().changes(on: target, facts)
         }
         if host.role == .master, renewCertificates {
             changes += try await StaticPodReaders.changes(on: host.name, facts)

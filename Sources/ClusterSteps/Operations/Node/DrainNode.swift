@@ -10,7 +10,6 @@ struct DrainNode: ConsequentialStep {
     static let kind = "node.drain"
     static let summary = "Cordon a node and evict its pods within their PodDisruptionBudgets"
     static let stepClass = StepClass.idempotent
-    var notice: String? { "pods are evicted, within their PodDisruptionBudgets" }
     var losses: [String] {
         (deleteLocalData ? ["the data in emptyDir volumes of evicted pods"] : [])
             + (allowUnmanaged ? ["evicted pods that have no controller to recreate them"] : [])

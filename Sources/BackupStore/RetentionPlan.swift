@@ -165,7 +165,7 @@ private struct RetentionRules {
         }
     }
 
-    /// A rollback needs the backup from before the upgrade. The daily rule would keep only the last backup of that day.
+    /// A rollback needs the backup from before the upgrade, and the daily rule would keep only the last backup of that day.
     private mutating func addUpgrades(among backups: [BackupSummary], for period: Duration, now: UTCMoment) {
         // A second run may have finished the upgrade, and a rollback then goes back to the backup of the first.
         var closing: BackupSummary?

@@ -26,7 +26,7 @@ package struct CopyRecord: Sendable, Hashable, Codable {
     ///
     /// The reason stays on the admin machine, because it names objects.
     var unreadable: Bool?
-    /// As in the manifest, which is encrypted at the place. A new admin machine needs these two for retention.
+    /// As in the manifest, which is encrypted at the place; a new admin machine needs these two for retention.
     var beforeUpgrade: Bool?
     var firstOfRun: BackupID?
 

@@ -41,7 +41,7 @@ struct JobName {
         return inventories.compactMap(cluster) + names(in: job.backups).filter { ClusterID($0) != nil }
     }
 
-    /// With Ansible, each cluster usually has a folder with the same file name. The folders in `/tmp` are unrelated.
+    /// With Ansible, each cluster usually has a folder with the same file name; the folders in `/tmp` are unrelated.
     private var inNeighbouringFolders: [String] {
         let file = URL(filePath: job.inventory)
         let parent = file.deletingLastPathComponent().deletingLastPathComponent().path

@@ -84,7 +84,7 @@ struct HealthWatch: Sendable {
         return nil
     }
 
-    /// What could not be read now would be excused for the whole run, so it is read again. A repair does not wait for that.
+    /// What could not be read now would be excused for the whole run, so it is read again, except by a repair.
     private mutating func recordHealth(in stage: PlannedStage) async throws -> OperatorMessage? {
         guard let source else { return nil }
         let began = executor.time.uptime

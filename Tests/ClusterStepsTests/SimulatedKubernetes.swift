@@ -57,6 +57,7 @@ final class SimulatedKubernetes: Sendable {
         var uid = "0a7c0000-1111-4222-8333-444455556666"
         var vip = "ok"
         var podsReady = true
+        var reportsLate = false
         /// What an aggregated API answers through it.
         var metrics = "ok"
         /// etcd takes no more writes.
@@ -137,6 +138,7 @@ final class SimulatedKubernetes: Sendable {
         }
         let values = Array(arguments.dropFirst(4))
         if script.has("K drain") { return drain(&host, own, values) }
+        if script.has("-l tier=control-plane") { return text(staticPods(fromKubelet: values.first?.isEmpty == false)) }
         if script.has("K patch") { return patch(script, values) }
         if script.has("list /api/v1/nodes") { return text(nodes(named: values.dropFirst().first)) }
         if script.has("list \"/api/v1/pods") {
@@ -151,7 +153,6 @@ final class SimulatedKubernetes: Sendable {
             let tag = now.etcdTag.isEmpty ? "" : "etcd:\n  local:\n    imageTag: \(now.etcdTag)\n"
             return text("apiVersion: kubeadm.k8s.io/v1beta4\n\(tag)kubernetesVersion: \(now.configured)\n\nend\n")
         }
-        if script.has("-l tier=control-plane") { return text(staticPods()) }
         return nil
     }
 
@@ -221,12 +222,13 @@ final class SimulatedKubernetes: Sendable {
             .joined() + "end\n"
     }
 
-    private func staticPods() -> String {
+    private func staticPods(fromKubelet: Bool = false) -> String {
         now.masters.flatMap { master in
             ["kube-apiserver", "kube-controller-manager", "kube-scheduler"].map { part in
                 let image = "registry.k8s.io/\(part):\(master.reported)"
+                let isReady = master.podsReady && (fromKubelet || !master.reportsLate)
                 return
-                    "pod\t\(master.name)\t\(part)\t\(image) \t\(image) \t\(master.podsReady ? "True" : "False")\t0 \n"
+                    "pod\t\(master.name)\t\(part)\t\(image) \t\(image) \t\(isReady ? "True" : "False")\t0 \n"
             }
         }
         .joined() + "end\n"

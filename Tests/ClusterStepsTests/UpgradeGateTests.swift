@@ -124,6 +124,19 @@ struct UpgradeGateTests {
             },
             closed: "master2: the pod of kube-apiserver is not Ready"
         ),
+        MasterRow(name: "Ready by its kubelet, which reports late", change: { $0.reportsLate = true }, version: nil),
+        MasterRow(
+            name: "not Ready by its kubelet either",
+            change: { $0.podsReady = false },
+            version: nil,
+            closed: "master2: the pod of kube-apiserver is not Ready"
+        ),
+        MasterRow(
+            name: "an upgrade waits for the report",
+            change: { $0.reportsLate = true },
+            version: "1.31.14",
+            closed: "master2: the pod of kube-apiserver is not Ready"
+        ),
         MasterRow(
             name: "over another etcd",
             change: { master in

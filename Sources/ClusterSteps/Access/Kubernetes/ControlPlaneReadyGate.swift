@@ -87,8 +87,19 @@ struct ControlPlaneReadyGate: Gate {
             for master in checked {
                 guard let state = states[master.name] else { continue }
                 let name = nodes.node(of: master)?.name ?? master.name.text
-                problems += Self.problems(of: pods.filter { $0.node == name }, state)
-                    .map { Obstacle($0, next: Diagnosis.journal(of: "kubelet", on: master.name)).on(master.name) }
+                var ofPods = Self.problems(of: pods.filter { $0.node == name }, state)
+                // A kubelet reports late if its API server was down. An upgrade waits for that, because kubeadm reads the report.
+                if !ofPods.isEmpty, self.version == nil,
+                    case .seen(let own) = await facts.look(
+                        at: StaticPods(api, fromKubeletOf: name),
+                        on: api.master.name
+                    )
+                {
+                    ofPods = Self.problems(of: own.pods.filter { $0.node == name }, state)
+                }
+                problems += ofPods.map {
+                    Obstacle($0, next: Diagnosis.journal(of: "kubelet", on: master.name)).on(master.name)
+                }
             }
             problems += ClusterNodes.components.sorted().compactMap { part in
                 let next = Diagnosis.log(of: part, on: checked[0].name)

@@ -1,3 +1,4 @@
+import ClusterModel
 import RunEngine
 
 /// Restarts a static pod of the control plane by a change of its manifest, as `kubeadm upgrade` does.
@@ -20,6 +21,9 @@ enum StaticPodRestart {
     static let drain =
         "before an API server or its only etcd stops: remove it from the EndpointSlice default/kubernetes, and send it SIGTERM"
 
+    /// The same, for a step that also runs on hosts without an API server.
+    static func drain(on target: StepTarget) -> [String] { target.host?.has(.master) == true ? [drain] : [] }
+
     /// What plans say of `end-back-off.sh`.
     static let endOfBackOff = "set the label rollbook.io/restarted in the manifest, which ends a back-off"
 
@@ -28,4 +32,17 @@ enum StaticPodRestart {
     static let stopBySignal =
         "systemctl restart kubelet, and kill the processes, only if the kubelet does not stop them, "
         + "or has run no pod from the API since the host booted"
+}
+
+extension StepContext {
+    /// For a master whose API server is about to stop for another reason than a restart.
+    func drainAPIServer(on host: Host) async throws {
+        let command = RemoteCommand(Script.drainApiServer, [cluster.paths.kubernetes])
+        try await output(of: command, on: host, deadline: StaticPodRestart.timeout)
+    }
+
+    /// Ends the back-off of an API server that has crashed for lack of its only etcd.
+    func restartAPIServerAfterEtcd(on host: Host) async throws {
+        try await output(of: RemoteCommand(Script.afterEtcdStart, [cluster.paths.kubernetes]), on: host)
+    }
 }

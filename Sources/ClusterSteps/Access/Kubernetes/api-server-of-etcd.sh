@@ -1,7 +1,7 @@
 # What a stop of this host's etcd means for an API server that has no other. It reads `kubernetes`, and sets nothing.
 #
 #   drain_api_server_of URL       before etcd stops; URL is that of etcd's clients
-#   end_drained_api_server URL    just before etcd's pod is replaced
+#   end_drained_api_server URL    just before etcd's pod is stopped
 #   end_blocking_api_server URL   while the kubelet is to start etcd
 #   restart_api_server_of URL     once etcd runs
 #
@@ -52,7 +52,9 @@ end_blocking_api_server() (
         env kill -KILL "$id" 2>/dev/null
     done
 )
-is_api_server_down() { has_only_this_etcd "$1" && [ -z "$(listening_api_servers)" ]; }
+is_api_server_down() {
+    [ -f "$kubernetes/manifests/kube-apiserver.yaml" ] && has_only_this_etcd "$1" && [ -z "$(listening_api_servers)" ]
+}
 # Its watches would keep the old etcd from ending. The kubelet starts its new pod after 10 s, and so after etcd's.
 end_drained_api_server() (
     if is_api_server_down "$1"; then relabel "$kubernetes/manifests/kube-apiserver.yaml"; fi

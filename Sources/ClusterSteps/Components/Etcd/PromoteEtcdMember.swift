@@ -30,6 +30,7 @@ struct PromoteEtcdMember: MemberStep {
             PlannedChange(
                 "promote \(member) to the last of \(voters) voters when it has caught up (asked every 2 s, for up to 10 min)",
                 commands: ["etcdctl member promote ID"]
+                    + (host.has(.master) ? ["if its API server is down: \(StaticPodRestart.endOfBackOff)"] : [])
             )
         ])
     }
@@ -50,6 +51,9 @@ struct PromoteEtcdMember: MemberStep {
         guard let after = try view.entry(in: list), !after.isLearner else {
             throw OperatorMessage(.stepFailed, "etcd reported that it promoted \(member), but lists it as a learner")
         }
+        let host = try EtcdMemberParameter.host(member, in: context.cluster)
+        // The member votes, whatever happens here: without this, the kubelet starts the API server after its back-off.
+        if host.has(.master) { try? await context.restartAPIServerAfterEtcd(on: host) }
         return Output(id: after.hexID, voters: list.count { !$0.isLearner })
     }
 

@@ -39,4 +39,5 @@ elif [ "$source" = "$conf" ]; then
 else
     set_unit_settings ETCD_INITIAL_CLUSTER ETCD_INITIAL_CLUSTER_STATE =
 fi
+is_joining=yes
 . Components/Etcd/start-etcd.sh

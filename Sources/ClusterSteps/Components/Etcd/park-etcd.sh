@@ -18,7 +18,10 @@ static-pod)
                 echo "the kubelet would start etcd again from $f: move that file out of the folder first" >&2; exit 1
             fi
         done
-        has_stopped || drain_api_server_of "$client"
+        if running; then
+            drain_api_server_of "$client"
+            end_drained_api_server "$client"
+        fi
         copy_file "$source" "$parked" && rm -f -- "$source" && sync "${source%/*}" || exit 1
     fi
     if is_cut_off_since_boot; then

@@ -29,5 +29,7 @@ unit)
 *) echo 'there is neither a manifest nor a unit of etcd' >&2; exit 1 ;;
 esac
 within 70 running || fail 'etcd was not started within its time: see journalctl -u kubelet -u etcd'
+# An API server crashes on a learner, so the promotion restarts it.
+[ -z "${is_joining-}" ] || exit 0
 # This only saves time, so its failure must not fail the script.
 [ "$form" != static-pod ] || restart_api_server_of "$client" || :

@@ -83,8 +83,7 @@ struct Drill {
     /// Keeps the API server, which has lost its etcd, from delaying that etcd's start by minutes.
     func hastenRecovery() async throws {
         guard fault == .etcd else { return }
-        let command = RemoteCommand(Script.drillEtcdStart, [context.cluster.paths.kubernetes])
-        try await context.output(of: command, deadline: .minutes(2))
+        try await context.restartAPIServerAfterEtcd(on: context.target.requiredHost)
     }
 
     /// Reports which hosts held the VIP and led etcd, and when the cluster was healthy again.

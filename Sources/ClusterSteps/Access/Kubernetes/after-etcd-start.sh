@@ -1,4 +1,4 @@
-# Follows the end of etcd's fault. It only saves time, so it never fails. $1 the folder of kubernetes.
+# Restarts an API server that is down for lack of its etcd, once that runs. It only saves time, so it never fails. $1 the folder of kubernetes.
 . Access/Kubernetes/api-server-of-etcd.sh
 kubernetes=$1
 [ -f "$kubernetes/manifests/etcd.yaml" ] || exit 0

@@ -86,6 +86,29 @@ struct APIServerDrainShellTests {
         #expect(try await events(ofRestarting: "etcd") == "new etcd")
     }
 
+    @Test("kubeadm is paused for the drain, unless it has begun to move the manifest", arguments: [false, true])
+    func besideKubeadm(isLate: Bool) async throws {
+        defer { tree.remove() }
+        try tree.write("/proc/51/status", "PPid:\t50\n")
+        if !isLate { try tree.write("/tmp/kubeadm-upgraded-manifests1/kube-apiserver.yaml", "") }
+        try tree.program("setsid", ":")
+        try tree.program("kill", #"echo "$*" >>@/events; [ "$1" != -TERM ] || rm -r @/proc/100"#)
+        try tree.program("tail", #"echo '[upgrade/staticpods] Preparing for "kube-apiserver" upgrade'"#)
+        let library = try #require("\(Script.upgradeKubeadm)".components(separatedBy: "version=$2; role=").first)
+        let script =
+            library.replacing("/proc/", with: tree.root + "/proc/") + "tmp=$2 kubeadm_process=50; drain_for_kubeadm"
+        let answer = try await tree.run(
+            RemoteCommand(#"exec sh "$@""#, [try file(script), tree.root + "/etc/kubernetes", tree.root + "/tmp"])
+        )
+        let events = try String(contentsOfFile: tree.root + "/events", encoding: .utf8)
+        #expect(events == "-STOP 50 51\n" + (isLate ? "" : "removed\n-TERM 100\n") + "-CONT 50 51\n", "\(answer)")
+    }
+
+    private func file(_ script: String) throws -> String {
+        try Data(script.utf8).write(to: URL(filePath: tree.root + "/script"))
+        return tree.root + "/script"
+    }
+
     enum Obstacle: CaseIterable { case alone, notInService, noAnswer, noKubelet, hook, ownEndpoints }
 
     @Test("the stop is left to the kubelet where a drain does not fit", arguments: Obstacle.allCases)

@@ -346,7 +346,7 @@ struct UpgradeHostTree {
             [
                 root + "/etc/kubernetes", version, isMaster ? "master" : "worker",
                 isMaster ? root + "/var/lib/etcd" : "",
-                "https://10.0.0.12:6443 https://10.0.0.13:6443", Self.run,
+                "https://10.0.0.12:6443 https://10.0.0.13:6443", Self.run, "drained",
             ] + flags
         )
     }

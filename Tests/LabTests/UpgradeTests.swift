@@ -216,6 +216,11 @@ extension LabSuite {
             print("to \(version): kubeadm and apt took \(commands) s; \(written) writes kept; \(watch.summary)")
             #expect(watch.looksWithOneOut > 0 && watch.faults.isEmpty, "\(watch)")
             try await UpgradeDrill.expectNodes(at: version)
+            for master in UpgradeDrill.masters {
+                let restarts = try await Lab.here.shell(master, "cat /var/lib/rollbook-host/logs/kubeadm-restarts-*")
+                print(restarts)
+                #expect(restarts.contains(": drained"), "\(master)")
+            }
             try await drill.expectWhole()
         }
     }

@@ -22,6 +22,10 @@ struct UpgradeKubeadm: Step {
     /// kubeadm waits up to 5 min for each of four components, and may have to roll all of them back.
     static let timeout = Duration.seconds(1800)
 
+    /// What plans say of `kubeadm-restarts.sh`.
+    private static let kubeletRestart =
+        "systemctl restart kubelet, on a drained master whose kubelet uses the API server that has restarted"
+
     @Parameter("the version to upgrade to") var version: KubernetesVersion
     @Parameter("false: certificates stay as they are") var renewCertificates = true
     @Parameter("folder with patches of manifests on every host, in place of the inventory's paths.patches") var patches:
@@ -146,6 +150,7 @@ struct UpgradeKubeadm: Step {
                 actions.joined(separator: "; "),
                 diff: host.role == .master ? seen.state.diff(to: version) : [],
                 commands: commands + [(["kubeadm"] + command(on: host, target)).joined(separator: " ")]
+                    + (host.role == .master ? [StaticPodRestart.drain, Self.kubeletRestart] : [])
             )
         )
         if host.role == .master {
@@ -226,7 +231,7 @@ struct UpgradeKubeadm: Step {
         _ context: StepContext
     ) async throws -> OperationOutcome {
         context.progress("kubeadm upgrade; a master takes minutes")
-        let command = script(on: host, context, version)
+        let command = try script(on: host, context, version)
         let outcome = try await context.guardedOutcome(command, part: part, deadline: Self.timeout) { said in
             said.isEmpty ? nil : "kubeadm: \(said)"
         }
@@ -246,7 +251,7 @@ struct UpgradeKubeadm: Step {
     }
 
     /// The script and its arguments are the same in every attempt; the script looks up what it needs on the host when it runs.
-    private func script(on host: Host, _ context: StepContext, _ version: String) -> RemoteCommand {
+    private func script(on host: Host, _ context: StepContext, _ version: String) throws -> RemoteCommand {
         let cluster = context.target.cluster
         let masters = cluster.hosts(in: .master)
         let asked = masters.filter { $0.name != host.name } + masters.filter { $0.name == host.name }
@@ -254,12 +259,15 @@ struct UpgradeKubeadm: Step {
             let address = master.clusterAddress.contains(":") ? "[\(master.clusterAddress)]" : master.clusterAddress
             return "https://\(address):\(cluster.apiPort)"
         }
+        let isDrained = try context.results(of: DrainNode.kind).contains {
+            $0.stage == context.stage && $0.host == host.name && $0.succeeded
+        }
         return RemoteCommand(
             Script.upgradeKubeadm,
             [
                 cluster.paths.kubernetes, version, host.role == .master ? "master" : "worker",
                 Self.hasEtcd(context.target) ? cluster.paths.etcdData : "", servers.joined(separator: " "),
-                context.run.text,
+                context.run.text, isDrained ? "drained" : "in-use",
             ] + flags(on: host, cluster.paths)
         )
     }

@@ -1,15 +1,16 @@
 # $1 kubeadm's folder, $2 version, $3 master or worker, $4 etcd's data by the inventory where it is a static pod, $5 API servers in the
-# order to ask them, $6 run, then kubeadm's own flags. For a worker that catches up, $2 is a minor version that the cluster has passed.
+# order to ask them, $6 run, $7 `drained` or `in-use`, then kubeadm's own flags. For a worker that catches up, $2 is a minor version that
+# the cluster has passed.
 #
 # The script finishes the upgrade wherever an earlier run was interrupted. It first repairs what that run left, because kubeadm
 # treats equal manifests as done without checking that they run, and cannot continue when a manifest is missing.
 # shellcheck disable=SC2012 # these file names have no special characters
 . Lifecycle/Upgrade/kubeadm-files.sh
 . Components/Etcd/etcd-data-folder.sh
-. Access/Kubernetes/static-pod.sh
+. Lifecycle/Upgrade/kubeadm-restarts.sh
 . Access/Kubernetes/manifest-proxies.sh
 
-version=$2; role=$3; data=$4; servers=$5; run=$6; shift 6
+version=$2; role=$3; data=$4; servers=$5; run=$6; node_state=$7; shift 7
 if [ -n "$data" ]; then
     find_etcd_data "$kubernetes" "$data" || fail "etcd's data folder cannot be read from $manifests/etcd.yaml"
     data=$etcd_folder
@@ -78,6 +79,13 @@ if [ "$role" = master ] && [ -n "$again" ]; then
         i=$((i + 1)); [ "$i" -lt 60 ] || fail "the static pods have not settled within 5 min: $lacks"
         [ "$good" -ge 2 ] || sleep 5
     done
+elif [ "$role" = master ]; then
+    # After a recent restart, kubeadm would take the kubelet's late report of that for the effect of its own change.
+    for _ in $(seq 24); do
+        settled && break
+        say "waiting for static pods to settle: $lacks"
+        sleep 5
+    done
 fi
 keep_newest() { older_copies "$1" | while IFS= read -r d; do rm -rf -- "$d" && echo "removed $d"; done; }
 free() { df -Pk "$kubernetes" | awk 'NR == 2 { print $4 }'; }
@@ -109,7 +117,14 @@ printf '%s\n' "$version" "$2 $version" | replace "$begun" || exit 1
 (umask 077; printf '%s kubeadm %s\n' "$(date -u +%FT%TZ)" "$*" >>"$log")
 [ ! -d "$ROLLBOOK_OPERATION" ] || ln -sfn -- "$log" "$ROLLBOOK_OPERATION/said"
 # This is the one call without `run_kubeadm`: a timeout could kill kubeadm between two moves of a manifest.
-KUBECONFIG=$conf kubeadm "$@" >>"$log" 2>&1; code=$?
+KUBECONFIG=$conf kubeadm "$@" >>"$log" 2>&1 &
+kubeadm_process=$!
+# A second attempt may restart nothing, so it gets no drain.
+if [ "$role" = master ] && [ -z "$again" ]; then
+    (umask 077 && drain_for_kubeadm >>"$logs/kubeadm-restarts-$run.log" 2>&1)
+fi
+wait "$kubeadm_process"
+code=$?
 sync "$log"
 [ "$code" = 0 ] || { tail -n 60 "$log" >&2; exit 1; }
 if [ "$role" = master ]; then

@@ -70,22 +70,29 @@ struct ForgetNode: RepeatableStep {
         return found
     }
 
+    /// An API server that is killed or has lost its etcd stays in the Service `kubernetes`, and fails the requests of pods.
+    private func masterToDrain(_ found: Membership, _ target: StepTarget) -> Host? {
+        guard drained, found.isAlive else { return nil }
+        return target.present(target.cluster.hosts(in: .master)).first { $0.isCalled(host) }
+    }
+
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let found = try await membership(facts, target)
         let risks = try await acceptedRisks(found, facts, target)
         let hasExternalMember =
             facts.cluster.topology == .external && facts.cluster.etcdHosts.contains { $0.isCalled(host) }
+        let drain = masterToDrain(found, target) == nil ? [] : [StaticPodRestart.drain]
         let changes = [
             found.member.map {
                 PlannedChange(
                     "remove the etcd member of \(host); \(found.margin ?? "")",
-                    commands: ["etcdctl member remove \($0.hexID)"]
+                    commands: drain + ["etcdctl member remove \($0.hexID)"]
                 )
             },
             found.node.map {
                 PlannedChange(
                     "delete the Node \($0.name), with its labels and taints",
-                    commands: ["kubectl delete node \($0.name)"]
+                    commands: (found.member == nil ? drain : []) + ["kubectl delete node \($0.name)"]
                 )
             },
             hasExternalMember && found.node != nil
@@ -97,10 +104,15 @@ struct ForgetNode: RepeatableStep {
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
-        let found = try await membership(context.facts, context.target)
+        var found = try await membership(context.facts, context.target)
         _ = try await acceptedRisks(found, context.facts, context.target)
         if drained, found.isAlive, found.node?.isCordoned == false {
             throw OperatorMessage.refusal("\(host) was not drained")
+        }
+        if let master = masterToDrain(found, context.target) {
+            try await context.drainAPIServer(on: master)
+            // Another member may have failed meanwhile.
+            found = try await membership(context.freshFacts(), context.target)
         }
         try await found.removeFromCluster(context)
         return StepNote()

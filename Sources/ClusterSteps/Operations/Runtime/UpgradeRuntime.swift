@@ -38,7 +38,10 @@ struct UpgradeRuntime: RepeatableStep {
             work = "install containerd \(route.stops), in place of \(found.installed?.description ?? "")"
         }
         return .change([
-            PlannedChange("stop the kubelet and the pods that a drain leaves; \(work)"),
+            PlannedChange(
+                "stop the kubelet and the pods that a drain leaves; \(work)",
+                commands: StaticPodRestart.drain(on: target)
+            ),
             PlannedChange(
                 "keep its configuration; if the new unit has another limit of open files, keep the old in a drop-in"
             ),
@@ -47,7 +50,10 @@ struct UpgradeRuntime: RepeatableStep {
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
-        let command = RemoteCommand(Script.switchRuntime, [version, String(timeout.components.seconds)])
+        let command = RemoteCommand(
+            Script.switchRuntime,
+            [version, String(timeout.components.seconds), context.cluster.paths.kubernetes]
+        )
         let outcome = try await context.guardedOutcome(command, deadline: PackageManager.timeout * 2 + timeout * 5) {
             $0.isEmpty ? nil : $0
         }

@@ -1,10 +1,11 @@
 # Upgrades a drained node along the route that `runtime.prepare` saved, and rolls back if the new containerd fails.
 #
-# $1 the wanted version, $2 seconds for the node's pods to run again.
+# $1 the wanted version, $2 seconds for the node's pods to run again, $3 the folder of kubernetes.
 #
 # All pods are stopped first, as by a reboot. So the new containerd has started every pod that runs afterwards, and none has a shim
 # of another version.
 # shellcheck disable=SC2046,SC2086 # lists are split into words on purpose
+. Access/Kubernetes/api-server-drain.sh
 . Basics/script-outcome.sh
 . Operations/Runtime/kept-packages.sh
 . Operations/Runtime/kept-settings.sh
@@ -12,6 +13,7 @@
 . Operations/Node/test-pod.sh
 wanted=$1
 timeout=$2
+kubernetes=$3
 old=$store_of_runtime/old
 
 # Only what works now has to work afterwards: a node without a registry, or with a crashing pod, can be upgraded too.
@@ -106,6 +108,7 @@ if [ ! -e "$store_of_runtime/switching" ]; then
 fi
 
 echo 'stopping the kubelet and all pods'
+drain_api_server
 stop_node || roll_back 'its pods cannot be stopped'
 finish_interrupted || roll_back 'an interrupted installation cannot be finished'
 for version in $route; do

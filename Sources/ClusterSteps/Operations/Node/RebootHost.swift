@@ -38,7 +38,7 @@ struct RebootHost: Step {
             PlannedChange(
                 "restart the host, and wait until it is back, \(timeout.brief) at most",
                 diff: reasons.map { "  \($0)" },
-                commands: ["systemctl reboot"]
+                commands: StaticPodRestart.drain(on: target) + ["systemctl reboot"]
             )
         ])
     }
@@ -67,7 +67,8 @@ struct RebootHost: Step {
         }
         return try await waitForHost(until: end, context, isWorthWaiting: isWorthWaiting) {
             do {
-                let outcome = try await context.guardedOutcome(RemoteCommand(Script.rebootHost), deadline: .seconds(60))
+                let command = RemoteCommand(Script.rebootHost, [context.cluster.paths.kubernetes])
+let outcome = try await context.guardedOutcome(command, deadline: StaticPodRestart.timeout)
                 guard outcome.exitCode == 0, let boot = outcome.text.words.first else {
                     throw OperatorMessage(.stepFailed, outcome.reason)
                 }

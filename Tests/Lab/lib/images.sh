@@ -39,8 +39,8 @@ pause_images() {
     local tag configuration=$LAB_HOME/host/kubernetes/etc/containerd/config.toml
     for tag in $({ default_tags pause && grep -oP 'pause:\K[0-9.]+' "$configuration"; } | sort -u); do
         add_busybox
-        # kubeadm's health check runs it with -v, and expects it to end.
-        publish_image pause "$tag" '"/bin/sh", "-c", "[ $0 = -v ] || exec sleep 2147483647"'
+        # kubeadm's health check runs it with -v, and expects it to end. Like the real one, it ends on SIGTERM, or a reboot would wait for it.
+        publish_image pause "$tag" '"/bin/sh", "-c", "[ $0 = -v ] || { trap exit TERM; sleep 2147483647 & wait; }"'
     done
 }
 

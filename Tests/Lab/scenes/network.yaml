@@ -26,4 +26,4 @@ spec:
               esac
               echo '{"cniVersion": "0.4.0", "name": "lab", "plugins": [{"type": "bridge", "bridge": "cni0", "isGateway": true, "ipam": {
                 "type": "host-local", "ranges": [[{"subnet": "'$pods'"}]], "routes": [{"dst": "'$everywhere'"}]}}]}' >/cni/new
-              mv /cni/new /cni/10-lab.conflist; exec sleep 2147483647
+              mv /cni/new /cni/10-lab.conflist; trap exit TERM; sleep 2147483647 & wait

@@ -136,7 +136,7 @@ spec:
       containers:
       - name: kube-controllers
         image: lab.local/workload:1.0
-        command: [/usr/bin/kube-controllers, "2147483647"]
+        command: [sh, -c, "trap 'exit 0' TERM; /usr/bin/kube-controllers 2147483647 & wait"]
 ---
 apiVersion: apps/v1
 kind: DaemonSet

@@ -56,7 +56,7 @@ extension LabSuite {
                 try await controller.expectIdle(configure[0])
                 _ = try await ask("set server k8s-api-backend/master3 state drain")
                 try await Clients.undisturbed(by: configure[0]) {
-                    try await controller.run(configure, kills: 40)
+                    try await controller.run(configure, killedIn: .eachStep)
                 }
                 #expect(try await ask("show stat").firstMatch(of: /master3,.*DRAIN/) != nil)
                 #expect(try await ask("show stat").contains("kubernetes-api,FRONTEND"))

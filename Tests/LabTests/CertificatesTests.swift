@@ -9,7 +9,7 @@ extension LabSuite {
             /([0-9]+) of [0-9]+ reads failed, longest gap [0-9.]+ s; ([0-9]+) of [0-9]+ writes failed/
         }
         /// Those of the lab are good for a year.
-        private static let inputs = ["certificates-renew", "--set", "within=370d"]
+        private static let inputs = ["certificates-renew", "--within", "370d"]
 
         /// Serial numbers by master: of the API server's file, of what it serves, of etcd's, and of what that serves.
         private static func serials() async throws -> [String: [String]] {
@@ -95,11 +95,9 @@ extension LabSuite {
             try await Self.copyAdministrator()
             let drill = try await EtcdDrill()
             let before = try await Self.serials()
-            try await drill.writing(
-                through: drill.members,
-                within: .seconds(1500),
-                drill.killed(Self.inputs, EtcdDrill.kills)
-            )
+            try await drill.writing(through: drill.members) {
+                try await drill.controller.run(Self.inputs, killedIn: .eachKind)
+            }
             try await Self.expectRenewed(since: before)
             try await drill.expectWhole()
         }

@@ -8,33 +8,44 @@ extension Controller {
         words.flatMap { $0.contains("=") && !$0.hasPrefix("-") ? ["--set", $0] : [$0] }
     }
 
-    /// Runs a runbook, killed and resumed so many times; it must end with `code`, and say `saying`.
+    /// Runs a runbook; it must end with `code`, and say `saying`.
     @discardableResult
-    func run(_ words: [String], kills: Int = 0, code: Int = 0, saying: String = "rollbook") async throws -> Answer {
-        var random = SplitMix64(seed: UInt64(kills) &* 77 &+ 5)
-        var arguments = ["run"] + Self.arguments(words) + ["--yes"]
-        var killed = 0
-        while true {
-            var process = process(arguments)
-            process.deadline = .seconds(1800)
-            let moment = Duration.milliseconds(Int.random(in: 0...(250_000 / max(10, kills)), using: &random))
-            let answer = try await process.run { [killed] running in
-                guard killed < kills else { return }
-                try await running.line(withAny: " stage ", "rollbook: ", within: .seconds(300))
-                try await Task.sleep(for: moment)
-                try? running.kill()
-            }
-            guard answer.code == -9 else {
-                let last = answer.lines.last ?? answer.errors.split(separator: "\n").last ?? ""
-                print(kills > 0 ? "killed \(killed) times: \(last)" : "\(last)")
-                try #require(answer.code == code && (answer.output + answer.errors).contains(saying), "\(answer)")
-                // A run may be over before the last of its kills, but a test of kills without any shows nothing.
-                #expect(kills == 0 || killed > 0, "\(words[0]) ended before it was killed")
-                return answer
-            }
-            killed += 1
-            arguments = ["resume", "--runbook", words[0]]
+    func run(_ words: [String], code: Int = 0, saying: String = "rollbook") async throws -> Answer {
+        let answer = try await longProcess(["run"] + Self.arguments(words) + ["--yes"]).run()
+        try require(answer, code: code, saying: saying)
+        return answer
+    }
+
+    /// Runs a runbook to its end, killed in its steps and resumed; returns the kinds of step that were hit.
+    @discardableResult
+    func run(
+        _ words: [String],
+        killedIn density: StepKills.Density,
+        saying: String = "rollbook"
+    ) async throws -> Set<String> {
+        let kills = StepKills(density, of: self)
+        var answer = try await longProcess(["run"] + Self.arguments(words) + ["--yes"]).run {
+            try await kills.watch($0)
         }
+        while answer.code == -9 {
+            try await kills.noteKill()
+            answer = try await longProcess(["resume", "--runbook", words[0]]).run { try await kills.watch($0) }
+        }
+        try require(answer, code: 0, saying: saying)
+        #expect(try await runs().first?.status == "done")
+        await kills.expectEveryKindHit()
+        return await kills.kinds
+    }
+
+    private func longProcess(_ arguments: [String]) -> Process {
+        var process = process(arguments)
+        process.deadline = .seconds(1800)
+        return process
+    }
+
+    private func require(_ answer: Answer, code: Int, saying: String) throws {
+        print(answer.lines.last ?? answer.errors.split(separator: "\n").last ?? "")
+        try #require(answer.code == code && (answer.output + answer.errors).contains(saying), "\(answer)")
     }
 
     /// Continues the last run, which may take minutes.

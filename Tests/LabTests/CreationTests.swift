@@ -88,7 +88,7 @@ extension LabSuite {
             let new = try NewCluster()
             try await new.makeHostsBare()
             try await expectRefusals(new)
-            try await new.controller.run(NewCluster.creation(), kills: 50, saying: "backup verified")
+            try await new.controller.run(NewCluster.creation(), killedIn: .eachStep, saying: "backup verified")
             try await new.expectOfUse()
             #expect(try await lab.kubectl("get secrets -A -o name") == "")
             let keys = try await lab.shell("master3", "sed -n 's/^ *secret: //p' /etc/kubernetes/enc/encryption.yaml")

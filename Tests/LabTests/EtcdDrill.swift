@@ -125,36 +125,4 @@ struct EtcdDrill: Sendable {
         process.deadline = .seconds(900)
         return process
     }
-
-    /// How often a run is killed in a test; more with `ROLLBOOK_ETCD_KILLS`.
-    static var kills: Int { ProcessInfo.processInfo.environment["ROLLBOOK_ETCD_KILLS"].flatMap { Int($0) } ?? 3 }
-
-    /// Runs a runbook and kills the controller at random moments, each time a little after its first step, then resumes it.
-    func killed(_ runbook: [String], _ kills: Int) -> @Sendable () async throws -> Void {
-        { [controller] in
-            var random = SplitMix64(seed: UInt64(kills) &* 77 &+ 5)
-            var arguments = ["run"] + runbook + ["--yes"]
-            for attempt in 0..<(kills + 8) {
-                var process = controller.process(arguments)
-                process.deadline = .seconds(1500)
-                // Many kills come sooner, or the run would be over before the last one.
-                let moment = Duration.milliseconds(
-                    Int.random(in: 0...min(9000, 80_000 / max(1, kills)), using: &random)
-                )
-                let answer = try await process.run { running in
-                    guard attempt < kills else { return }
-                    try await running.line(withAny: " begins", "stage ")
-                    try await Task.sleep(for: moment)
-                    try? running.kill()
-                }
-                #expect(answer.code != 0 || attempt > 0 || kills == 0, "\(runbook[0]) ended before it was killed")
-                if answer.code == 0 { return print("\(runbook[0]) was killed \(attempt) times") }
-                try #require(answer.code == -9, "\(answer)")
-                let run = try #require(try await controller.runs().first)
-                if run.status == "done" { return }
-                arguments = ["resume", run.run]
-            }
-            Issue.record("it did not end")
-        }
-    }
 }

@@ -107,8 +107,9 @@ extension LabSuite {
             let drill = try await EtcdDrill()
             try await Self.fragment()
             let before = try await Self.sizes()
-            let run = drill.killed(["etcd-maintenance", "--set", "gain=10"], EtcdDrill.kills)
-            try await drill.writing(through: UpgradeDrill.masters, run)
+            try await drill.writing(through: UpgradeDrill.masters) {
+                try await drill.controller.run(["etcd-maintenance", "gain=10"], killedIn: .eachKind)
+            }
             try await Self.expectShrunk(before)
             try await drill.expectWhole()
         }

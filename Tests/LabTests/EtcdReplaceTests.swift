@@ -152,18 +152,19 @@ extension LabSuite {
             try await drill.tidy()
         }
 
-        @Test("killed at random moments, it is resumed to the end, and no acknowledged write is lost")
+        @Test("killed in each kind of step, it is resumed to the end, and no acknowledged write is lost")
         func killed() async throws {
             let drill = try await EtcdDrill()
-            let kills = EtcdDrill.kills
-            let run = drill.killed(
-                ["etcd-member-replace", "--set", "member=master2", "--set", "reason=bad-disk"],
-                kills
-            )
             let before = try await drill.memberIDs()
-            let written = try await drill.writing(through: ["master1", "master3"]) { try await run() }
+            let written = try await drill.writing(through: ["master1", "master3"]) {
+                let hit = try await drill.controller.run(
+                    ["etcd-member-replace", "member=master2", "reason=bad-disk"],
+                    killedIn: .eachKind
+                )
+                #expect(hit.isSuperset(of: ["etcd.park", "etcd.join", "loadBalancer.enable-backend"]))
+            }
             try await expectReplaced("master2", drill, before: before, written: written)
-            print("replaced master2 over \(kills) kills: \(written) acknowledged writes, none lost")
+            print("replaced master2: \(written) acknowledged writes, none lost")
         }
 
         @Test("the member of a lost host is removed, and added again when the host is back")

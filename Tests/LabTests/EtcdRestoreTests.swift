@@ -308,15 +308,21 @@ extension LabSuite {
             try await drill.tidy()
         }
 
-        @Test("killed at random moments, it is resumed to the end")
+        @Test("killed in each kind of step, it is resumed to the end")
         func killed() async throws {
             let drill = try await EtcdDrill()
             let backup = try await drill.controller.backup().id
             let before = try await keys(drill)
             try await destroy(drill)
-            let arguments = ["etcd-restore", "--set", "backup=\(backup)", "--set", "confirm=lab"]
-            try await drill.killed(arguments, EtcdDrill.kills)()
-            #expect(try await drill.controller.runs().first?.status == "done")
+            let hit = try await drill.controller.run(
+                ["etcd-restore", "backup=\(backup)", "confirm=lab"],
+                killedIn: .eachKind
+            )
+            let outage = [
+                "loadBalancer.close", "controlplane.park", "etcd.park", "etcd.set-aside", "etcd.restore-data",
+                "etcd.start", "controlplane.start", "loadBalancer.open",
+            ]
+            #expect(hit.isSuperset(of: outage))
             try await expectRestored(drill, to: before)
             try await drill.tidy()
         }

@@ -8,10 +8,14 @@ extension LabSuite {
         private let lab = Lab.here
         private let masters = ["master1", "master2", "master3"]
 
-        private func create(_ new: NewCluster, kills: Int = 0) async throws {
+        private func create(_ new: NewCluster, isKilled: Bool = false) async throws {
             try await new.makeHostsBare()
             let words = NewCluster.creation() + ["dnsDomain=corp.example"]
-            try await new.controller.run(words, kills: kills, saying: "backup verified")
+            if isKilled {
+                try await new.controller.run(words, killedIn: .eachKind, saying: "backup verified")
+            } else {
+                try await new.controller.run(words, saying: "backup verified")
+            }
         }
 
         /// The one that an earlier test has made, or else a new one.
@@ -40,7 +44,7 @@ extension LabSuite {
         func created() async throws {
             let new = try NewCluster()
             try await new.controller.run(NewCluster.creation(), code: 4, saying: "files from an earlier etcd")
-            try await create(new, kills: 15)
+            try await create(new, isKilled: true)
             try await new.expectOfUse()
             #expect(try await new.storedSecret().hasPrefix("k8s:enc:secretbox:"))
             let servers = (41...43).map { "https://\(new.net).\($0):2379" }.joined(separator: ",")
@@ -97,7 +101,7 @@ extension LabSuite {
             let withOldKey = "for n in 41 42 43; do \(request) https://\(new.net).$n:2379/version || :; done"
             #expect(try await lab.shell("etcd1", withOldKey).ranges(of: "etcdserver").count == 3)
             try await Clients.undisturbed(by: "etcd-ca-rotate") {
-                try await new.controller.run(["etcd-ca-rotate"], kills: 5)
+                try await new.controller.run(["etcd-ca-rotate"], killedIn: .eachKind)
             }
             let now = try await digests(of: "etcd/ca.crt", on: hosts)
             #expect(now.count == 1 && now != authority)
@@ -119,7 +123,7 @@ extension LabSuite {
             try await lab.run("reinstall", "--bare", "etcd1")
             try await controller.health(until: "a leader is back") { !"\($0)".contains("no leader") }
             try await Clients.undisturbed(by: "etcd-host-replace") {
-                try await controller.run(["etcd-host-replace", "host=etcd1"], kills: 3)
+                try await controller.run(["etcd-host-replace", "host=etcd1"], killedIn: .eachKind)
             }
             // The run's own backup lacks that member.
             _ = try await controller.backup()

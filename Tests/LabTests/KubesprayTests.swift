@@ -192,7 +192,7 @@ extension LabSuite {
             try await controller.run(rebuild, code: 4, saying: "kubeadm \(Lab.version) is not available")
             try controller.takeBinaries(from: "http://packages.lab/release")
             try await controller.run(rebuild + ["--no-restore-etcd"], code: 4, saying: "is lost with them")
-            try await controller.run(rebuild, kills: 3)
+            try await controller.run(rebuild, killedIn: .eachKind)
 
             #expect(try await lab.shell("master2", layout) == before)
             #expect(try await lab.shell("worker1", containers) == running)

@@ -65,7 +65,9 @@ extension LabSuite {
             try await lab.heal()
             let controller = try Controller()
             try controller.write(text(of: lab.scene("node-settings.yaml")), to: "settings.yaml")
-            try await Clients.undisturbed(by: "settings of all nodes") { try await controller.run(inputs, kills: 5) }
+            try await Clients.undisturbed(by: "settings of all nodes") {
+                try await controller.run(inputs, killedIn: .eachKind)
+            }
             try await expectSettingsInUse()
             try await controller.expectIdle(inputs[0], inputs[1])
             #expect(try await !lab.kubectl("-n kube-system get configmaps,services,pods -o name").contains("rollbook"))

@@ -45,7 +45,7 @@ extension LabSuite {
             try await controller.abandonLast()
 
             try controller.takeBinaries(from: releases)
-            try await controller.run(upgrade, kills: 3)
+            try await controller.run(upgrade, killedIn: .eachKind)
             try await UpgradeDrill.expectNodes(at: UpgradeDrill.new)
             let official = try await controller.bash(
                 "cd \(Lab.releases)/v\(UpgradeDrill.new); sha256sum kubeadm kubelet kubectl"

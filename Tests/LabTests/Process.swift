@@ -47,7 +47,7 @@ struct Process: Sendable {
                 output: .string(limit: 256 << 20),
                 error: .string(limit: 256 << 20)
             )
-            Transcript.noteRunbook(endedIn: result.standardOutput)
+            Transcript.noteRunbook(endedIn: result.standardOutput, state: environment["ROLLBOOK_STATE_DIR"])
             return Answer(
                 command: summary,
                 code: result.terminationStatus.number,
@@ -82,7 +82,7 @@ struct Process: Sendable {
                     throw error
                 }
             }
-            Transcript.noteRunbook(endedIn: text(of: files.output))
+            Transcript.noteRunbook(endedIn: text(of: files.output), state: environment["ROLLBOOK_STATE_DIR"])
             return Answer(
                 command: summary,
                 code: result.terminationStatus.number,
@@ -132,7 +132,7 @@ struct RunningProcess: Sendable {
     }
 
     /// Nobody has waited for it yet, so its number is still its own.
-    private var hasEnded: Bool {
+    var hasEnded: Bool {
         guard let end = text(of: "/proc/\(process)/stat").split(separator: ") ").last else { return true }
         return end.hasPrefix("Z")
     }

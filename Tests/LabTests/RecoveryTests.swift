@@ -120,7 +120,9 @@ extension LabSuite {
             try await lab.shell("master1", "cp /etc/kubernetes/admin.conf /root/old.conf")
             let keys = try await privateKeys()
             try await lab.withKubeconfigReader(on: "master2") {
-                try await Clients.undisturbed(by: "ca-rotate") { try await controller.run(["ca-rotate"], kills: 10) }
+                try await Clients.undisturbed(by: "ca-rotate") {
+                    try await controller.run(["ca-rotate"], killedIn: .eachKind)
+                }
             }
             try await lab.kubectl("--kubeconfig /root/old.conf get nodes")
             try await controller.backup()

@@ -83,7 +83,7 @@ extension LabSuite {
             for node in UpgradeDrill.nodes { before[node] = try await state(of: node) }
             let (watch, _) = try await OutageWatch.during {
                 try await Clients.undisturbed(by: "an upgrade of containerd") {
-                    try await controller.run(words, kills: 5)
+                    try await controller.run(words, killedIn: .eachKind)
                 }
             }
             #expect(watch.looksWithOneOut > 0 && watch.faults.isEmpty, "\(watch)")

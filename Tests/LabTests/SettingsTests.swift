@@ -119,7 +119,9 @@ extension LabSuite {
             try await lab.heal()
             let controller = try Controller()
             try controller.write(text(of: lab.scene("settings.yaml")), to: "settings.yaml")
-            try await Clients.undisturbed(by: "settings", fromPod: true) { try await controller.run(inputs, kills: 5) }
+            try await Clients.undisturbed(by: "settings", fromPod: true) {
+                try await controller.run(inputs, killedIn: .eachKind)
+            }
             try await controller.expectIdle(inputs[0], inputs[1])
             let written = try await lab.shell(
                 "master1",
@@ -149,7 +151,7 @@ extension LabSuite {
             let filled = try await lab.kubectl("-n demo get secret filled -o yaml --show-managed-fields")
             let backup = try await controller.backup()
             try await Clients.undisturbed(by: "encryption-rotate") {
-                try await controller.run(["encryption-rotate"], kills: 10, saying: "use the key rollbook-")
+                try await controller.run(["encryption-rotate"], killedIn: .eachKind, saying: "use the key rollbook-")
             }
             try await lab.apply("empty-secret.yaml")
             let rewritten = try await lab.kubectl("-n demo get secret filled -o yaml --show-managed-fields")

@@ -1,8 +1,10 @@
 /// Lines in a test's output that `Tests/Lab/run-suite` reads.
 enum Transcript {
-    /// Notes a runbook that ran to its end: a suite must run those that it names.
-    static func noteRunbook(endedIn output: String) {
-        guard let end = output.firstMatch(of: /rollbook: ([a-z-]+) done on lab/) else { return }
+    /// Notes a runbook that had work and ran to its end: a suite must run those that it names.
+    static func noteRunbook(endedIn output: String, state: String?) {
+        guard let state, let end = output.firstMatch(of: /rollbook: ([a-z-]+) done on lab.*\(run ([^)\s]+)\)/),
+            RunFolder(path: "\(state)/runs/\(end.2)").hasWorked
+        else { return }
         print("ran: \(end.1)")
     }
 }

@@ -1,0 +1,110 @@
+import Foundation
+import Testing
+
+/// Kills Rollbook while steps work that change something, over a whole run. The journal says where each kill fell.
+actor StepKills {
+    enum Density {
+        /// At the start of one step of each kind, and in the middle of a long one of each kind in each stage.
+        case eachKind
+        /// The same for every step.
+        case eachStep
+    }
+
+    private struct OpenStep {
+        let intent: RunFolder.Record
+        let since = ContinuousClock.now
+    }
+
+    private static let middle = Duration.seconds(12)
+    /// A shorter step may end before its kill.
+    private static let surelyHitMilliseconds = 2000
+
+    private let density: Density
+    private let runs: String
+    private let earlierRuns: Set<String>
+    private let hosts = StepKills.names(in: Lab.here.state + "/hosts")
+    private var offset: UInt64 = 0
+    private var open: [String: OpenStep] = [:]
+    private var hitAtStart: Set<String> = []
+    private var hitInMiddle: Set<String> = []
+    private(set) var count = 0
+    private(set) var kinds: Set<String> = []
+
+    /// For the next run of this controller. `ROLLBOOK_KILL_EACH_STEP` overrides the density.
+    init(_ density: Density, of controller: Controller) {
+        self.density = ProcessInfo.processInfo.environment["ROLLBOOK_KILL_EACH_STEP"] == nil ? density : .eachStep
+        runs = controller.state + "/runs"
+        earlierRuns = Self.names(in: runs)
+    }
+
+    /// Returns when the program has ended, or has been killed at the next place that is due.
+    func watch(_ running: RunningProcess) async throws {
+        while !running.hasEnded {
+            try readJournal()
+            if open.contains(where: { isDue($0.key, $0.value) }) { return try running.kill() }
+            try await Task.sleep(for: .milliseconds(25))
+        }
+    }
+
+    /// Notes the steps that the killed program has left without an outcome.
+    func noteKill() throws {
+        try readJournal()
+        count += 1
+        for (id, step) in open {
+            kinds.insert(Self.kind(of: id))
+            hitAtStart.insert(startKey(id))
+            if step.since.duration(to: .now) >= Self.middle { hitInMiddle.insert(middleKey(id)) }
+        }
+    }
+
+    func expectEveryKindHit() {
+        let long = (run?.changes ?? []).filter { $0.durationMs ?? 0 >= Self.surelyHitMilliseconds }
+        let missed = Set(long.compactMap(\.step).map(Self.kind)).subtracting(kinds)
+        print("killed \(count) times, in: \(kinds.sorted().joined(separator: " "))")
+        #expect(!kinds.isEmpty && missed.isEmpty, "no kill fell into \(missed.sorted())")
+    }
+
+    private func isDue(_ id: String, _ step: OpenStep) -> Bool {
+        let age = step.since.duration(to: .now)
+        if hitAtStart.contains(startKey(id)) { return age >= Self.middle && !hitInMiddle.contains(middleKey(id)) }
+        guard step.intent.class == "guarded", let operation = step.intent.op else { return age >= .milliseconds(50) }
+        return age >= .seconds(1) || hosts.contains { has(operation, on: $0) }
+    }
+
+    private func has(_ operation: String, on host: String) -> Bool {
+        Self.names(in: "\(Lab.here.state)/hosts/\(host)/root/var/lib/rollbook-host/ops").contains {
+            $0.hasPrefix(operation)
+        }
+    }
+
+    private func startKey(_ id: String) -> String { density == .eachStep ? id : Self.kind(of: id) }
+
+    private func middleKey(_ id: String) -> String {
+        density == .eachStep ? id : "\(id.prefix { $0 != "." }) \(Self.kind(of: id))"
+    }
+
+    /// An id is `STAGE.HOST.KIND`, with a number after it if the stage has that kind again.
+    private static func kind(of id: String) -> String {
+        id.split(separator: ".").dropFirst(2).joined(separator: ".").replacing(/[.-]\d+$/, with: "")
+    }
+
+    private var run: RunFolder? {
+        Self.names(in: runs).subtracting(earlierRuns).max().map { RunFolder(path: "\(runs)/\($0)") }
+    }
+
+    private func readJournal() throws {
+        guard let file = run.flatMap({ FileHandle(forReadingAtPath: $0.journal) }) else { return }
+        defer { try? file.close() }
+        try file.seek(toOffset: offset)
+        guard let new = try file.readToEnd(), let end = new.lastIndex(of: UInt8(ascii: "\n")) else { return }
+        offset += UInt64(end + 1)
+        for record in RunFolder.records(in: new[...end]) {
+            guard let id = record.step else { continue }
+            open[id] = record.type == "step.intent" && record.class != "read" ? OpenStep(intent: record) : nil
+        }
+    }
+
+    private static func names(in folder: String) -> Set<String> {
+        Set((try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? [])
+    }
+}

@@ -30,7 +30,7 @@ actor StepKills {
     private(set) var count = 0
     private(set) var kinds: Set<String> = []
 
-    /// For the next run of this controller. `ROLLBOOK_KILL_EACH_STEP` overrides the density.
+    /// For the next run of this controller; `ROLLBOOK_KILL_EACH_STEP` overrides the density.
     init(_ density: Density, of controller: Controller) {
         self.density = ProcessInfo.processInfo.environment["ROLLBOOK_KILL_EACH_STEP"] == nil ? density : .eachStep
         runs = controller.state + "/runs"

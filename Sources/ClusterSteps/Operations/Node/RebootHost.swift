@@ -68,7 +68,7 @@ struct RebootHost: Step {
         return try await waitForHost(until: end, context, isWorthWaiting: isWorthWaiting) {
             do {
                 let command = RemoteCommand(Script.rebootHost, [context.cluster.paths.kubernetes])
-let outcome = try await context.guardedOutcome(command, deadline: StaticPodRestart.timeout)
+                let outcome = try await context.guardedOutcome(command, deadline: StaticPodRestart.timeout)
                 guard outcome.exitCode == 0, let boot = outcome.text.words.first else {
                     throw OperatorMessage(.stepFailed, outcome.reason)
                 }

@@ -12,11 +12,6 @@ struct RunFolder: Sendable {
         let durationMs: Int?
     }
 
-    private struct Plan: Decodable {
-        struct Step: Decodable { let stepClass: String }
-        let steps: [Step]
-    }
-
     let path: String
 
     var journal: String { path + "/journal.jsonl" }
@@ -34,12 +29,5 @@ struct RunFolder: Sendable {
         let all = records
         let changing = Set(all.filter { $0.type == "step.intent" && $0.class != "read" }.map(\.step))
         return all.filter { $0.outcome == "ok" && changing.contains($0.step) }
-    }
-
-    /// Whether it changed something, or else ran a plan that only reads.
-    var hasWorked: Bool {
-        guard changes.isEmpty else { return true }
-        let plan = try? JSONDecoder().decode(Plan.self, from: Data(text(of: path + "/plan.json").utf8))
-        return plan?.steps.allSatisfy { $0.stepClass == "read" } == true && records.contains { $0.outcome == "ok" }
     }
 }

@@ -20,10 +20,10 @@ has_ended_or_is_replaced() { has_no_pod "$1" || is_restarted "$1" "$2"; }
 # COMPONENT: whether the old pod ends well before the kubelet's next try. It follows the change of the manifest.
 ends_early() (
     has_pod_folder "$1" || exit 1
-    old=$(processes "$1")
+    of_old_pod=$(processes "$1")
     # A label counts seconds.
     sleep 1
-    within 6 has_ended_or_is_replaced "$1" "$old" && has_no_pod "$1"
+    within 6 has_ended_or_is_replaced "$1" "$of_old_pod" && has_no_pod "$1"
 )
 replace_pod() (
     relabel "$kubernetes/manifests/$1.yaml"

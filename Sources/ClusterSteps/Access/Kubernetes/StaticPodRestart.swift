@@ -24,6 +24,10 @@ enum StaticPodRestart {
     /// The same, for a step that also runs on hosts without an API server.
     static func drain(on target: StepTarget) -> [String] { target.host?.has(.master) == true ? [drain] : [] }
 
+    /// What plans say of `kubelet-restarts.sh`.
+    static let endOfOldPods =
+        "once the new kubelet has started an API server: end the old processes of the control plane"
+
     /// What plans say of `end-back-off.sh`.
     static let endOfBackOff = "set the label rollbook.io/restarted in the manifest, which ends a back-off"
 

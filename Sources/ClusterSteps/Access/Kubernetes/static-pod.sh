@@ -18,6 +18,16 @@ have_one_in_common() {
     done
     return 1
 }
+# OLD_PROCESSES COMPONENT…: prints those that still belong to these components.
+still_running() (
+    earlier=$1
+    shift
+    for each; do
+        for one in $(processes "$each"); do
+            if have_one_in_common "$one" "$earlier"; then echo "$one"; fi
+        done
+    done
+)
 is_restarted() {
     now=$(processes "$1")
     [ -n "$now" ] && ! have_one_in_common "$2" "$now"

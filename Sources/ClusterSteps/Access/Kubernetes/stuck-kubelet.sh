@@ -32,9 +32,11 @@ signal_processes() {
     env kill -s "$1" $left 2>/dev/null
     return 1
 }
+# COMMAND…
+end_processes() { signal_processes TERM "$@" || within 10 signal_processes 0 "$@" || signal_processes KILL "$@"; }
 # The old kubelet may not have noticed that a manifest was removed, and would start the pod again. The processes may still serve from
 # memory, so they are killed only once a kubelet is running that can start new ones.
 stop_by_signal() {
     restart_kubelet
-    signal_processes TERM "$@" || within 10 signal_processes 0 "$@" || signal_processes KILL "$@"
+    end_processes "$@"
 }

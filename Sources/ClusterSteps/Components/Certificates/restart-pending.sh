@@ -7,14 +7,6 @@ pending=/var/lib/rollbook-host/certificates/restart
 are_restarted() {
     for name in $wanted; do is_restarted "$name" "$old_processes" || return 1; done
 }
-# Prints the old processes that still belong to these components.
-old_ones() {
-    for name in $wanted; do
-        for running in $(processes "$name"); do
-            if have_one_in_common "$running" "$old_processes"; then echo "$running"; fi
-        done
-    done
-}
 
 wanted=
 old_processes=
@@ -26,7 +18,8 @@ for name in etcd kube-apiserver kube-controller-manager kube-scheduler; do
     old_processes="$old_processes $running"
     relabel "$kubernetes/manifests/$name.yaml"
 done
-within 20 are_restarted || stop_by_signal old_ones
+# shellcheck disable=SC2086 # a list of components
+within 20 are_restarted || stop_by_signal still_running "$old_processes" $wanted
 for name in $wanted; do
     within 180 is_restarted "$name" "$old_processes" || fail "$name does not start: see journalctl -u kubelet"
 done

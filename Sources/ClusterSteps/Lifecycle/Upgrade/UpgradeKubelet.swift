@@ -74,11 +74,13 @@ struct UpgradeKubelet: Step {
             )
         }
         let minor = found.runningKubelet.flatMap { version.minors(ahead: $0) } ?? 0
-        let pods = target.host?.role == .master && minor != 0 ? "; it replaces all static pods of this host" : ""
+        let replacesPods = target.host?.role == .master && minor != 0
+        let pods = replacesPods ? "; it replaces all static pods of this host" : ""
         changes.append(
             PlannedChange(
                 "restart the kubelet once, and wait until \(version) runs\(pods)",
                 commands: ["systemctl daemon-reload", "systemctl restart kubelet"]
+                    + (replacesPods ? [StaticPodRestart.drain, StaticPodRestart.endOfOldPods] : [])
             )
         )
         return .change(changes)
@@ -101,11 +103,14 @@ struct UpgradeKubelet: Step {
         context.progress("restarting the kubelet, and waiting until it runs")
         let isMaster = context.target.host?.role == .master
         let seconds = isMaster ? "20" : "5"
-        let command = RemoteCommand(Script.upgradeKubelet, [version.description, seconds])
+        let command = RemoteCommand(
+            Script.upgradeKubelet,
+            [version.description, seconds, context.cluster.paths.kubernetes]
+        )
         try await context.guarded(
             command,
             part: part,
-            deadline: .seconds(400),
+            deadline: .seconds(600),
             next: "look at its log: journalctl -u kubelet -b"
         )
     }

@@ -43,11 +43,7 @@ drain_before() {
 }
 has_old_api_server_ended() { ! have_one_in_common "$(processes kube-apiserver)" "$old_api_server"; }
 # A drained API server exits at this second signal.
-end_old_api_server() {
-    for running in $(processes kube-apiserver); do
-        if have_one_in_common "$running" "$old_api_server"; then env kill -TERM "$running"; fi
-    done
-}
+end_old_api_server() { signal_processes TERM still_running "$old_api_server" kube-apiserver || :; }
 
 # A restart can make ready pods unready for a moment, so it needs a drained node.
 may_restart_kubelet() { [ "$node_state" = drained ] && is_used_by_kubelet; }

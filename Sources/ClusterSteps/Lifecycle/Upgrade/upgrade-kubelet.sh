@@ -1,10 +1,11 @@
-# $1 version, $2 the minimum number of seconds to watch the kubelet after a restart.
+# $1 version, $2 the minimum number of seconds to watch the kubelet after a restart, $3 the folder of kubernetes.
 #
 # If the running kubelet is already the installed binary, an earlier attempt restarted it, so it is not restarted again.
 . Access/Packages/kubernetes-packages-running.sh
 . Access/Kubernetes/kubelet-files.sh
+. Lifecycle/Upgrade/kubelet-restarts.sh
 
-version=$1; least=$2; verified=
+version=$1; least=$2; kubernetes=${3-}; verified=
 port=$(kubelet_flag healthz-port || kubelet_setting healthzPort)
 process() { p=$(systemctl show -p MainPID --value kubelet); echo "${p:-0}"; }
 current() {
@@ -21,10 +22,20 @@ healthy() {
     lacks="http://127.0.0.1:${port:-10248}/healthz is not ok"
     [ "$(curl -q -s --noproxy '*' --max-time 2 "http://127.0.0.1:${port:-10248}/healthz")" = ok ]
 }
+is_other_minor() {
+    said=$(running_version "$(process)")
+    case $said in
+    "Kubernetes v${version%.*}".*) return 1 ;;
+    'Kubernetes v'*) return 0 ;;
+    *) return 1 ;;
+    esac
+}
 if current && [ "$(systemctl show -p NeedDaemonReload --value kubelet)" != yes ]; then
     echo 'it runs already'
 else
+    if is_other_minor; then drain_for_kubelet; fi
     systemctl daemon-reload && systemctl restart kubelet || { echo 'systemd could not restart the kubelet' >&2; exit 1; }
+    end_pods_of_old_kubelet
 fi
 i=0; good=0; last=
 until [ "$good" -ge 5 ] && [ "$i" -ge "$least" ]; do

@@ -99,7 +99,8 @@ struct Clients {
 
     var summary: String {
         let seconds = (requests.last?.span.upperBound ?? 0) - (requests.first?.span.lowerBound ?? 0)
-        return "\(Int(seconds)) s, \(failures.count) of \(requests.count) requests failed, "
+        return "\(Int(seconds)) s, \(failures.count) of \(requests.count) requests failed"
+            + (requests.contains { $0.kind == "pod" } ? " (from a pod: \(failed("pod"))), " : ", ")
             + "longest gap \(Self.tenths(longestGapOutsideElections)) outside \(elections.count) leader changes"
     }
 

@@ -75,6 +75,22 @@ extension Controller {
         try write(others.replacing("\ncluster:\n", with: "\ncluster:\n  binaries: \(place)\n"), to: "inventory.yaml")
     }
 
+    /// Signs what `certificates-request` wrote to the folder `out`, with the CAs of master1, and the lab's for an external etcd.
+    func signRequests(options: String = "-copy_extensions copy") async throws {
+        let answer = try await bash(
+            """
+            set -eo pipefail; cp -r \(lab.state)/pki .
+            \(lab.tool) exec master1 tar -C /etc/kubernetes -ch pki | tar -x
+            for request in out/*/*/*.csr; do
+                ca=$(basename ${request%/*}); ca=pki/${ca/etcd-/etcd/}
+                openssl x509 -req -in $request -out ${request%csr}crt -days 365 -CA $ca.crt -CAkey $ca.key \(options)
+            done
+            """,
+            environment: ProcessInfo.processInfo.environment
+        )
+        try #require(answer.code == 0, "\(answer)")
+    }
+
     func write(_ text: String, to name: String) throws {
         try Data(text.utf8).write(to: URL(filePath: "\(folder.path)/\(name)"))
     }

@@ -13,26 +13,10 @@ extension LabSuite {
         private static let newest = Lab.etcdVersions.last ?? ""
         private static let has36 = newest.hasPrefix("3.6.")
 
-        private func versions(_ drill: EtcdDrill) async throws -> [String] {
-            try await drill.etcdctl("endpoint", "status").split(separator: "\n").map {
-                $0.split(separator: ",")[2].trimmingCharacters(in: .whitespaces)
-            }
-        }
-
         private func configuration() async throws -> String {
             try await lab.kubectl(
                 "-n kube-system get configmap kubeadm-config -o jsonpath={.data.ClusterConfiguration}"
             )
-        }
-
-        /// Unpacks a release on the hosts of an external etcd, and returns the input that names it.
-        private func unpack(_ version: String, _ drill: EtcdDrill) async throws -> String {
-            for host in drill.members {
-                let pipe = "tar -C \(Lab.etcdFolder) -c etcd-v\(version) | \(lab.tool) ssh \(host) sudo tar -C /opt -x"
-                let copied = try await drill.controller.bash(pipe)
-                try #require(copied.code == 0, "\(copied)")
-            }
-            return "programs=/opt/etcd-v\(version)"
         }
 
         private func expectNoStoredLearner(_ drill: EtcdDrill) async throws {
@@ -76,7 +60,7 @@ extension LabSuite {
                 try await drill.controller.run(inputs, code: 5, saying: "It runs \(old) again")
                 try await drill.controller.abandonLast()
             }
-            #expect(try await versions(drill) == [old, old, old])
+            #expect(try await drill.versions() == [old, old, old])
             #expect(try await drill.memberIDs() == before)
             try await UpgradeDrill.waitForMasters(outOfService: [])
         }
@@ -85,10 +69,8 @@ extension LabSuite {
         func upgraded() async throws {
             let drill = try await EtcdDrill()
             let before = try await drill.memberIDs()
-            // A unit has no registry from which a patch could be taken.
-            for version in drill.topology == .stacked ? [Self.newest] : Array(Lab.etcdVersions.dropFirst()) {
-                let programs = drill.topology == .stacked ? [] : [try await unpack(version, drill)]
-                let inputs = Controller.arguments(["etcd-upgrade", "version=\(version)"] + programs)
+            for version in drill.upgradeRoute {
+                let inputs = Controller.arguments(["etcd-upgrade"] + (try await drill.offer(version)))
                 try await drill.writing(through: drill.members) {
                     let killed = try await drill.controller.process(["run"] + inputs + ["--yes"]).run { running in
                         try await running.line(
@@ -105,7 +87,7 @@ extension LabSuite {
                     try #require(killed.code == -9 && answer.code == 0, "\(killed) \(answer)")
                     print(answer.errors + answer.output)
                 }
-                #expect(try await versions(drill) == [version, version, version])
+                #expect(try await drill.versions() == [version, version, version])
             }
             #expect(try await drill.memberIDs() == before)
             #expect(try await configuration().contains("imageTag: \(Self.newest)-0") == (drill.topology == .stacked))
@@ -125,7 +107,7 @@ extension LabSuite {
                 print(answer.errors + answer.output)
             }
             try await UpgradeDrill.expectNodes(at: UpgradeDrill.new)
-            #expect(try await versions(drill).allSatisfy { $0.hasPrefix("3.6.") })
+            #expect(try await drill.versions().allSatisfy { $0.hasPrefix("3.6.") })
             #expect(try await !configuration().contains("imageTag: 3"))
             try await expectNoStoredLearner(drill)
         }

@@ -66,12 +66,15 @@ struct Lab: Sendable {
 
     var inventory: String { state + "/inventory.yaml" }
 
+    /// Otherwise, `lab up` has made etcd a systemd unit.
+    static let hasEtcdPods = topology == .stacked && layout != "kubespray"
+
     /// Shell that ends etcd on its host.
     ///
     /// A unit stays away; a static pod comes back within seconds, if it can.
-    static let stopEtcd = topology == .stacked ? "pkill -KILL -x etcd || :" : "systemctl stop etcd"
+    static let stopEtcd = hasEtcdPods ? "pkill -KILL -x etcd || :" : "systemctl stop etcd"
     /// Shell that brings it back; for a static pod the kubelet does that.
-    static let startEtcd = topology == .stacked ? ":" : "systemctl start etcd || :"
+    static let startEtcd = hasEtcdPods ? ":" : "systemctl start etcd || :"
 
     /// Runs a command of the lab's tool, which must succeed.
     @discardableResult

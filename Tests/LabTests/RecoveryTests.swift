@@ -76,22 +76,13 @@ extension LabSuite {
 
         func signOutside() async throws {
             let controller = try Controller()
-            func sign(_ options: String) async throws {
-                let answer = try await controller.bash(
-                    """
-                    for r in out/*/*/*.csr; do ca=$(basename ${r%/*}); ca=\(lab.state)/hosts/master1/root/etc/kubernetes/pki/${ca/etcd-/etcd/}
-                    openssl x509 -req -in $r -out ${r%csr}crt -days 365 -CA $ca.crt -CAkey $ca.key \(options) || exit; done
-                    """
-                )
-                try #require(answer.code == 0, "\(answer)")
-            }
             let install = ["certificates-install", "folder=out", "--on=master3"]
             try await lab.shell("master3", "mv /etc/kubernetes/pki/ca.key /root/")
             try await controller.run(["certificates-renew", "within=370d"], code: 4, saying: "certificates-request")
             try await controller.run(["certificates-request", "folder=out", "--on=master3"])
-            try await sign("")
+            try await controller.signRequests(options: "")
             try await controller.run(install, code: 4, saying: "lacks the name")
-            try await sign("-copy_extensions copy")
+            try await controller.signRequests()
             // kubeadm leaves the controller manager without a signing key on such clusters; this one's needs it.
             try await lab.shell("master3", "mv /root/ca.key /etc/kubernetes/pki/")
             try await Clients.undisturbed(by: "certificates-install") { try await controller.run(install) }
@@ -104,7 +95,7 @@ extension LabSuite {
             try await lab.play("external-authority.sh", on: ["master3"], "away")
             try await controller.run(["certificates-recover"], code: 4, saying: "certificates-request")
             try await controller.run(["certificates-request", "folder=out"])
-            try await sign("-copy_extensions copy")
+            try await controller.signRequests()
             try await controller.run(["certificates-recover", "folder=out"])
             try await controller.expectIdle("certificates-recover")
             try await lab.play("external-authority.sh", on: ["master3"], "back")

@@ -148,4 +148,17 @@ conda_tool() { # PROGRAM PACKAGE WHAT: fetches it once, and prints its path
 command_rclone() { conda_tool rclone rclone "rclone 1.65 or later"; }
 
 # Helm 4 applies on the server, so it notices who manages the fields of a restored object.
+# Unpacks Debian's ufw on the hosts, switched off. They have no mirror to install it from.
+command_ufw() { # HOST…
+    local host
+    if [[ ! -d $LAB_CACHE/ufw ]]; then
+        take_lock
+        begin_download
+        unpack_debian_packages trixie "$LAB_DOWNLOAD" ufw
+        cp -L "$LAB_DOWNLOAD"/usr/share/ufw/{ufw.conf,*.rules} "$LAB_DOWNLOAD/etc/ufw/"
+        finish_download "$LAB_CACHE/ufw"
+    fi
+    for host; do tar -C "$LAB_CACHE/ufw" -c etc usr | command_exec "$host" tar -C / -x; done
+}
+
 command_helm() { conda_tool helm 'kubernetes-helm>=4' "Helm 4"; }

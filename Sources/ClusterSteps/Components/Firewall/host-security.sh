@@ -36,7 +36,9 @@ echo '[sets]'
     firewall-cmd --info-ipset="$set" 2>/dev/null
 done
 echo '[ufw]'
-if [ -e /etc/ufw/ufw.conf ] && grep -qi '^ENABLED=yes' /etc/ufw/ufw.conf && systemctl is-active --quiet ufw 2>/dev/null; then
+# `ufw enable` loads the rules without the unit, which stays inactive until the next boot.
+has_ufw_rules() { systemctl is-active --quiet ufw || iptables -w 2 -S ufw-user-input >/dev/null; }
+if [ -e /etc/ufw/ufw.conf ] && grep -qi '^ENABLED=yes' /etc/ufw/ufw.conf && has_ufw_rules 2>/dev/null; then
     echo running
     grep -h '^DEFAULT_INPUT_POLICY=' /etc/default/ufw
     sed -n 's/^### tuple ### //p' /etc/ufw/user.rules /etc/ufw/user6.rules 2>/dev/null

@@ -120,6 +120,7 @@ extension StepCatalogue {
             SignedCertificates(command: paths.command(Script.signedCertificates)),
             StaticPodReaders(paths),
             LeaderElections(paths),
+            LivenessProbes([]),
             StaticPods(api),
             Stragglers(command: paths.command(Script.hostStragglers)),
             SwapState(),

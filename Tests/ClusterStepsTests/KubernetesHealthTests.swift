@@ -184,6 +184,13 @@ struct KubernetesHealthTests {
         #expect(health.findings == [] && pod.workload == "coredns")
     }
 
+    @Test("a pod of the control plane may be reported late, but not for ever", arguments: [(90, false), (120, true)])
+    func lateReport(seconds: Int64, isFinding: Bool) {
+        let pod = TroubledPods.Pod(["kube-system/etcd-master1", "master1", "Node/master1"])
+        let health = health { $0.pods?.unready = [.init(pod: pod, seconds: seconds, reason: "")] }
+        #expect(health.findings.isEmpty != isFinding)
+    }
+
     @Test("a slow disk is the cause of elections and failing proposals")
     func disk() {
         let health = health {

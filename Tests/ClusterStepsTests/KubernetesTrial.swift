@@ -20,6 +20,7 @@ struct KubernetesTrial {
             let own = host.name.text
             engine.hosts[own].responder = { [kubernetes, etcd] host, script, arguments in
                 kubernetes.answer(&host, own, script, arguments) ?? etcd.answer(own, script, arguments)
+                    ?? SimulatedSettings.answer(script, arguments, isMaster: true).map { CommandResult(text: $0) }
             }
         }
     }

@@ -125,6 +125,10 @@ final class SimulatedKubernetes: Sendable {
     /// What a script prints on a host; nil for one it does not know.
     func answer(_ host: inout SimulatedHost, _ own: String, _ script: String, _ arguments: [String]) -> CommandResult? {
         guard let master = now.masters.first(where: { $0.name == own }) else { return nil }
+        if script.has("passes\\t") {
+            let live = master.podsReady ? ["kube-apiserver", "kube-controller-manager", "kube-scheduler"] : []
+            return text(live.map { "passes\t\($0)\n" }.joined() + "end\n")
+        }
         guard script.has("K() {") else { return nil }
         if script.has("ask readyz") { return text(Self.server(master)) }
         if script.has("ask livez") { return text(controlPlane(master)) }
@@ -138,7 +142,7 @@ final class SimulatedKubernetes: Sendable {
         }
         let values = Array(arguments.dropFirst(4))
         if script.has("K drain") { return drain(&host, own, values) }
-        if script.has("-l tier=control-plane") { return text(staticPods(fromKubelet: values.first?.isEmpty == false)) }
+        if script.has("-l tier=control-plane") { return text(staticPods()) }
         if script.has("K patch") { return patch(script, values) }
         if script.has("list /api/v1/nodes") { return text(nodes(named: values.dropFirst().first)) }
         if script.has("list \"/api/v1/pods") {
@@ -222,11 +226,11 @@ final class SimulatedKubernetes: Sendable {
             .joined() + "end\n"
     }
 
-    private func staticPods(fromKubelet: Bool = false) -> String {
+    private func staticPods() -> String {
         now.masters.flatMap { master in
             ["kube-apiserver", "kube-controller-manager", "kube-scheduler"].map { part in
                 let image = "registry.k8s.io/\(part):\(master.reported)"
-                let isReady = master.podsReady && (fromKubelet || !master.reportsLate)
+                let isReady = master.podsReady && !master.reportsLate
                 return
                     "pod\t\(master.name)\t\(part)\t\(image) \t\(image) \t\(isReady ? "True" : "False")\t0 \n"
             }

@@ -124,16 +124,26 @@ struct UpgradeGateTests {
             },
             closed: "master2: the pod of kube-apiserver is not Ready"
         ),
-        MasterRow(name: "Ready by its kubelet, which reports late", change: { $0.reportsLate = true }, version: nil),
         MasterRow(
-            name: "not Ready by its kubelet either",
-            change: { $0.podsReady = false },
+            name: "it passes its probes, and its kubelet reports late",
+            change: { ($0.reportsLate, $0.age) = (true, 30) },
+            version: nil
+        ),
+        MasterRow(
+            name: "it fails its probes too",
+            change: { ($0.podsReady, $0.age) = (false, 30) },
+            version: nil,
+            closed: "master2: the pod of kube-apiserver is not Ready"
+        ),
+        MasterRow(
+            name: "it is live, and has not been Ready for minutes",
+            change: { ($0.reportsLate, $0.age) = (true, 121) },
             version: nil,
             closed: "master2: the pod of kube-apiserver is not Ready"
         ),
         MasterRow(
             name: "an upgrade waits for the report",
-            change: { $0.reportsLate = true },
+            change: { ($0.reportsLate, $0.age) = (true, 30) },
             version: "1.31.14",
             closed: "master2: the pod of kube-apiserver is not Ready"
         ),

@@ -16,6 +16,8 @@ struct ControlPlaneReadyGate: Gate {
     private static let settled = ["kube-apiserver": 15, "etcd": 15, "kube-controller-manager": 5, "kube-scheduler": 5]
     /// The leases of the controller manager and the scheduler are renewed every 2 s and are valid for 15 s.
     private static let leaseSeconds: Int64 = 20
+    /// In seconds: the kubelet would not probe a younger component yet, and must have reported an older one.
+    private static let agesOfLateReport = 10...120
     private static let parts = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"]
 
     @Parameter("the version that all components must have") var version: KubernetesVersion?
@@ -87,17 +89,11 @@ struct ControlPlaneReadyGate: Gate {
             for master in checked {
                 guard let state = states[master.name] else { continue }
                 let name = nodes.node(of: master)?.name ?? master.name.text
-                var ofPods = Self.problems(of: pods.filter { $0.node == name }, state)
-                // A kubelet reports late if its API server was down. An upgrade waits for that, because kubeadm reads the report.
-                if !ofPods.isEmpty, self.version == nil,
-                    case .seen(let own) = await facts.look(
-                        at: StaticPods(api, fromKubeletOf: name),
-                        on: api.master.name
-                    )
-                {
-                    ofPods = Self.problems(of: own.pods.filter { $0.node == name }, state)
-                }
-                problems += ofPods.map {
+                let own = pods.filter { $0.node == name }
+                // An upgrade waits for the kubelet's report, because kubeadm reads it.
+                let mayLag = self.version == nil && own.contains { !$0.isReady }
+                let live = mayLag ? await Self.liveComponents(of: master, state, facts) : []
+                problems += Self.problems(of: own, state, live: live).map {
                     Obstacle($0, next: Diagnosis.journal(of: "kubelet", on: master.name)).on(master.name)
                 }
             }
@@ -133,6 +129,18 @@ struct ControlPlaneReadyGate: Gate {
                 "\(checked.count == 1 ? "1 master's control plane" : "\(checked.count) masters' control planes") ready\(at)",
             remarks: remarks
         )
+    }
+
+    /// After its API server was down, a kubelet neither probes nor reports its new pods for up to a minute. So this probes them.
+    private static func liveComponents(
+        of master: Host,
+        _ state: ControlPlaneState.Value,
+        _ facts: any FactReader
+    ) async -> [String] {
+        guard case .seen(let settings) = await facts.look(at: NodeSettings(facts.cluster.paths), on: master.name),
+            case .seen(let live) = await facts.look(at: LivenessProbes(settings.probes(on: master)), on: master.name)
+        else { return [] }
+        return live.filter { agesOfLateReport.contains(state.ages[$0] ?? 0) }
     }
 
     private func versionCounts(on batch: [HostName], _ occasion: GateOccasion) throws -> Bool {
@@ -191,7 +199,8 @@ struct ControlPlaneReadyGate: Gate {
     /// Problems in the status of the static pods, as the kubelet reports it.
     private static func problems(
         of pods: [StaticPods.Pod],
-        _ state: ControlPlaneState.Value
+        _ state: ControlPlaneState.Value,
+        live: [String]
     ) -> [String] {
         state.images.keys.sorted().compactMap { part in
             guard let pod = pods.first(where: { $0.component == part }) else { return "no pod of \(part) is reported" }
@@ -200,7 +209,7 @@ struct ControlPlaneReadyGate: Gate {
             if let running = ProgramVersion(in: pod.runningImage), running != ProgramVersion(in: pod.image) {
                 return "\(part) still runs \(pod.runningImage)"
             }
-            return pod.isReady ? nil : "the pod of \(part) is not Ready"
+            return pod.isReady || live.contains(part) ? nil : "the pod of \(part) is not Ready"
         }
     }
 }

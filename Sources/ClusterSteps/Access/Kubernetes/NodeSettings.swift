@@ -31,6 +31,12 @@ struct NodeSettings: ChangingFact {
 
         subscript(component: ControlPlaneSettings.Component) -> ComponentSettings? { pods[component.program] }
 
+        /// The liveness probes that need no credentials, each as `COMPONENT=URL`.
+        func probes(on master: Host) -> [String] {
+            pods.compactMap { program, settings in settings.liveness.map { "\(program)=\($0.url(on: master))" } }
+                .sorted()
+        }
+
         /// Reads files by their paths.
         init(_ texts: [String: String]) throws {
             let programs = ControlPlaneSettings.Component.allCases.map(\.program)

@@ -3,17 +3,12 @@ import RunEngine
 
 /// The control plane's static pods on all masters, as their kubelets report them.
 ///
-/// The status lags: for a minute after a start it may describe the previous pod. `ControlPlaneState` checks the processes directly.
+/// The status lags: for up to 40 s after a start it may describe the previous pod. `ControlPlaneState` checks the processes directly.
 struct StaticPods: Fact {
     static let name = "kubernetes.static-pods"
     private let api: KubernetesAPI
-    private let node: String?
 
-    /// With a node, its kubelet is asked instead, whose answer does not lag.
-    init(_ api: KubernetesAPI, fromKubeletOf node: String? = nil) {
-        self.api = api
-        self.node = node
-    }
+    init(_ api: KubernetesAPI) { self.api = api }
 
     struct Pod: Codable, Sendable, Hashable {
         let node: String
@@ -29,7 +24,7 @@ struct StaticPods: Fact {
         let pods: [Pod]
     }
 
-    var command: RemoteCommand { api.command(Script.staticPods, with: [node ?? ""], limit: .seconds(9)) }
+    var command: RemoteCommand { api.command(Script.staticPods, limit: .seconds(9)) }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         func first(_ text: String) -> String { text.split(separator: " ").first.map(String.init) ?? "" }

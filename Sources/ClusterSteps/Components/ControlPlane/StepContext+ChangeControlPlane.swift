@@ -9,13 +9,11 @@ extension StepContext {
     func changeControlPlane(_ files: [String: String], within timeout: Duration) async throws {
         let master = try target.requiredHost
         // No change here touches a probe, so every attempt sends the same URLs.
-        let pods = try await facts.read(NodeSettings(cluster.paths), on: master.name).pods
-        let probes = pods.compactMap { program, settings in settings.liveness.map { "\(program)=\($0.url(on: master))" }
-        }
+        let probes = try await facts.read(NodeSettings(cluster.paths), on: master.name).probes(on: master)
         try await stage(files)
         let change = KubernetesAPI(on: master, in: cluster).command(
             Script.changeControlPlane,
-            with: [changeName, String(timeout.components.seconds)] + probes.sorted(),
+            with: [changeName, String(timeout.components.seconds)] + probes,
             limit: .seconds(3)
         )
         let outcome = try await guardedOutcome(change, deadline: (timeout + .minutes(2)) * 5) { $0.isEmpty ? nil : $0 }

@@ -27,7 +27,9 @@ struct PodFindings {
     }
 
     private static func isStarting(_ unready: TroubledPods.Unready) -> Bool {
-        unready.seconds < gracePeriod && starting.contains(unready.reason)
+        // A kubelet whose API server was down needs up to a minute more to report a static pod.
+        let allowed = staticPods[unready.pod.workload] == nil ? gracePeriod : 2 * gracePeriod
+        return unready.seconds < allowed && starting.contains(unready.reason)
     }
 
     /// A single restart is not a finding: runbooks restart components, and a leader exits when it loses its lease.

@@ -104,6 +104,25 @@ struct APIServerDrainShellTests {
         #expect(events == "-STOP 50 51\n" + (isLate ? "" : "removed\n-TERM 100\n") + "-CONT 50 51\n", "\(answer)")
     }
 
+    @Test(
+        "the old etcd ends only if a new kubelet is healthy and has started an API server",
+        arguments: [(true, true), (true, false), (false, true)]
+    )
+    func besideNewKubelet(startsPods: Bool, isHealthy: Bool) async throws {
+        defer { tree.remove() }
+        try tree.program("kill", #"echo "$*" >>@/events; : >@/proc/net/tcp6; [ "$3" != 101 ] || rm -r @/proc/101"#)
+        let library = try #require("\(Script.upgradeKubelet)".components(separatedBy: "version=$1; least=").first)
+        let restart = startsPods ? "mv /proc/100 /proc/200" : ":"
+        let script =
+            library + #"within() { shift; "$@"; }; kubernetes=$1; "#
+            + "drain_for_kubelet; \(restart); end_pods_of_old_kubelet \(isHealthy)"
+        let path = try file(script.replacing("/proc/", with: tree.root + "/proc/"))
+        let answer = try await tree.run(RemoteCommand(#"exec sh "$@""#, [path, tree.root + "/etc/kubernetes"]))
+        let events = try String(contentsOfFile: tree.root + "/events", encoding: .utf8)
+        #expect(events.hasPrefix("removed\n-TERM 100\n") && !events.contains("200"), "\(answer)")
+        #expect(events.contains("TERM 101") == (startsPods && isHealthy), "\(events)")
+    }
+
     private func file(_ script: String) throws -> String {
         try Data(script.utf8).write(to: URL(filePath: tree.root + "/script"))
         return tree.root + "/script"

@@ -24,6 +24,9 @@ enum StaticPodRestart {
     /// The same, for a step that also runs on hosts without an API server.
     static func drain(on target: StepTarget) -> [String] { target.host?.has(.master) == true ? [drain] : [] }
 
+    /// What plans say of `kubeadm-restarts.sh`.
+    static let pauseOfKubeadm = "pause kubeadm with SIGSTOP meanwhile, at most for 3 minutes"
+
     /// What plans say of `kubelet-restarts.sh`.
     static let endOfOldPods =
         "once the new kubelet has started an API server: end the old processes of the control plane"

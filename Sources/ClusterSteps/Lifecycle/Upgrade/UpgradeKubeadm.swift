@@ -150,7 +150,8 @@ struct UpgradeKubeadm: Step {
                 actions.joined(separator: "; "),
                 diff: host.role == .master ? seen.state.diff(to: version) : [],
                 commands: commands + [(["kubeadm"] + command(on: host, target)).joined(separator: " ")]
-                    + (host.role == .master ? [StaticPodRestart.drain, Self.kubeletRestart] : [])
+                    + (host.role == .master
+                        ? [StaticPodRestart.drain, StaticPodRestart.pauseOfKubeadm, Self.kubeletRestart] : [])
             )
         )
         if host.role == .master {

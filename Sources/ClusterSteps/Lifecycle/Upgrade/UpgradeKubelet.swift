@@ -88,7 +88,7 @@ struct UpgradeKubelet: Step {
 
     func perform(_ context: StepContext) async throws -> Output {
         let before = try await context.install(Self.installed, version)
-        try await Self.restart(to: version, in: context)
+        try await Self.restart(to: version, in: context, drainsAPIServer: true)
         return Output(before, version)
     }
 
@@ -98,14 +98,16 @@ struct UpgradeKubelet: Step {
     static func restart(
         to version: KubernetesVersion,
         in context: StepContext,
-        part: String = "main"
+        part: String = "main",
+        drainsAPIServer: Bool = false
     ) async throws {
         context.progress("restarting the kubelet, and waiting until it runs")
         let isMaster = context.target.host?.role == .master
         let seconds = isMaster ? "20" : "5"
+        let kubernetes = drainsAPIServer ? context.cluster.paths.kubernetes : ""
         let command = RemoteCommand(
             Script.upgradeKubelet,
-            [version.description, seconds, context.cluster.paths.kubernetes]
+            [version.description, seconds, kubernetes]
         )
         try await context.guarded(
             command,

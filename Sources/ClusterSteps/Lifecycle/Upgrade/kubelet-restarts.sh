@@ -1,9 +1,9 @@
 # Drains the API server for a kubelet of another minor version. It reads `kubernetes`, and sets `of_old_kubelet`.
 #
-#   drain_for_kubelet          before the kubelet's restart
-#   end_pods_of_old_kubelet    after it
+#   drain_for_kubelet                before the kubelet's restart
+#   end_pods_of_old_kubelet CHECK    after it; CHECK tells whether the new kubelet is healthy
 #
-# Such a kubelet gives the static pods other uids. It starts new pods, and kills the old ones as soon as it reaches the API. By then the
+# Such a kubelet usually gives the static pods other uids. It starts new pods, and kills the old ones as soon as it reaches the API. By then the
 # new API server would have clients, and would lose its etcd.
 # shellcheck disable=SC2086 # a list of components
 . Access/Kubernetes/api-server-of-etcd.sh
@@ -32,6 +32,7 @@ end_pods_of_old_kubelet() {
     signal_processes TERM still_running "$of_old_kubelet" kube-apiserver
     # etcd goes on running unless the new kubelet is seen to start pods.
     within 60 is_restarted kube-apiserver "$of_old_kubelet" || return 0
+    within 10 "$1" || return 0
     names=$(static_components)
     end_processes still_running "$of_old_kubelet" $names || :
 }

@@ -1,4 +1,5 @@
-# $1 version, $2 the minimum number of seconds to watch the kubelet after a restart, $3 the folder of kubernetes.
+# $1 version, $2 the minimum number of seconds to watch the kubelet after a restart, $3 the folder of kubernetes, if the API server is to
+# be drained.
 #
 # If the running kubelet is already the installed binary, an earlier attempt restarted it, so it is not restarted again.
 . Access/Packages/kubernetes-packages-running.sh
@@ -30,12 +31,14 @@ is_other_minor() {
     *) return 1 ;;
     esac
 }
+give_up() { fail "$1${of_old_kubelet:+. The API server of this master was drained, and needs a working kubelet to start again}"; }
 if current && [ "$(systemctl show -p NeedDaemonReload --value kubelet)" != yes ]; then
     echo 'it runs already'
 else
-    if is_other_minor; then drain_for_kubelet; fi
-    systemctl daemon-reload && systemctl restart kubelet || { echo 'systemd could not restart the kubelet' >&2; exit 1; }
-    end_pods_of_old_kubelet
+    systemctl daemon-reload || fail 'systemd could not reload its units'
+    if [ -n "$kubernetes" ] && is_other_minor; then drain_for_kubelet; fi
+    systemctl restart kubelet || give_up 'systemd could not restart the kubelet'
+    end_pods_of_old_kubelet healthy
 fi
 i=0; good=0; last=
 until [ "$good" -ge 5 ] && [ "$i" -ge "$least" ]; do
@@ -43,7 +46,7 @@ until [ "$good" -ge 5 ] && [ "$i" -ge "$least" ]; do
     last=$p; i=$((i + 1))
     if [ "$i" -ge 180 ]; then
         why=$(journalctl -u kubelet -b -n 50 --no-pager -o cat 2>/dev/null | grep -E '^E[0-9]|[Ee]rror|[Ff]ailed' | tail -n 1 | cut -c1-300)
-        echo "the kubelet was restarted, but 3 min later $lacks${why:+: $why}" >&2; exit 1
+        give_up "the kubelet was restarted, but 3 min later $lacks${why:+: $why}"
     fi
     sleep 1
 done

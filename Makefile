@@ -12,12 +12,13 @@ RELEASE := .build/release/rollbook
 STATE := $(CURDIR)/.rollbook
 DIST := .build/dist
 
-.PHONY: help build release test test-long unit-test program-test crash-test kubeadm-test release-test ansible-test download-test lab-test kubernetes-test lint format demo \
+.PHONY: help build release test tour test-long unit-test program-test crash-test kubeadm-test release-test ansible-test download-test lab-test kubernetes-test lint format demo \
 	deb deb-test dist dist-test vm-test editor-test bench endurance fuzz lab-up lab-down clean
 
 help:
 	@echo "make demo       install, build, boot the practice cluster, back it up, destroy its etcd, restore it"
 	@echo "make test       install, build with warnings as errors, lint, unit tests, everyday jobs on the practice cluster"
+	@echo "make tour [SUITE=PART]  every runbook once on the practice cluster, with the program of make dist"
 	@echo "make test-long [SUITE=NAME]  all other tests on the practice cluster, or one suite (Tests/Lab/suites.toml)"
 	@echo "make release    the self-contained program: $(RELEASE)"
 	@echo "make dist       archive, deb, rpm and SHA256SUMS in $(DIST); make dist-test tries them (Docs/Install.md)"
@@ -133,6 +134,14 @@ lab-test: build
 	@.ci/install lab-packages
 	$(SUITES) --unrecorded everyday
 
+# ROLLBOOK_BINARY names another program than that of the archive.
+tour: build $(if $(ROLLBOOK_BINARY),,dist)
+	@.ci/install lab-packages
+ifndef ROLLBOOK_BINARY
+	@rm -rf .build/tour && mkdir .build/tour && tar -C .build/tour --strip-components=1 -xf $(DIST)/*.tar.gz
+endif
+	ROLLBOOK_BINARY=$(abspath $(or $(ROLLBOOK_BINARY),.build/tour/bin/rollbook)) $(SUITES) --target tour $(SUITE)
+
 test-long: build $(if $(SUITE),,ansible-test)
 	@.ci/install lab-packages monitoring-packages
 	$(SUITES) $(SUITE)
@@ -143,7 +152,7 @@ vm-test: release
 	@.ci/install lab-packages vm-packages
 	ROLLBOOK_BINARY=$(abspath $(RELEASE)) Tests/VM/run $(PART)
 
-kubernetes-test: lab-test test-long
+kubernetes-test: lab-test tour test-long
 
 # The lab's downloads and images are made while the compiler runs. It boots later: idle, it takes half a processor.
 test:

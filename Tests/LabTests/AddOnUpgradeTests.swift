@@ -3,13 +3,25 @@ import TestSupport
 import Testing
 
 extension LabSuite {
+    /// Another test upgrades the cluster between these two.
     @Suite("upgrading a cluster whose add-ons were changed")
     struct AddOnUpgradeTests {
         private let lab = Lab.here
         private static let upgrade = ["rolling-upgrade"] + UpgradeDrill.inputs
 
-        @Test("a removed kube-proxy stays removed, CoreDNS keeps its edits, and the host's proxy stays out")
-        func kept() async throws {
+        /// CoreDNS's generation, and how many of its ReplicaSets have kubeadm's limit.
+        private func history() async throws -> [Int] {
+            let generation = try await lab.kubectl(
+                "-n kube-system get deployment coredns -o jsonpath={.metadata.generation}"
+            )
+            let limits = try await lab.kubectl(
+                "-n kube-system get replicasets -l k8s-app=kube-dns -o jsonpath={..limits.memory}"
+            )
+            return [try #require(Int(generation)), limits.ranges(of: "170Mi").count]
+        }
+
+        @Test("the plan names a removed kube-proxy and the edits of CoreDNS")
+        func planned() async throws {
             try await UpgradeDrill.makeOld()
             let controller = try Controller()
             // The API server's defaults are no edits.
@@ -33,14 +45,12 @@ extension LabSuite {
                 "\(plan)"
             )
 
-            let limits = "-n kube-system get replicasets -l k8s-app=kube-dns -o jsonpath={..limits.memory}"
-            let oldLimits = try await lab.kubectl(limits).split(separator: " ").count { $0.hasPrefix("170Mi") }
-            let generation = "-n kube-system get deployment coredns -o jsonpath={.metadata.generation}"
-            let oldGeneration = try #require(Int(try await lab.kubectl(generation).filter(\.isNumber)))
-            var run = controller.process(["run"] + Self.upgrade + ["--yes"])
-            run.deadline = .seconds(1800)
-            let answer = try await run.run()
-            try #require(answer.code == 0, "\(answer)")
+            try await lab.shell("master1", "echo '\(try await history())' >/root/coredns-history")
+        }
+
+        @Test("kube-proxy has stayed removed, CoreDNS has kept its edits, and the host's proxy has stayed out")
+        func kept() async throws {
+            let controller = try Controller()
             try await UpgradeDrill.expectNodes(at: UpgradeDrill.new)
 
             let names = try await lab.kubectl("-n kube-system get daemonsets,configmaps -o name")
@@ -49,8 +59,9 @@ extension LabSuite {
             let dns = try await lab.kubectl("-n kube-system get deployment coredns -o jsonpath={.spec.template}")
             #expect(dns.contains("512Mi") && dns.contains("example.org/infra"), "\(dns)")
             // At most one write, and no ReplicaSet in between, so no pod ever ran without the edits.
-            #expect(try #require(Int(try await lab.kubectl(generation).filter(\.isNumber))) <= oldGeneration + 1)
-            #expect(try await lab.kubectl(limits).split(separator: " ").count { $0.hasPrefix("170Mi") } == oldLimits)
+            let saved = Data(try await lab.shell("master1", "cat /root/coredns-history").utf8)
+            let (before, now) = (try JSONDecoder().decode([Int].self, from: saved), try await history())
+            #expect(now[0] <= before[0] + 1 && now[1] == before[1])
             // kubeadm 1.34 names the ports of the probes.
             if UpgradeDrill.new.hasPrefix("1.34.") { #expect(dns.contains("liveness-probe"), "\(dns)") }
             #expect(try await !lab.shell("master2", "cat /etc/kubernetes/manifests/kube-*.yaml").contains("ftp_proxy"))

@@ -93,10 +93,11 @@ extension LabSuite {
         }
 
         @Test(
-            "the upgrade of a busy cluster is not held, keeps its backup, and is rolled back whatever root has set up"
+            "the upgrade of a busy cluster is not held, and keeps its backup, whatever root has set up"
         )
         func upgraded() async throws {
-            let controller = try Controller()
+            let controller = try Controller.lasting("busy")
+            try HandMadeTests.namePatches(for: controller)
             try await lab.play("root-preferences.sh", on: UpgradeDrill.masters.dropFirst() + workers)
             try await lab.whileBusy {
                 var process = controller.process(["run", "rolling-upgrade", "--yes"] + UpgradeDrill.inputs)
@@ -112,17 +113,20 @@ extension LabSuite {
                 let rollback = try await controller.rollbook("plan", "upgrade-rollback", "--confirm", "lab")
                 #expect(rollback.code == 0 && rollback.output.contains(upgrade), "\(rollback)")
 
-                var resuming = controller.process(["resume", upgrade])
-                resuming.deadline = .seconds(3000)
-                let resumed = try await resuming.run()
-                print(resumed.errors + resumed.output)
-                try #require(resumed.code == 0, "\(resumed)")
+                try await Clients.undisturbed(by: "a busy upgrade") {
+                    var resuming = controller.process(["resume", upgrade])
+                    resuming.deadline = .seconds(3000)
+                    let resumed = try await resuming.run()
+                    print(resumed.errors + resumed.output)
+                    try #require(resumed.code == 0, "\(resumed)")
+                }
             }
-            let answer = try await controller.run(
-                ["upgrade-rollback", "confirm=lab"],
-                saying: "workloads have their pods"
-            )
-            print(answer.errors)
+        }
+
+        @Test("that upgrade is rolled back")
+        func rolledBack() async throws {
+            let controller = try Controller.lasting("busy")
+            try await controller.run(["upgrade-rollback", "confirm=lab"], saying: "workloads have their pods")
             #expect(try await UpgradeDrill.nodes()["worker2"]?.version == "v\(UpgradeDrill.old)")
         }
     }

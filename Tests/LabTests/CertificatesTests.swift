@@ -56,7 +56,7 @@ extension LabSuite {
         }
 
         @Test(
-            "three masters in turn: no request through the VIP or from a pod fails, no write is lost, and nothing is due afterwards"
+            "three masters in turn, with kills: no request fails, no write is lost, and nothing is due afterwards"
         )
         func renewed() async throws {
             try await Lab.here.heal()
@@ -65,15 +65,9 @@ extension LabSuite {
             let before = try await Self.serials()
             let (watch, written) = try await OutageWatch.during {
                 try await drill.writing(through: drill.members, fromPod: true) {
-                    var process = drill.controller.process(["run"] + Self.inputs + ["--yes"])
-                    process.deadline = .seconds(1500)
                     try await Lab.here.withKubeconfigReader(on: "master1") {
-                        let answer = try await process.run()
-                        #expect(answer.code == 0, "\(answer)")
-                        #expect(
-                            answer.output.contains("certificates of 3 masters renewed, the first expires on "),
-                            "\(answer)"
-                        )
+                        let summary = "certificates of 3 masters renewed, the first expires on "
+                        try await drill.controller.run(Self.inputs, killedIn: .eachKind, saying: summary)
                     }
                 }
             }
@@ -87,19 +81,6 @@ extension LabSuite {
             let again = try await drill.controller.rollbook("plan", "certificates-renew", "-v")
             #expect(again.code == 0 && again.output.contains("and is due from "), "\(again)")
             #expect(!again.output.contains("kubeadm certs renew"), "\(again)")
-        }
-
-        @Test("with the controller killed in between it ends the same")
-        func killed() async throws {
-            try await Lab.here.heal()
-            try await Self.copyAdministrator()
-            let drill = try await EtcdDrill()
-            let before = try await Self.serials()
-            try await drill.writing(through: drill.members) {
-                try await drill.controller.run(Self.inputs, killedIn: .eachKind)
-            }
-            try await Self.expectRenewed(since: before)
-            try await drill.expectWhole()
         }
     }
 }

@@ -103,14 +103,13 @@ extension LabSuite {
             try await drill.tidy()
         }
 
+        @Test("a backup is taken before other tests change the cluster")
+        func backedUp() async throws { #expect(try await Controller.lasting("earlier").backup().good) }
+
         @Test("after a restore from before a CA rotation, the cluster publishes the CAs that its hosts have now")
         func beforeRotation() async throws {
-            let drill = try await EtcdDrill()
-            let backup = try await drill.controller.backup().id
-            try await drill.controller.run(["ca-rotate"])
-            try await lab.kubectl("--request-timeout 0 delete pods -A -l app")
-            try await lab.kubectl("--request-timeout 0 -n kube-system delete pods -l k8s-app")
-            try await drill.controller.run(["ca-rotate-finish"])
+            let drill = try await EtcdDrill(.lasting("earlier"))
+            let backup = try #require(try await drill.controller.backups().backups.first).id
             try await drill.controller.run(
                 ["etcd-restore", "backup=\(backup)", "confirm=lab"],
                 saying: "the CAs have changed since"
@@ -150,16 +149,10 @@ extension LabSuite {
             try await drill.tidy()
         }
 
-        @Test("an upgrade ends with a backup; after a restore from before it, kubeadm-config has the hosts' version")
+        @Test("after a restore from before an upgrade, kubeadm-config has the hosts' version")
         func beforeUpgrade() async throws {
-            try await UpgradeDrill.makeOld()
-            let controller = try Controller()
-            let backup = try await controller.backup().id
-            try await controller.run([
-                "rolling-upgrade", "--version", UpgradeDrill.new, "--ignore-preflight-errors", "SystemVerification",
-            ])
-            let count = try await controller.backups().backups.count
-            #expect(count == 3, "the first one, and one at each end of the upgrade")
+            let controller = try Controller.lasting("earlier")
+            let backup = try #require(try await controller.backups().backups.first).id
             try await controller.run(
                 ["etcd-restore", "backup=\(backup)", "confirm=lab"],
                 saying: "the hosts stay at \(UpgradeDrill.new)"

@@ -83,10 +83,9 @@ struct ClusterOfKind {
     }
 
     /// The creation ends with a backup and its proof.
-    func create(etcdTag: String = Lab.etcdTag) async throws {
+    func create() async throws {
         try await lab.play("old-coredns.sh", on: ["master1"])
-        let words = creation.map { $0.hasPrefix("etcdImageTag=") ? "etcdImageTag=\(etcdTag)" : $0 }
-        try await controller.run(words, saying: "backup verified")
+        try await controller.run(creation, saying: "backup verified")
         try await new.expectOfUse()
         try await new.expectIngress()
         try await controller.run(["preflight"])

@@ -88,7 +88,11 @@ extension LabSuite {
         @Test("a webhook loses its pods while certificates are renewed")
         func certificates() async throws {
             let damage = Damage(fault: "no-webhook", host: "master3", step: "certificates.renew", finding: "webhook")
-            try await expectStop(["certificates-renew", "--within", "370d"], with: damage, try await controller())
+            try await expectStop(
+                ["certificates-renew", "--within", "370d", "--on=master1:master2"],
+                with: damage,
+                try await controller()
+            )
         }
 
         @Test("a worker loses its Services while the control plane gets a flag")

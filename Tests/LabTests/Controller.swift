@@ -28,6 +28,11 @@ final class Controller: Sendable {
         try Data(text.utf8).write(to: URL(filePath: inventory))
     }
 
+    /// One whose runs and backups stay until `lab down`, for later tests that ask for the same name.
+    static func lasting(_ name: String) throws -> Controller {
+        try Controller(state: "\(Lab.here.state)/admin-\(name)")
+    }
+
     /// `run-suite` keeps the journals if the test fails.
     deinit {
         guard let kept = ProcessInfo.processInfo.environment["ROLLBOOK_LAB_JOURNALS"] else { return }

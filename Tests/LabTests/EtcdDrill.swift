@@ -28,8 +28,8 @@ struct EtcdDrill: Sendable {
     var members: [String] { topology.members }
 
     /// A controller that owns nothing yet, on hosts that nobody owns.
-    init() async throws {
-        controller = try Controller()
+    init(_ controller: Controller? = nil) async throws {
+        self.controller = try controller ?? Controller()
         for host in topology.hosts { _ = try await Lab.here.shell(host, "rm -f /var/lib/rollbook-host/owner") }
     }
 

@@ -167,27 +167,6 @@ extension LabSuite {
             print("replaced master2: \(written) acknowledged writes, none lost")
         }
 
-        @Test("the member of a lost host is removed, and added again when the host is back")
-        func removed() async throws {
-            let drill = try await EtcdDrill()
-            let member = drill.members[2]
-            try await Lab.here.run("fault", "power", "off", member)
-            try await UpgradeDrill.waitForMasters(outOfService: drill.topology == .stacked ? [member] : [])
-            try await drill.writing(through: Array(drill.members.prefix(2))) {
-                try await drill.controller.run(["etcd-member-remove", "member=\(member)"])
-            }
-            #expect(try await drill.memberIDs().keys.sorted() == Array(drill.members.prefix(2)))
-            try await Lab.here.run("fault", "power", "on", member)
-            try await Lab.here.shell(
-                member,
-                "timeout 90 sh -c 'until systemctl is-active -q kubelet; do sleep 1; done'"
-            )
-            try await drill.controller.run(["etcd-member-replace", "member=\(member)", "reason=dead"])
-            try await drill.expectWhole()
-            try await drill.tidy()
-            try await Lab.here.heal()
-        }
-
         @Test("what would endanger the others, or is not what was said, is refused before anything is changed")
         func refused() async throws {
             let drill = try await EtcdDrill()

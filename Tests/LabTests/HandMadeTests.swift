@@ -6,7 +6,15 @@ extension LabSuite {
     struct HandMadeTests {
         private let lab = Lab.here
 
-        private func expectKept() async throws {
+        static func namePatches(for controller: Controller) throws {
+            try controller.write(
+                text(of: controller.inventory) + "paths: { patches: /srv/patches }\n",
+                to: "inventory.yaml"
+            )
+        }
+
+        @Test("every master has them")
+        func kept() async throws {
             for master in UpgradeDrill.masters {
                 let manifests = try await lab.shell(master, "cat /etc/kubernetes/manifests/kube-[as]*.yaml")
                 for line in ["--oidc-client-id=by-hand", "mountPath: /etc/oidc", "memory: 1Gi"] {
@@ -16,8 +24,8 @@ extension LabSuite {
             }
         }
 
-        @Test("they stop an upgrade and a join, are adopted or patched, and then survive both")
-        func kept() async throws {
+        @Test("they stop an upgrade and a join, are adopted or patched, and then survive a join")
+        func adopted() async throws {
             try await lab.heal()
             let controller = try Controller()
             try await lab.apply("network.yaml")
@@ -38,21 +46,20 @@ extension LabSuite {
             try await lab.run("reinstall", "master3")
             let replacement = ["master-replace", "host=master3", "ignorePreflightErrors=SystemVerification"]
             try await controller.run(replacement, code: 4, saying: "would lose --oidc-client-id=by-hand")
-            try controller.write(
-                text(of: controller.inventory) + "paths: { patches: /srv/patches }\n",
-                to: "inventory.yaml"
-            )
+            try Self.namePatches(for: controller)
             try await controller.run(["control-plane-settings", "adopt=true"])
             try await controller.run(replacement)
-            try await expectKept()
-
-            var process = controller.process(
-                ["run"] + upgrade.dropFirst() + ["--yes", "--without=worker1", "--without=worker2"]
-            )
-            process.deadline = .seconds(1800)
-            let answer = try await process.run()
-            #expect(answer.code == 0, "\(answer)")
-            try await expectKept()
+            try await kept()
+            // The upgrade that follows gives kubeadm this folder on every node.
+            let patch = try await lab.shell("master1", "cat /srv/patches/kube-scheduler.yaml")
+            for worker in ["worker1", "worker2"] {
+                try await lab.shell(
+                    worker,
+                    #"mkdir /srv/patches; printf %s "$1" >/srv/patches/kube-scheduler.yaml"#,
+                    patch
+                )
+            }
+            try await lab.shell("worker1", "sed -i '/^maxPods: 77/d' /var/lib/kubelet/config.yaml")
         }
     }
 }

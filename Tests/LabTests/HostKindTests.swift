@@ -14,64 +14,61 @@ extension LabSuite {
             try await cluster.create()
             try await lab.shell("master1", "grep -x 'version = 3' /etc/containerd/config.toml")
             try await cluster.rejoin("worker2", as: "newer")
-            try await cluster.upgrade()
             try await cluster.patch(["master1", "worker2", "lb2"])
         }
 
-        @Test("like Ubuntu 26.04, with the oldest etcd at hand")
-        func oldEtcd() async throws {
-            let cluster = try ClusterOfKind("ubuntu")
-            try await cluster.makeHostsBare()
-            try await cluster.openFirewalls()
-            try await cluster.create(etcdTag: try #require(Lab.etcdVersions.first) + "-0")
-        }
-
-        @Test("like Ubuntu 26.04: sudo-rs, coreutils in Rust, needrestart, ufw and cloud-init")
+        @Test(
+            "like Ubuntu 26.04: sudo-rs, coreutils in Rust, needrestart, ufw and cloud-init; one master is of the newer kind"
+        )
         func ubuntu() async throws {
             let cluster = try ClusterOfKind("ubuntu")
             try await cluster.makeHostsBare()
+            try await lab.run("reinstall", "--kind", "newer", "master3")
             try await lab.shell("master1", "sudo --version | grep sudo-rs; stat --version | grep uutils")
             try await cluster.openFirewalls()
             try await cluster.create()
+        }
+
+        @Test("the cluster like Ubuntu gets a new worker, and is patched although cloud-init rewrites /etc/hosts")
+        func ubuntuPatched() async throws {
+            let cluster = try ClusterOfKind("ubuntu")
             try await cluster.rejoin("worker2", as: "ubuntu")
-
-            // From now on needrestart wants to restart every service, and an upgrade of Kubernetes must not let it.
-            let services = "systemctl show --property=MainPID containerd cron"
-            try await lab.play("outdated-library.sh", on: ["master2"])
-            let before = try await lab.shell("master2", services)
-            try await cluster.upgrade()
-            #expect(try await lab.shell("master2", services) == before)
-
             try await lab.shell("worker2", "echo '192.0.2.1 forgotten' >>/etc/hosts")
             try await cluster.patch(["master1", "worker2", "lb2"])
             let names = try await lab.shell("worker2", "cat /etc/hosts")
             #expect(names.contains("api.lab.internal") && !names.contains("forgotten"), "\(names)")
         }
 
-        @Test("like RHEL: dnf 4 and dnf 5, firewalld, and the samples of HAProxy and keepalived")
-        func rhel() async throws {
-            let cluster = try ClusterOfKind("rhel")
-            try await cluster.makeHostsBare()
-            try await lab.run("reinstall", "--kind", "rhel-dnf5", "master3")
-            try await cluster.installOldContainerd(on: "worker1")
-            try await cluster.openFirewalls()
-            try await cluster.create()
-            let keepalived = try await lab.shell("lb2", "cat /etc/keepalived/keepalived.conf")
-            #expect(keepalived.contains("pgrep") && !keepalived.contains("vrrp_strict"), "\(keepalived)")
-            try await cluster.rejoin("worker2", as: "rhel-dnf5")
-            try await cluster.upgrade()
-            try await cluster.patch(["master3", "worker1", "worker2", "lb2"])
+        @Test("its upgrade does not let needrestart restart other services")
+        func ubuntuUpgraded() async throws {
+            let services = "systemctl show --property=MainPID containerd cron"
+            try await lab.play("outdated-library.sh", on: ["master2"])
+            let before = try await lab.shell("master2", services)
+            try await ClusterOfKind("ubuntu").upgrade()
+            #expect(try await lab.shell("master2", services) == before)
         }
 
-        @Test("like RHEL, with both versions of dnf among masters and workers, and an old containerd")
-        func mixed() async throws {
+        @Test("like RHEL: dnf 4 and dnf 5, firewalld, an old containerd, and the samples of HAProxy and keepalived")
+        func rhel() async throws {
             let cluster = try ClusterOfKind("rhel")
             try await cluster.makeHostsBare()
             try await lab.run("reinstall", "--kind", "rhel-dnf5", "master1", "worker2")
             for worker in ["worker1", "worker2"] { try await cluster.installOldContainerd(on: worker) }
             try await cluster.openFirewalls()
             try await cluster.create()
+            let keepalived = try await lab.shell("lb2", "cat /etc/keepalived/keepalived.conf")
+            #expect(keepalived.contains("pgrep") && !keepalived.contains("vrrp_strict"), "\(keepalived)")
         }
+
+        @Test("the cluster like RHEL gets a new worker, and is patched")
+        func rhelPatched() async throws {
+            let cluster = try ClusterOfKind("rhel")
+            try await cluster.rejoin("worker2", as: "rhel-dnf5")
+            try await cluster.patch(["master1", "worker1", "worker2", "lb2"])
+        }
+
+        @Test("that cluster is upgraded")
+        func rhelUpgraded() async throws { try await ClusterOfKind("rhel").upgrade() }
 
         @Test("an upgrade of that cluster is cut off and goes back, with its version locks")
         func rolledBack() async throws {

@@ -55,7 +55,10 @@ extension LabSuite {
                 ] {
                     #expect(kubelet.contains(setting), "\(node): \(setting)")
                 }
-                #expect(try await lab.shell(node, "curl -s http://127.0.0.1:10249/proxyMode") == "nftables", "\(node)")
+                #expect(
+                    try await lab.shell(node, "curl -q -s http://127.0.0.1:10249/proxyMode") == "nftables",
+                    "\(node)"
+                )
             }
             try await lab.heal()
         }
@@ -85,16 +88,10 @@ extension LabSuite {
             try await expectSettingsInUse()
         }
 
-        @Test("an upgrade keeps them")
+        @Test("an upgrade has kept them")
         func kept() async throws {
             let controller = try Controller()
             try controller.write(text(of: lab.scene("node-settings.yaml")), to: "settings.yaml")
-            try await controller.run(inputs)
-            try await Clients.undisturbed(by: "an upgrade") {
-                try await controller.run(
-                    ["rolling-upgrade", "version=\(UpgradeDrill.new)", "ignorePreflightErrors=SystemVerification"]
-                )
-            }
             try await UpgradeDrill.expectNodes(at: UpgradeDrill.new)
             try await lab.kubectl("--request-timeout 0 -n kube-system rollout status daemonset/kube-proxy --timeout=3m")
             try await expectSettingsInUse()

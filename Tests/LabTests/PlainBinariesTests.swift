@@ -18,11 +18,18 @@ extension LabSuite {
             return all
         }
 
+        private func expectOfficialBinaries(of version: String, _ controller: Controller) async throws {
+            let official = try await controller.bash(
+                "cd \(Lab.releases)/v\(version); sha256sum kubeadm kubelet kubectl"
+            )
+            #expect(try await Set(sums()) == [official.output])
+        }
+
         @Test(
-            "a damaged binary stops the upgrade before any change; then it is upgraded from a folder, and rolled back without one"
+            "a damaged binary stops the upgrade before any change; then it is upgraded from a folder"
         )
-        func upgradedAndRolledBack() async throws {
-            let controller = try Controller()
+        func upgraded() async throws {
+            let controller = try Controller.lasting("binaries")
             let releases = try await lab.run("releases").trimmingCharacters(in: .newlines)
             let before = try await sums()
             let upgrade = ["rolling-upgrade", "--version", Lab.minor(1), "ignorePreflightErrors=SystemVerification"]
@@ -47,15 +54,16 @@ extension LabSuite {
             try controller.takeBinaries(from: releases)
             try await controller.run(upgrade, killedIn: .eachKind)
             try await UpgradeDrill.expectNodes(at: UpgradeDrill.new)
-            let official = try await controller.bash(
-                "cd \(Lab.releases)/v\(UpgradeDrill.new); sha256sum kubeadm kubelet kubectl"
-            )
-            #expect(try await Set(sums()) == [official.output])
+            try await expectOfficialBinaries(of: UpgradeDrill.new, controller)
             try await controller.expectIdle("rolling-upgrade", "version=\(UpgradeDrill.new)")
+        }
 
+        @Test("that upgrade is rolled back without a source")
+        func rolledBack() async throws {
+            let controller = try Controller.lasting("binaries")
             try controller.takeBinaries(from: "/nowhere")
             try await controller.run(["upgrade-rollback", "--confirm", "lab"])
-            #expect(try await sums() == before)
+            try await expectOfficialBinaries(of: UpgradeDrill.old, controller)
             try await controller.waitUntilWell()
             try await UpgradeDrill.expectNodes(at: UpgradeDrill.old)
         }

@@ -31,33 +31,6 @@ extension LabSuite {
             #expect(try await lab.kubectl("--server https://10.77.0.12:6443 get --raw /readyz") == "ok")
         }
 
-        @Test("on any layout, a new member, a restore and new certificates each leave a cluster that runs pods")
-        func inTurn() async throws {
-            let controller = try Controller()
-            let verdict = "the cluster is up, and the repaired hosts serve"
-            let backup = try await controller.backup()
-            let member = Lab.topology.members[1]
-            try await controller.run(["etcd-member-replace", "host=\(member)", "reason=bad-disk"], saying: verdict)
-            try await expectWorkingCluster()
-            try await controller.run(["etcd-restore", "backup=\(backup.id)", "confirm=lab"], saying: verdict)
-            try await expectWorkingCluster()
-
-            let key = try await lab.shell("master1", "cat /etc/kubernetes/pki/ca.key")
-            try await lab.play("expire.sh", on: UpgradeDrill.nodes, key, "")
-            await #expect(throws: (any Error).self) { try await lab.kubectl("get --raw /readyz") }
-            try await controller.run(["certificates-recover"], saying: verdict)
-            try await expectWorkingCluster()
-        }
-
-        private func expectWorkingCluster() async throws {
-            for master in 11...13 {
-                #expect(try await lab.kubectl("--server https://10.77.0.\(master):6443 get --raw /readyz") == "ok")
-            }
-            #expect(try await lab.kubectl("get nodes").ranges(of: " Ready").count == 5)
-            try await lab.kubectl("-n demo rollout restart deployment/solo")
-            try await lab.kubectl("--request-timeout 0 -n demo rollout status deployment/solo --timeout 2m")
-        }
-
         @Test("a rebuild onto masters that lack a CNI binary is held, and the printed resume finishes it")
         func rebuilt() async throws {
             let controller = try Controller()

@@ -71,10 +71,6 @@ extension LabSuite {
         )
         func external() async throws {
             try await lab.heal()
-            try await signOutside()
-        }
-
-        func signOutside() async throws {
             let controller = try Controller()
             let install = ["certificates-install", "folder=out", "--on=master3"]
             try await lab.shell("master3", "mv /etc/kubernetes/pki/ca.key /root/")
@@ -109,7 +105,7 @@ extension LabSuite {
             let controller = try Controller()
             try await lab.apply("api-user.yaml")
             try await lab.shell("master1", "cp /etc/kubernetes/admin.conf /root/old.conf")
-            let keys = try await privateKeys()
+            try await lab.shell("master1", #"printf %s "$1" >/root/old-keys"#, privateKeys().joined(separator: "\n"))
             try await lab.withKubeconfigReader(on: "master2") {
                 try await Clients.undisturbed(by: "ca-rotate") {
                     try await controller.run(["ca-rotate"], killedIn: .eachKind)
@@ -119,10 +115,18 @@ extension LabSuite {
             try await controller.backup()
             try await controller.run(["node-join"], code: 4, saying: "a CA rotation is under way")
             try await expectPodUndisturbed()
+        }
+
+        @Test("that rotation waits for old pods, and ends without any old key")
+        func finished() async throws {
+            let controller = try Controller()
+            let keys = Set(try await lab.shell("master1", "cat /root/old-keys").split(separator: "\n"))
             try await controller.run(["ca-rotate-finish"], code: 4, saying: "demo/api-user-")
             try await lab.kubectl("--request-timeout 0 delete pods -A -l app")
             try await lab.kubectl("--request-timeout 0 -n kube-system delete pods -l k8s-app")
-            try await Clients.undisturbed(by: "ca-rotate-finish") { try await controller.run(["ca-rotate-finish"]) }
+            try await Clients.undisturbed(by: "ca-rotate-finish") {
+                try await controller.run(["ca-rotate-finish"], killedIn: .eachKind)
+            }
             try await expectPodUndisturbed()
             await #expect(throws: (any Error).self) {
                 try await lab.kubectl("--kubeconfig /root/old.conf --insecure-skip-tls-verify get nodes")

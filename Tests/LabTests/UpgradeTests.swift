@@ -173,6 +173,7 @@ extension LabSuite {
             let gaps = [clients.output.2, clients.output.4].compactMap { Double($0) }
             Figure.note("gap that an interrupted upgrade reports", seconds: try #require(gaps.max()))
             #expect(try await controller.runs().first?.status == "done")
+            #expect(try await controller.backups().backups.count == 2, "one at each end of the upgrade")
             let again = try await controller.rollbook(
                 "plan",
                 "rolling-upgrade",

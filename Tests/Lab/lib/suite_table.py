@@ -19,6 +19,8 @@ class Suite:
     minors: int | None = None
     needs: list[str] = field(default_factory=list)
     follows: list[str] = field(default_factory=list)
+    continues: str | None = None
+    in_sequence: bool = False
     # Only a part of the tour knows which runbooks `describe` must refuse.
     refused: list[str] | None = None
 

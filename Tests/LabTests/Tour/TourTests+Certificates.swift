@@ -48,7 +48,7 @@ extension LabSuite.TourTests {
         try await lab.shell("master1", "cp /etc/kubernetes/admin.conf /root/old.conf")
         try await runUnnoticed(["ca-rotate"])
         try await lab.kubectl("--kubeconfig /root/old.conf get nodes")
-        try await controller.waitUntilWell()
+        try await waitUntilHealthy()
 
         try await lab.kubectl("--request-timeout 0 delete pods -A -l tier!=control-plane")
         try await lab.heal()
@@ -60,6 +60,6 @@ extension LabSuite.TourTests {
         #expect(try await outputs(of: signer) == flags)
         try await lab.play("sign-request.sh", on: ["master2"])
         try await expectWorkingCluster()
-        try await controller.waitUntilWell()
+        try await waitUntilHealthy()
     }
 }

@@ -6,7 +6,12 @@ extension LabSuite.TourTests {
     @Test("cluster-create: empty hosts become a cluster that runs the lab's applications")
     func created() async throws {
         try await NewCluster().makeHostsBare()
-        try await run(NewCluster.creation(), saying: "backup verified")
+        // The oldest etcd gives `etcdUpgrade` work.
+        let oldest = "etcdImageTag=\(try #require(Lab.etcdVersions.first))-0"
+        try await run(
+            NewCluster.creation().map { $0.hasPrefix("etcdImageTag=") ? oldest : $0 },
+            saying: "backup verified"
+        )
         try await lab.heal()
         try await expectWorkingCluster()
     }

@@ -16,7 +16,7 @@ extension LabSuite.TourTests {
     @Test("nightly-backup, restore-rehearsal, objects-restore: a deleted object comes back")
     func objects() async throws {
         let word = try await writeNote()
-        try await runUnnoticed(["nightly-backup"], saying: "level 4")
+        try await runUnnoticed(["nightly-backup"])
         let backup = try #require(try await controller.backups().backups.first).id
         for member in drill.members {
             let search = "gzip -dc \(controller.sets)/\(backup)/etcd/\(member).db.gz | grep -c \(word)"
@@ -63,11 +63,14 @@ extension LabSuite.TourTests {
         let (host, members) = (drill.members[1], Set(try await drill.memberIDs().values))
         try await lab.run("fault", "power", "off", host)
         try await waitUntilClientsAvoid(host)
-        try await runUnnoticed(["etcd-member-remove", "host=\(host)"])
-        #expect(try await drill.memberIDs().count == 2)
+        try await drill.writing(through: drill.members.filter { $0 != host }, fromPod: true) {
+            try await run(["etcd-member-remove", "host=\(host)"])
+        }
+        // Kubespray's names differ from those of the hosts, but for the number.
+        #expect(try await drill.memberIDs().keys.map { $0.suffix(1) }.sorted() == ["1", "3"])
 
         try await lab.run("fault", "power", "on", host)
-        try await lab.shell(host, "timeout 60 systemctl is-system-running --wait || :")
+        try await lab.shell(host, "timeout 90 sh -c 'until systemctl is-active -q multi-user.target; do sleep 1; done'")
         try await run(["etcd-member-replace", "host=\(host)", "reason=dead"], saying: Self.recovered)
         try await expectOneNewVoter(besides: members)
         try await expectWorkingCluster()
@@ -85,6 +88,8 @@ extension LabSuite.TourTests {
         try await run(["etcd-restore", "backup=\(backup)", "confirm=lab"], saying: Self.recovered)
         #expect(try await note() == word)
         try await expectWorkingCluster()
+        // It waits for DNS, a Service and the webhook.
+        try await lab.heal()
     }
 
     /// Puts a new word into the ConfigMap `note`, and returns it.

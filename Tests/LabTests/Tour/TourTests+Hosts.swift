@@ -22,7 +22,7 @@ extension LabSuite.TourTests {
         try await runUnnoticed(["host-maintenance", "--on=" + hosts.joined(separator: ":")])
         #expect(Set(try await outputs(of: boot, on: hosts)).isDisjoint(with: boots))
         #expect(Set(try await outputs(of: "dpkg-query -W lab-kernel", on: hosts)) == ["lab-kernel\t2\n"])
-        try await controller.waitUntilWell()
+        try await waitUntilHealthy()
     }
 
     @Test("runtime-upgrade: a master and a worker run the next containerd")
@@ -43,7 +43,7 @@ extension LabSuite.TourTests {
         #expect(try await !lab.kubectl("get nodes").contains("worker1"))
         try await lab.shell("worker1", "test ! -e /etc/kubernetes/kubelet.conf")
 
-        try await lab.run("reinstall", "worker1")
+        try await reinstall("worker1")
         try await runUnnoticed(["node-join", NewCluster.lenient])
         try await lab.kubectl("--request-timeout 0 -n demo rollout status daemonset/agent --timeout 2m")
         try await expectWorkingCluster()
@@ -53,7 +53,7 @@ extension LabSuite.TourTests {
     func master() async throws {
         try await prepareForNewHosts()
         let members = Set(try await drill.memberIDs().values)
-        try await lab.run("reinstall", "master2")
+        try await reinstall("master2")
         try await waitUntilClientsAvoid("master2")
         try await runUnnoticed(["master-replace", "host=master2", NewCluster.lenient])
         if Lab.topology == .stacked { try await expectOneNewVoter(besides: members) }
@@ -73,6 +73,22 @@ extension LabSuite.TourTests {
         #expect(try await note() == word)
         #expect(try await secret() == value)
         try await expectWorkingCluster()
+    }
+
+    /// Without packages, the operator sets up the kubelet, and Rollbook adds kubeadm and kubectl.
+    private func reinstall(_ host: String) async throws {
+        guard Self.hasPlainBinaries else {
+            try await lab.run("reinstall", host)
+            return
+        }
+        let script = """
+            set -e
+            \(lab.tool) exec \(host) tar -C / -c usr/local/bin/kubelet etc/default/kubelet etc/systemd/system/kubelet.service{,.d} >kept
+            \(lab.tool) reinstall \(host)
+            \(lab.tool) exec \(host) sh -ec 'tar -C / -x; systemctl enable kubelet' <kept
+            """
+        let answer = try await controller.bash(script, environment: ProcessInfo.processInfo.environment)
+        try #require(answer.code == 0, "\(answer)")
     }
 
     /// A reinstalled host gets its pod network from a DaemonSet.

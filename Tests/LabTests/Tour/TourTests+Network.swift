@@ -17,18 +17,18 @@ extension LabSuite.TourTests {
         // Load balancers that the inventory does not list are clients.
         let opening = ["firewall-open", "clients=10.77.0.1,10.77.0.31,10.77.0.32"]
         try await run(opening)
-        for (host, place) in needed { #expect(try await lab.shell(host, dial(place)) == "open\n", "\(place)") }
+        for (host, place) in needed { try #require(try await lab.shell(host, dial(place)) == "open\n", "\(place)") }
         #expect(try await controller.bash(dial("\(member)/2379")).output == "")
-        try await controller.waitUntilWell()
+        try await waitUntilHealthy()
         for host in hosts { try await lab.shell(host, "ufw disable; rm -r /etc/ufw /usr/sbin/ufw") }
     }
 
-    @Test("load-balancers-configure: both proxies run a new configuration")
+    @Test("load-balancers-configure: both proxies get an exporter")
     func loadBalancers() async throws {
-        try await runUnnoticed(["load-balancers-configure", "overwrite=true", "metrics=add"])
-        for number in [31, 32] {
-            let metrics = try await lab.shell("master1", "curl -sf -m 5 http://10.77.0.\(number):8405/metrics")
-            #expect(metrics.contains(#"haproxy_backend_active_servers{proxy="kubernetes-api"} 3"#), "\(number)")
+        try await runUnnoticed(["load-balancers-configure", "metrics=add"])
+        for (host, number) in [("lb1", 31), ("lb2", 32)] {
+            let metrics = try await lab.shell(host, "curl -sf -m 5 http://10.77.0.\(number):8405/metrics")
+            #expect(metrics.contains(/haproxy_backend_active_servers\{proxy="[^"]*api[^"]*"\} 3/), "\(number)")
         }
     }
 

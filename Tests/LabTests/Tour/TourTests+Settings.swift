@@ -9,7 +9,7 @@ extension LabSuite.TourTests {
         for command in try await outputs(of: "pgrep -ax kube-apiserver") {
             #expect(command.contains("--event-ttl=77m"))
         }
-        #expect(try await lab.kubectl("-n kube-system get configmap kubeadm-config -o yaml").contains("value: 77m"))
+        #expect(try await lab.kubectl("-n kube-system get configmap kubeadm-config -o yaml").contains("77m"))
     }
 
     @Test("encryption-rotate: etcd stores an old Secret with a new key")

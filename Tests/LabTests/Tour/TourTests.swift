@@ -13,7 +13,7 @@ extension LabSuite {
         let drill: EtcdDrill
 
         init() async throws {
-            drill = try await EtcdDrill()
+            drill = try await EtcdDrill(.lasting("tour"))
             controller = drill.controller
         }
 
@@ -46,6 +46,9 @@ extension LabSuite {
             try await lab.kubectl("-n demo rollout restart deployment/solo")
             try await lab.kubectl("--request-timeout 0 -n demo rollout status deployment/solo --timeout 2m")
         }
+
+        /// The age and the kind of the newest backup depend on the tests before.
+        func waitUntilHealthy() async throws { try await Controller().waitUntilWell() }
 
         /// A cluster without packages needs a source for kubeadm and the kubelet.
         func offerBinaries() async throws {

@@ -16,7 +16,10 @@ extension LabSuite.TourTests {
         for (host, place) in needed { #expect(try await lab.shell(host, dial(place)) == "", "\(place)") }
         // Load balancers that the inventory does not list are clients.
         let opening = ["firewall-open", "clients=10.77.0.1,10.77.0.31,10.77.0.32"]
-        try await run(opening)
+        let plan = try await run(opening).errors
+        // The lab's pod network has no rules of its own, so the test follows the plan's warning.
+        let forwarding = try #require(plan.firstMatch(of: /pods are cut off: (.*)/)).1
+        for node in ["master2", "worker1"] { try await lab.shell(node, String(forwarding)) }
         for (host, place) in needed { try #require(try await lab.shell(host, dial(place)) == "open\n", "\(place)") }
         #expect(try await controller.bash(dial("\(member)/2379")).output == "")
         try await waitUntilHealthy()

@@ -77,13 +77,10 @@ struct OpenFirewall: RepeatableStep {
         return reload.changes + [PlannedChange(ignored)]
     }
 
-    private func missingForwarding(
-        on host: Host,
-        _ facts: any FactReader
-    ) async throws -> (event: String, next: String)? {
-        guard host.isNode, try await !facts.leftovers(on: host.name).files.isEmpty else { return nil }
-        let state = try await facts.read(HostSecurity(of: host), on: host.name)
-        return PodForwarding(state, pods: try await facts.podRanges()).warning(on: host.name)
+    /// The pod ranges of a running node with a firewall, whose forwarding this step leaves alone.
+    private func rangesInUse(on host: Host, _ facts: any FactReader) async throws -> [CIDR] {
+        guard host.isNode, try await !facts.leftovers(on: host.name).files.isEmpty else { return [] }
+        return try await facts.podRanges()
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
@@ -91,14 +88,19 @@ struct OpenFirewall: RepeatableStep {
         let firewalls = try await missing(on: host, facts)
         let reload = try await requireHarmless(firewalls, on: host, facts)
         let changes = reload + firewalls.filter { !$0.isEmpty }.map(\.change)
-        let forwarding = firewalls.isEmpty ? nil : try await missingForwarding(on: host, facts)
+        let state = try await facts.read(HostSecurity(of: host), on: host.name)
+        let pods = firewalls.isEmpty ? [] : try await rangesInUse(on: host, facts)
+        let forwarding = PodForwarding(state, pods: pods).warning(on: host.name)
         guard changes.isEmpty else {
-            let warnings = [host.isNode ? Self.nodePorts : nil, forwarding.map { "\($0.event); \($0.next)" }]
+            let warnings = [
+                host.isNode ? Self.nodePorts : nil, forwarding.map { "\($0.event); \($0.next)" },
+                PodForwarding.hint(aboutUFW: state, pods: pods),
+            ]
             return .change(changes + warnings.compactMap(\.self).map { PlannedChange("warning: " + $0) })
         }
         if let forwarding { return .warning(forwarding.event, next: forwarding.next) }
         guard firewalls.isEmpty else { return .noop("the firewall allows the needed traffic") }
-        let dropping = try await facts.read(HostSecurity(of: host), on: host.name).dropping
+        let dropping = state.dropping
         guard !dropping.isEmpty else { return .noop("neither firewalld nor ufw is on") }
         return .warning(
             "custom rules drop traffic by default (\(dropping.listed)), and are left alone",

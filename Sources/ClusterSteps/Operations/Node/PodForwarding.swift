@@ -3,7 +3,7 @@ import RunEngine
 
 /// Whether a node's firewalld forwards the traffic of pods.
 ///
-/// A node whose firewalld does not is Ready all the same. ufw needs no check: the rules of a CNI plugin come before its policy.
+/// A node whose firewalld does not is Ready all the same. ufw gets only a hint: most CNI plugins have rules that come before its policy.
 struct PodForwarding {
     /// The pod ranges that firewalld does not seem to forward.
     private let blocked: [CIDR]
@@ -34,6 +34,15 @@ struct PodForwarding {
             next: FirewallRefusal.advice
         )
         return [PlannedChange(ignored)]
+    }
+
+    /// The hint for a running node whose ufw has no rule for the pod ranges.
+    static func hint(aboutUFW state: HostSecurity.Value, pods: [CIDR]) -> String? {
+        let ranges = pods.filter { range in state.firewalls.contains { $0.program == .ufw && !$0.forwards(range) } }
+        guard !ranges.isEmpty else { return nil }
+        let commands = ranges.flatMap { ["ufw route allow from \($0)", "ufw route allow to \($0)"] }
+        return "ufw leaves forwarding to the CNI plugin; if this node's pods are cut off: "
+            + commands.joined(separator: "; ")
     }
 
     /// The warning for a running node, with a command that needs no reload of firewalld.

@@ -72,9 +72,18 @@ editor-test: build
 	@.ci/install editor-packages
 	Tests/Editor/check .build/debug/rollbook
 
+# shellcheck uses one processor, so the parts run side by side.
 lint:
+	@$(MAKE) --no-print-directory --jobs=3 --output-sync lint-swift lint-host-scripts lint-other-scripts
+
+.PHONY: lint-swift lint-host-scripts lint-other-scripts
+lint-swift:
 	swift format lint --strict --parallel --recursive Package.swift Plugins Sources Tests Runbooks Benchmarks Fuzz
+
+lint-host-scripts:
 	cd Sources/ClusterSteps && shellcheck --shell=dash */*.sh */*/*.sh
+
+lint-other-scripts:
 	.ci/lint-scripts
 
 format:

@@ -5,8 +5,9 @@ enum Transcript {
         guard let state, let end = output.firstMatch(of: /rollbook: ([a-z-]+) done on lab.*\(run ([^)\s]+)\)/) else {
             return
         }
-        // Preflight's job is to check, so it changes nothing on a sound cluster.
-        guard end.1 == "preflight" || !RunFolder(path: "\(state)/runs/\(end.2)").changes.isEmpty else { return }
+        // Their job is to check and to export, so they change nothing on a sound cluster.
+        let onlyReads = ["preflight", "certificates-request"].contains(end.1)
+        guard onlyReads || !RunFolder(path: "\(state)/runs/\(end.2)").changes.isEmpty else { return }
         print("ran: \(end.1)")
     }
 }

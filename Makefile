@@ -81,7 +81,7 @@ lint-swift:
 	swift format lint --strict --parallel --recursive Package.swift Plugins Sources Tests Runbooks Benchmarks Fuzz
 
 lint-host-scripts:
-	cd Sources/ClusterSteps && shellcheck --shell=dash */*.sh */*/*.sh
+	cd Sources/ClusterSteps && printf '%s\n' */*.sh */*/*.sh | xargs -P "$$(nproc)" -n 20 shellcheck --external-sources --shell=dash
 
 lint-other-scripts:
 	.ci/lint-scripts

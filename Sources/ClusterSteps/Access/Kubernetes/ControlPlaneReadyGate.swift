@@ -131,7 +131,7 @@ struct ControlPlaneReadyGate: Gate {
         )
     }
 
-    /// After its API server was down, a kubelet neither probes nor reports its new pods for up to a minute. So this probes them.
+    /// Probes the pods, because a kubelet whose API server was down neither probes nor reports them for up to a minute.
     private static func liveComponents(
         of master: Host,
         _ state: ControlPlaneState.Value,

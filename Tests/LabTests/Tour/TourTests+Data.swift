@@ -70,7 +70,10 @@ extension LabSuite.TourTests {
         #expect(try await drill.memberIDs().keys.map { $0.suffix(1) }.sorted() == ["1", "3"])
 
         try await lab.run("fault", "power", "on", host)
-        try await lab.shell(host, "timeout 90 sh -c 'until systemctl is-active -q multi-user.target; do sleep 1; done'")
+        try await lab.shell(
+            host,
+            "timeout 90 sh -c 'until systemctl is-active -q \(Lab.topology == .stacked ? "kubelet" : "ssh"); do sleep 1; done'"
+        )
         try await run(["etcd-member-replace", "host=\(host)", "reason=dead"], saying: Self.recovered)
         try await expectOneNewVoter(besides: members)
         try await expectWorkingCluster()

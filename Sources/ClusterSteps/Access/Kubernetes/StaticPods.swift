@@ -3,7 +3,7 @@ import RunEngine
 
 /// The control plane's static pods on all masters, as their kubelets report them.
 ///
-/// The status lags: for up to 40 s after a start it may describe the previous pod. `ControlPlaneState` checks the processes directly.
+/// The status lags: for a minute after a start it may describe the previous pod. `ControlPlaneState` checks the processes directly.
 struct StaticPods: Fact {
     static let name = "kubernetes.static-pods"
     private let api: KubernetesAPI

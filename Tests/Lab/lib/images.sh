@@ -101,7 +101,7 @@ publish_image() { # NAME TAG [ENTRYPOINT]: the tree is empty afterwards
     layer=$(keep_blob "$repository" "$form.image.rootfs.diff.tar")
     cat >"$repository/new" <<TEXT
 {"architecture": "$(dpkg --print-architecture)", "os": "linux",
- "config": {"Entrypoint": [${3-}], "Env": ["PATH=/usr/local/bin:/usr/bin:/bin"]},
+ "config": {"Entrypoint": [${3-}], "Env": ["PATH=/usr/local/bin:/usr/bin:/bin", "GOMAXPROCS=1", "GOGC=200"]},
  "rootfs": {"type": "layers", "diff_ids": ["$(grep -o 'sha256:[0-9a-f]*' <<<"$layer")"]}}
 TEXT
     config=$(keep_blob "$repository" "$form.container.image.v1+json")

@@ -1,17 +1,18 @@
 # Applies a staged change of the control plane, and rolls it back if a component does not serve afterwards.
 #
 # $1 the staged change, $2 seconds for a component to serve once the old one has stopped, then `COMPONENT=URL` of the liveness probes.
+. Access/Kubernetes/liveness-probe.sh
 . Components/ControlPlane/control-plane-rollback.sh
 allowed=$1
 shift
 probes=$(printf '%s\n' "$@")
 earlier_pods=$(ls -d /var/log/pods/kube-system_* 2>/dev/null || echo none)
 
-# COMPONENT: probes as the kubelet does, without credentials. The kubelet kills a component that keeps failing this.
+# COMPONENT: the kubelet kills a component that keeps failing this.
 passes_probe() {
     url=$(printf '%s\n' "$probes" | sed -n "s/^$1=//p")
     [ -n "$url" ] && command -v curl >/dev/null || return 0
-    curl -q -gsfk -m 3 -o /dev/null "$url"
+    is_live "$url"
 }
 serves() {
     running=$(processes "$1")

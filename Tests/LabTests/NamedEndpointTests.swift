@@ -16,29 +16,7 @@ extension LabSuite {
             let well = try await controller.rollbook("health")
             #expect(well.code == 0 && well.output.contains(" k8s-api:6443 answers"), "\(well)")
 
-            func command(_ state: String) -> String {
-                let script =
-                    #"import socket,sys; s=socket.socket(socket.AF_UNIX); s.connect("/run/haproxy/admin.sock"); "#
-                    + #"s.send(sys.argv[1].encode()+b"\n"); s.recv(9)"#
-                let order = "set server k8s-api-backend/$ROLLBOOK_HOST state \(state)"
-                return "for lb in lb1 lb2; do \(lab.tool) exec $lb python3 -c '\(script)' \"\(order)\"; done"
-            }
-            let hook = """
-                hooks:
-                  - name: front
-                    hosts: masters
-                    duties: [api]
-                    before:
-                      on: controller
-                      run: |
-                        \(command("drain"))
-                    after:
-                      on: controller
-                      run: |
-                        \(command("ready"))
-
-                """
-            try controller.write(text(of: controller.inventory) + hook, to: "inventory.yaml")
+            try controller.addDrainHook()
             let renewal = ["certificates-renew", "--within", "400d", "--on", "master2"]
             let plan = try await controller.process(["plan", "--verbose"] + renewal).run()
             #expect(plan.output.contains("through k8s-api:6443") && !plan.output.contains("WARNING"), "\(plan)")

@@ -15,6 +15,7 @@ extension LabSuite {
         init() async throws {
             drill = try await EtcdDrill(.lasting("tour"))
             controller = drill.controller
+            if ["kubespray", "named-endpoint"].contains(Lab.layout) { try controller.addDrainHook() }
         }
 
         /// Runs a runbook, and prints where its time went.

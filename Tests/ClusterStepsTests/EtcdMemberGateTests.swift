@@ -263,6 +263,18 @@ struct EtcdMemberGateTests {
         #expect(second.closed?.event.hasPrefix("another member is not healthy: master5") == true)
     }
 
+    @Test(
+        "a lost host's member is found by its address, unless it has the name of another host",
+        arguments: [("etcd2", nil), ("master3", "the member at its address 10.0.1.2 is called master3")]
+    )
+    func removableUnderOtherName(name: String, refusal: String?) async throws {
+        let lost = try await gate("etcd.removable", ["member": .string("master2")]) { trial, etcd in
+            lose("master2")(trial, etcd)
+            etcd.change { $0.members[1].name = name }
+        }
+        #expect(lost.closed?.event == refusal)
+    }
+
     @Test("etcd is healthy when every host votes, and no other address is on the list")
     func healthy() async throws {
         let whole = try await gate("etcd.healthy")

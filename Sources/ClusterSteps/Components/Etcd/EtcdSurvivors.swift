@@ -9,7 +9,7 @@ struct EtcdSurvivors: Sendable {
     let health: EtcdHealth
     /// The entry of the affected member in the member list.
     let entry: EtcdMemberEntry?
-    /// The member's name and peer URL, from its host's configuration, or kubeadm's defaults if the host cannot be read.
+    /// The member's name and peer URL, from its host's configuration; else the listed name, or kubeadm's defaults.
     let name: String
     let peerURL: String
 
@@ -22,16 +22,30 @@ struct EtcdSurvivors: Sendable {
     /// - Throws: `OperatorMessage` when the member list names another machine by the host's name, or another name by its address.
     init(_ facts: any FactReader, of host: Host) async throws {
         let cluster = facts.cluster
-        // A host that is gone cannot say what its member is called; kubeadm's names are assumed then.
         var installation: EtcdInstallation.Value?
         if case .seen(let found) = await facts.look(at: EtcdInstallation(paths: cluster.paths), on: host.name) {
             installation = found
         }
-        name = installation.flatMap { $0.name.isEmpty ? nil : $0.name } ?? host.name.text
+        health = await EtcdHealth.read(facts, except: [host.name])
+        let names = [installation?.name, Self.listedName(of: host, in: health, cluster)]
+        name = names.compactMap(\.self).first { !$0.isEmpty } ?? host.name.text
         let address = host.clusterAddress.contains(":") ? "[\(host.clusterAddress)]" : host.clusterAddress
         peerURL = installation.flatMap { $0.peerURL.isEmpty ? nil : $0.peerURL } ?? "https://\(address):2380"
-        health = await EtcdHealth.read(facts, except: [host.name])
         entry = try Self.entry(named: name, at: host.clusterAddress, in: health.members)
+    }
+
+    /// The name of the member at the host's address, unless that member belongs to another host.
+    ///
+    /// A lost host cannot say what its member is called, and the name need not be the host's: Kubespray has etcd1 on the first master.
+    private static func listedName(of host: Host, in health: EtcdHealth, _ cluster: Cluster) -> String? {
+        guard let member = members(at: host.clusterAddress, in: health.members).first else { return nil }
+        let answersElsewhere = health.statuses.contains { $0.status.memberID == member.id }
+        let hasOtherHostsName = cluster.etcdHosts.contains { $0.name != host.name && $0.name.text == member.name }
+        return answersElsewhere || hasOtherHostsName ? nil : member.name
+    }
+
+    private static func members(at address: String, in members: [EtcdMemberEntry]) -> [EtcdMemberEntry] {
+        members.filter { $0.peerURLs.contains { IPAddress.areSame($0.hostOfURL, address) } }
     }
 
     /// Whether this run has removed the host's member from the list; etcd must then not start with the old data.
@@ -65,7 +79,7 @@ struct EtcdSurvivors: Sendable {
         at address: String,
         in members: [EtcdMemberEntry]
     ) throws(OperatorMessage) -> EtcdMemberEntry? {
-        let byAddress = members.filter { $0.peerURLs.contains { IPAddress.areSame($0.hostOfURL, address) } }
+        let byAddress = Self.members(at: address, in: members)
         let byName = members.filter { $0.name == name }
         guard byAddress.count <= 1, byName.count <= 1 else {
             throw OperatorMessage(.refused, at: name, "the member list has its name or address more than once")

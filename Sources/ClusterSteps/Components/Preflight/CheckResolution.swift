@@ -135,7 +135,7 @@ struct CheckResolution: PreflightCheck {
         let lookup = value.lookup(server.name)
         let masters = cluster.hosts(in: .master).map(\.clusterAddress)
         let balancers = cluster.hosts(in: .loadBalancer).map(\.clusterAddress)
-        let common = cluster.vip.map { [$0] } ?? (balancers.isEmpty ? masters : balancers)
+        let common = cluster.vip.map { [$0] } ?? balancers
         let isLocal =
             server.kubeconfig.hasSuffix("/controller-manager.conf") || server.kubeconfig.hasSuffix("/scheduler.conf")
         let wanted = isLocal ? common + masters : common
@@ -144,6 +144,8 @@ struct CheckResolution: PreflightCheck {
             let how = lookup.timedOut ? " within 5 s" : ""
             return Finding(true, "\(server.name), the API in \(server.kubeconfig), has no address\(how)", remedy)
         }
+        // The name may be that of a load balancer which the inventory does not have.
+        guard !common.isEmpty else { return nil }
         if lookup.addresses.contains(where: { one in
             one.isLoopbackAddress || wanted.contains { IPAddress.areSame($0, one) }
         }

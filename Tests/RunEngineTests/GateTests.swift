@@ -172,6 +172,24 @@ struct GateTests {
         #expect(trial.time.elapsed == .seconds(90))
     }
 
+    @Test(
+        "a resume gives the host of an interrupted change ten minutes to return",
+        arguments: [(300, ExitCode.done), (700, .outcomeUnknown)]
+    )
+    func requirementAfterCrash(seconds: Int, code: ExitCode) async throws {
+        setReady("yes")
+        let plan = try await trial.plan(.toy([.toy(on: "master1", require: [.gate("ready", "yes")], [.add("k", "e")])]))
+        let journal = try trial.journal(for: plan)
+        // The process dies after the verdict and the intent.
+        await #expect(throws: JournalError.self) {
+            try await trial.execute(plan, on: CrashingJournal(journal, crashAfter: 2))
+        }
+        setReady("no")
+        trial.time.at(.seconds(seconds)) { setReady("yes") }
+        #expect(try await trial.execute(plan, on: try trial.resumed(journal, of: plan)).exitCode == code)
+        #expect(trial.time.elapsed == .seconds(min(seconds, 600)))
+    }
+
     @Test("a stop request does not wait for a gate")
     func stopWhileWaiting() async throws {
         setReady("no")

@@ -12,8 +12,14 @@ extension Executor {
     static let gateDeadline = Duration.seconds(600)
 
     /// The first closed condition of a stage that is about to start, or nil if all are open; temporary failures are checked again.
-    func closedRequirement(of stage: PlannedStage) async throws -> OperatorMessage? {
-        var again = SecondLook(time: time)
+    ///
+    /// An interrupted step may still keep its host down, as a reboot does, so the conditions then get as long as a gate.
+    func closedRequirement(of stage: PlannedStage, at index: Int) async throws -> OperatorMessage? {
+        let state = journal.state
+        let isInterrupted = plan.steps.contains {
+            $0.stage == index && state[$0.id]?.needsProbe == true && changesHost($0)
+        }
+        var again = SecondLook(time: time, atLeast: isInterrupted ? Self.gateDeadline : .zero)
         while true {
             let facts = await freshFacts(for: stage.require)
             var closed: OperatorMessage?

@@ -82,7 +82,7 @@ extension Executor {
         _ watch: inout HealthWatch
     ) async throws -> (problems: [OperatorMessage], isHeld: Bool) {
         announce(stage: index)
-        if let closed = try await closedRequirement(of: stage) { return ([closed], true) }
+        if let closed = try await closedRequirement(of: stage, at: index) { return ([closed], true) }
         var problems: [OperatorMessage] = []
         let budget = FailureLimit(budget: stage.maxFailures)
         /// Hosts of batches that had nothing left to do: one check of the gates covers all of them.

@@ -11,12 +11,14 @@ struct SecondLook: Sendable {
     private static let equalLooks = 7
 
     private let time: any TimeSource
+    private let earliestEnd: Duration
     private let end: Duration
     private var seen: [OperatorMessage] = []
     private var looks = 0
 
-    init(time: any TimeSource) {
+    init(time: any TimeSource, atLeast least: Duration = .zero) {
         self.time = time
+        earliestEnd = time.uptime + least
         end = time.uptime + Self.timeout
     }
 
@@ -31,9 +33,8 @@ struct SecondLook: Sendable {
         let hasTime = time.uptime < end || (isFirst && obstacles.allSatisfy(\.isPassing))
         looks = obstacles == seen ? looks + 1 : 1
         seen = obstacles
-        guard !obstacles.isEmpty, obstacles.allSatisfy(\.code.mayPass), looks < Self.equalLooks, hasTime else {
-            return false
-        }
+        guard !obstacles.isEmpty, obstacles.allSatisfy(\.code.mayPass) else { return false }
+        guard time.uptime < earliestEnd || (looks < Self.equalLooks && hasTime) else { return false }
         announce()
         try await time.sleep(for: Self.pause)
         return true

@@ -11,12 +11,14 @@ struct RecoverAuthorities: RepeatableStep {
     static let stepClass = StepClass.idempotent
     var subjects: [StepSubject] { [.thing("damaged certificates")] }
 
+    private typealias Repair = (name: String, problem: String, source: Host?)
+
     func facts(on target: StepTarget) -> [FactRequest] { target.certificateFacts }
 
     private func repairs(
         _ facts: any FactReader,
         on target: StepTarget
-    ) async throws -> [(name: String, problem: String, source: Host?)] {
+    ) async throws -> [Repair] {
         let now = try facts.now
         let state = try await facts.certificates(on: target.name)
         let broken = state.authorities.filter { $0.problem(at: now) != nil }
@@ -42,13 +44,21 @@ struct RecoverAuthorities: RepeatableStep {
         }
     }
 
+    /// The plan says this too, because a second attempt finds the CA valid and says nothing.
+    private func advice(after repairs: [Repair]) -> String? {
+        guard repairs.contains(where: { $0.name == "ca" && $0.source == nil }) else { return nil }
+        return "ca.crt is new: hand out kubeconfigs again, and restart pods that use the API"
+    }
+
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        let changes = try await repairs(facts, on: target).map { _, problem, source in
+        let repairs = try await repairs(facts, on: target)
+        var changes = repairs.map { _, problem, source in
             PlannedChange(
                 "the CA \(problem): "
                     + (source.map { "copy it from \($0.name)" } ?? "install a new one with the same key, for ten years")
             )
         }
+        if let advice = advice(after: repairs) { changes.append(PlannedChange("afterwards, " + advice)) }
         return changes.isEmpty ? .noop("its CAs are valid") : .change(changes)
     }
 
@@ -62,8 +72,7 @@ struct RecoverAuthorities: RepeatableStep {
             if let source { try await context.copy(["key", "crt"].map { "\(paths.pki)/\(name).\($0)" }, from: source) }
         }
         try await waitUntilValid(repairs.map(\.name), context)
-        let isNew = repairs.contains { $0.name == "ca" && $0.source == nil }
-        return StepNote(isNew ? "ca.crt is new: hand out kubeconfigs again, and restart pods that use the API" : nil)
+        return StepNote(advice(after: repairs))
     }
 
     /// A renewed CA is valid from its host's time, which may be a minute ahead; until then the next master would reject the CA.

@@ -35,7 +35,7 @@ check_with_go() {
 }
 # NAME CERTIFICATE
 check_one() {
-    is_used "$1" || fail "$1.crt is not used on this host"
+    is_used "$1" || fail "$1.crt is not among the certificates that Rollbook installs on this host"
     x509 "$2" -noout || fail "$1.crt is not a certificate in PEM form"
     fits "$2" "$(leaf_key "$1")" || fail "$1.crt does not fit the key on this host"
     found=$(subject_of "$2")

@@ -73,7 +73,7 @@ extension LabSuite {
                 code: 2,
                 says: ["there is no such backup. Next: rollbook backups list"]
             ),
-            Case(line: "backups verify --level 4", code: 2, says: ["rollbook: usage: --level takes 0, 1, 2 or 3"]),
+            Case(line: "backups verify --level 5", code: 2, says: ["rollbook: usage: --level takes 0, 1, 2, 3 or 4"]),
             Case(
                 line: "backups status --max-age soon",
                 code: 2,

@@ -61,7 +61,8 @@ extension PreflightFailure {
             ),
             finds: [
                 "worker1 preflight.repository BLOCKED: the key /etc/apt/keyrings/kubernetes.gpg, which packages are verified"
-                    + " with, is missing Next: curl -fsSL https://pkgs.k8s.io/core:/stable:/v\(Lab.minor())/deb/Release.key"
+                    + " with, is missing Next: curl -fsSL https://pkgs.k8s.io/core:/stable:/v1.",
+                "/deb/Release.key | gpg --dearmor -o /etc/apt/keyrings/kubernetes.gpg",
             ]
         ),
         Self(

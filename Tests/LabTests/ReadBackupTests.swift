@@ -183,6 +183,10 @@ extension LabSuite {
                 keysChangedBy: "\(kms) \(Self.keys) && \(Self.wrongKey)"
             )
             for key in planted.keys { _ = try await drill.etcdctl("del", key) }
+            // With that webhook, no API server could start in a later test.
+            try await Lab.here.kubectl(
+                "delete --wait=false validatingwebhookconfiguration/absent apiservice/v1.absent.lab.example crd/gears.lab.example"
+            )
 
             let excused = try await controller.rollbook("backups", "verify", both, "--level", "4")
             #expect(

@@ -112,6 +112,8 @@ extension LabSuite {
             try controller.write(inventory, to: "inventory.yaml")
             try await lab.kubectl("label node master3 zone=c")
             try await lab.shell("lb2", "echo net.ipv4.ip_nonlocal_bind=1 >/etc/sysctl.d/vip.conf")
+            // The lab routes a pod subnet by its host's address, and master3 moves to that of worker2.
+            try await lab.shell("master3", "sed -i s/10.244.13.0/10.244.22.0/ /etc/cni/net.d/10-lab.conflist")
             try await controller.backup()
             let before = try await containers(on: "worker1")
             try await lab.run("reinstall", "master1", "master2", "worker2", "lb2")
@@ -131,7 +133,7 @@ extension LabSuite {
             try await controller.run(inputs, code: 4, saying: "--powered-off master3")
             try await controller.run(inputs + ["poweredOff=master3"], code: 4, saying: "master3 is not powered off")
             try await lab.run("fault", "power", "off", "master3")
-            try await controller.run(inputs + ["poweredOff=master3"])
+            try await controller.run(inputs + ["poweredOff=master3"], killedIn: .eachKind)
 
             try await expectServing(nodes: ["cp1", "cp2", "cp3", "worker1"])
             #expect(

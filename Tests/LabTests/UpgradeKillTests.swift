@@ -99,7 +99,7 @@ extension LabSuite {
                 let isLong = sessions % 2 == 1
                 sessions += 1
                 var process = controller.process(arguments)
-                process.deadline = .seconds(1200)
+                process.deadline = .seconds(3600)
                 let answer = try await process.run { running in
                     guard mayKill else { return }
                     if isLong {

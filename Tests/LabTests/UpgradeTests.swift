@@ -96,12 +96,11 @@ extension LabSuite {
         /// Upgrades while kubeadm and the controller are killed on a master, then the controller twice more, and goes on each time.
         private func upgradeWithKills(_ controller: Controller) async throws {
             var moments = [
-                "master2 kubeadm.upgrade begins", "master1 kubelet.upgrade begins", "worker1 node.drain begins",
+                "master2 kubeadm.upgrade begins", "master2 kubelet.upgrade begins", "worker1 node.drain begins",
             ]
             var arguments = ["run"] + Self.arguments + ["--yes"]
             for _ in 0..<10 {
                 var process = controller.process(arguments)
-                // kubeadm alone takes ten minutes for the three masters, which all come before the first kubelet.
                 process.deadline = .seconds(1800)
                 let moment = moments.first
                 let answer = try await process.run { running in

@@ -92,6 +92,7 @@ extension LabSuite {
             try await drill.controller.run(["restore-rehearsal"], saying: "can be restored")
             try await drill.controller.run(
                 ["etcd-restore", "backup=\(backup)", "confirm=lab"],
+                killedIn: .eachKind,
                 saying: "has identity again"
             )
             #expect(
@@ -112,6 +113,7 @@ extension LabSuite {
             let backup = try #require(try await drill.controller.backups().backups.first).id
             try await drill.controller.run(
                 ["etcd-restore", "backup=\(backup)", "confirm=lab"],
+                killedIn: .eachKind,
                 saying: "the CAs have changed since"
             )
 

@@ -68,7 +68,7 @@ struct ClusterOfKind {
                 saying: "denies forwarding for 10.244.0.0/16"
             )
             try await lab.shell("worker1", "ufw route delete deny to 10.244.0.0/16")
-            try await controller.run(["firewall-open", clients])
+            try await controller.run(["firewall-open", clients], killedIn: .eachKind)
         }
         try await controller.expectIdle("firewall-open", clients)
     }

@@ -29,7 +29,8 @@ extension Controller {
         }
         while answer.code == -9 {
             try await kills.noteKill()
-            answer = try await longProcess(["resume", "--runbook", words[0]]).run { try await kills.watch($0) }
+            let run = try #require(await kills.runID)
+            answer = try await longProcess(["resume", run]).run { try await kills.watch($0) }.following(answer)
         }
         try require(answer, code: 0, saying: saying)
         #expect(try await runs().first?.status == "done")
@@ -39,7 +40,7 @@ extension Controller {
 
     private func longProcess(_ arguments: [String]) -> Process {
         var process = process(arguments)
-        process.deadline = .seconds(1800)
+        process.deadline = .seconds(2700)
         return process
     }
 
@@ -75,11 +76,11 @@ extension Controller {
         try write(others.replacing("\ncluster:\n", with: "\ncluster:\n  binaries: \(place)\n"), to: "inventory.yaml")
     }
 
-    /// Signs what `certificates-request` wrote to the folder `out`, with the CAs of master1, and the lab's for an external etcd.
+    /// Signs what `certificates-request` wrote to the folder `out`, with the CAs of master1.
     func signRequests(options: String = "-copy_extensions copy") async throws {
         let answer = try await bash(
             """
-            set -eo pipefail; cp -r \(lab.state)/pki .
+            set -eo pipefail
             \(lab.tool) exec master1 tar -C /etc/kubernetes -ch pki | tar -x
             for request in out/*/*/*.csr; do
                 ca=$(basename ${request%/*}); ca=pki/${ca/etcd-/etcd/}

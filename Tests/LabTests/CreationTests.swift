@@ -131,7 +131,7 @@ extension LabSuite {
                 return lines.split(separator: "\n").map { String($0.split(separator: " ")[1]) }
             }
             try await expectServed(new, during: "a patch round") {
-                try await controller.run(["host-maintenance", "--on=workers"])
+                try await controller.run(["host-maintenance", "--on=workers"], killedIn: .eachKind)
             }
             for worker in ["worker1", "worker2"] { try await lab.shell(worker, "test ! -e /run/reboot-required") }
             try await expectServed(new, during: "a removal") {

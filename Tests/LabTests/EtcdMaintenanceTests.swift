@@ -150,7 +150,7 @@ extension LabSuite {
                 _ = try await drill.process("nightly-backup").run()
                 let backup = try #require(try await drill.controller.backups().backups.first).id
                 let restore = ["etcd-restore", "backup=\(backup)", "confirm=lab"]
-                try await drill.controller.run(restore, saying: "the backup has an alarm of etcd")
+                try await drill.controller.run(restore, killedIn: .eachKind, saying: "the backup has an alarm of etcd")
                 #expect(try await drill.etcdctl("alarm", "list") == "")
                 #expect(try await drill.etcdctl("get", "/lab/before", "--print-value-only") == "kept\n")
                 try await Lab.here.kubectl("create configmap after-nospace")
@@ -200,9 +200,11 @@ extension LabSuite {
             #expect(health.code == 13 && health.output.contains("etcd raised the alarm NOSPACE on member"), "\(health)")
             let plan = try await drill.controller.rollbook("plan", "etcd-maintenance", "--set", "keep=5", "-v")
             #expect(plan.code == 0 && plan.output.contains("etcdctl alarm disarm"), "\(plan)")
-            let answer = try await drill.process("etcd-maintenance", "keep=5").run()
-            #expect(answer.code == 0, "\(answer)")
-            #expect(answer.output.contains("3 etcd members defragmented, "), "\(answer)")
+            try await drill.controller.run(
+                ["etcd-maintenance", "keep=5"],
+                killedIn: .eachKind,
+                saying: "3 etcd members defragmented, "
+            )
             let after = try await Self.bash(
                 "\"$LAB\" etcdctl alarm list; \"$LAB\" etcdctl put /lab/after x >/dev/null; \"$LAB\" etcdctl get /lab/before --print-value-only; \"$LAB\" etcdctl del /lab/before /lab/before0"
             )

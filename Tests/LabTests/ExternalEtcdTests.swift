@@ -75,7 +75,7 @@ extension LabSuite {
             let before = try await leafKeys()
             let names = "names=etcd-server,etcd-peer,etcd-healthcheck-client,apiserver-etcd-client"
             try await Clients.undisturbed(by: "renewing an external etcd") {
-                try await controller.run(["certificates-renew", "within=400d", names])
+                try await controller.run(["certificates-renew", "within=400d", names], killedIn: .eachKind)
             }
             #expect(try await leafKeys().isDisjoint(with: before))
             try await controller.waitUntilWell()
@@ -87,7 +87,7 @@ extension LabSuite {
             let key = try await lab.shell("etcd1", "cat /etc/kubernetes/pki/etcd/ca.key")
             try await lab.play("expire-external-etcd.sh", on: NewCluster.members + masters, key)
             _ = try await controller.health(until: "the expiry shows") { "\($0)".contains("certificates-recover") }
-            try await controller.run(["certificates-recover"])
+            try await controller.run(["certificates-recover"], killedIn: .eachKind)
             try await controller.waitUntilWell()
         }
 

@@ -48,7 +48,7 @@ extension LabSuite {
             try await controller.run(replacement, code: 4, saying: "would lose --oidc-client-id=by-hand")
             try Self.namePatches(for: controller)
             try await controller.run(["control-plane-settings", "adopt=true"])
-            try await controller.run(replacement)
+            try await controller.run(replacement, killedIn: .eachKind)
             try await kept()
             // The upgrade that follows gives kubeadm this folder on every node.
             let patch = try await lab.shell("master1", "cat /srv/patches/kube-scheduler.yaml")

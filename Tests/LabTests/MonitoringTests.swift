@@ -125,7 +125,7 @@ extension LabSuite {
         private func open() async throws {
             try controller.write(try await controller.rollbook("monitoring", "settings").output, to: "settings.yaml")
             try await controller.run(["control-plane-settings", "file=settings.yaml"])
-            try await controller.run(["load-balancers-configure", "metrics=add"])
+            try await controller.run(["load-balancers-configure", "metrics=add"], killedIn: .eachKind)
             try await controller.expectIdle("load-balancers-configure", "metrics=add")
             let codes = try await controller.bash(
                 """

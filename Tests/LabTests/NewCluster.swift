@@ -93,7 +93,7 @@ struct NewCluster {
             "sed s/\(moved)/\(old)/ \(manifest) >/run/old; cp /run/old \(manifest); sleep 45"
         )
         try await controller.waitUntilWell()
-        try await controller.run(["etcd-endpoints"])
+        try await controller.run(["etcd-endpoints"], killedIn: .eachKind)
         #expect(try await lab.kubectl("-n kube-system get configmap kubeadm-config -o yaml").contains(moved))
         for master in UpgradeDrill.masters {
             let flag = try await lab.shell(

@@ -79,7 +79,7 @@ extension LabSuite {
             }
             defer { budgets.cancel() }
             try await Clients.undisturbed(by: "patching the nodes") {
-                try await controller.run(["host-maintenance", "--on=masters:workers"])
+                try await controller.run(["host-maintenance", "--on=masters:workers"], killedIn: .eachKind)
             }
             let seen = try await Clients.during(dense: true) { try await controller.run(["host-maintenance"]) }
             budgets.cancel()
@@ -112,7 +112,7 @@ extension LabSuite {
                 "worker2",
                 "mkdir -p /srv/volume /var/lib/kubelet/plugins/own; touch /srv/volume/data; mount --bind /srv/volume /var/lib/kubelet/plugins/own"
             )
-            try await controller.run(["node-remove", "host=worker2"])
+            try await controller.run(["node-remove", "host=worker2"], killedIn: .eachKind)
             try await lab.shell(
                 "worker2",
                 "test -e /srv/volume/data; test ! -e /var/lib/kubelet/pods; test ! -e /sys/class/net/cni0"
@@ -169,7 +169,7 @@ extension LabSuite {
                 "until kubectl --kubeconfig /etc/kubernetes/admin.conf delete node master2 --ignore-not-found; do sleep 1; done"
             )
             try await lab.play("single-master.sh", on: ["worker1", "worker2", "master3"])
-            try await controller.run(["node-join", lenient], saying: "the API is at")
+            try await controller.run(["node-join", lenient], killedIn: .eachKind, saying: "the API is at")
             #expect(try await lab.kubectl("-n kube-system get daemonset kube-proxy -o yaml").contains("restartedAt"))
             try await expectWhole()
         }

@@ -62,7 +62,7 @@ extension LabSuite {
         func rolledBack() async throws {
             let controller = try Controller.lasting("binaries")
             try controller.takeBinaries(from: "/nowhere")
-            try await controller.run(["upgrade-rollback", "--confirm", "lab"])
+            try await controller.run(["upgrade-rollback", "--confirm", "lab"], killedIn: .eachKind)
             try await expectOfficialBinaries(of: UpgradeDrill.old, controller)
             try await controller.waitUntilWell()
             try await UpgradeDrill.expectNodes(at: UpgradeDrill.old)

@@ -69,7 +69,7 @@ extension LabSuite {
         func fixes() async throws {
             let controller = try Controller()
             let scope = [
-                "preflight", "--set", "fix=true", "--on", "worker2", "--only", "packages", "--only", "modules",
+                "preflight", "--fix", "--on", "worker2", "--only", "packages", "--only", "modules",
             ]
             for host in RollingRunTests.hosts {
                 try await Lab.here.shell(host, "rm -f /var/lib/rollbook-host/owner")
@@ -82,8 +82,7 @@ extension LabSuite {
                 for command in ["$ apt-mark hold kubelet", "$ modprobe overlay", "+ overlay"] {
                     #expect(found.output.contains(command), "\(found)")
                 }
-                let run = try await controller.process(["run", "--yes"] + scope).run()
-                #expect(run.code == 0, "\(run)")
+                try await controller.run(scope, killedIn: .eachKind)
                 let fixed = try await Lab.here.shell("worker2", state)
                 #expect(fixed.contains("kubelet\n") && fixed.contains("\noverlay\n"), "\(fixed)")
                 try await Lab.here.run("fault", "power", "off", "worker2")

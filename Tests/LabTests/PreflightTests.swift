@@ -64,22 +64,10 @@ extension LabSuite {
                 ] {
                     #expect(found.output.contains(reason), "\(found)")
                 }
-                let run = try await controller.rollbook(
-                    "run",
-                    "preflight",
-                    "--on",
-                    "worker1",
-                    "--only",
-                    "swap",
-                    "--only",
-                    "modules",
-                    "--only",
-                    "sysctl",
-                    "--set",
-                    "fix=true",
-                    "--yes"
+                try await controller.run(
+                    ["preflight", "--on=worker1", "--only=swap", "--only=modules", "--only=sysctl", "fix=true"],
+                    killedIn: .eachKind
                 )
-                #expect(run.code == 0, "\(run)")
                 #expect(try await plan(controller, "worker1").code == 0, "found well afterwards")
                 let fstab = try await Lab.here.shell("worker1", "cat /etc/fstab")
                 #expect(fstab.contains("# rollbook: /swapfile\tnone\tswap") && fstab.contains("\n# /other none swap"))

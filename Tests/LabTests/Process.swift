@@ -17,6 +17,11 @@ struct Answer: Sendable, CustomStringConvertible {
         "\(command)\nended with \(code)\n--- standard output\n\(output.suffix(6000))\n--- standard error\n\(errors.suffix(6000))"
     }
 
+    /// This answer, with what an earlier process has said before its own words.
+    func following(_ earlier: Self) -> Self {
+        Self(command: command, code: code, output: earlier.output + output, errors: earlier.errors + errors)
+    }
+
     func decode<Value: Decodable>(_ type: Value.Type) throws -> Value {
         try JSONDecoder().decode(type, from: Data(output.utf8))
     }
@@ -83,6 +88,9 @@ struct Process: Sendable {
                 }
             }
             Transcript.noteRunbook(endedIn: text(of: files.output), state: environment["ROLLBOOK_STATE_DIR"])
+            if result.terminationStatus.number == -9, ["run", "resume"].contains(arguments.first) {
+                Transcript.noteKill(state: environment["ROLLBOOK_STATE_DIR"])
+            }
             return Answer(
                 command: summary,
                 code: result.terminationStatus.number,

@@ -36,7 +36,7 @@ extension LabSuite {
             let key = try await lab.shell("master1", "cat /etc/kubernetes/pki/ca.key")
             try await lab.play("expire-authorities.sh", on: UpgradeDrill.nodes, key)
             await #expect(throws: (any Error).self) { try await lab.kubectl("get --raw /readyz") }
-            try await controller.run(["certificates-recover"], saying: "ca.crt is new")
+            try await controller.run(["certificates-recover"], killedIn: .eachKind, saying: "ca.crt is new")
             #expect(try await lab.shell("master1", leaves) == before)
             let nodes = try await lab.kubectl("--kubeconfig /root/handed-out.conf get nodes")
             #expect(nodes.ranges(of: " Ready").count == 5)
@@ -53,14 +53,14 @@ extension LabSuite {
             for master in UpgradeDrill.masters {
                 try await lab.shell(master, ": >/etc/kubernetes/pki/front-proxy-ca.key")
             }
-            try await controller.run(["certificates-recover"])
+            try await controller.run(["certificates-recover"], killedIn: .eachKind)
             try await lab.shell("master2", ": >/etc/kubernetes/pki/apiserver.crt")
             try await lab.shell("master3", "cd /etc/kubernetes/pki/etcd; cp server.key peer.key")
             try await lab.shell("master3", ": >/etc/kubernetes/scheduler.conf")
             try await lab.shell("worker1", ": >/etc/kubernetes/kubelet.conf; systemctl restart kubelet")
             try await lab.withKubeconfigReader(on: "master2") {
                 try await lab.shell("master2", ": >/etc/kubernetes/admin.conf")
-                try await Controller().run(["certificates-recover", "names=new.example"])
+                try await Controller().run(["certificates-recover", "names=new.example"], killedIn: .eachKind)
             }
             try await lab.kubectl("--tls-server-name new.example get nodes")
             try await controller.expectIdle("certificates-recover", "names=new.example")
@@ -81,7 +81,9 @@ extension LabSuite {
             try await controller.signRequests()
             // kubeadm leaves the controller manager without a signing key on such clusters; this one's needs it.
             try await lab.shell("master3", "mv /root/ca.key /etc/kubernetes/pki/")
-            try await Clients.undisturbed(by: "certificates-install") { try await controller.run(install) }
+            try await Clients.undisturbed(by: "certificates-install") {
+                try await controller.run(install, killedIn: .eachKind)
+            }
             try await controller.expectIdle("certificates-install", "folder=out", "--on=master3")
             let signed = try await controller.bash("openssl x509 -noout -serial -in out/master3/ca/kubelet.crt").output
             let used = "openssl x509 -noout -serial -in /var/lib/kubelet/pki/kubelet-client-current.pem"

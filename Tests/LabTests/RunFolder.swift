@@ -10,6 +10,8 @@ struct RunFolder: Sendable {
         let op: String?
         let outcome: String?
         let durationMs: Int?
+
+        var beginsChange: Bool { type == "step.intent" && `class` != "read" }
     }
 
     let path: String
@@ -24,10 +26,21 @@ struct RunFolder: Sendable {
             .filter { $0.type == "step.intent" || $0.type == "step.outcome" }
     }
 
+    /// A step's id is `STAGE.HOST.KIND`, with a number after it if the stage has that kind again.
+    static func kind(of id: String) -> String {
+        id.split(separator: ".").dropFirst(2).joined(separator: ".").replacing(/[.-]\d+$/, with: "")
+    }
+
+    /// The ids of the steps that have begun to change something, and have no outcome.
+    var openChanges: [String] {
+        let latest = Dictionary(records.map { ($0.step, $0) }) { $1 }
+        return latest.values.filter(\.beginsChange).compactMap(\.step)
+    }
+
     /// The successes of steps that change something.
     var changes: [Record] {
         let all = records
-        let changing = Set(all.filter { $0.type == "step.intent" && $0.class != "read" }.map(\.step))
+        let changing = Set(all.filter(\.beginsChange).map(\.step))
         return all.filter { $0.outcome == "ok" && changing.contains($0.step) }
     }
 }

@@ -51,7 +51,7 @@ actor StepKills {
         try readJournal()
         count += 1
         for (id, step) in open {
-            kinds.insert(Self.kind(of: id))
+            kinds.insert(RunFolder.kind(of: id))
             hitAtStart.insert(startKey(id))
             if step.since.duration(to: .now) >= Self.middle { hitInMiddle.insert(middleKey(id)) }
         }
@@ -59,7 +59,7 @@ actor StepKills {
 
     func expectEveryKindHit() {
         let long = (run?.changes ?? []).filter { $0.durationMs ?? 0 >= Self.surelyHitMilliseconds }
-        let missed = Set(long.compactMap(\.step).map(Self.kind)).subtracting(kinds)
+        let missed = Set(long.compactMap(\.step).map(RunFolder.kind)).subtracting(kinds)
         print("killed \(count) times, in: \(kinds.sorted().joined(separator: " "))")
         #expect(!kinds.isEmpty && missed.isEmpty, "no kill fell into \(missed.sorted())")
     }
@@ -77,20 +77,15 @@ actor StepKills {
         }
     }
 
-    private func startKey(_ id: String) -> String { density == .eachStep ? id : Self.kind(of: id) }
+    private func startKey(_ id: String) -> String { density == .eachStep ? id : RunFolder.kind(of: id) }
 
     private func middleKey(_ id: String) -> String {
-        density == .eachStep ? id : "\(id.prefix { $0 != "." }) \(Self.kind(of: id))"
+        density == .eachStep ? id : "\(id.prefix { $0 != "." }) \(RunFolder.kind(of: id))"
     }
 
-    /// An id is `STAGE.HOST.KIND`, with a number after it if the stage has that kind again.
-    private static func kind(of id: String) -> String {
-        id.split(separator: ".").dropFirst(2).joined(separator: ".").replacing(/[.-]\d+$/, with: "")
-    }
+    var runID: String? { Self.names(in: runs).subtracting(earlierRuns).max() }
 
-    private var run: RunFolder? {
-        Self.names(in: runs).subtracting(earlierRuns).max().map { RunFolder(path: "\(runs)/\($0)") }
-    }
+    private var run: RunFolder? { runID.map { RunFolder(path: "\(runs)/\($0)") } }
 
     private func readJournal() throws {
         guard let file = run.flatMap({ FileHandle(forReadingAtPath: $0.journal) }) else { return }
@@ -100,7 +95,7 @@ actor StepKills {
         offset += UInt64(end + 1)
         for record in RunFolder.records(in: new[...end]) {
             guard let id = record.step else { continue }
-            open[id] = record.type == "step.intent" && record.class != "read" ? OpenStep(intent: record) : nil
+            open[id] = record.beginsChange ? OpenStep(intent: record) : nil
         }
     }
 

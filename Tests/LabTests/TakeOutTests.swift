@@ -74,7 +74,7 @@ extension LabSuite {
             try await lab.shell("lb2", "systemctl stop keepalived")
             try await controller.run(["own.yaml"], code: 4, saying: "no other load balancer serves")
             try await lab.shell("lb2", "echo stopped >/run/rollbook-vip-released")
-            try await controller.run(["own.yaml"])
+            try await controller.run(["own.yaml"], killedIn: .eachKind)
             for balancer in balancers {
                 try await lab.shell(balancer, "systemctl is-active keepalived; test ! -e /run/rollbook-vip-released")
             }

@@ -17,6 +17,8 @@ class Line(NamedTuple):
     commit: str
     minutes: str
     versions: str
+    # The kinds of step in which Rollbook was killed, or a dash.
+    kills: str
 
 
 def git(*arguments: str) -> subprocess.CompletedProcess[str]:

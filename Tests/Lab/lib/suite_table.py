@@ -1,5 +1,6 @@
 """The suites of suites.toml, and one for each part of the tour on each layout of tour.toml."""
 
+import re
 import tomllib
 from collections.abc import Iterator
 from dataclasses import dataclass, field
@@ -43,6 +44,12 @@ def read(name: str) -> dict[str, Any]:
 
 def shipped_runbooks() -> list[str]:
     return sorted(path.stem for path in (HERE.parent.parent / "Runbooks").glob("*.yaml"))
+
+
+def changing_kinds() -> list[str]:
+    """The kinds of step that do not only read, from the page that a test keeps equal to the code."""
+    reference = (HERE.parent.parent / "Docs/Parameters.md").read_text()
+    return re.findall(r"^### (\S+)\n\n.* \((?:guarded|idempotent)\)\.$", reference, re.MULTILINE)
 
 
 def layouts() -> list[Layout]:

@@ -58,13 +58,15 @@ struct ForgetNode: RepeatableStep {
         try found.requireListOfMembers()
         if found.member != nil, let obstacle = found.obstacle { throw obstacle }
         var isGone = !found.isAlive
-        if let known, !target.without.contains(known.name) {
-            isGone = try await facts.leftovers(on: known.name).files.isEmpty || drained
+        let machine = known ?? found.member.flatMap(found.host)
+        if let machine, !target.without.contains(machine.name) {
+            isGone = try await facts.leftovers(on: machine.name).files.isEmpty || drained
         }
         guard isGone else {
+            let name = machine?.name.text ?? host
             throw OperatorMessage.refusal(
-                "\(host) is still a node",
-                next: "if it has just died, wait a minute; else: rollbook run node-remove --host \(host)"
+                "\(name) is still a node",
+                next: "if it has just died, wait a minute; else: rollbook run node-remove --host \(name)"
             )
         }
         return found

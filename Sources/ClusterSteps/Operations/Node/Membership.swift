@@ -10,8 +10,10 @@ struct Membership {
     let member: EtcdMemberEntry?
     /// The health of the other members; nil if the host has nothing to do with etcd.
     private let etcd: EtcdHealth?
+    private let cluster: Cluster
 
     init(of name: String, _ facts: any FactReader) async throws {
+        cluster = facts.cluster
         let host = facts.cluster.host(called: name)
         api = try await KubernetesAPI.chosen(facts, avoiding: host?.name)
         let nodes = try await facts.read(ClusterNodes(api), on: api.master.name)
@@ -22,6 +24,11 @@ struct Membership {
         member = etcd?.members.first {
             $0.name == name || $0.peerURLs.contains { host?.hasAddress($0.hostOfURL) == true }
         }
+    }
+
+    /// The host of the inventory at a member's address; a member need not have its host's name.
+    func host(of member: EtcdMemberEntry) -> Host? {
+        cluster.hosts.first { host in member.peerURLs.contains { host.hasAddress($0.hostOfURL) } }
     }
 
     /// Refuses if no other member reported the member list, because `member` is then nil even if the host is a member.
@@ -63,9 +70,14 @@ struct Membership {
         return etcd.members.first { $0 != member && ($0.isLearner || !healthy.contains($0.id)) }.map {
             .refusal(
                 "the etcd member \($0.name.isEmpty ? $0.hexID : $0.name) is not a healthy voter",
-                next: "repair that member, or: rollbook run master-replace --host \($0.name)"
+                next: "repair that member, or: " + removal(of: $0)
             )
         }
+    }
+
+    private func removal(of member: EtcdMemberEntry) -> String {
+        let name = host(of: member)?.name.text ?? member.name
+        return name.isEmpty ? "etcdctl member remove \(member.hexID)" : "rollbook run master-replace --host \(name)"
     }
 
     /// kubeadm would wait for ever for a dead member (kubeadm 1432), and refuses a name that is taken.

@@ -42,6 +42,7 @@ struct EtcdScriptShellTests {
             ("10.78.0.11", "https://127.0.0.1:2379", true), ("10.78.0.100", "https://127.0.0.1:2379", false),
             ("10.78.0.11", "https://127.0.0.1:2379,https://10.78.0.12:2379", false),
             ("10.78.0.11", "https://10.78.0.12:2379", false), ("10.78.0.11", "https://127.0.0.1:23790", false),
+            ("127.0.0.1", "https://127.0.0.1:2379", true), ("[::1]", "https://127.0.0.1:2379", true),
         ]
     )
     func blockingAPIServer(kubeletUses: String, etcdServers: String, isKilled: Bool) async throws {

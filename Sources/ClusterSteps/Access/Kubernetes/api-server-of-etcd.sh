@@ -25,11 +25,14 @@ has_only_this_etcd() {
     esac
 }
 is_used_by_kubelet() {
-    local own used
+    local own port used
     pick_api_server_flag advertise-address; own=$picked
-    pick_api_server_flag secure-port; own=$own:$picked
+    pick_api_server_flag secure-port; port=$picked
     used=$(sed -n 's|^ *server: *https://||p' "$kubernetes/kubelet.conf" 2>/dev/null | tr -d '[]')
-    [ "$used" = "$own" ]
+    case $used in
+    "$own:$port" | "127.0.0.1:$port" | "localhost:$port" | "::1:$port") return 0 ;;
+    *) return 1 ;;
+    esac
 }
 listening_api_servers() {
     local id

@@ -134,18 +134,21 @@ struct CheckResolution: PreflightCheck {
     ) -> Finding? {
         let lookup = value.lookup(server.name)
         let masters = cluster.hosts(in: .master).map(\.clusterAddress)
-        let balancers = cluster.hosts(in: .loadBalancer).map(\.clusterAddress)
-        let common = cluster.vip.map { [$0] } ?? balancers
+        let common = cluster.frontAddresses
+        // Otherwise the name may be that of a load balancer which the inventory does not have.
+        let isAddressKnown =
+            cluster.vip != nil || !cluster.hosts(in: .loadBalancer).isEmpty || server.name == cluster.defaultEndpoint
         let isLocal =
             server.kubeconfig.hasSuffix("/controller-manager.conf") || server.kubeconfig.hasSuffix("/scheduler.conf")
         let wanted = isLocal ? common + masters : common
-        let remedy = entry(common.first ?? "ADDRESS", server.name)
+        let remedy =
+            isAddressKnown
+            ? entry(common.first ?? "ADDRESS", server.name) : "add \(server.name) to /etc/hosts or to DNS"
         guard !lookup.addresses.isEmpty else {
             let how = lookup.timedOut ? " within 5 s" : ""
             return Finding(true, "\(server.name), the API in \(server.kubeconfig), has no address\(how)", remedy)
         }
-        // The name may be that of a load balancer which the inventory does not have.
-        guard !common.isEmpty else { return nil }
+        guard isAddressKnown else { return nil }
         if lookup.addresses.contains(where: { one in
             one.isLoopbackAddress || wanted.contains { IPAddress.areSame($0, one) }
         }

@@ -31,7 +31,7 @@ failures:
     fix: Fix the cause and run `rollbook resume RUN`, or run `rollbook abandon RUN`.
   - code: 5
     cause: The rollback failed, and the node runs no pods.
-    fix: Read `journalctl -u containerd` there, then run `rollbook resume RUN`.
+    fix: Read `journalctl -u containerd` there, repair containerd, and start the kubelet. Then run `rollbook resume RUN`.
   - code: 14
     cause: A PodDisruptionBudget blocks a drain.
     fix: Add replicas or relax the PodDisruptionBudget, then run `rollbook resume RUN`.

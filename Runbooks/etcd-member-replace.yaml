@@ -5,7 +5,9 @@ runbook: etcd-member-replace
 summary: Replace an etcd member that has lost its data, on the same host.
 group: recovery
 useWhen: One member's data is lost or damaged, its host is up, and etcd has quorum.
-impact: No outage, and no data is lost. With three members, no other member may fail until the run ends.
+impact: >-
+  No outage, and no data is lost. With three members, no other member may fail until the run ends. A few writes can fail when a
+  member of an external etcd stops.
 description: >-
   Takes a backup from the other members, and takes the master out of the load balancers. Removes the member and moves its data
   aside. Adds it again as a learner and promotes it, or as a voter if other API servers use it too. Compares the keys.

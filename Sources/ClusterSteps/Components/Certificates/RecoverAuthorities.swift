@@ -11,14 +11,14 @@ struct RecoverAuthorities: RepeatableStep {
     static let stepClass = StepClass.idempotent
     var subjects: [StepSubject] { [.thing("damaged certificates")] }
 
-    private typealias Repair = (name: String, problem: String, source: Host?)
+    private typealias DamagedFile = (name: String, problem: String, source: Host?)
 
     func facts(on target: StepTarget) -> [FactRequest] { target.certificateFacts }
 
     private func repairs(
         _ facts: any FactReader,
         on target: StepTarget
-    ) async throws -> [Repair] {
+    ) async throws -> [DamagedFile] {
         let now = try facts.now
         let state = try await facts.certificates(on: target.name)
         let broken = state.authorities.filter { $0.problem(at: now) != nil }
@@ -45,7 +45,7 @@ struct RecoverAuthorities: RepeatableStep {
     }
 
     /// The plan says this too, because a second attempt finds the CA valid and says nothing.
-    private func advice(after repairs: [Repair]) -> String? {
+    private func advice(after repairs: [DamagedFile]) -> String? {
         guard repairs.contains(where: { $0.name == "ca" && $0.source == nil }) else { return nil }
         return "ca.crt is new: hand out kubeconfigs again, and restart pods that use the API"
     }

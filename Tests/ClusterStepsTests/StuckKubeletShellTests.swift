@@ -76,6 +76,37 @@ struct StuckKubeletShellTests {
         #expect(text("/kubelet-restarts") == "restart\nrestart\n" && text("/killed") == nil)
     }
 
+    @Test(
+        "an API server that stays down after etcd's start gets a new kubelet, if the kubelet depends on it",
+        arguments: [("10.78.0.11", "restart\n"), ("10.78.0.100", nil)]
+    )
+    func apiServerAfterBoot(kubeletServer: String, restarts: String?) async throws {
+        defer { host.tree.remove() }
+        try boot()
+        try host.tree.write("/etc/kubernetes/kubelet.conf", "    server: https://\(kubeletServer):6443\n")
+        try host.tree.write(
+            "/etc/kubernetes/manifests/kube-apiserver.yaml",
+            """
+            metadata:
+              labels:
+                component: kube-apiserver
+            spec:
+              containers:
+              - command:
+                - kube-apiserver
+                - --advertise-address=10.78.0.11
+                - --secure-port=6443
+                - --etcd-servers=https://127.0.0.1:2379
+
+            """
+        )
+        try host.tree.program("sleep", ":")
+        try host.tree.process(4711, "etcd", ["etcd", "--data-dir=\(host.data)"])
+        try await run(Script.afterEtcdStart)
+        #expect(text("/etc/kubernetes/manifests/kube-apiserver.yaml")?.contains("rollbook.io/restarted") == true)
+        #expect(text("/kubelet-restarts") == restarts && text("/killed") == nil)
+    }
+
     @Test("an etcd that does not write this member's data gets no signal")
     func anotherEtcd() async throws {
         defer { host.tree.remove() }

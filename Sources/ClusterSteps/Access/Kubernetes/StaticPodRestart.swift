@@ -34,6 +34,9 @@ enum StaticPodRestart {
     /// What plans say of `end-back-off.sh`.
     static let endOfBackOff = "set the label rollbook.io/restarted in the manifest, which ends a back-off"
 
+    /// What plans say of `after-etcd-start.sh`.
+    static let recoveryOfAPIServer = ["if its API server is down: \(endOfBackOff)", startByNewKubelet]
+
     /// What plans say of `stuck-kubelet.sh`.
     static let startByNewKubelet = "systemctl restart kubelet, only if a pod does not start then either"
     static let stopBySignal =
@@ -50,6 +53,7 @@ extension StepContext {
 
     /// Ends the back-off of an API server that has crashed for lack of its only etcd.
     func restartAPIServerAfterEtcd(on host: Host) async throws {
-        try await output(of: RemoteCommand(Script.afterEtcdStart, [cluster.paths.kubernetes]), on: host)
+        let command = RemoteCommand(Script.afterEtcdStart, [cluster.paths.kubernetes])
+        try await output(of: command, on: host, deadline: StaticPodRestart.timeout)
     }
 }

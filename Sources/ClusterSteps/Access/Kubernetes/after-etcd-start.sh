@@ -3,4 +3,4 @@
 kubernetes=$1
 [ -f "$kubernetes/manifests/etcd.yaml" ] || exit 0
 within 60 has_new_etcd '' || exit 0
-restart_api_server_of "$(etcd_client_url)" || :
+recover_api_server_of "$(etcd_client_url)" || :

@@ -4,11 +4,13 @@
 #   end_drained_api_server URL    just before etcd's pod is stopped
 #   end_blocking_api_server URL   while the kubelet is to start etcd
 #   restart_api_server_of URL     once etcd runs
+#   recover_api_server_of URL     the same after an outage of etcd, in which the kubelet may have started
 #
 # Without etcd, such an API server cannot leave the Service `kubernetes`, and holds each request for 34 s. From 1.33 on, that includes
 # those of its master's kubelet, which updates a static pod's mirror before it starts the pod. A closed port refuses at once.
 . Access/Kubernetes/api-server-drain.sh
 . Access/Kubernetes/pod-replacement.sh
+. Access/Kubernetes/stuck-kubelet.sh
 
 etcd_client_url() (
     pick_flag "$kubernetes/manifests/etcd.yaml" advertise-client-urls
@@ -65,6 +67,16 @@ end_drained_api_server() (
 # A new pod ends a drained API server, and the back-off of one that has crashed.
 restart_api_server_of() (
     if is_api_server_down "$1"; then replace_pod kube-apiserver; fi
+)
+# A kubelet that has never reached this API server does not replace its pod, so each would wait for the other; see stuck-kubelet.sh.
+recover_api_server_of() (
+    is_api_server_down "$1" || exit 0
+    old=$(processes kube-apiserver)
+    replace_pod kube-apiserver || exit
+    is_used_by_kubelet && systemctl is-active kubelet >/dev/null || exit 0
+    if is_cut_off_since_boot; then seconds=1; else seconds=25; fi
+    within "$seconds" is_restarted kube-apiserver "$old" && exit 0
+    stop_by_signal still_running "$old" kube-apiserver
 )
 # OLD_PROCESSES: whether the kubelet has replaced etcd's pod.
 has_new_etcd() {

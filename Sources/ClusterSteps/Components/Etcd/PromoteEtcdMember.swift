@@ -30,7 +30,7 @@ struct PromoteEtcdMember: MemberStep {
             PlannedChange(
                 "promote \(member) to the last of \(voters) voters when it has caught up (asked every 2 s, for up to 10 min)",
                 commands: ["etcdctl member promote ID"]
-                    + (host.has(.master) ? ["if its API server is down: \(StaticPodRestart.endOfBackOff)"] : [])
+                    + (host.has(.master) ? StaticPodRestart.recoveryOfAPIServer : [])
             )
         ])
     }

@@ -32,4 +32,4 @@ within 70 running || fail 'etcd was not started within its time: see journalctl 
 # An API server crashes on a learner, so the promotion restarts it.
 [ -z "${is_joining-}" ] || exit 0
 # This only saves time, so its failure must not fail the script.
-[ "$form" != static-pod ] || restart_api_server_of "$client" || :
+[ "$form" != static-pod ] || recover_api_server_of "$client" || :

@@ -71,12 +71,12 @@ restart_api_server_of() (
 # A kubelet that has never reached this API server does not replace its pod, so each would wait for the other; see stuck-kubelet.sh.
 recover_api_server_of() (
     is_api_server_down "$1" || exit 0
-    old=$(processes kube-apiserver)
+    old_servers=$(processes kube-apiserver)
     replace_pod kube-apiserver || exit
     is_used_by_kubelet && systemctl is-active kubelet >/dev/null || exit 0
     if is_cut_off_since_boot; then seconds=1; else seconds=25; fi
-    within "$seconds" is_restarted kube-apiserver "$old" && exit 0
-    stop_by_signal still_running "$old" kube-apiserver
+    within "$seconds" is_restarted kube-apiserver "$old_servers" && exit 0
+    stop_by_signal still_running "$old_servers" kube-apiserver
 )
 # OLD_PROCESSES: whether the kubelet has replaced etcd's pod.
 has_new_etcd() {

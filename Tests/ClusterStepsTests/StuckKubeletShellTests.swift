@@ -107,6 +107,56 @@ struct StuckKubeletShellTests {
         #expect(text("/kubelet-restarts") == restarts && text("/killed") == nil)
     }
 
+    private static let labelledManifest = "metadata:\n  labels:\n    tier: control-plane\n"
+
+    /// A master with an API server that ends only when it is killed, and a kubelet that then starts another.
+    private func recoverCertificates(pending: String, meanwhile: String = ":") async throws {
+        try host.tree.write("/var/lib/rollbook-host/certificates/restart", pending)
+        try host.tree.write("/etc/kubernetes/manifests/kube-apiserver.yaml", Self.labelledManifest)
+        try host.tree.process(4711, "etcd", ["etcd", "--data-dir=\(host.data)"])
+        try host.tree.process(5001, "kube-apiserver", ["kube-apiserver"])
+        try host.tree.program("sleep", meanwhile)
+        try host.tree.program("kill", #"echo "$*" >>@/killed; [ "$1" != -KILL ] || mv @/proc/5001 @/proc/5002"#)
+        try await host.do(RemoteCommand(Script.restartPending, ["", host.root + "/etc/kubernetes"]))
+    }
+
+    @Test("a recovery of certificates restarts the kubelet, and ends only the components that it noted")
+    func recovery() async throws {
+        defer { host.tree.remove() }
+        try await recoverCertificates(pending: "kube-apiserver\n")
+        #expect(text("/kubelet-restarts") == "restart\n")
+        #expect(text("/killed") == "-s TERM 5001\n-KILL 5001\n")
+        #expect(text("/var/lib/rollbook-host/certificates/restart") == nil)
+    }
+
+    @Test("a recovery that has nothing to restart leaves the kubelet alone")
+    func idleRecovery() async throws {
+        defer { host.tree.remove() }
+        try await recoverCertificates(pending: "")
+        #expect(text("/kubelet-restarts") == nil && text("/killed") == nil)
+    }
+
+    @Test("a recovery leaves it to a working kubelet to restart the scheduler")
+    func recoveryOfScheduler() async throws {
+        defer { host.tree.remove() }
+        try host.tree.write("/etc/kubernetes/manifests/kube-scheduler.yaml", Self.labelledManifest)
+        try host.tree.process(6001, "kube-scheduler", ["kube-scheduler"])
+        try await recoverCertificates(pending: "kube-scheduler\n", meanwhile: "mv @/proc/6001 @/proc/6002")
+        #expect(text("/proc/6002/comm") == "kube-scheduler\n")
+        #expect(text("/kubelet-restarts") == nil && text("/killed") == nil)
+    }
+
+    @Test("a recovery leaves the API server running if the kubelet does not stay up")
+    func recoveryWithoutKubelet() async throws {
+        defer { host.tree.remove() }
+        try host.tree.program("systemctl", "[ \"$1\" != show ] || echo 0")
+        let failed = await #expect(throws: EtcdHostTree.Failed.self) {
+            try await recoverCertificates(pending: "kube-apiserver\n")
+        }
+        #expect(failed?.text.contains("the kubelet does not stay up") == true)
+        #expect(text("/killed") == nil)
+    }
+
     @Test("an etcd that does not write this member's data gets no signal")
     func anotherEtcd() async throws {
         defer { host.tree.remove() }

@@ -42,6 +42,10 @@ enum StaticPodRestart {
     static let stopBySignal =
         "systemctl restart kubelet, and kill the processes, only if the kubelet does not stop them, "
         + "or has run no pod from the API since the host booted"
+
+    /// What plans say of `restart-pending.sh`.
+    static let restartWithoutDrain =
+        "systemctl restart kubelet, and kill the old processes, if etcd or the API server is restarted, or another pod does not stop"
 }
 
 extension StepContext {

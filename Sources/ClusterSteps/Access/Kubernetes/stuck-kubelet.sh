@@ -7,7 +7,9 @@
 #   is_cut_off_since_boot      whether it is pointless to wait for the kubelet to stop a pod
 #   restart_kubelet            ends the script unless the new one stays up
 #   stop_by_signal COMMAND…    restarts the kubelet, then ends the processes that the command prints
+#   await_end SECONDS COMMAND… waits for the end of processes that were asked to stop
 # shellcheck disable=SC2086 # lists are split into words on purpose
+. Access/Kubernetes/control-plane-processes.sh
 . Basics/shell-basics.sh
 # Nearly every pod from the API, such as kube-proxy, has a token mounted until it is deleted or the host boots. A static pod has none.
 # A kubelet without a kubeconfig, as on an etcd host, waits for no API server.
@@ -33,7 +35,22 @@ signal_processes() {
     return 1
 }
 # COMMAND…
-end_processes() { signal_processes TERM "$@" || within 10 signal_processes 0 "$@" || signal_processes KILL "$@"; }
+have_ended() { [ -z "$("$@")" ]; }
+have_ended_with_api_server_killed() {
+    local id
+    for id in $("$@"); do
+        if is_component "/proc/$id" && [ "$component" = kube-apiserver ]; then env kill -KILL "$id" 2>/dev/null; fi
+    done
+    have_ended "$@"
+}
+# An API server gets only 3 s, because it waits up to a minute for watches that never end, or for a dead etcd.
+await_end() {
+    local remaining=$(($1 - 3))
+    shift
+    within 3 have_ended "$@" || within "$remaining" have_ended_with_api_server_killed "$@"
+}
+# COMMAND…
+end_processes() { signal_processes TERM "$@" || await_end 10 "$@" || signal_processes KILL "$@"; }
 # The old kubelet may not have noticed that a manifest was removed, and would start the pod again. The processes may still serve from
 # memory, so they are killed only once a kubelet is running that can start new ones.
 stop_by_signal() {

@@ -83,7 +83,13 @@ struct RecoverCertificates: RepeatableStep {
         let readers = try await StaticPodReaders.on(target.name, facts)
         let others = readers.filter(\.readsKubeconfig).map(\.container)
         if !others.isEmpty { actions.append("restart \(others.listed) if a kubeconfig changes") }
-        return .change([PlannedChange(actions.joined(separator: "; "), diff: findings.map { "  \($0)" })])
+        return .change([
+            PlannedChange(
+                actions.joined(separator: "; "),
+                diff: findings.map { "  \($0)" },
+                commands: [StaticPodRestart.restartWithoutDrain]
+            )
+        ])
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {

@@ -21,7 +21,12 @@ struct RecoverEtcdClient: RepeatableStep {
             }
             _ = try await etcd.manifestOfClient(facts, on: target.name)
             let signer = try await ExternalEtcd.signer(facts, for: target)
-            return .change([PlannedChange("\(finding): have \(signer.name) issue it again; restart the API server")])
+            return .change([
+                PlannedChange(
+                    "\(finding): have \(signer.name) issue it again; restart the API server",
+                    commands: [StaticPodRestart.restartWithoutDrain]
+                )
+            ])
         } catch let failure as any OperatorMessageConvertible {
             let why = failure.operatorMessage
             return .warning("\(finding): \(why.event)", next: why.next)

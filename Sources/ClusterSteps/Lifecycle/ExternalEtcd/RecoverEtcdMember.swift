@@ -23,8 +23,13 @@ struct RecoverEtcdMember: RepeatableStep {
         }
         let findings = unusable(in: state, at: now).compactMap { $0.problem(at: now) }
         guard !findings.isEmpty else { return .noop("its certificates are valid") }
-        return .change([PlannedChange("issue them again; restart etcd if it is down", diff: findings.map { "  \($0)" })]
-        )
+        return .change([
+            PlannedChange(
+                "issue them again; restart etcd if it is down",
+                diff: findings.map { "  \($0)" },
+                commands: ["systemctl restart kubelet, if etcd is a static pod and is down"]
+            )
+        ])
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {

@@ -9,11 +9,6 @@ have_stopped() {
         if is_running "$running"; then return 1; fi
     done
 }
-# An API server waits up to a minute for watches that never end, or for a dead etcd.
-have_stopped_with_api_server_killed() {
-    if is_running kube-apiserver; then env kill -KILL "${process##*/}" 2>/dev/null; fi
-    have_stopped
-}
 control_plane_processes() {
     for process in /proc/[0-9]*; do
         if is_component "$process"; then echo "${process##*/}"; fi
@@ -28,9 +23,5 @@ for pod in $pods; do
     copy_file "$manifest" "$kept/$pod.yaml" && rm -f -- "$manifest" || exit 1
 done
 sync "$kubernetes/manifests"
-if is_cut_off_since_boot; then
-    restart_kubelet
-    signal_processes TERM control_plane_processes
-fi
-within 3 have_stopped || within 17 have_stopped_with_api_server_killed || stop_by_signal control_plane_processes
+if is_cut_off_since_boot || ! await_end 20 control_plane_processes; then stop_by_signal control_plane_processes; fi
 within 55 have_stopped || fail "$running still runs 90 s after its manifest left"

@@ -261,7 +261,7 @@ extension LabSuite {
                 "--set",
                 "duration=8s"
             ) { running in
-                try await running.line(withAny: " is away", "rollbook: ", within: .seconds(150))
+                try await running.line(with: " is away", within: .seconds(150))
                 try? running.kill()
             }
             let host = try #require(first.errors.firstMatch(of: /(\w+) … \w+ is away/), "\(first)").1

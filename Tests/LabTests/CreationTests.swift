@@ -26,7 +26,7 @@ extension LabSuite {
             try await controller.run(
                 NewCluster.creation() + ["endpoint=api.example"],
                 code: 4,
-                saying: "is \(new.net).99"
+                saying: "resolves to \(new.net).99 on this host"
             )
 
             try controller.write("format: 1\napiServer: { flags: { oidc-isuer-url: x } }\n", to: "wrong.yaml")

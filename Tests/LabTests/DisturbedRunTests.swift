@@ -95,13 +95,14 @@ extension LabSuite {
 
         @Test("a clock that jumps ten years in the middle is noted and changes nothing")
         func clockJumps() async throws {
-            let drill = try await Drill(RollingRunTests.runbook(middle: "sleep 0.5"))
+            // The jump must come after the plan, also on a slow machine, and before the last of the seven turns.
+            let drill = try await Drill(RollingRunTests.runbook(middle: "sleep 4"))
             // The wrapper, because the runtime finds no arguments behind an environment that the library changed itself.
             let process = drill.controller.process(drill.run)
             let answer = try await Process(
                 program: "/usr/bin/faketime",
                 arguments: ["-m", "--exclude-monotonic", "-f", "+10y", process.program] + process.arguments,
-                environment: process.environment.merging(["FAKETIME_START_AFTER_SECONDS": "2"]) { $1 },
+                environment: process.environment.merging(["FAKETIME_START_AFTER_SECONDS": "20"]) { $1 },
                 directory: process.directory
             ).run()
             #expect(answer.code == 0, "\(answer)")

@@ -345,10 +345,10 @@ extension LabSuite {
             let plan = drill.controller.process(["plan", "etcd-restore", "--set", "backup=latest"])
             let pinned = try await plan.run()
             #expect(pinned.code == 0 && pinned.output.contains("restore backup \(backup)"), "\(pinned)")
-            #expect(!pinned.output.contains("take etcd"), "\(pinned)")
+            #expect(!pinned.output.contains("copy etcd"), "\(pinned)")
             try FileManager.default.removeItem(atPath: drill.controller.sets + "/.programs")
             let bare = try await plan.run()
-            #expect(bare.code == 0 && bare.output.contains(/take etcd 3\.[0-9.]+ from master1/), "\(bare)")
+            #expect(bare.code == 0 && bare.output.contains(/copy etcd 3\.[0-9.]+ from master1/), "\(bare)")
             let withoutIsolation = try await drill.controller.bash(
                 """
                 exec unshare --mount sh -c 'mount --bind /dev/null /usr/bin/bwrap && exec "$ROLLBOOK" plan etcd-restore --backup latest'

@@ -86,7 +86,9 @@ extension LabSuite {
             let controller = try await cluster().controller
             let key = try await lab.shell("etcd1", "cat /etc/kubernetes/pki/etcd/ca.key")
             try await lab.play("expire-external-etcd.sh", on: NewCluster.members + masters, key)
-            _ = try await controller.health(until: "the expiry shows") { "\($0)".contains("certificates-recover") }
+            _ = try await controller.health(until: "the expiry shows") {
+                $0.causes.contains { $0.next.contains("rollbook run certificates-recover") }
+            }
             try await controller.run(["certificates-recover"], killedIn: .eachKind)
             try await controller.waitUntilWell()
         }

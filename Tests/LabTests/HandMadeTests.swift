@@ -39,7 +39,7 @@ extension LabSuite {
             let names =
                 "apiServer.mount./etc/oidc,apiServer.oidc-client-id,apiServer.oidc-issuer-url,scheduler.resources,kubelet.maxPods"
             #expect(
-                refusal.code == 4 && (refusal.output + refusal.errors).contains("acceptLoss=\(names)"),
+                refusal.code == 4 && (refusal.output + refusal.errors).contains("--accept-loss \(names)"),
                 "\(refusal)"
             )
 

@@ -92,7 +92,7 @@ extension LabSuite {
             Case(line: "facts --only etcd.stats", code: 2, says: ["no such fact; did you mean 'etcd.status'?"]),
             Case(line: "schedule health", code: 2, says: ["Next: rollbook schedule health --every 1m"]),
             Case(line: "schedule health --every 7m", code: 2, says: ["is not one of 1m to 5m"]),
-            Case(line: "schedule health --every 1m --output /no/such.prom", code: 2, says: ["no such folder"]),
+            Case(line: "schedule health --every 1m --output /no/such.txt", code: 2, says: ["end with '.prom'"]),
             Case(line: "schedule nightly-backup --every 1m", code: 2, says: ["is for health alone"]),
             Case(line: "health --output a.prom", code: 2, says: ["--output needs --format prometheus"]),
             Case(line: "bundle --since yesterday", code: 2, says: ["write 30m, 2h or 1d"]),
@@ -108,7 +108,7 @@ extension LabSuite {
                 line: "run nightly-backup",
                 code: 4,
                 says: [
-                    "there is no terminal to ask for confirmation. Nothing was contacted. Next: rollbook run nightly-backup --yes"
+                    "there is no terminal to ask for confirmation. Nothing was contacted. Next: add --yes to the same command"
                 ]
             ),
         ]
@@ -129,6 +129,12 @@ extension LabSuite {
             }
             #expect(try await controller.runs().count == 1)
             #expect(try await controller.backups().backups.map(\.good) == [true])
+        }
+
+        @Test("a missing folder of a job is only a warning, because the job may be for another machine")
+        func missingFolder() async throws {
+            let answer = try await Controller().rollbook("schedule", "health", "--every=1m", "--output=/no/such.prom")
+            #expect(answer.code == 0 && answer.errors.contains("/no does not exist here"), "\(answer)")
         }
 
         @Test("an empty controller says that it is empty")

@@ -104,7 +104,10 @@ extension LabSuite {
                 """
             )
             let lines = answer.split(separator: "\n")
-            #expect(lines.count == 2 && lines[0].hasPrefix("lab: ok: "), "\(answer)")
+            try #require(lines.count == 3, "\(answer)")
+            #expect(lines[0].hasPrefix("lab: ok: ") && lines[2].contains("  ok  "), "\(answer)")
+            // lb1 has neither bubblewrap nor etcd.
+            #expect(lines[1].hasPrefix("  warning: etcd-restore would fail on this machine"), "\(answer)")
         }
 
         /// The program and its libraries, the inventory, and what that refers to.

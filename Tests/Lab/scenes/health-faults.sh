@@ -84,6 +84,8 @@ dns-on-master)
     if [ "$action" = make ]; then place='"master1"'; else place=null; fi
     kubectl -n kube-system patch deployment coredns -p '{"spec":{"template":{"spec":{"nodeName":'"$place"'}}}}'
     kubectl -n kube-system rollout status deployment coredns --timeout=120s
+    # The next test must not pick one of the old pods.
+    timeout 60 sh -c 'while kubectl -n kube-system get pods -l k8s-app=kube-dns | grep -q Terminating; do sleep 1; done'
     ;;
 *) echo "there is no fault $name" >&2; exit 1 ;;
 esac

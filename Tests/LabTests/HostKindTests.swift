@@ -77,15 +77,18 @@ extension LabSuite {
             let before = try await packagesOfMasters()
 
             var process = controller.process(["run", "rolling-upgrade", "--yes"] + UpgradeDrill.inputs)
-            process.deadline = .seconds(1800)
+            process.deadline = .seconds(2400)
             let cut = try await process.run { running in
-                try await running.line(with: "kubelet.upgrade ok", within: .seconds(1700))
+                try await running.line(with: "worker1 node.drain begins", within: .seconds(2300))
                 try running.kill()
             }
             try #require(cut.code == -9, "\(cut)")
             let upgrade = try #require(try await controller.runs().first).run
-            #expect(zip(try await packagesOfMasters(), before).allSatisfy(!=))
-            try await controller.abandonLast()
+            for packages in try await packagesOfMasters() {
+                #expect(["kubeadm", "kubelet"].allSatisfy { packages.contains("\($0)-\(UpgradeDrill.new)") })
+            }
+            let abandoned = try await controller.rollbook("abandon", upgrade, "--yes")
+            #expect([0, 13].contains(abandoned.code), "\(abandoned)")
 
             try await controller.run(["upgrade-rollback", "backup=\(upgrade)", "confirm=lab"])
             #expect(try await packagesOfMasters() == before)

@@ -49,6 +49,7 @@ extension LabSuite {
         @Test("with changes pending ends with 15 under --check, and says what would be done")
         func check() async throws {
             let controller = try Controller()
+            try await controller.backup()
             let plan = try await controller.rollbook("plan", "nightly-backup", "--check", "-v")
             #expect(plan.code == 15, "\(plan)")
             for text in [
@@ -56,7 +57,7 @@ extension LabSuite {
             ] {
                 #expect(plan.output.contains(text), "\(plan)")
             }
-            #expect(!plan.output.contains("this run made no new good backup"), "\(plan)")
+            #expect(plan.output.contains("nothing to remove at present; 1 backup stays"), "\(plan)")
         }
 
         @Test("is executed when an operator says yes, however long they think, and not when they say no")

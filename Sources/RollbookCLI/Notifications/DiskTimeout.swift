@@ -17,7 +17,11 @@ enum DiskTimeout {
             result.value.withLock { $0 = found }
             done.signal()
         }
-        _ = done.wait(timeout: .now() + .milliseconds(Int(limit.milliseconds)))
+        let deadline = DispatchTime.now() + .milliseconds(Int(limit.milliseconds))
+        // On Linux, a semaphore waits by the wall clock, and so gives up early if that is set forward.
+        while DispatchTime.now() < deadline {
+            if done.wait(timeout: deadline) == .success { break }
+        }
         if let found = result.value.withLock({ $0 }) { return try found.get() }
         throw OperatorMessage(
             .storage,

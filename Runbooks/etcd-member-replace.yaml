@@ -105,7 +105,7 @@ stages:
     on: "${inputs.host}"
     steps:
       - uses: etcd.move-leader
-      - uses: etcd.park
+      - { uses: etcd.park, with: { keepNodeReady: true } }
 
   - name: Remove it from the member list
     on: etcd

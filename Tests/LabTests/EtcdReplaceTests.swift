@@ -167,6 +167,31 @@ extension LabSuite {
             print("replaced master2: \(written) acknowledged writes, none lost")
         }
 
+        @Test("a Node stays Ready although its member is away for longer than the grace period of 50 s")
+        func slow() async throws {
+            let (drill, lab) = (try await EtcdDrill(), Lab.here)
+            let before = try await drill.memberIDs()
+            let readySince =
+                #"get node master2 -o jsonpath={.status.conditions[?(@.type=="Ready")].lastTransitionTime}"#
+            let since = try await lab.kubectl(readySince)
+            let replacement = Controller.arguments(["etcd-member-replace", "member=master2", "reason=bad-disk"])
+            let written = try await drill.writing(through: ["master1", "master3"]) {
+                _ = try await drill.controller.process(["run", "--yes"] + replacement).run { running in
+                    try await running.line(with: "etcd.set-aside begins", within: .seconds(300))
+                    try running.terminate()
+                }
+                try await Task.sleep(for: .seconds(60))
+                let resumed = try await drill.controller.resume()
+                #expect(resumed.code == 0, "\(resumed)")
+            }
+            #expect(try await lab.kubectl(readySince) == since)
+            try await lab.shell(
+                "master2",
+                "timeout 30 sh -c 'while systemctl is-active -q rollbook-node-lease; do sleep 1; done'"
+            )
+            try await expectReplaced("master2", drill, before: before, written: written)
+        }
+
         @Test("what would endanger the others, or is not what was said, is refused before anything is changed")
         func refused() async throws {
             let drill = try await EtcdDrill()

@@ -13,6 +13,9 @@ struct ParkEtcd: Step {
     static let reversal = Reversal.undoable
     var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true) }
 
+    @Parameter("renew the Lease of a master's Node while its API server is down for lack of this etcd")
+    var keepNodeReady = false
+
     struct Output: Codable, Sendable {
         let wasRunning: Bool
     }
@@ -63,7 +66,7 @@ struct ParkEtcd: Step {
             return .change([
                 PlannedChange(
                     "stop etcd: move its manifest away and wait until its process is gone",
-                    commands: [
+                    commands: (keepNodeReady && target.host?.has(.master) == true ? [NodeLease.renewal] : []) + [
                         StaticPodRestart.drain, "mv \(found.source) /var/lib/rollbook-host/parked/etcd.yaml",
                         StaticPodRestart.stopBySignal,
                     ]
@@ -81,6 +84,7 @@ struct ParkEtcd: Step {
     }
 
     func perform(_ context: StepContext) async throws -> Output {
+        if keepNodeReady { try await NodeLease.startRenewal(context) }
         let output = try await EtcdScript.run(Script.parkEtcd, in: context, deadline: StaticPodRestart.timeout)
         return Output(wasRunning: output.lines.contains(Self.foundRunning))
     }

@@ -175,7 +175,7 @@ test:
 endurance: build
 	@.ci/install lab-packages
 	ROLLBOOK_CRASH_DEPTH2=400 ROLLBOOK_RANDOM_RUNS=4000 ROLLBOOK_SILENT_LINKS=100 ROLLBOOK_INTERLEAVINGS=200 ROLLBOOK_QUOTED=1000000 ROLLBOOK_CONFIGURATIONS=1000 ROLLBOOK_CANARIES=all swift test --skip-build --skip LabTests --skip KubeadmIssuesTests
-	ROLLBOOK_KILLS=500 ROLLBOOK_CALLS=16 ROLLBOOK_KILL_EACH_STEP=1 $(SUITES) runs etcd-restore
+	ROLLBOOK_KILLS=500 ROLLBOOK_CALLS=16 ROLLBOOK_KILL_EACH_STEP=1 $(SUITES) runs failed-calls etcd-restore-interrupted
 	$(SUITES) --target endurance
 
 # A debug build, while the lab boots: a release build takes several times as long.

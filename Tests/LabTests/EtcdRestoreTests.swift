@@ -214,7 +214,7 @@ extension LabSuite {
         }
 
         private func destroyAndRestore(_ title: String, meanwhile: (Controller) async throws -> Void) async throws {
-            let drill = try await EtcdDrill()
+            let (drill, began) = (try await EtcdDrill(), Date.now)
             let entry = try await drill.controller.backup()
             let backup = entry.id
             let before = try await keys(drill)
@@ -235,7 +235,9 @@ extension LabSuite {
                 drill.process("etcd-restore", "backup=\(backup)", "confirm=lab")
             )
             try await expectRestored(drill, to: before)
-            #expect(try await drill.revision > revision + 999_999_000, "revisions begin far beyond those of before")
+            // A restore starts at the time in microseconds, so the lead over an earlier restore depends on the time between them.
+            let least = max(revision + 10_000_000, Int(began.timeIntervalSince1970) * 1_000_000)
+            #expect(try await drill.revision > least, "revisions begin far beyond those of before")
             let again = try await drill.controller.backup()
             #expect(again.good, "a backup of the restored cluster is a good one")
             try await drill.tidy()

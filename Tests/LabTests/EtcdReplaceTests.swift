@@ -181,6 +181,10 @@ extension LabSuite {
                     try running.terminate()
                 }
                 try await Task.sleep(for: .seconds(60))
+                let heard = try await lab.kubectl("-n kube-node-lease get lease master2 -o jsonpath={.spec.renewTime}")
+                let silence = -(try Date.ISO8601FormatStyle(includingFractionalSeconds: true).parse(heard))
+                    .timeIntervalSinceNow
+                #expect(silence > 60, "the Lease must not hide that the kubelet is cut off: \(heard)")
                 let resumed = try await drill.controller.resume()
                 #expect(resumed.code == 0, "\(resumed)")
             }

@@ -106,6 +106,7 @@ struct ParkEtcd: Step {
             view.chosen != nil,
             view.entry == nil
         {
+            if keepNodeReady { await NodeLease.stopRenewal(context) }
             return
         }
         _ = try await EtcdScript.run(Script.startEtcd, in: context, part: "start", deadline: .seconds(180))

@@ -1,7 +1,8 @@
 # Renews a Node's Lease while the kubelet runs and its API server is down, and ends when that API server is back.
 # $1 the kubelet's kubeconfig, $2 the Node, then the URLs of the other API servers.
 #
-# It never renews while the kubelet could do so, because that would hide a broken kubelet.
+# The node controller only asks whether `renewTime` has grown (`tryUpdateNodeHealth` in its source). So a renewal adds a millisecond, and
+# the Lease still tells `health` and the gates when the kubelet was last heard.
 kubeconfig=$1
 node=$2
 shift 2
@@ -9,21 +10,30 @@ rm -f -- "$0"
 unset http_proxy https_proxy all_proxy HTTP_PROXY HTTPS_PROXY ALL_PROXY
 
 as_kubelet() { GOMAXPROCS=1 timeout 5 kubectl --kubeconfig "$kubeconfig" --cache-dir=/dev/null/none "$@"; }
-# URL…
-renew() {
-    local server
-    for server; do
-        as_kubelet --server "$server" --tls-server-name kubernetes -n kube-node-lease patch lease "$node" --type merge \
-            --patch "{\"spec\": {\"renewTime\": \"$(date -u +%Y-%m-%dT%H:%M:%S.%6NZ)\"}}" && return
-    done
+# URL
+renew_through() {
+    local old new
+    set -- --server "$1" --tls-server-name kubernetes -n kube-node-lease
+    old=$(as_kubelet "$@" get lease "$node" -o 'jsonpath={.spec.renewTime}') && [ -n "$old" ] || return 1
+    new=$(date -u -d "$old + 0.001 seconds" +%Y-%m-%dT%H:%M:%S.%6NZ) || return 1
+    as_kubelet "$@" patch lease "$node" --type json --patch "[
+        {\"op\": \"test\", \"path\": \"/spec/renewTime\", \"value\": \"$old\"},
+        {\"op\": \"replace\", \"path\": \"/spec/renewTime\", \"value\": \"$new\"}]"
 }
+is_api_server_ready() { as_kubelet get --raw /readyz >/dev/null 2>&1; }
 
-was_down=
-while sleep 10; do
-    if as_kubelet get --raw /readyz >/dev/null 2>&1; then
-        [ -z "$was_down" ] || exit 0
-    else
-        was_down=yes
-        if systemctl is-active -q kubelet; then renew "$@"; fi
-    fi
+# If etcd is not stopped after all, a later outage is none of this run's business.
+looks=0
+while is_api_server_ready; do
+    looks=$((looks + 1))
+    [ "$looks" -le 12 ] || exit 0
+    sleep 10
+done
+
+until is_api_server_ready; do
+    for server; do
+        systemctl is-active -q kubelet || break
+        renew_through "$server" && break
+    done
+    sleep 10
 done

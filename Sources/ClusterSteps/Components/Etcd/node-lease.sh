@@ -1,18 +1,22 @@
-# Keeps a master's Node Ready while its only etcd is down. $1 the folder of kubernetes, $2 node-lease-loop.sh, $3 the timeout in seconds.
+# Keeps a master's Node Ready while its only etcd is down.
+# $1 `start` or `stop`; for `start` then the folder of kubernetes, node-lease-loop.sh, and the timeout in seconds.
 #
-# From 1.33, the kubelet uses its own master's API server, so it cannot renew its Lease without this etcd. After 50 s the Node would be
-# NotReady, and its pods would leave their Services although they work.
+# A kubelet that uses its own master's API server, as all do from 1.33, cannot renew its Lease without this etcd. After 50 s the Node
+# would be NotReady, and its pods would leave their Services although they work.
 . Access/Kubernetes/api-server-of-etcd.sh
-kubernetes=$1
-loop=$2
-seconds=$3
 unit=rollbook-node-lease
+systemctl stop "$unit" 2>/dev/null
+[ "$1" = start ] || exit 0
+kubernetes=$2
+loop=$3
+seconds=$4
 
 [ -f "$kubernetes/manifests/etcd.yaml" ] && [ -f "$kubernetes/manifests/kube-apiserver.yaml" ] || exit 0
 has_only_this_etcd "$(etcd_client_url)" && is_used_by_kubelet || exit 0
-[ -n "$(listening_api_servers)" ] || exit 0
-
 set_up_kubectl "$kubernetes" 127.0.0.1 6443 10
+# If the outage has begun already, the Node may as well show it.
+K get --raw /readyz >/dev/null 2>&1 || exit 0
+
 addresses=$(service_addresses) || exit 1
 port=$(K -n default get endpointslice kubernetes -o 'jsonpath={.ports[0].port}') || exit 1
 pick_api_server_flag advertise-address
@@ -30,7 +34,6 @@ user=$(K auth whoami -o 'jsonpath={.status.userInfo.username}') || exit 1
 node=${user#system:node:}
 [ "$node" != "$user" ] || fail "the user of $conf is $user, which is not a Node"
 
-systemctl stop "$unit" 2>/dev/null
 umask 077
 printf %s "$loop" >"/run/$unit.sh" || exit 1
 systemd-run -q --collect --unit="$unit" -p "RuntimeMaxSec=$seconds" --setenv="PATH=$PATH" /bin/sh "/run/$unit.sh" "$conf" "$node" "$@"

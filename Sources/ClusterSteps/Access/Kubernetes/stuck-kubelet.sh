@@ -7,7 +7,7 @@
 #   is_cut_off_since_boot      whether it is pointless to wait for the kubelet to stop a pod
 #   restart_kubelet            ends the script unless the new one stays up
 #   stop_by_signal COMMAND…    restarts the kubelet, then ends the processes that the command prints
-#   await_end SECONDS COMMAND… waits for the end of processes that were asked to stop
+#   await_end SECONDS COMMAND… waits for the end of processes that were asked to stop, and kills an API server after 3 s
 # shellcheck disable=SC2086 # lists are split into words on purpose
 . Access/Kubernetes/control-plane-processes.sh
 . Basics/shell-basics.sh

@@ -28,7 +28,7 @@ enum NodeLease {
         }
     }
 
-    /// For a run that ends without the master's API server. If this fails, the timeout ends the renewal.
+    /// For a run that ends without the master's API server; if this fails, the timeout ends the renewal.
     static func stopRenewal(_ context: StepContext) async {
         _ = try? await context.output(of: RemoteCommand(Script.nodeLease, ["stop"]))
     }

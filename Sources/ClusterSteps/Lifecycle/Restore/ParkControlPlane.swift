@@ -34,7 +34,7 @@ struct ParkControlPlane: Step {
                 "stop \(found.placed.joined(separator: ", ")): move the manifests away and wait until the processes are gone",
                 commands: found.placed.map {
                     "mv \(facts.cluster.paths.kubernetes)/manifests/\($0).yaml /var/lib/rollbook-host/parked/"
-                } + [StaticPodRestart.stopBySignal]
+                } + ["kill the API server if it still runs after 3 s", StaticPodRestart.stopBySignal]
             )
         ])
     }

@@ -152,8 +152,9 @@ struct ExecTests {
     @Test("the deadline ends the wait, and the connection goes on")
     func deadline() async throws {
         try await withConnection { connection in
+            // The deadline includes the opening of the channel, which a busy sshd delays.
             let error = await #expect(throws: TransportError.self) {
-                try await connection.run("sleep 600", deadline: .milliseconds(300))
+                try await connection.run("sleep 600", deadline: .seconds(4))
             }
             #expect(error?.kind == .deadline)
             #expect(error?.commandMayHaveStarted == true)

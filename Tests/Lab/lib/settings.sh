@@ -6,7 +6,7 @@
 readonly LAB_PREFIX=rb-
 readonly LAB_BRIDGE=rblab0
 readonly LAB_BRIDGE_MAC=02:52:42:4c:41:42
-readonly LAB_CGROUP=rblab
+readonly LAB_CGROUP=${ROLLBOOK_LAB_CGROUP:-rblab}
 
 # First three numbers of the lab's /24. It exists on the lab's bridge only; hosts have no default route.
 readonly LAB_NET=${ROLLBOOK_LAB_NET:-10.77.0}

@@ -7,9 +7,9 @@ readonly LAB_PREFIX=rb-
 readonly LAB_BRIDGE=rblab0
 readonly LAB_BRIDGE_MAC=02:52:42:4c:41:42
 # Only what extra-lab runs sees this file. It is no variable, because the tests' hooks call `lab` without their environment.
-extra_number=""
-[[ ! -e /run/lock/rollbook-extra-lab ]] || read -r extra_number </run/lock/rollbook-extra-lab
-readonly LAB_CGROUP=rblab$extra_number
+LAB_NUMBER=""
+[[ ! -e /run/lock/rollbook-extra-lab ]] || read -r LAB_NUMBER </run/lock/rollbook-extra-lab
+readonly LAB_NUMBER LAB_CGROUP=rblab$LAB_NUMBER
 
 # First three numbers of the lab's /24. It exists on the lab's bridge only; hosts have no default route.
 readonly LAB_NET=${ROLLBOOK_LAB_NET:-10.77.0}
@@ -17,7 +17,7 @@ readonly LAB_CONTROLLER=$LAB_NET.1
 readonly LAB_VIP=$LAB_NET.100
 
 readonly LAB_CACHE=${ROLLBOOK_LAB_CACHE:-/var/cache/rollbook-lab}
-readonly LAB_STATE=${ROLLBOOK_LAB_STATE:-/var/lib/rollbook-lab${extra_number:+-$extra_number}}
+readonly LAB_STATE=${ROLLBOOK_LAB_STATE:-/var/lib/rollbook-lab${LAB_NUMBER:+-$LAB_NUMBER}}
 readonly LAB_RUNTIME=$LAB_STATE/hosts
 readonly LAB_FAULTS=$LAB_STATE/faults
 # The folder of Kubernetes' releases when none is given: the lab fills it itself.

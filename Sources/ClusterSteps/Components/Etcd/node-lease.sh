@@ -14,8 +14,13 @@ seconds=$4
 [ -f "$kubernetes/manifests/etcd.yaml" ] && [ -f "$kubernetes/manifests/kube-apiserver.yaml" ] || exit 0
 has_only_this_etcd "$(etcd_client_url)" && is_used_by_kubelet || exit 0
 set_up_kubectl "$kubernetes" 127.0.0.1 6443 10
+K get --raw /readyz >/dev/null 2>&1
+case $? in
+0) ;;
+124) fail 'its API server did not answer /readyz within 10 s' ;;
 # If the outage has begun already, the Node may as well show it.
-K get --raw /readyz >/dev/null 2>&1 || exit 0
+*) exit 0 ;;
+esac
 
 addresses=$(service_addresses) || exit 1
 port=$(K -n default get endpointslice kubernetes -o 'jsonpath={.ports[0].port}') || exit 1

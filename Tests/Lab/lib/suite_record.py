@@ -1,5 +1,6 @@
 """The last result of each suite, in results.tsv."""
 
+import fcntl
 import subprocess
 from functools import cache
 from pathlib import Path
@@ -16,6 +17,8 @@ class Line(NamedTuple):
     result: str
     commit: str
     minutes: str
+    # `usual` or `extra`. An extra lab shares the processors with others, so its minutes say less.
+    lab: str
     versions: str
     # The kinds of step in which Rollbook was killed, or a dash.
     kills: str
@@ -29,6 +32,10 @@ def present_commit() -> str:
     """It ends with + if an input has changes that are not committed."""
     commit = git("rev-parse", "--short=8", "HEAD").stdout.strip() or "unknown"
     return commit + ("+" if git("status", "--porcelain", "--", *INPUTS).stdout else "")
+
+
+def present_lab() -> str:
+    return "extra" if Path("/run/lock/rollbook-extra-lab").exists() else "usual"
 
 
 @cache
@@ -47,5 +54,9 @@ def read() -> dict[str, Line]:
 
 
 def write(line: Line) -> None:
-    lines = read() | {line.suite: line}
-    (ROOT / FILE).write_text("".join("\t".join(fields) + "\n" for fields in [Line._fields, *sorted(lines.values())]))
+    # The suites of two labs can end at the same time.
+    with (ROOT / FILE).open() as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        lines = read() | {line.suite: line}
+        rows = [Line._fields, *sorted(lines.values())]
+        (ROOT / FILE).write_text("".join("\t".join(fields) + "\n" for fields in rows))

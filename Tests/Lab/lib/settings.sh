@@ -40,7 +40,7 @@ readonly LAB_LAYOUTS=(standard kubespray binaries named-endpoint)
 readonly LAB_DOWNLOAD=$LAB_CACHE/download.building
 # How many of the newest minor versions the lab uses; it starts on the oldest of them. Set it for every command.
 readonly LAB_MINORS=${ROLLBOOK_LAB_MINORS:-2}
-# One for the machine: bridge, devices and cgroups have fixed names. It is never deleted, a lock that may vanish locks nothing.
+# Only an extra lab has its own: bridge, devices and cgroups have fixed names. It is never deleted, a lock that may vanish locks nothing.
 readonly LAB_LOCK=/run/lock/rollbook-lab
 
 readonly LAB_USER=ops

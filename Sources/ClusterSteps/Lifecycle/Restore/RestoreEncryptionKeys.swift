@@ -11,6 +11,9 @@ struct RestoreEncryptionKeys: RepeatableStep {
     @Parameter("the age identity file on the admin machine, for an encrypted backup") var identity = ""
     @Parameter("true: the master gets the manifests from before an upgrade back") var rollback = false
 
+    private static let encryptAgain =
+        "kubectl get secrets -A -o json | kubectl replace -f -; then remove identity by hand"
+
     func facts(on target: StepTarget) -> [FactRequest] {
         [FactRequest(EncryptionConfiguration.fact(target.cluster.paths), on: target.name)]
     }
@@ -27,12 +30,13 @@ struct RestoreEncryptionKeys: RepeatableStep {
                 ? .noop("its API server can read all that the backup has")
                 : .warning(found.warnings.joined(separator: "; "))
         }
-        return .change([
-            PlannedChange(
-                "add \(found.added.map(\.description).listed) to \(path), for reading only",
-                diff: found.warnings.map { "- " + $0 }
-            )
-        ])
+        let addition = PlannedChange(
+            "add \(found.added.map(\.description).listed) to \(path), for reading only",
+            diff: found.warnings.map { "- " + $0 }
+        )
+        guard found.added.contains(.plainText) else { return .change([addition]) }
+        // The plan has the advice too, because a resume finds nothing to add, and prints no note.
+        return .change([addition, PlannedChange("afterwards, to encrypt those objects: \(Self.encryptAgain)")])
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
@@ -41,8 +45,7 @@ struct RestoreEncryptionKeys: RepeatableStep {
         try await context.output(of: RemoteCommand(Script.unpackFiles), input: FileTexts.packed([file.path: file.text]))
         guard found.added.contains(.plainText) else { return StepNote() }
         return StepNote(
-            "the backup has objects in plain text, so \(file.path) has identity again. "
-                + "To encrypt them: kubectl get secrets -A -o json | kubectl replace -f -; then remove identity by hand"
+            "the backup has objects in plain text, so \(file.path) has identity again. To encrypt them: \(Self.encryptAgain)"
         )
     }
 }

@@ -41,7 +41,7 @@ failures:
     fix: Compare them with `etcdctl member list`, and correct the inventory.
   - code: [5, 14]
     cause: The new member does not catch up.
-    fix: Read its log on the host, then run `rollbook resume RUN`.
+    fix: Read its log on the host, then run the `rollbook resume` that the message prints.
   - code: 13
     cause: All steps are done, but the cluster or a repaired host does not work.
     fix: Run `rollbook health`, and fix what it names.

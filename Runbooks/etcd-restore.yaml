@@ -43,13 +43,13 @@ failures:
     fix: Bring it back. If it is lost, switch it off and add `--powered-off HOST`.
   - code: 12
     cause: There is no space for the new data, here or on a host. Nothing was stopped.
-    fix: Free space, then run `rollbook resume RUN`.
+    fix: Free space, then run the `rollbook resume` that the message prints.
   - code: 13
     cause: etcd is restored, but a later step failed on a node, such as the restart of its kubelet.
     fix: Do what the message says for that node.
   - code: [5, 14]
     cause: An etcd member does not stop, or does not start.
-    fix: Read its log on the host, then run `rollbook resume RUN`.
+    fix: Read its log on the host, then run the `rollbook resume` that the message prints.
   - code: 13
     cause: All steps are done, but the cluster or a repaired host does not work.
     fix: Run `rollbook health`, and fix what it names.

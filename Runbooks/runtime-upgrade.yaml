@@ -28,10 +28,10 @@ failures:
     fix: Change the file and run `rollbook resume RUN`, or start again with `--accept-loss`.
   - code: 5
     cause: A node was rolled back, and is still drained.
-    fix: Fix the cause and run `rollbook resume RUN`, or run `rollbook abandon RUN`.
+    fix: Fix the cause and run `rollbook resume RUN --retry STEP`, or run `rollbook abandon RUN`.
   - code: 5
     cause: The rollback failed, and the node runs no pods.
-    fix: Read `journalctl -u containerd` there, repair containerd, and start the kubelet. Then run `rollbook resume RUN`.
+    fix: Read `journalctl -u containerd` there, repair containerd, and start the kubelet. Then run `rollbook resume RUN --retry STEP`.
   - code: 14
     cause: A PodDisruptionBudget blocks a drain.
     fix: Add replicas or relax the PodDisruptionBudget, then run `rollbook resume RUN`.

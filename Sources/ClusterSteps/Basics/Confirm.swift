@@ -73,7 +73,7 @@ package struct Confirm: Step {
             throw OperatorMessage(
                 .deadline,
                 "no answer to '\(question)' within \(timeout.brief)",
-                next: "rollbook resume \(context.run) asks again"
+                next: "\(context.resumeCommand) asks again"
             )
         }
         guard answer else {
@@ -81,7 +81,7 @@ package struct Confirm: Step {
                 .refused,
                 "\(attendance.person) answered '\(question)' with no",
                 next:
-                    "rollbook resume \(context.run) asks again; rollbook abandon \(context.run) rolls back what was done"
+                    "\(context.resumeCommand) asks again; rollbook abandon \(context.run) rolls back what was done"
             )
         }
         return Output(answer: "yes", by: attendance.person, at: context.time.now, beforehand: false)

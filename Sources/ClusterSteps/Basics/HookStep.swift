@@ -97,7 +97,7 @@ extension HookStep {
         )
         let subject = "the command of hook \(name) \(command.place)"
         let next =
-            "fix the cause, then rollbook resume \(context.run) --retry \(context.step); "
+            "fix the cause, then \(context.resumeCommand); "
             + "to skip this command for all remaining hosts, add --ignore \(ignoredName(ofCommand: key))"
         switch outcome.exitCode {
         case 0:

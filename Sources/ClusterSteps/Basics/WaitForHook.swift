@@ -38,7 +38,7 @@ struct WaitForHook: HookStep {
                 late.event,
                 state: "The host has not left service",
                 next:
-                    "to wait again: rollbook resume \(context.run); to continue without it, add --ignore \(ignoredName)"
+                    "to wait again: \(context.resumeCommand); to continue without it, add --ignore \(ignoredName)"
             )
         }
         return StepNote()

@@ -62,7 +62,7 @@ struct WaitUntil: Step {
                 await context.reconnect()
                 problem = error.event
             }
-            return .notYet(problem, next: "rollbook resume \(context.run) waits again")
+            return .notYet(problem, next: "\(context.resumeCommand) waits again")
         }
     }
 

@@ -134,10 +134,12 @@ extension StepAttempt {
         return operations.settled.isEmpty ? .refused : .unknown
     }
 
-    /// The command that retries a failed step, which Rollbook does not do automatically.
-    var retryCommand: String {
-        "after fixing the cause: rollbook resume \(executor.run) --retry \(planned.id.text)"
+    private var resumeCommand: String {
+        "rollbook resume \(executor.run)" + (mayRepeat ? "" : " --retry \(planned.id.text)")
     }
+
+    /// The advice for a failed step that Rollbook does not retry automatically.
+    var retryCommand: String { "after fixing the cause: \(resumeCommand)" }
 
     /// What to do after a failure: the step's own advice, followed by the retry command unless the advice has a command.
     private func nextOfFailure(_ message: OperatorMessage) -> String {
@@ -206,6 +208,7 @@ extension StepAttempt {
             ),
             step: planned.id,
             attempt: attempt,
+            resumeCommand: resumeCommand,
             facts: RecordingFactReader(cluster: plan.cluster, cache: cache, views: executor.services),
             history: RunHistory(plan: plan, state: state, outputs: executor.outputs, stage: planned.stage),
             services: executor.services,

@@ -48,7 +48,7 @@ struct LeaderTest {
                 .stepFailed,
                 outcome.reason,
                 state: "This master has the change; later masters were not changed",
-                next: "fix the cause, then rollbook resume \(context.run) --retry \(context.step). "
+                next: "fix the cause, then \(context.resumeCommand). "
                     + "If \(Guess.leaderTest.exception), add --ignore \(Guess.leaderTest.rawValue)"
             )
         }

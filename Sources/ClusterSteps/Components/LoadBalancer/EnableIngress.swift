@@ -38,7 +38,7 @@ struct EnableIngress: RepeatableStep {
         _ = try await BalancerRelease.release(.ingress, heldBy: nil, on: balancers, context)
         guard wait else { return StepNote() }
         let next =
-            "fix the ingress pod, or put that server into maintenance in HAProxy for now; then rollbook resume \(context.run)"
+            "fix the ingress pod, or put that server into maintenance in HAProxy for now; then \(context.resumeCommand)"
         var shortages: [Shortage] = []
         let _: Awaited<Void> = try await context.watch(within: timeout) {
             shortages = Self.shortages(of: servers, in: try await IngressServers.now(context))

@@ -111,7 +111,7 @@ struct ApplyNetwork: RepeatableStep {
                 .stale,
                 at: manifest,
                 "changed since the plan was made",
-                next: "restore the file, then rollbook resume \(context.run)"
+                next: "restore the file, then \(context.resumeCommand)"
             )
         }
         let text = try adapted(bytes, to: context.cluster)

@@ -47,6 +47,7 @@ struct ProveNetwork: RepeatableStep {
         }
         // After a failure the pods stay, so that the operator can look at them.
         try await pods.delete()
+        try await pods.waitUntilGone()
         return StepNote(note)
     }
 

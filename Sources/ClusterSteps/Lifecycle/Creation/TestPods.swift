@@ -83,6 +83,14 @@ struct TestPods {
         try await api.kubectl(["-n", "kube-system", "delete", "pods", selector, "--wait=false"], in: context)
     }
 
+    /// A kubelet needs a moment to stop deleted pods; one that takes longer does not fail the check.
+    func waitUntilGone() async throws {
+        try await context.linger(upTo: .seconds(30)) {
+            let left = try await api.kubectl(["-n", "kube-system", "get", "pods", selector, "-o", "name"], in: context)
+            return left.words.isEmpty ? nil : "the test pods are stopping"
+        }
+    }
+
     /// The pods that run on these hosts, in the order of the hosts.
     func running(on hosts: [Host], among nodes: ClusterNodes.Value) async throws -> [Pod] {
         let row = "{.spec.nodeName} {.metadata.name} {.status.podIP} {.metadata.deletionTimestamp}"

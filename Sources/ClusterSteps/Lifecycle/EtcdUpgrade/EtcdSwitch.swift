@@ -168,7 +168,7 @@ struct EtcdSwitch {
                 state:
                     "It stays on \(new): it cannot be queried, or its data may have been converted. Members after it were not touched",
                 next:
-                    "\(Diagnosis.log(of: "etcd", on: host)), or journalctl -u etcd; then rollbook resume \(context.run), "
+                    "\(Diagnosis.log(of: "etcd", on: host)), or journalctl -u etcd; then \(context.resumeCommand), "
                     + "or abandon it and replace this member: etcd-member-replace"
             )
         }

@@ -91,7 +91,7 @@ struct VerifyRestored: Step {
             let health = await EtcdHealth.now(context)
             guard case .closed(let message) = EtcdHealthyGate().verdict(on: health) else { return .done(health) }
             let disarm =
-                "the backup has an alarm: on an etcd host, etcdctl alarm disarm; then rollbook resume \(context.run)"
+                "the backup has an alarm: on an etcd host, etcdctl alarm disarm; then \(context.resumeCommand)"
             return .notYet(message.event, next: health.alarms.isEmpty ? message.next ?? Diagnosis.etcdMembers : disarm)
         }
     }

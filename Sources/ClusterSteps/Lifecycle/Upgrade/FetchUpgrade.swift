@@ -68,7 +68,7 @@ struct FetchUpgrade: RepeatableStep {
                 orRefusal: .missingImage,
                 "\(host.name) cannot pull \(unpulled.joined(separator: "; "))",
                 next:
-                    "put the image into your registry or onto the node, then: rollbook resume \(context.run) --retry \(context.step)"
+                    "put the image into your registry or onto the node, then: \(context.resumeCommand)"
             )
         }
         return note(about: unfetched + ((try? output.lines("packages")) ?? []) + unpulled, on: host)

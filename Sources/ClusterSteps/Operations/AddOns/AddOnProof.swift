@@ -112,6 +112,6 @@ struct AddOnProof {
     }
 
     private func advice(_ command: String) -> String {
-        "\(command). After the fix, run rollbook resume \(context.run). If it was so before: \(AddOnUpgrade.ignoring(context))"
+        "\(command). After the fix, run \(context.resumeCommand). If it was so before: \(AddOnUpgrade.ignoring(context))"
     }
 }

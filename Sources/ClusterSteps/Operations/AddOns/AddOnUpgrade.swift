@@ -166,8 +166,7 @@ struct AddOnUpgrade {
 
     /// The command that continues a held run without upgrading or verifying the add-ons.
     static func ignoring(_ context: StepContext) -> String {
-        "rollbook resume \(context.run) --ignore \(Guess.addOns.rawValue)"
-            + (context.target.host == nil ? "" : " --retry \(context.step.text)")
+        "\(context.resumeCommand) --ignore \(Guess.addOns.rawValue)"
     }
 
     static func reason(of error: any Error) -> String {

@@ -31,7 +31,7 @@ struct ProveEncryption: RepeatableStep {
                 .stepFailed,
                 "\(stale.count) of \(all) objects do not use the new key: \(stale.prefix(5).listed)",
                 state: "The old keys stay",
-                next: "rewrite or delete those objects, then rollbook resume \(context.run)"
+                next: "rewrite or delete those objects, then \(context.resumeCommand)"
             )
         }
         return StepNote("in a snapshot, all \(all) \(resources.listed) use the key \(key)")

@@ -132,7 +132,7 @@ struct DrainNode: ConsequentialStep {
     }
 
     private static func nextStep(_ context: StepContext) -> String {
-        "fix that, then rollbook resume \(context.run); or roll back: rollbook abandon \(context.run)"
+        "fix that, then \(context.resumeCommand); or roll back: rollbook abandon \(context.run)"
     }
 
     /// Why the node is not empty when the timeout expires.

@@ -31,7 +31,7 @@ struct WaitForWorkloads: Step {
             within: timeout,
             every: .seconds(5),
             failure: "some evicted pods are not running again",
-            next: "kubectl get pods -A --field-selector status.phase!=Running; then rollbook resume \(context.run)"
+            next: "kubectl get pods -A --field-selector status.phase!=Running; then \(context.resumeCommand)"
         ) {
             let lacking = try await lacking(of: evicted, context)
             return lacking.isEmpty ? nil : WorkloadsGate.list(lacking)

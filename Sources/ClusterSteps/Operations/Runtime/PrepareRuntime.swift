@@ -86,7 +86,7 @@ struct PrepareRuntime: RepeatableStep {
         try requireAccepted(
             comparison.losses,
             with: destination,
-            next: "change that in containerd's config.toml, then: rollbook resume \(context.run)"
+            next: "change that in containerd's config.toml, then: \(context.resumeCommand)"
         )
 
         let others = try output.lines("others")

@@ -79,7 +79,7 @@ struct UpgradeRuntime: RepeatableStep {
                 .stepFailed,
                 outcome.reason,
                 state: "The node is out of service, and its old packages are in /var/lib/rollbook-host/runtime/old",
-                next: "\(log); then rollbook resume \(context.run)"
+                next: "\(log); then \(context.resumeCommand)"
             )
         }
         return OperatorMessage(
@@ -87,7 +87,7 @@ struct UpgradeRuntime: RepeatableStep {
             outcome.reason,
             state: "It has its old containerd, and is still drained",
             next:
-                "fix the cause and rollbook resume \(context.run), or return it to service with rollbook abandon \(context.run)"
+                "fix the cause and \(context.resumeCommand), or return it to service with rollbook abandon \(context.run)"
         )
     }
 }

@@ -27,6 +27,30 @@ extension LabSuite {
             }
         }
 
+        /// Without an etcd 3.6 at hand, only a runbook of its own reaches a step that prepares for it.
+        private func runAlone(stage: String, killedIn kind: String, _ drill: EtcdDrill) async throws {
+            let runbook = "{ format: 1, runbook: own, summary: A test, stages: [{ name: Own, \(stage) }] }"
+            try drill.controller.write(runbook, to: "own.yaml")
+            try await drill.writing(through: drill.members) {
+                let hit = try await drill.controller.run(["./own.yaml"], killedIn: .eachKind)
+                #expect(hit.contains(kind))
+            }
+        }
+
+        /// The other members are left to `etcd-upgrade`.
+        private func patchLastMember(_ drill: EtcdDrill) async throws {
+            let step = "{ uses: etcd.patch, with: { etcd: '3.6.5', patch: '\(Self.newest)' } }"
+            let stage = "on: master3, takeOut: [api, etcd], steps: [\(step)]"
+            try await runAlone(stage: stage, killedIn: "etcd.patch", drill)
+            let versions = try await drill.versions()
+            #expect(versions.sorted() == [old, old, Self.newest].sorted())
+        }
+
+        private func repairStoredMembers(_ drill: EtcdDrill) async throws {
+            let stage = "on: etcd, serial: 1, steps: [{ uses: etcd.repair-members, with: { etcd: '3.6.5' } }]"
+            try await runAlone(stage: stage, killedIn: "etcd.repair-members", drill)
+        }
+
         @Test("what cannot work is refused by the plan")
         func refused() async throws {
             let drill = try await EtcdDrill()
@@ -69,30 +93,22 @@ extension LabSuite {
         func upgraded() async throws {
             let drill = try await EtcdDrill()
             let before = try await drill.memberIDs()
+            let stopsBefore36 = drill.topology == .stacked && !Self.has36
+            if stopsBefore36 { try await patchLastMember(drill) }
+            let kinds = drill.topology == .stacked ? ["etcd.upgrade", "etcd.record"] : ["etcd.upgrade"]
             for version in drill.upgradeRoute {
-                let inputs = Controller.arguments(["etcd-upgrade"] + (try await drill.offer(version)))
+                let words = ["etcd-upgrade"] + (try await drill.offer(version))
                 try await drill.writing(through: drill.members) {
-                    let killed = try await drill.controller.process(["run"] + inputs + ["--yes"]).run { running in
-                        try await running.line(
-                            withAny: "etcd.patch begins",
-                            "etcd.upgrade begins",
-                            within: .seconds(240)
-                        )
-                        try await Task.sleep(for: .seconds(drill.topology == .stacked ? 8 : 1))
-                        try running.kill()
-                    }
-                    var process = drill.controller.process(["resume"])
-                    process.deadline = .seconds(1500)
-                    let answer = try await process.run()
-                    try #require(killed.code == -9 && answer.code == 0, "\(killed) \(answer)")
-                    print(answer.errors + answer.output)
+                    let hit = try await drill.controller.run(words, killedIn: .eachKind)
+                    #expect(hit.isSuperset(of: kinds))
                 }
                 #expect(try await drill.versions() == [version, version, version])
             }
             #expect(try await drill.memberIDs() == before)
             #expect(try await configuration().contains("imageTag: \(Self.newest)-0") == (drill.topology == .stacked))
             try await drill.controller.expectIdle("etcd-upgrade", "version=\(Self.newest)")
-            if Self.has36 { try await expectNoStoredLearner(drill) }
+            if stopsBefore36 { try await repairStoredMembers(drill) }
+            if stopsBefore36 || Self.has36 { try await expectNoStoredLearner(drill) }
         }
 
         @Test("rolling-upgrade alone leads from an etcd that stores voters as learners to 3.6", .enabled(if: has36))

@@ -139,6 +139,17 @@ extension LabSuite {
             }
         }
 
+        /// No shipped runbook has `kubernetes.resources`, so this is `nightly-backup` with a stage for it.
+        private func backupWithObjects(by controller: Controller) async throws -> BackupEntry {
+            let shipped = try await controller.rollbook("runbooks", "show", "nightly-backup", "--source").output
+            let publish = "  - name: Publish\n"
+            let objects = "  - { name: Objects, on: controller, steps: [{ uses: kubernetes.resources }] }\n"
+            try controller.write(shipped.replacing(publish, with: objects + publish), to: "own.yaml")
+            let kinds = try await controller.run(["own.yaml"], killedIn: .eachKind)
+            #expect(kinds.contains("kubernetes.resources"), "\(kinds)")
+            return try #require(try await controller.backups().backups.first)
+        }
+
         @Test(
             "a new encryption key is proven in a snapshot, Secrets stay as they are, and a backup from before can be restored"
         )
@@ -149,7 +160,7 @@ extension LabSuite {
             try await lab.apply("empty-secret.yaml")
             try await lab.kubectl(#"-n demo patch secret filled -p {"stringData":{"token":"added"}}"#)
             let filled = try await lab.kubectl("-n demo get secret filled -o yaml --show-managed-fields")
-            let backup = try await controller.backup()
+            let backup = try await backupWithObjects(by: controller)
             try await Clients.undisturbed(by: "encryption-rotate") {
                 try await controller.run(["encryption-rotate"], killedIn: .eachKind, saying: "use the key rollbook-")
             }

@@ -152,10 +152,12 @@ extension LabSuite {
         func fromS3() async throws {
             let (drill, key, empty) = (try await EtcdDrill(), try await AgeKey(), try TemporaryFolder())
             try await Lab.here.withS3 { place, configuration in
-                try await Controller(backup: [
+                let lost = try Controller(backup: [
                     "encryption: required", "recipients: [\(key.recipient)]",
                     "copies: [{ name: offsite, to: \"\(place)\", rcloneConfig: \(configuration) }]",
-                ]).backup()
+                ])
+                let hit = try await lost.run(["nightly-backup"], killedIn: .eachKind)
+                #expect(hit.contains("backup.copy"))
                 let before = try await keys(drill)
                 try await destroy(drill)
                 func rollbook(_ arguments: [String]) -> Process {

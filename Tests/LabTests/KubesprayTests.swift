@@ -31,7 +31,7 @@ extension LabSuite {
             }
         }
 
-        @Test("init finds it; a backup passes level 4, and health, bundle and kubeconfig work")
+        @Test("init finds it; a backup passes level 4 across kills, and health, bundle and kubeconfig work")
         func backedUp() async throws {
             let controller = try Controller()
             // Without their keys, init leaves out the load balancers that the lab keeps for its clients.
@@ -51,7 +51,8 @@ extension LabSuite {
             print(found.output)
             try #require(found.code == 0, "\(found)")
             try controller.write(text(of: controller.folder.path + "/found.yaml"), to: "inventory.yaml")
-            try await controller.run(["nightly-backup"], saying: "level 4")
+            let hit = try await controller.run(["nightly-backup"], killedIn: .eachKind, saying: "verified at level 4")
+            #expect(hit.contains("backup.verify"))
             let verified = try await controller.rollbook("backups", "verify", "--level", "3")
             #expect(verified.code == 0 && !verified.output.contains("LACKS"), "\(verified)")
             for command in [

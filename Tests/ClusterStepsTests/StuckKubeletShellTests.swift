@@ -83,6 +83,27 @@ struct StuckKubeletShellTests {
     func apiServerAfterBoot(kubeletServer: String, restarts: String?) async throws {
         defer { host.tree.remove() }
         try boot()
+        try stopAPIServer(ofKubeletAt: kubeletServer)
+        try await run(Script.afterEtcdStart)
+        #expect(text("/etc/kubernetes/manifests/kube-apiserver.yaml")?.contains("rollbook.io/restarted") == true)
+        #expect(text("/kubelet-restarts") == restarts && text("/killed") == nil)
+    }
+
+    @Test(
+        "a kubelet that has started a new pod is not restarted, although that API server exits at once",
+        arguments: [("bb22", nil), ("aa11", "restart\n")]
+    )
+    func crashingAPIServer(uid: String, restarts: String?) async throws {
+        defer { host.tree.remove() }
+        try boot()
+        try stopAPIServer(ofKubeletAt: "10.78.0.11")
+        try host.tree.write("/var/lib/kubelet/pods/aa11/containers/kube-apiserver/0", "")
+        try host.tree.program("sleep", "mkdir -p @/var/lib/kubelet/pods/\(uid)/containers/kube-apiserver")
+        try await run(Script.afterEtcdStart)
+        #expect(text("/kubelet-restarts") == restarts)
+    }
+
+    private func stopAPIServer(ofKubeletAt kubeletServer: String) throws {
         try host.tree.write("/etc/kubernetes/kubelet.conf", "    server: https://\(kubeletServer):6443\n")
         try host.tree.write(
             "/etc/kubernetes/manifests/kube-apiserver.yaml",
@@ -102,9 +123,6 @@ struct StuckKubeletShellTests {
         )
         try host.tree.program("sleep", ":")
         try host.tree.process(4711, "etcd", ["etcd", "--data-dir=\(host.data)"])
-        try await run(Script.afterEtcdStart)
-        #expect(text("/etc/kubernetes/manifests/kube-apiserver.yaml")?.contains("rollbook.io/restarted") == true)
-        #expect(text("/kubelet-restarts") == restarts && text("/killed") == nil)
     }
 
     private static let labelledManifest = "metadata:\n  labels:\n    tier: control-plane\n"

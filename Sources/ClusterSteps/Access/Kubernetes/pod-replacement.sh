@@ -5,13 +5,21 @@
 . Access/Kubernetes/static-pod.sh
 . Basics/shell-basics.sh
 
-# COMPONENT: the kubelet keeps such a folder from the start of the container until the pod has ended.
-has_pod_folder() {
+# COMPONENT: prints each uid between spaces. The kubelet keeps such a folder from the start of the container until the pod has ended.
+pod_uids() {
     local folder
     for folder in /var/lib/kubelet/pods/*/containers/"$1"; do
         folder=${folder%/containers/*}
         # Only the uid of a static pod has no dashes.
-        case ${folder##*/} in *[!0-9a-f]*) ;; *) return 0 ;; esac
+        case ${folder##*/} in *[!0-9a-f]*) ;; *) printf ' %s ' "${folder##*/}" ;; esac
+    done
+}
+has_pod_folder() { [ -n "$(pod_uids "$1")" ]; }
+# COMPONENT OLD_UIDS: this also sees a pod whose process exits at once, as with a wrong flag.
+has_new_pod() {
+    local uid
+    for uid in $(pod_uids "$1"); do
+        have_one_in_common "$uid" "$2" || return 0
     done
     return 1
 }

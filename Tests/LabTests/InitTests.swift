@@ -31,7 +31,7 @@ extension LabSuite {
                 $0.prefix { $0 != "#" }.replacing("rollbook", with: "$ROLLBOOK", maxReplacements: 1)
             }
             let backup = try await controller.bash("\(commands[0]) --yes", deadline: .seconds(400))
-            #expect(backup.code == 0 && "\(backup)".contains("level 4"), "\(backup)")
+            #expect(backup.code == 0 && "\(backup)".contains("verified at level 4"), "\(backup)")
             let timer = try await controller.bash(String(commands[1]))
             #expect(timer.code == 0 && timer.output.contains("OnCalendar="), "\(timer)")
         }

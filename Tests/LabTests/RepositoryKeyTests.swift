@@ -22,7 +22,7 @@ extension LabSuite {
             let digest = "sha256sum /etc/apt/keyrings/mirror.gpg"
             let before = try await lab.shell("worker1", digest)
             let outcome = await Result {
-                try await controller.run(["move.yaml"])
+                try await controller.run(["move.yaml"], killedIn: .eachKind)
                 #expect(try await (lab.shell("worker1", digest) == before) == (copy == "valid"))
                 let offer = try await lab.shell(
                     "worker1",

@@ -1,7 +1,9 @@
 # Issues certificates of an external etcd's member again. $1 the run, $2 the folder of certificates, $3 that of kubernetes,
 # $4 kubeadm's configuration, then their names.
+. Basics/earlier-attempt.sh
 . Components/Certificates/renewal-folder.sh
 . Components/Certificates/kubeadm-issuing.sh
+await_earlier_attempt certificates 120
 save_certificates
 for leaf; do
     # If the certificate is still readable, renew it, so that it keeps its names.

@@ -1,6 +1,7 @@
 # Gives a host the certificates of an etcd member, and a kubelet that belongs to no cluster. etcd is not started.
 #
 # $1 kubeadm's configuration for certificates, $2 the kubelet's, $3 etcd's data, $4 `first` to create the CA.
+. Basics/earlier-attempt.sh
 . Components/Certificates/kubeadm-issuing.sh
 
 make_authority() {
@@ -10,6 +11,7 @@ make_authority() {
     replace "$pki/etcd/ca.crt" 644 <"$apart/pki/etcd/ca.crt" || exit 1
 }
 
+await_earlier_attempt certificates 120
 [ "$3" != first ] || [ -e "$pki/etcd/ca.crt" ] || make_authority
 for name in etcd-server etcd-peer etcd-healthcheck-client; do create_leaf "$name"; done
 (umask 077 && mkdir -p "$2" "$kubernetes/manifests") || exit 1

@@ -1,6 +1,8 @@
 # Gives a rebuilt master certificates of its own. $1 kubeadm's configuration, $2 `same` or `moved`: whether its name and address are the old ones.
 # $3 is `etcd/ca` if kubeadm has issued etcd's certificates too; those of another etcd stay as they were.
+. Basics/earlier-attempt.sh
 . Components/Certificates/kubeadm-issuing.sh
+await_earlier_attempt certificates 120
 
 # List the CAs here, because the manifests that would show which are in use are parked.
 authorities="ca front-proxy-ca $2"

@@ -4,7 +4,8 @@
 # The folder is removed when the script exits; if the script is killed, a later run removes it after a day.
 . Access/Kubernetes/kubernetes-list.sh
 
-base=/var/lib/rollbook-host; dir=$base/resources.$1; secrets=$2
+# An attempt that has lost its connection may still run, and remove its own folder.
+base=/var/lib/rollbook-host; dir=$base/resources.$1.$$; secrets=$2
 umask 077
 find "$base" -maxdepth 1 -name 'resources.*' -mmin +1440 -exec rm -rf -- {} + 2>/dev/null
 rm -rf -- "$dir"; mkdir -p "$dir/resources" || exit 1

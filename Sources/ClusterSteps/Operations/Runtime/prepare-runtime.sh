@@ -3,10 +3,12 @@
 # shellcheck disable=SC2119 # the lists are the host's own
 . Access/Packages/package-manager.sh
 . Access/Packages/update-lists.sh
+. Basics/earlier-attempt.sh
 . Operations/Runtime/containerd-unit.sh
 . Operations/Runtime/download-rpm.sh
 wanted=$1
 shift
+await_earlier_attempt runtime 900
 [ ! -e "$store_of_runtime/switching" ] || fail 'a switch of containerd has begun on it meanwhile'
 rm -rf "$store_of_runtime"
 (umask 077; mkdir -p "$store_of_runtime/unpacked") && cd "$store_of_runtime/unpacked" || fail "$store_of_runtime cannot be made"

@@ -1,0 +1,12 @@
+# Defines `await_earlier_attempt NAME SECONDS`, for a repeatable script that must not run beside itself. It keeps descriptor 8 open.
+#
+# A script goes on when Rollbook is killed or loses its connection, and a resume starts it again at once.
+. Basics/shell-basics.sh
+await_earlier_attempt() {
+    local lock="/var/lib/rollbook-host/$1.lock"
+    (umask 077 && mkdir -p "${lock%/*}" && : >>"$lock") || fail "$lock cannot be made"
+    exec 8>>"$lock"
+    flock -w "$2" 8 || fail "an earlier attempt of this step still runs after $2 s; this shows its processes: fuser -v $lock"
+    # This attempt may have lost its own connection while it waited. Then a later one does the work.
+    echo || exit 1
+}

@@ -108,10 +108,15 @@ extension LabSuite {
         }
 
         private func strace(_ options: [String], _ drill: RollingRunTests.Drill) async throws -> Answer {
+            let library = drill.controller.folder.path + "/wake-ups.so"
+            let built = try await drill.controller.bash(
+                "cc -shared -fPIC -o \(library) \(Lab.here.scene("wake-ups.c"))"
+            )
+            try #require(built.code == 0, "\(built)")
             var process = drill.controller.process([])
             process = Process(
                 program: "/usr/bin/strace",
-                arguments: ["-f", "-qq"] + options + [process.program] + drill.run,
+                arguments: ["-f", "-qq", "-E", "LD_PRELOAD=\(library)"] + options + [process.program] + drill.run,
                 // SwiftNIO traps when reading its own wake-up descriptor fails; that is a death like any other, and resume must do.
                 // The runtime's own backtrace of it would wait for ever, for it cannot read either.
                 environment: process.environment.merging(["SWIFT_BACKTRACE": "enable=no"]) { $1 },

@@ -19,20 +19,24 @@ struct EarlierAttemptShellTests {
     @Test("it does no work while the earlier one runs, and does it after that has ended")
     func waits() async throws {
         defer { tree.remove() }
-        let earlier = try await BackgroundProgram(attempt("await_earlier_attempt job 60; exec sleep 600"))
+        let earlier = try await BackgroundProgram(attempt("await_earlier_attempt job 60; echo; exec sleep 600"))
         try await earlier.nextLine()
         let refused = try await FinishedProgram.run(attempt("await_earlier_attempt job 1; echo work"))
         #expect(refused.exitCode == 1 && refused.text.isEmpty)
         #expect(refused.errors.contains("an earlier attempt of this step still runs after 1 s"))
         try await earlier.kill()
         let later = try await FinishedProgram.run(attempt("await_earlier_attempt job 60; echo work"))
-        #expect(later.exitCode == 0 && later.text == "\nwork\n")
+        #expect(later.exitCode == 0 && later.text == "work\n")
     }
 
-    @Test("an attempt whose output goes nowhere does no work")
-    func disconnected() async throws {
+    @Test("an attempt does no work if a later one has started while it waited")
+    func overtaken() async throws {
         defer { tree.remove() }
-        let lost = try await FinishedProgram.run(attempt("await_earlier_attempt job 60 >&-; echo work"))
-        #expect(lost.exitCode == 1 && lost.text.isEmpty)
+        let later = attempt("await_earlier_attempt job 60; echo later")
+        let waiting = attempt(#"flock() { sh -c "$later"; }; await_earlier_attempt job 60; echo work"#)
+        let environment = ["PATH": "/usr/bin:/bin", "later": later[2]]
+        let overtaken = try await FinishedProgram.run(waiting, environment: environment)
+        #expect(overtaken.exitCode == 1 && overtaken.text == "later\n")
+        #expect(overtaken.errors.contains("a later attempt of this step has started"))
     }
 }

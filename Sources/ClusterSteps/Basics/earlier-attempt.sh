@@ -4,9 +4,9 @@
 . Basics/shell-basics.sh
 await_earlier_attempt() {
     local lock="/var/lib/rollbook-host/$1.lock"
-    (umask 077 && mkdir -p "${lock%/*}" && : >>"$lock") || fail "$lock cannot be made"
+    (umask 077 && mkdir -p "${lock%/*}" && : >>"$lock" && echo "$$" >"$lock.newest") || fail "$lock cannot be made"
     exec 8>>"$lock"
     flock -w "$2" 8 || fail "an earlier attempt of this step still runs after $2 s; this shows its processes: fuser -v $lock"
-    # This attempt may have lost its own connection while it waited. Then a later one does the work.
-    echo || exit 1
+    # This attempt may have lost its own connection while it waited, and flock keeps no order among those that wait.
+    [ "$(cat "$lock.newest")" = "$$" ] || fail 'a later attempt of this step has started, and does the work'
 }

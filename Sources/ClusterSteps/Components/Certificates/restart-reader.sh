@@ -32,7 +32,9 @@ if [ -n "$old" ]; then
     signal_processes TERM old_ones || within 10 signal_processes 0 old_ones || within 10 signal_processes KILL old_ones ||
         fail "the container $container does not stop"
 fi
-[ "$4" = wait ] && [ -e "$ended" ] || exit 0
+[ "$4" = wait ] || exit 0
+# An earlier attempt that still runs may have removed the marker.
+[ -n "$old" ] || [ -e "$ended" ] || exit 0
 # After several restarts, the kubelet waits up to five minutes.
 within 330 stays_up || fail "the container $container does not come up: see its log in /var/log/pods"
 rm -f "$ended"

@@ -2,7 +2,7 @@
 # $3 is `etcd/ca` if kubeadm has issued etcd's certificates too; those of another etcd stay as they were.
 . Basics/earlier-attempt.sh
 . Components/Certificates/kubeadm-issuing.sh
-await_earlier_attempt certificates 120
+await_earlier_attempt rebuild 90
 
 # List the CAs here, because the manifests that would show which are in use are parked.
 authorities="ca front-proxy-ca $2"

@@ -2,7 +2,9 @@
 # `private` for a folder that only root may read.
 #
 # $1 says what to do with a file that the host already has: `keep` it, `replace` it, or `save` a copy of it first.
+. Basics/earlier-attempt.sh
 . Basics/file-writing.sh
+await_earlier_attempt rebuild 90
 umask 022
 while read -r mode content file; do
     if [ -e "$file" ] || [ -L "$file" ]; then

@@ -24,6 +24,9 @@ struct EarlierAttemptShellTests {
         let refused = try await FinishedProgram.run(attempt("await_earlier_attempt job 1; echo work"))
         #expect(refused.exitCode == 1 && refused.text.isEmpty)
         #expect(refused.errors.contains("an earlier attempt of this step still runs after 1 s"))
+        let advice = try #require(refused.errors.firstMatch(of: /this shows its processes: (.*)/)).1
+        let shown = try await FinishedProgram.run(["/bin/sh", "-c", String(advice)])
+        #expect(shown.text.lines.count == 2 && shown.text.contains("sleep 600"), "\(shown.text)")
         try await earlier.kill()
         let later = try await FinishedProgram.run(attempt("await_earlier_attempt job 60; echo work"))
         #expect(later.exitCode == 0 && later.text == "work\n")

@@ -58,6 +58,16 @@ struct FirewalldReloadShellTests {
         #expect(try fact.parse(try await tree.run(fact.command)).hasFailedFirewalld == true)
     }
 
+    @Test("firewalld is left alone while an earlier attempt still runs")
+    func besideEarlierAttempt() async throws {
+        let tree = try tree(firewalld: "--info-policy=pods) exit 1 ;;")
+        defer { tree.remove() }
+        try tree.program("flock", "exit 1")
+        let answer = try await tree.run(RemoteCommand(Script.openFirewall, ["policy", "pods", "rule accept"]))
+        #expect(answer.exitCode == 1 && String(decoding: answer.errorOutput, as: UTF8.self).contains("still runs"))
+        #expect(!FileManager.default.fileExists(atPath: tree.root + "/calls"))
+    }
+
     @Test("after an attempt that was cut off, interfaces get their zones back, but for one that has another by now")
     func cutOff() async throws {
         let tree = try tree(

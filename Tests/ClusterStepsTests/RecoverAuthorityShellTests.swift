@@ -99,6 +99,23 @@ struct RecoverAuthorityShellTests {
         #expect(plan.summary().hasPrefix("blocked: ca ") && plan.summary().hasSuffix("another CA has signed it"))
     }
 
+    @Test("no certificate is written while an earlier attempt still runs")
+    func besideEarlierAttempt() async throws {
+        defer { tree.remove() }
+        try tree.program("flock", "exit 1")
+        let sums = try await shell(#"sha256sum "$1"/*"#)
+        let repairs = [
+            paths.command(Script.recoverAuthority, ["run", "ca", "new"]),
+            paths.command(Script.recoverCertificates, ["run", "", "apiserver", "renew"]),
+            paths.command(Script.recoverSigned, ["run", "apiserver", try await shell(#"cat "$1/apiserver.crt""#)]),
+        ]
+        for repair in repairs {
+            let answer = try await tree.run(repair)
+            #expect(answer.exitCode == 1 && String(decoding: answer.errorOutput, as: UTF8.self).contains("still runs"))
+        }
+        #expect(try await shell(#"sha256sum "$1"/*"#) == sums)
+    }
+
     @Test("the other certificates of ca.crt stay")
     func bundle() async throws {
         defer { tree.remove() }

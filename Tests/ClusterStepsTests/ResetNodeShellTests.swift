@@ -77,6 +77,24 @@ struct ResetNodeShellTests {
         #expect(exists("/real.removed-RUN/member") && exists("/data/member"))
     }
 
+    @Test("nothing is stopped or deleted while an earlier reset still runs")
+    func besideEarlierReset() async throws {
+        let host = try HostTree(try #require(HostName("master3")))
+        defer { host.remove() }
+        try host.write("/kubernetes/kubelet.conf", "text")
+        for program in ["systemctl", "ctr", "crictl", "containerd", "findmnt"] {
+            try host.program(program, ": >@/called")
+        }
+        try host.program("flock", "exit 1")
+        let kubelet = try await host.run(RemoteCommand("readlink -m /var/lib/kubelet")).text
+        try #require(kubelet.contains("/rollbook-host-"), "the script would empty this machine's own folder")
+        let places = ["/kubernetes/pki", "/kubernetes", "/data"].map { host.root + $0 }
+        let answer = try await host.run(RemoteCommand(Script.resetNode, places + ["RUN", "attempt"]))
+        #expect(answer.exitCode == 1 && String(decoding: answer.errorOutput, as: UTF8.self).contains("still runs"))
+        #expect(!FileManager.default.fileExists(atPath: host.root + "/called"))
+        #expect(FileManager.default.fileExists(atPath: host.root + "/kubernetes/kubelet.conf"))
+    }
+
     @Test("a host with a member of an external etcd is refused")
     func external() throws {
         let name = try #require(HostName("worker1"))

@@ -1,6 +1,8 @@
 # $1 run, $2 CA, $3 `new`, or `copy` when another master's CA is copied next. Components read CAs only when they start.
+. Basics/earlier-attempt.sh
 . Components/Certificates/x509.sh
 . Components/Certificates/renewal-folder.sh
+await_earlier_attempt certificates 60
 save_certificates
 restart_later kube-apiserver kube-controller-manager kube-scheduler
 [ "$1" != etcd/ca ] || restart_later etcd

@@ -1,7 +1,9 @@
 # $1 run, $2 kubeadm's configuration, then leaves, each followed by its `LeafRepairs.Action`.
+. Basics/earlier-attempt.sh
 . Components/Certificates/leaves.sh
 . Components/Certificates/renewal-folder.sh
 . Components/Certificates/kubeadm-issuing.sh
+await_earlier_attempt certificates 60
 save_certificates
 while [ $# -gt 0 ]; do
     restart_readers_later "$1"

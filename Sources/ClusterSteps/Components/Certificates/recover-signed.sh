@@ -1,7 +1,9 @@
 # $1 run, then alternating names and certificates from an external CA.
+. Basics/earlier-attempt.sh
 . Components/Certificates/check-signed.sh
 . Components/Certificates/leaf-writing.sh
 . Components/Certificates/renewal-folder.sh
+await_earlier_attempt certificates 60
 check_signed "$@"
 save_certificates
 while [ $# -gt 0 ]; do

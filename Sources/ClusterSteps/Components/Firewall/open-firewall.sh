@@ -2,7 +2,7 @@
 #
 # $1 `ufw`, or for firewalld `zone`, `policy` or `source`; $2 the zone or the policy; then the rules, or the ranges.
 # shellcheck disable=SC2086 # ufw's rules are split into words on purpose
-. Basics/shell-basics.sh
+. Basics/earlier-attempt.sh
 way=$1
 place=$2
 shift 2
@@ -34,6 +34,7 @@ restore_bindings() {
     rm -f "$bound"
 }
 
+await_earlier_attempt firewall 300
 if [ "$way" = ufw ]; then
     set -f
     for rule; do quietly ufw $rule; done

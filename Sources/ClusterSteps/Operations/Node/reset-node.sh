@@ -2,7 +2,7 @@
 #
 # $1 the folder of certificates, $2 that of kubernetes, $3 etcd's data, $4 the suffix that it gets, $5 `all`, or `attempt`
 # to keep the network and this run's claim for another try. $6 is `unit` where its etcd member is etcd.service.
-. Basics/shell-basics.sh
+. Basics/earlier-attempt.sh
 . Components/Etcd/etcd-data-folder.sh
 . Operations/Node/node-files.sh
 . Access/Kubernetes/runtime-client.sh
@@ -73,6 +73,9 @@ delete_network() {
     done
     return 0
 } >/dev/null 2>&1
+
+# An earlier reset that is still stopping pods would go on to delete the files of the next join.
+await_earlier_attempt reset 300
 
 # The manifests are deleted after the member is stopped. Once they are gone, any etcd.service belongs to another application.
 is_unit=no

@@ -19,6 +19,8 @@ final class SimulatedKubernetes: Sendable {
         var by = ""
         /// Seconds since its kubelet renewed its lease.
         var lease: Int64 = 5
+        /// The boot id that its kubelet last reported.
+        var boot = ""
     }
 
     struct Pod {
@@ -183,7 +185,7 @@ final class SimulatedKubernetes: Sendable {
         var lines = now.nodes.filter { name == nil || $0.name == name }.map { node in
             [
                 "node", node.name, node.kubelet, node.isReady ? "True KubeletReady" : "Unknown NodeStatusUnknown",
-                node.isCordoned ? "cordoned" : "", node.by, "", "\(node.address) \(node.name) ",
+                node.isCordoned ? "cordoned" : "", node.by, "", "\(node.address) \(node.name) ", "", node.boot,
             ]
             .joined(separator: "\t")
         }

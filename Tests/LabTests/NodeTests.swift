@@ -56,6 +56,28 @@ extension LabSuite {
             try await lab.shell("lb2", "dpkg -P lab-kernel lab-held; rm /etc/apt/sources.list.d/security.list")
         }
 
+        @Test("a node whose kubelet does not start after the reboot stays cordoned, until the run is resumed")
+        func kubeletLost() async throws {
+            try await lab.heal()
+            let controller = try Controller.impatient()
+            try await lab.play("security-updates.sh", on: ["worker1"], "reboot")
+            try await lab.shell("worker1", "systemctl disable -q kubelet")
+            try await controller.run(
+                ["host-maintenance", "--on=worker1"],
+                code: 14,
+                saying: "its kubelet has not reported since the reboot"
+            )
+            #expect(try await lab.kubectl("get node worker1").contains("SchedulingDisabled"))
+            try await lab.shell("worker1", "systemctl enable -q --now kubelet")
+            let resumed = try await controller.resume("--runbook", "host-maintenance")
+            #expect(resumed.code == 0, "\(resumed)")
+            try await expectWhole()
+            try await lab.shell(
+                "worker1",
+                "apt-mark unhold lab-held; dpkg -P lab-kernel lab-held; rm /etc/apt/sources.list.d/security.list"
+            )
+        }
+
         @Test("all seven hosts are patched and rebooted, with every budget kept")
         func rebooted() async throws {
             try await lab.heal()

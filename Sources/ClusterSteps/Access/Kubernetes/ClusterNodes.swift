@@ -17,6 +17,8 @@ struct NodeEntry: Codable, Sendable, Hashable {
     var renewed: UTCMoment?
     /// The node's other true conditions, such as `DiskPressure`; nil for none.
     var conditions: [String]?
+    /// The boot id of its host when its kubelet last reported; nil if it has reported none.
+    var boot: String?
 
     var version: KubernetesVersion? { KubernetesVersion(kubelet) }
 }
@@ -115,7 +117,8 @@ struct ClusterNodes: Fact {
                     taints: row[5].split(separator: " ").map(String.init),
                     addresses: row[6].split(separator: " ").map(String.init),
                     renewed: leases["kube-node-lease"]?[row[0]],
-                    conditions: row.count > 7 && !row[7].isEmpty ? row[7].words : nil
+                    conditions: row.count > 7 && !row[7].isEmpty ? row[7].words : nil,
+                    boot: row.count > 8 && !row[8].isEmpty ? row[8] : nil
                 )
             },
             leases: components,

@@ -26,6 +26,7 @@ struct NodeReadyGate: Gate {
         let api = try await KubernetesAPI.chosen(facts, avoiding: batch.count == 1 ? batch.first : nil, orItself: true)
         let seen = try await facts.nodes(of: hosts, api)
         let later = try LaterMinors(then)
+        let rebooted = RebootedNodes(try occasion.results(of: RebootHost.kind))
         var problems: [Obstacle] = []
         var remarks: [String] = []
         for host in hosts {
@@ -35,6 +36,9 @@ struct NodeReadyGate: Gate {
             }
             let wanted = later.leave(kubelet: node.version) ? nil : version
             problems += node.problems(on: host.name, at: seen.clock, version: wanted).map { $0.on(host.name) }
+            if let stale = await rebooted.problem(of: node, on: host.name, facts) {
+                problems.append(stale.on(host.name))
+            }
             if node.isCordoned, node.cordonedBy == nil { remarks.append("\(host.name) was cordoned by an operator") }
         }
         guard problems.isEmpty else {

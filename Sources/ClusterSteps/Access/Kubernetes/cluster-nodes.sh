@@ -17,7 +17,7 @@ list /api/v1/nodes"$only" 'metadata.annotations spec.taints status.nodeInfo stat
         if (at != "") return
         print "node", seen["metadata.name"], seen["status.nodeInfo.kubeletVersion"], ready,
             (seen["spec.unschedulable"] == "true" ? "cordoned" : ""), seen["metadata.annotations.rollbook.io/cordoned-by"],
-            taints, addresses, conditions
+            taints, addresses, conditions, seen["status.nodeInfo.bootID"]
         ready = taints = addresses = conditions = ""
     }' || exit
 list /apis/coordination.k8s.io/v1/leases"$only" 'metadata spec' '

@@ -40,10 +40,27 @@ struct UncordonNode: Step {
             failure: "the only master is not back",
             next: Diagnosis.log(of: "kube-apiserver", on: context.target.name)
         ) { await Self.ownAPIProblem(context.freshFacts(), context.target) }
-        let (api, node) = try await NodeFacts.node(context.freshFacts(), context.target, orItself: true)
+        let (api, node) = try await currentNode(context)
         let done = try await NodeCordon.uncordon(node.name, onlyOwn: false, in: context, api)
         if done == .kept { context.progress("an operator's cordon stays") }
         return Output(uncordoned: done == .uncordoned, kept: done == .kept)
+    }
+
+    /// Waits for the kubelet of a rebooted host, because pods would be scheduled to a node that cannot start them.
+    private func currentNode(_ context: StepContext) async throws -> (KubernetesAPI, NodeEntry) {
+        let rebooted = RebootedNodes(try context.results(of: RebootHost.kind))
+        return try await context.wait(
+            within: context.cluster.settleTimeout,
+            every: .seconds(2),
+            failure: "the node stays cordoned"
+        ) {
+            let facts = context.freshFacts()
+            let (api, node) = try await NodeFacts.node(facts, context.target, orItself: true)
+            guard let problem = await rebooted.problem(of: node, on: context.target.name, facts) else {
+                return .done((api, node))
+            }
+            return .notYet(problem)
+        }
     }
 
     /// With a single master, the API is down from that host's reboot until some time after the host is back.

@@ -10,9 +10,10 @@ struct KubernetesTrial {
     let kubernetes: SimulatedKubernetes
     let etcd: SimulatedEtcd
 
-    init(masters: Int = 3, workers: Int = 2, vip: String? = nil) {
+    init(masters: Int = 3, workers: Int = 2, vip: String? = nil, hooks: [HostHook]? = nil) {
         let sample = Cluster.sample(masters: masters, workers: workers, loadBalancers: 0)
-        let cluster = Cluster(id: sample.id, vip: vip, hosts: sample.hosts)
+        var cluster = Cluster(id: sample.id, vip: vip, hosts: sample.hosts)
+        cluster.hooks = hooks
         engine = EngineTrial(cluster, registry: .shipped)
         kubernetes = SimulatedKubernetes(cluster, time: engine.time)
         etcd = SimulatedEtcd(cluster)

@@ -8,7 +8,7 @@ import Testing
 
 @Suite("A node that is still Ready from before its reboot")
 struct RebootedNodeTests {
-    private let trial = KubernetesTrial()
+    private var trial = KubernetesTrial()
 
     /// Reboots worker1 at once, and lets its kubelet report that after these seconds.
     private func reboot(kubeletAfter seconds: Int) {
@@ -50,6 +50,23 @@ struct RebootedNodeTests {
         let ending = try await run(["reboot"], gate: ["node.ready"])
         #expect(ending.exitCode == code, "\(ending.problems)")
         #expect(ending.problems.contains { $0.event.contains("has not reported since the reboot") } == (code != .done))
+    }
+
+    @Test("the uncordon does not wait on a host whose hook may start the kubelet afterwards")
+    mutating func hook() async throws {
+        var hook = HostHook(name: "agent", hosts: [try #require(HostName("worker1"))])
+        hook.after = HostHook.Command(run: "true", on: .controller, timeout: .minutes(1))
+        trial = KubernetesTrial(hooks: [hook])
+        reboot(kubeletAfter: 900)
+        let ending = try await run(["node.cordon", "reboot", "node.uncordon"])
+        #expect(ending.exitCode == .done, "\(ending.problems)")
+    }
+
+    @Test("the uncordon does not wait if the node is schedulable already")
+    func notCordoned() async throws {
+        reboot(kubeletAfter: 900)
+        let ending = try await run(["reboot", "node.uncordon"])
+        #expect(ending.exitCode == .done, "\(ending.problems)")
     }
 
     @Test("the boot id of a host that the run did not reboot does not matter")

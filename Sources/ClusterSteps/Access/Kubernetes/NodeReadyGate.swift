@@ -26,7 +26,7 @@ struct NodeReadyGate: Gate {
         let api = try await KubernetesAPI.chosen(facts, avoiding: batch.count == 1 ? batch.first : nil, orItself: true)
         let seen = try await facts.nodes(of: hosts, api)
         let later = try LaterMinors(then)
-        let rebooted = RebootedNodes(try occasion.results(of: RebootHost.kind))
+        let rebooted = RebootedNodes(try occasion.results(of: RebootedNodes.stepKind))
         var problems: [Obstacle] = []
         var remarks: [String] = []
         for host in hosts {

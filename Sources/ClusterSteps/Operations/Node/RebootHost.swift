@@ -6,7 +6,7 @@ import RunEngine
 /// The old boot id is saved in the operation's record on the host, so Rollbook can detect the reboot even after its own crash. The step is
 /// done when the host reports another boot id, and systemd is `running` or `degraded` (a unit failed; the output says so).
 struct RebootHost: Step {
-    static let kind = "reboot"
+    static let kind = RebootedNodes.stepKind
     static let summary = "Restart a host, and wait until it is back"
     static let stepClass = StepClass.guarded
     static let reversal = Reversal.nothingToUndo

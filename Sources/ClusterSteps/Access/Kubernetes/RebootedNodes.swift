@@ -5,9 +5,11 @@ import RunEngine
 ///
 /// A Node stays Ready for 50 s without its kubelet, and many reboots take less. Only its boot id shows that the kubelet is back.
 struct RebootedNodes {
+    static let stepKind = "reboot"
+
     private let hosts: Set<HostName>
 
-    /// `reboots` are the results of the run's steps of the kind `reboot`.
+    /// `reboots` are the results of the run's steps of that kind.
     init(_ reboots: [StepResult]) {
         hosts = Set(reboots.filter { $0.succeeded && !$0.wasSkipped }.map(\.host))
     }

@@ -139,7 +139,8 @@ struct ClusterOfKind {
     }
 
     func upgrade() async throws {
-        try await controller.run(["rolling-upgrade", "version=\(UpgradeDrill.new)", NewCluster.lenient])
+        let upgrade = ["rolling-upgrade", "version=\(UpgradeDrill.new)", NewCluster.lenient]
+        try await controller.run(upgrade, killedIn: .eachKind)
         try await UpgradeDrill.expectNodes(at: UpgradeDrill.new)
     }
 

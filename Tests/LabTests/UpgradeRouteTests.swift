@@ -61,7 +61,7 @@ extension LabSuite {
             try await lab.play("upgrade-obstacles.sh", on: hosts, "undo")
             try await controller.run(["control-plane-settings", "file=" + lab.scene("upgrade-obstacles-resolved.yaml")])
             let resolved = try await plan(controller)
-            #expect(resolved.code == 0 && resolved.output.contains("the binaries of 1.34"), "\(resolved)")
+            #expect(resolved.code == 0 && resolved.output.contains("the rules and the binaries of 1.34"), "\(resolved)")
             try await controller.run(
                 ["upgrade-rehearsal"] + inputs,
                 saying: "rehearsed: kube-apiserver \(Lab.versions[1])"

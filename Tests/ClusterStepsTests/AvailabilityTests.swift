@@ -66,6 +66,24 @@ struct AvailabilityTests {
         #expect(!exists("/started", running))
     }
 
+    @Test("its limit and its log are in milliseconds, also if date ignores widths")
+    func milliseconds() async throws {
+        let host = try host(curl: "printf '\\n200 0.001'")
+        defer { host.remove() }
+        try host.dateWithoutWidths()
+        let folder = "\(host.root)/run/\(Self.unit)"
+        let before = Int(Date.now.timeIntervalSince1970 * 1000)
+        #expect(try await host.run(command(.start, host)).exitCode == 0)
+        let limit = Int(try String(contentsOfFile: folder + "/until", encoding: .utf8).dropLast()) ?? 0
+        try host.program("sleep", "echo 0 >\(folder)/until")
+        _ = try await host.run(RemoteCommand(Script.availabilityLoop, [folder, "https://vip", ""]))
+        let meanwhile = before...Int(Date.now.timeIntervalSince1970 * 1000)
+
+        let log = try String(contentsOfFile: folder + "/log", encoding: .utf8).split(separator: "\n")
+        #expect(meanwhile.contains(limit - 60_000), "\(limit)")
+        #expect(log.count > 1 && log.allSatisfy { meanwhile.contains(Int($0.prefix { $0 != " " }) ?? 0) }, "\(log)")
+    }
+
     @Test("an API server that cannot be reached at the beginning is said")
     func unreachable() async throws {
         let host = try host(curl: "echo 'curl: (7) refused' >&2; exit 7")

@@ -37,6 +37,17 @@ struct HostTree {
         try StandInProgram.write(script.replacing("@/", with: root + "/"), to: root + path)
     }
 
+    /// `date` prints all nine digits for `%3N` and `%6N`, as that of Ubuntu 26.04 does (uutils/coreutils issue 12001).
+    func dateWithoutWidths() throws {
+        try program(
+            "date",
+            #"""
+            for word; do shift; set -- "$@" "$(printf %s "$word" | sed 's/%[0-9]N/%N/')"; done
+            exec /bin/date "$@"
+            """#
+        )
+    }
+
     /// A running process.
     func process(_ pid: Int, _ name: String, _ arguments: [String], environment: [String] = []) throws {
         try write("/proc/\(pid)/comm", name + "\n")

@@ -22,6 +22,7 @@ struct NodeLeaseShellTests {
         try tree.program("systemctl", "[ ! -e @/no-kubelet ]")
         try tree.program("systemd-run", #"echo "$*" >>@/run/events"#)
         try tree.program("sleep", ":")
+        try tree.dateWithoutWidths()
         // Each look at /readyz takes the next exit code from a file; after the last one, the API server is ready.
         try tree.program(
             "kubectl",

@@ -1,5 +1,7 @@
 # $1 folder, $2 server, $3 an aggregated API or nothing. Logs a line at the end of each request, until the moment in FOLDER/until:
 # `MILLISECONDS r|w|a STATUS SECONDS`, and the error message if the request failed.
+. Basics/milliseconds.sh
+
 folder=$1
 server=$2
 behind=$3
@@ -16,7 +18,7 @@ write() {
 }
 
 repeat() {
-    now=$(date +%s%3N)
+    now=$(milliseconds)
     while read -r end <"$folder/until" && [ "$now" -lt "$end" ]; do
         case $1 in
         r) answer=$(request "$server/api/v1/namespaces/kube-system") ;;
@@ -24,7 +26,7 @@ repeat() {
         w) answer=$(write "$now") ;;
         esac
         succeeded=$?
-        now=$(date +%s%3N)
+        now=$(milliseconds)
         result=${answer##*"$newline"}
         case $succeeded:$result in
         0:2*) ;;

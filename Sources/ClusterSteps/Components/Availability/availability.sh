@@ -2,6 +2,7 @@
 #
 # Connects as clients do, without a proxy. If admin.conf has a DNS name, the certificates may lack the VIP's address.
 . Basics/file-writing.sh
+. Basics/milliseconds.sh
 . Access/Kubernetes/api-endpoint.sh
 . Access/Kubernetes/aggregated-apis.sh
 
@@ -34,7 +35,7 @@ write_credentials() {
 start() {
     # The steps of all hosts in a batch run this at the same time.
     mkdir -p "$folder" && exec 9<"$folder" && flock -w 50 9 || exit 1
-    echo $(($(date +%s%3N) + seconds * 1000)) | replace "$folder/until" || exit 1
+    echo $(($(milliseconds) + seconds * 1000)) | replace "$folder/until" || exit 1
     ! systemctl is-active -q "$unit" || exit 0
     [ -f "$folder/log" ] || echo first
     write_credentials
@@ -51,7 +52,7 @@ start() {
     printf '%s' "$behind" >"$folder/behind"
     printf '%s' "$loop" >"$folder/loop"
     rm -f -- "$folder.count"
-    echo "$(date +%s%3N) start" >>"$folder/log"
+    echo "$(milliseconds) start" >>"$folder/log"
     systemctl reset-failed "$unit" 2>/dev/null
     systemd-run -q --unit="$unit" --property=Nice=5 /bin/sh "$folder/loop" "$folder" "$server" "$behind"
 }
@@ -109,6 +110,6 @@ report | relieve)
     [ "$action" = relieve ] || delete_config_map
     rm -rf -- "$folder"
     cat "$folder.count"
-    echo "clock $(date +%s%3N)"
+    echo "clock $(milliseconds)"
     ;;
 esac

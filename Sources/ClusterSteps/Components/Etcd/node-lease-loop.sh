@@ -15,7 +15,9 @@ renew_through() {
     local old new
     set -- --server "$1" --tls-server-name kubernetes -n kube-node-lease
     old=$(as_kubelet "$@" get lease "$node" -o 'jsonpath={.spec.renewTime}') && [ -n "$old" ] || return 1
-    new=$(date -u -d "$old + 0.001 seconds" +%Y-%m-%dT%H:%M:%S.%6NZ) || return 1
+    new=$(date -u -d "$old + 0.001 seconds" +%Y-%m-%dT%H:%M:%S.%N) || return 1
+    # Kubernetes takes exactly six digits, and Ubuntu 26.04's `date` ignores the width in `%6N`.
+    new=${new%???}Z
     as_kubelet "$@" patch lease "$node" --type json --patch "[
         {\"op\": \"test\", \"path\": \"/spec/renewTime\", \"value\": \"$old\"},
         {\"op\": \"replace\", \"path\": \"/spec/renewTime\", \"value\": \"$new\"}]"

@@ -113,8 +113,8 @@ package struct BundlePart: Sendable {
         _ time: any TimeSource
     ) async throws(TransportError) -> Int64 {
         let asked = time.now.milliseconds
-        let said = try await connection.run(RemoteCommand("date +%s%3N"), limits: CommandLimits(deadline: .seconds(15)))
-            .output.text
+        let command = RemoteCommand(Script.hostMilliseconds)
+        let said = try await connection.run(command, limits: CommandLimits(deadline: .seconds(15))).output.text
         let answered = time.now.milliseconds
         guard let shown = Int64(said.words.first ?? ""), (1_000_000_000_000..<9_000_000_000_000).contains(shown) else {
             return 0

@@ -1,0 +1,4 @@
+# Prints the host's clock.
+. Basics/milliseconds.sh
+
+milliseconds

@@ -10,6 +10,8 @@ import Testing
 struct RebootedNodeTests {
     private var trial = KubernetesTrial()
 
+    private var isCordoned: Bool { trial.kubernetes.now.nodes.contains { $0.name == "worker1" && $0.isCordoned } }
+
     /// Reboots worker1 at once, and lets its kubelet report that after these seconds.
     private func reboot(kubeletAfter seconds: Int) {
         trial.engine.hosts["worker1"].responder = { host, script, _ in
@@ -38,10 +40,10 @@ struct RebootedNodeTests {
     @Test("the uncordon waits for the kubelet", arguments: [(200, ExitCode.done), (400, .deadline)])
     func uncordon(seconds: Int, code: ExitCode) async throws {
         reboot(kubeletAfter: seconds)
-        let ending = try await run(["node.cordon", "reboot", "node.uncordon"])
+        let ending = try await run(["node.cordon", "reboot", "node.uncordon"], gate: ["node.ready"])
         #expect(ending.exitCode == code, "\(ending.problems)")
         #expect(ending.problems.contains { $0.event.contains("has not reported since the reboot") } == (code != .done))
-        #expect(trial.kubernetes.now.nodes.first { $0.name == "worker1" }?.isCordoned == (code != .done))
+        #expect(isCordoned == (code != .done))
     }
 
     @Test("the gate waits for the kubelet", arguments: [(200, ExitCode.done), (900, .deadline)])
@@ -52,21 +54,30 @@ struct RebootedNodeTests {
         #expect(ending.problems.contains { $0.event.contains("has not reported since the reboot") } == (code != .done))
     }
 
-    @Test("the uncordon does not wait on a host whose hook may start the kubelet afterwards")
-    mutating func hook() async throws {
+    @Test("only a hook that runs on the host may start the kubelet afterwards", arguments: [HostDuty.pods, .api])
+    mutating func hook(duty: HostDuty) async throws {
         var hook = HostHook(name: "agent", hosts: [try #require(HostName("worker1"))])
-        hook.after = HostHook.Command(run: "true", on: .controller, timeout: .minutes(1))
+        hook.duties = [duty]
+        hook.after = HostHook.Command(run: "true", on: .host, timeout: .minutes(1))
         trial = KubernetesTrial(hooks: [hook])
-        reboot(kubeletAfter: 900)
-        let ending = try await run(["node.cordon", "reboot", "node.uncordon"])
-        #expect(ending.exitCode == .done, "\(ending.problems)")
+        reboot(kubeletAfter: 2000)
+        let ending = try await run(["node.cordon", "reboot", "node.uncordon", "hook.after"], gate: ["node.ready"])
+        #expect(isCordoned == (duty == .api), "\(ending.problems)")
     }
 
-    @Test("the uncordon does not wait if the node is schedulable already")
-    func notCordoned() async throws {
+    @Test("without the gate, a later stage may start the kubelet, so the uncordon does not wait")
+    func noGate() async throws {
         reboot(kubeletAfter: 900)
-        let ending = try await run(["reboot", "node.uncordon"])
-        #expect(ending.exitCode == .done, "\(ending.problems)")
+        let ending = try await run(["node.cordon", "reboot", "node.uncordon"])
+        #expect(ending.exitCode == .done && !isCordoned, "\(ending.problems)")
+    }
+
+    @Test("the uncordon does not wait if it has no cordon to remove", arguments: [false, true])
+    func nothingToRemove(byOperator: Bool) async throws {
+        trial.kubernetes.node("worker1") { $0.isCordoned = byOperator }
+        reboot(kubeletAfter: 400)
+        let ending = try await run(["reboot", "node.uncordon"], gate: ["node.ready"])
+        #expect(ending.exitCode == .done && isCordoned == byOperator, "\(ending.problems)")
     }
 
     @Test("the boot id of a host that the run did not reboot does not matter")

@@ -61,6 +61,18 @@ package struct StepContext: Sendable {
         history.plan.steps.contains { $0.kind == kind && $0.stage > stage && !$0.decision.isNothingToDo }
     }
 
+    /// The kinds of the steps that follow this one in its host's turn.
+    package var restOfTurn: [String] {
+        let turn = history.plan.steps(ofStage: stage).filter { $0.host == target.name }
+        return turn.drop { $0.id != step }.dropFirst().map(\.kind)
+    }
+
+    /// Whether a gate of this kind follows each batch of the step's stage.
+    package func hasGate(_ kind: String) -> Bool {
+        let stages = history.plan.stages
+        return stages.indices.contains(stage) && stages[stage].gates.contains { $0.kind == kind }
+    }
+
     /// What is known of the steps of these kinds, up to the stage of this one, in plan order.
     ///
     /// - Throws: when a recorded output cannot be read back.

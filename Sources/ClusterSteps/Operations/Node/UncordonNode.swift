@@ -48,7 +48,7 @@ struct UncordonNode: Step {
 
     /// Waits for the kubelet of a rebooted host, because pods would be scheduled to a node that cannot start them.
     private func currentNode(_ context: StepContext) async throws -> (KubernetesAPI, NodeEntry) {
-        let reboots = Self.mayNeedLaterStep(context.target) ? [] : try context.results(of: RebootHost.kind)
+        let reboots = Self.mayNeedLaterStep(context) ? [] : try context.results(of: RebootHost.kind)
         let rebooted = RebootedNodes(reboots)
         return try await context.wait(
             within: context.cluster.settleTimeout,
@@ -57,19 +57,21 @@ struct UncordonNode: Step {
         ) {
             let facts = context.freshFacts()
             let (api, node) = try await NodeFacts.node(facts, context.target, orItself: true)
-            guard node.isCordoned, let problem = await rebooted.problem(of: node, on: context.target.name, facts) else {
-                return .done((api, node))
-            }
+            guard node.isCordoned, node.cordonedBy != nil,
+                let problem = await rebooted.problem(of: node, on: context.target.name, facts)
+            else { return .done((api, node)) }
             return .notYet(problem)
         }
     }
 
-    /// Whether the kubelet may be unable to report until after the uncordon; then only the gate `node.ready` waits for it.
-    ///
-    /// A hook's `after` can turn on anything, and a single master may still have to return to its load balancer.
-    private static func mayNeedLaterStep(_ target: StepTarget) -> Bool {
-        let hasHook = (target.cluster.hooks ?? []).contains { $0.after != nil && $0.hosts.contains(target.name) }
-        return hasHook || target.cluster.hosts(in: .master).map(\.name) == [target.name]
+    /// Whether the kubelet may be unable to report until after the uncordon, so that a wait could never succeed.
+    private static func mayNeedLaterStep(_ context: StepContext) -> Bool {
+        // Without this gate, the runbook may start the kubelet in a later stage.
+        guard context.hasGate(NodeReadyGate.kind) else { return true }
+        // A single master may still have to return to its load balancer.
+        if context.cluster.hosts(in: .master).map(\.name) == [context.target.name] { return true }
+        // Any other step, such as a hook's `after`, may turn on something that the kubelet needs.
+        return context.restOfTurn.contains { $0 != EnableIngress.kind && $0 != EnableBackend.kind }
     }
 
     /// With a single master, the API is down from that host's reboot until some time after the host is back.

@@ -60,6 +60,19 @@ struct BundleContentTests {
     )
     func ordinary(line: String) { #expect(text(of: bundle(["journal logs/a.log": line])) == line + "\n") }
 
+    @Test(
+        "a dumped object hides the next line only if it may continue there",
+        arguments: [
+            (#"{"kind":"Secret","data":{"a":"hunter"}}"#, true), (#"{"kind":"Secret","data":{"a":"hunter","#, false),
+            (#"cmd=["mysql","-phunter"]"#, true), (#"cmd=[sh -c echo {"data":{"a":"hunter"}}"#, false),
+        ]
+    )
+    func afterDump(dump: String, isComplete: Bool) {
+        let log = [dump, "master1 is DOWN"].map { "\(Self.stamp) a[1]: \($0)" }.asText
+        let made = text(of: bundle(["journal logs/a.log": log]))
+        #expect(made.contains("master1 is DOWN") == isComplete && !made.contains("hunter"), "\(made)")
+    }
+
     @Test("what a manifest shows to be secret goes from every log, in any encoding")
     func learned() {
         let manifest =

@@ -1,3 +1,5 @@
+import ClusterModel
+
 /// Redacts logged dumps of a container or a command, which can span many lines if they contain a script or a file.
 extension Redactor {
     private static let mostLinesOfDump = 500
@@ -13,8 +15,7 @@ extension Redactor {
             let start = Self.startOfMessage(in: line, of: item.kind)
             guard linesLeft > 0, !Self.startsEntry(line, at: start, of: item.kind) else {
                 let (text, endsInDump) = redactedAndOpen(line)
-                // A list of quoted words has its line breaks escaped, so it ends with its line.
-                linesLeft = endsInDump && !line.has(Array(#""]"#.utf8), at: line.count - 2) ? Self.mostLinesOfDump : 0
+                linesLeft = endsInDump && !Self.isComplete(Array(line[start...])) ? Self.mostLinesOfDump : 0
                 result.append(text)
                 continue
             }
@@ -23,6 +24,11 @@ extension Redactor {
             result.append(replacing([start..<(end ?? line.count)], in: line))
         }
         return result
+    }
+
+    /// A list of quoted words and a JSON document have their line breaks escaped, so they end with their line.
+    private static func isComplete(_ message: [UInt8]) -> Bool {
+        message.suffix(2).elementsEqual(#""]"#.utf8) || (try? JSONValue(json: message.text)) != nil
     }
 
     /// After the time, a container's line has `stderr F `, and a journal line has `PROGRAM[PID]: `.

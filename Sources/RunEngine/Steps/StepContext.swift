@@ -42,11 +42,12 @@ package struct StepContext: Sendable {
     /// The index of the step's stage in the plan.
     package var stage: Int { history.stage }
 
-    /// The hosts of the step's stage, in the order of their turns.
-    package var turns: [HostName] {
-        let stages = history.plan.stages
-        return stages.indices.contains(history.stage) ? stages[history.stage].batches.flatMap(\.self) : []
+    private var plannedStage: PlannedStage? {
+        history.plan.stages.indices.contains(stage) ? history.plan.stages[stage] : nil
     }
+
+    /// The hosts of the step's stage, in the order of their turns.
+    package var turns: [HostName] { plannedStage?.batches.flatMap(\.self) ?? [] }
 
     /// The other hosts of this stage on which a step of the same kind and parameters had work, and has succeeded.
     package var hostsThatDidTheSame: [HostName] {
@@ -69,8 +70,7 @@ package struct StepContext: Sendable {
 
     /// Whether a gate of this kind follows each batch of the step's stage.
     package func hasGate(_ kind: String) -> Bool {
-        let stages = history.plan.stages
-        return stages.indices.contains(stage) && stages[stage].gates.contains { $0.kind == kind }
+        plannedStage?.gates.contains { $0.kind == kind } ?? false
     }
 
     /// What is known of the steps of these kinds, up to the stage of this one, in plan order.

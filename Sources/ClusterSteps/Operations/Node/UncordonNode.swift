@@ -69,14 +69,18 @@ struct UncordonNode: Step {
         // Without this gate, the runbook may start the kubelet in a later stage.
         guard context.hasGate(NodeReadyGate.kind) else { return true }
         // A single master may still have to return to its load balancer.
-        if context.cluster.hosts(in: .master).map(\.name) == [context.target.name] { return true }
+        if isOnlyMaster(context.target) { return true }
         // Any other step, such as a hook's `after`, may turn on something that the kubelet needs.
         return context.restOfTurn.contains { $0 != EnableIngress.kind && $0 != EnableBackend.kind }
     }
 
+    private static func isOnlyMaster(_ target: StepTarget) -> Bool {
+        target.cluster.hosts(in: .master).map(\.name) == [target.name]
+    }
+
     /// With a single master, the API is down from that host's reboot until some time after the host is back.
     private static func ownAPIProblem(_ facts: any FactReader, _ target: StepTarget) async -> String? {
-        guard let host = target.host, target.cluster.hosts(in: .master) == [host] else { return nil }
+        guard let host = target.host, isOnlyMaster(target) else { return nil }
         switch await facts.look(at: APIServerReadiness(of: host, in: target.cluster), on: host.name) {
         case .seen(let server): return server.problem
         case .couldNotLook(let why): return why.event

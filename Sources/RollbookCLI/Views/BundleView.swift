@@ -40,13 +40,9 @@ struct BundleView {
             )
         }
         page.places = parts.map { part in
-            let clock =
-                part.ahead == 0
-                ? nil
-                : "its clock is \(Duration.milliseconds(abs(part.ahead)).brief) \(part.ahead > 0 ? "ahead" : "behind")"
-            return BundlePage.Place(
+            BundlePage.Place(
                 name: part.place,
-                note: missing.first { $0.place == part.place }.map(Self.problem) ?? clock
+                note: missing.first { $0.place == part.place }.map(Self.problem) ?? Self.clockNote(part)
             )
         }
         let own = runs.map {
@@ -60,6 +56,14 @@ struct BundleView {
             ("made by", Version.build),
         ]
         return page
+    }
+
+    private static func clockNote(_ part: BundlePart) -> String? {
+        guard let ahead = part.clockDifference else {
+            return "its clock could not be read, so its times may be shifted"
+        }
+        if ahead == 0 { return nil }
+        return "its clock is \(Duration.milliseconds(abs(ahead)).brief) \(ahead > 0 ? "ahead" : "behind")"
     }
 
     private static func problem(_ part: (place: String, why: String)) -> String { "not fully collected: \(part.why)" }

@@ -8,9 +8,12 @@ package struct BundlePart: Sendable {
     package let place: String
     /// Why the part is missing or incomplete; nil if it is complete.
     package private(set) var failure: OperatorMessage?
-    /// How far the host's clock is ahead of the admin machine's, in milliseconds; 0 if no difference could be measured.
-    package private(set) var ahead: Int64 = 0
+    /// How far the host's clock is ahead of the admin machine's, in milliseconds; nil if it could not be read.
+    package private(set) var clockDifference: Int64?
     var items: [BundleItem] = []
+
+    /// The correction for the times in the host's logs. Without a reading of its clock, they stay as they are.
+    var ahead: Int64 { clockDifference ?? 0 }
 
     /// What to collect.
     package struct Extent: Sendable {
@@ -95,7 +98,7 @@ package struct BundlePart: Sendable {
         var complaint = ""
         do {
             let connection = try await connections.connection(to: host)
-            ahead = try await Self.clockDifference(over: connection, time)
+            clockDifference = try await Self.clockDifference(over: connection, time)
             complaint = try await connection.download(command, to: output, limits: Self.limits).errorOutput.lastLine
         } catch {
             failure = error.message
@@ -108,16 +111,16 @@ package struct BundlePart: Sendable {
     }
 
     /// The host read its clock at some time between request and response, so only a reading outside that interval shows a difference.
-    private static func clockDifference(
+    static func clockDifference(
         over connection: any HostConnection,
         _ time: any TimeSource
-    ) async throws(TransportError) -> Int64 {
+    ) async throws(TransportError) -> Int64? {
         let asked = time.now.milliseconds
         let command = RemoteCommand(Script.hostMilliseconds)
         let said = try await connection.run(command, limits: CommandLimits(deadline: .seconds(15))).output.text
         let answered = time.now.milliseconds
         guard let shown = Int64(said.words.first ?? ""), (1_000_000_000_000..<9_000_000_000_000).contains(shown) else {
-            return 0
+            return nil
         }
         return shown >= asked && shown <= answered ? 0 : shown - (asked + answered) / 2
     }

@@ -96,6 +96,24 @@ struct ChangesSinceBackupTests {
         }
     }
 
+    @Test("the resources to encrypt again are all that need identity, and no others")
+    func plainText() throws {
+        let key = "aesgcm:\n          keys:\n            - name: a\n              secret: c2VjcmV0"
+        let text = "resources:\n  - resources: [secrets, configmaps, '*.apps']\n    providers:\n      - \(key)\n"
+        let found = try EncryptionSinceBackup(
+            stored: [
+                StoredResource(name: "secrets", group: ""): [EncryptionPrefix(provider: "aesgcm", name: "a")],
+                StoredResource(name: "configmaps", group: ""): [.plainText],
+                StoredResource(name: "deployments", group: "apps"): [.plainText],
+                StoredResource(name: "pods", group: ""): [.plainText],
+            ],
+            present: EncryptionConfiguration(path: "/keys.yaml", text: text),
+            saved: nil,
+            in: "a.tar"
+        )
+        #expect(found.inPlainText.map(\.fullName) == ["configmaps", "deployments.apps"])
+    }
+
     @Test("a key counts only for the resources that it is configured for, and a lost KMS is refused")
     func encryption() throws {
         func file(_ resource: String, _ provider: String) -> EncryptionConfiguration {

@@ -90,17 +90,20 @@ extension LabSuite {
             try await encrypt(with: "sed /identity/d")
 
             try await drill.controller.run(["restore-rehearsal"], saying: "can be restored")
-            try await drill.controller.run(
-                ["etcd-restore", "backup=\(backup)", "confirm=lab"],
-                killedIn: .eachKind,
-                saying: "has identity again"
-            )
+            let restore = ["etcd-restore", "backup=\(backup)", "confirm=lab"]
+            let plan = try await drill.controller.process(["plan"] + Controller.arguments(restore)).run()
+            let advice = try #require(plan.output.firstMatch(of: /to encrypt those objects: ([^;]+);/), "\(plan)").1
+            try await drill.controller.run(restore, killedIn: .eachKind, saying: "has identity again")
             #expect(
                 try await lab.kubectl("get secret early -o jsonpath={.data.a}")
                     == Data("plain-4711".utf8).base64EncodedString()
             )
             try await lab.kubectl("create secret generic late --from-literal a=b")
             #expect(try await drill.etcdctl("get", "/registry/secrets/default/late").contains("k8s:enc:aescbc"))
+
+            try #require(try await drill.etcdctl("get", "/registry/secrets/default/early").contains("plain-4711"))
+            try await lab.shell("master1", "export KUBECONFIG=/etc/kubernetes/admin.conf; \(advice)")
+            #expect(try await drill.etcdctl("get", "/registry/secrets/default/early").contains("k8s:enc:aescbc"))
             try await drill.tidy()
         }
 

@@ -7,6 +7,8 @@ struct EncryptionSinceBackup {
     /// The master's file, with the missing keys added for reading; nil if its API server has none.
     private(set) var configuration: EncryptionConfiguration?
     private(set) var added: [EncryptionPrefix] = []
+    /// The resources for which `identity` is added, because the backup has some of their objects in plain text.
+    private(set) var inPlainText: [StoredResource] = []
     /// Warnings about leftover objects that the cluster could not read at the time of the backup either.
     private(set) var warnings: [String] = []
 
@@ -46,6 +48,7 @@ struct EncryptionSinceBackup {
         }
         configuration = edited
         added = needs.map(\.key.prefix).uniqued
+        inPlainText = needs.filter { $0.key == .identity }.map(\.resource)
     }
 
     private mutating func needs(

@@ -11,8 +11,12 @@ struct RestoreEncryptionKeys: RepeatableStep {
     @Parameter("the age identity file on the admin machine, for an encrypted backup") var identity = ""
     @Parameter("true: the master gets the manifests from before an upgrade back") var rollback = false
 
-    private static let encryptAgain =
-        "kubectl get secrets -A -o json | kubectl replace -f -; then remove identity by hand"
+    /// rewrite-encrypted.sh says why this is an empty patch. Without `identity`, an object that is left in plain text is unreadable.
+    private static func encryptAgain(_ resources: [StoredResource]) -> String {
+        let names = resources.map(\.fullName).joined(separator: ",")
+        return "kubectl get \(names) -A -o json | kubectl patch -f - --type=merge -p '{}'; "
+            + "remove identity only if that ends without an error"
+    }
 
     func facts(on target: StepTarget) -> [FactRequest] {
         [FactRequest(EncryptionConfiguration.fact(target.cluster.paths), on: target.name)]
@@ -34,18 +38,20 @@ struct RestoreEncryptionKeys: RepeatableStep {
             "add \(found.added.map(\.description).listed) to \(path), for reading only",
             diff: found.warnings.map { "- " + $0 }
         )
-        guard found.added.contains(.plainText) else { return .change([addition]) }
+        guard !found.inPlainText.isEmpty else { return .change([addition]) }
+        let advice = Self.encryptAgain(found.inPlainText)
         // The plan has the advice too, because a resume finds nothing to add, and prints no note.
-        return .change([addition, PlannedChange("afterwards, to encrypt those objects: \(Self.encryptAgain)")])
+        return .change([addition, PlannedChange("afterwards, to encrypt those objects: \(advice)")])
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
         let found = try await encryption(context.facts, context.target)
         guard let file = found.configuration, !found.added.isEmpty else { return StepNote() }
         try await context.output(of: RemoteCommand(Script.unpackFiles), input: FileTexts.packed([file.path: file.text]))
-        guard found.added.contains(.plainText) else { return StepNote() }
+        guard !found.inPlainText.isEmpty else { return StepNote() }
+        let advice = Self.encryptAgain(found.inPlainText)
         return StepNote(
-            "the backup has objects in plain text, so \(file.path) has identity again. To encrypt them: \(Self.encryptAgain)"
+            "the backup has objects in plain text, so \(file.path) has identity again. To encrypt them: \(advice)"
         )
     }
 }

@@ -26,9 +26,11 @@ struct Membership {
         }
     }
 
-    /// The host of the inventory at a member's address; a member need not have its host's name.
+    /// The master at a member's address; a member need not have its host's name.
+    ///
+    /// A worker at that address is another machine, which has been given the address of a lost master.
     func host(of member: EtcdMemberEntry) -> Host? {
-        cluster.hosts.first { host in member.peerURLs.contains { host.hasAddress($0.hostOfURL) } }
+        cluster.hosts(in: .master).first { host in member.peerURLs.contains { host.hasAddress($0.hostOfURL) } }
     }
 
     /// Refuses if no other member reported the member list, because `member` is then nil even if the host is a member.

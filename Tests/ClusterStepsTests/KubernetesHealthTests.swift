@@ -275,6 +275,16 @@ struct KubernetesHealthTests {
         #expect(causes(health) == ["clock worker1 master2"] && health.verdict == .degraded)
     }
 
+    @Test("a lease that only a replacement of the etcd member keeps alive is still that of a silent kubelet")
+    func keptAlive() throws {
+        let first = Self.nodes(workers: [Self.node("worker1", silence: 100)])
+        var kept = Self.node("worker1", silence: 100)
+        kept.renewed = UTCMoment(milliseconds: try #require(kept.renewed).milliseconds + 2)
+        var second = Self.nodes(workers: [kept])
+        #expect(second.creditRenewals(since: first) == [])
+        #expect(causes(health { $0.nodes = second }) == ["node worker1 <- capacity"])
+    }
+
     @Test("backups of which none is proven are a finding")
     func unproven() {
         #expect(

@@ -19,16 +19,20 @@ struct NodeLeaseShellTests {
         try tree.write("/user", "system:node:second")
         try tree.write("/readyz", "0\n")
         try tree.write("/run/events", "")
-        try tree.program("systemctl", "[ ! -e @/no-kubelet ]")
+        try tree.program("systemctl", #"[ "$1" != stop ] || echo stop >>@/run/events; [ ! -e @/no-kubelet ]"#)
         try tree.program("systemd-run", #"echo "$*" >>@/run/events"#)
         try tree.program("sleep", ":")
         try tree.dateWithoutWidths()
         // Each look at /readyz takes the next exit code from a file; after the last one, the API server is ready.
+        // The line `new` is a ready answer after etcd has got its new manifest.
         try tree.program(
             "kubectl",
             """
             case $* in
-            */readyz) read -r code <@/readyz; sed -i 1d @/readyz; exit "${code:-0}" ;;
+            */readyz)
+                read -r code <@/readyz; sed -i 1d @/readyz
+                [ "$code" != new ] || exec touch @/etc/kubernetes/manifests/etcd.yaml
+                exit "${code:-0}" ;;
             *https://dead*) exit 1 ;;
             *ports*) echo 6443 ;;
             *endpointslice*) cat @/slice ;;
@@ -61,10 +65,11 @@ struct NodeLeaseShellTests {
         try await run("\(Script.nodeLease)", "start", tree.root + "/etc/kubernetes", "the loop", "600")
     }
 
-    private func patches(whileReadyz codes: [Int]) async throws -> [Substring] {
-        try tree.write("/readyz", codes.map { "\($0)\n" }.joined())
+    private func patches(whileReadyz answers: String) async throws -> [Substring] {
+        try tree.write("/readyz", answers.replacing(" ", with: "\n") + "\n")
         let loop = "\(Script.nodeLeaseLoop)"
-        let (answer, events) = try await run(loop, "conf", "second", "https://dead", "https://next", "https://last")
+        let conf = tree.root + "/etc/kubernetes/kubelet.conf"
+        let (answer, events) = try await run(loop, conf, "second", "https://dead", "https://next", "https://last")
         #expect(answer.exitCode == 0, "\(answer)")
         return events.split(separator: "\n")
     }
@@ -73,18 +78,20 @@ struct NodeLeaseShellTests {
     func started() async throws {
         let (answer, events) = try await start()
         #expect(answer.exitCode == 0, "\(answer)")
-        #expect(events.contains("RuntimeMaxSec=600"))
+        #expect(events.hasPrefix("stop\n") && events.contains("RuntimeMaxSec=600"))
         #expect(events.hasSuffix("/kubelet.conf second https://10.0.0.1:6443 https://[fd00::3]:6443\n"))
     }
 
-    enum Needless: CaseIterable { case otherMembers, kubeletUsesVIP, downAlready }
+    enum Needless: CaseIterable { case otherMembers, kubeletUsesVIP, downAlready, parkedAlready }
 
-    @Test("no unit starts if the stop of etcd changes nothing for the kubelet", arguments: Needless.allCases)
+    @Test("no unit starts or stops if the stop of etcd changes nothing for the kubelet", arguments: Needless.allCases)
     func needless(_ reason: Needless) async throws {
         switch reason {
         case .otherMembers: try apiServer(etcd: "https://10.0.0.1:2379,https://10.0.0.2:2379")
         case .kubeletUsesVIP: try tree.write("/etc/kubernetes/kubelet.conf", "    server: https://10.0.0.100:6443\n")
         case .downAlready: try tree.write("/readyz", "1\n")
+        case .parkedAlready:
+            try FileManager.default.removeItem(atPath: tree.root + "/etc/kubernetes/manifests/etcd.yaml")
         }
         let (answer, events) = try await start()
         #expect(answer.exitCode == 0 && events.isEmpty, "\(answer)")
@@ -106,19 +113,24 @@ struct NodeLeaseShellTests {
 
     @Test("during the outage, each round adds a millisecond through the first API server that answers")
     func renewed() async throws {
-        let patches = try await patches(whileReadyz: [0, 1, 1, 1, 0, 1])
+        let patches = try await patches(whileReadyz: "0 1 1 new 1")
         #expect(patches.count == 2)
         #expect(patches.allSatisfy { $0.contains("https://next") && $0.contains("2027-01-01T00:00:00.000500Z") })
+    }
+
+    @Test("an API server that fails and recovers before etcd is stopped does not end the renewal")
+    func badDisk() async throws {
+        #expect(try await patches(whileReadyz: "1 0 1 1 1 new 1").count == 4)
     }
 
     @Test("the Node of a stopped kubelet may become NotReady")
     func stoppedKubelet() async throws {
         try tree.write("/no-kubelet", "")
-        #expect(try await patches(whileReadyz: [1, 1, 1]).isEmpty)
+        #expect(try await patches(whileReadyz: "1 1 1").isEmpty)
     }
 
     @Test("an outage that begins after two minutes is not hidden")
     func laterOutage() async throws {
-        #expect(try await patches(whileReadyz: Array(repeating: 0, count: 13) + [1, 1, 1]).isEmpty)
+        #expect(try await patches(whileReadyz: String(repeating: "0 ", count: 13) + "1 1 1").isEmpty)
     }
 }

@@ -185,6 +185,9 @@ extension LabSuite {
                 let silence = -(try Date.ISO8601FormatStyle(includingFractionalSeconds: true).parse(heard))
                     .timeIntervalSinceNow
                 #expect(silence > 60, "the Lease must not hide that the kubelet is cut off: \(heard)")
+                let health = try await drill.controller.health(options: "--format", "json").decode(HealthAnswer.self)
+                #expect(health.description.contains("its kubelet has not renewed its lease"), "\(health)")
+                #expect(!health.causes.contains { $0.part == "clock" }, "\(health)")
                 let resumed = try await drill.controller.resume()
                 #expect(resumed.code == 0, "\(resumed)")
             }
@@ -194,6 +197,24 @@ extension LabSuite {
                 "timeout 30 sh -c 'while systemctl is-active -q rollbook-node-lease; do sleep 1; done'"
             )
             try await expectReplaced("master2", drill, before: before, written: written)
+        }
+
+        @Test("a run that is abandoned without its member no longer keeps the Node Ready, and the next run repairs it")
+        func abandoned() async throws {
+            let (drill, lab) = (try await EtcdDrill(), Lab.here)
+            let replacement = ["etcd-member-replace", "member=master2", "reason=bad-disk"]
+            let renewal = "systemctl is-active rollbook-node-lease || :"
+            _ = try await drill.controller.process(["run", "--yes"] + Controller.arguments(replacement)).run {
+                running in
+                try await running.line(with: "etcd.set-aside begins", within: .seconds(300))
+                try running.terminate()
+            }
+            try #require(try await lab.shell("master2", renewal).hasPrefix("active"))
+            try await drill.controller.abandonLast()
+            #expect(try await lab.shell("master2", renewal).hasPrefix("inactive"))
+            try await drill.controller.run(replacement)
+            try await drill.expectWhole()
+            try await drill.tidy()
         }
 
         @Test("what would endanger the others, or is not what was said, is refused before anything is changed")

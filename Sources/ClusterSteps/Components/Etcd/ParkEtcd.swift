@@ -101,15 +101,20 @@ struct ParkEtcd: Step {
 
     /// Starts etcd again, unless its member was removed: the old data must not come back.
     func undo(_ output: Output, _ context: StepContext) async throws {
-        guard output.wasRunning, try !EtcdSurvivors.isOff(context) else { return }
-        if let host = context.target.host, let view = try? await EtcdSurvivors(context.facts, of: host),
-            view.chosen != nil,
-            view.entry == nil
-        {
+        guard output.wasRunning, try await !Self.isRemoved(context) else {
             if keepNodeReady { await NodeLease.stopRenewal(context) }
             return
         }
         _ = try await EtcdScript.run(Script.startEtcd, in: context, part: "start", deadline: .seconds(180))
+    }
+
+    /// Whether this run has removed the member, or the other members no longer list it.
+    private static func isRemoved(_ context: StepContext) async throws -> Bool {
+        if try EtcdSurvivors.isOff(context) { return true }
+        guard let host = context.target.host, let view = try? await EtcdSurvivors(context.facts, of: host) else {
+            return false
+        }
+        return view.chosen != nil && view.entry == nil
     }
 }
 

@@ -23,19 +23,31 @@ renew_through() {
         {\"op\": \"replace\", \"path\": \"/spec/renewTime\", \"value\": \"$new\"}]"
 }
 is_api_server_ready() { as_kubelet get --raw /readyz >/dev/null 2>&1; }
-
-# If etcd is not stopped after all, a later outage is none of this run's business.
-looks=0
-while is_api_server_ready; do
-    looks=$((looks + 1))
-    [ "$looks" -le 12 ] || exit 0
-    sleep 10
-done
-
-until is_api_server_ready; do
+renew() {
+    local server
+    systemctl is-active -q kubelet || return
     for server; do
-        systemctl is-active -q kubelet || break
-        renew_through "$server" && break
+        renew_through "$server" && return
     done
+}
+
+manifest_time() { stat -c %z "${kubeconfig%/*}/manifests/etcd.yaml" 2>/dev/null; }
+first_manifest_time=$(manifest_time)
+# On a bad disk, /readyz can fail and recover before etcd is stopped. So it cannot tell alone that the outage is over.
+has_new_manifest() {
+    local now
+    now=$(manifest_time) && [ "$now" != "$first_manifest_time" ]
+}
+
+looks=0
+while :; do
+    looks=$((looks + 1))
+    if is_api_server_ready; then
+        has_new_manifest && exit 0
+        # If etcd is not stopped after all, a later outage is none of this run's business.
+        [ "$looks" -le 12 ] || exit 0
+    else
+        renew "$@"
+    fi
     sleep 10
 done

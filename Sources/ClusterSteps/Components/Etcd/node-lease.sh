@@ -5,8 +5,11 @@
 # would be NotReady, and its pods would leave their Services although they work.
 . Access/Kubernetes/api-server-of-etcd.sh
 unit=rollbook-node-lease
-systemctl stop "$unit" 2>/dev/null
-[ "$1" = start ] || exit 0
+stop_unit() { systemctl stop "$unit" 2>/dev/null; }
+if [ "$1" = stop ]; then
+    stop_unit
+    exit 0
+fi
 kubernetes=$2
 loop=$3
 seconds=$4
@@ -39,6 +42,8 @@ user=$(K auth whoami -o 'jsonpath={.status.userInfo.username}') || exit 1
 node=${user#system:node:}
 [ "$node" != "$user" ] || fail "the user of $conf is $user, which is not a Node"
 
+# This comes last, because a resume during the outage must keep the unit of its first attempt.
+stop_unit
 umask 077
 printf %s "$loop" >"/run/$unit.sh" || exit 1
 systemd-run -q --collect --unit="$unit" -p "RuntimeMaxSec=$seconds" --setenv="PATH=$PATH" /bin/sh "/run/$unit.sh" "$conf" "$node" "$@"

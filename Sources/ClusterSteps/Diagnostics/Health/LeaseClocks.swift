@@ -10,10 +10,16 @@ extension ClusterNodes.Value {
     /// The seconds within which the holders would renew all leases that look old; nil if no lease looks old.
     var secondsToRenew: Int? { !staleNodes.isEmpty ? 12 : stalePrograms.isEmpty ? nil : 4 }
 
+    /// A kubelet renews its lease every 10 s. A change of milliseconds comes from node-lease-loop.sh, while the kubelet is cut off.
+    private static func isRenewal(from earlier: UTCMoment?, to later: UTCMoment?) -> Bool {
+        guard let earlier, let later else { return earlier != later }
+        return abs(later.milliseconds - earlier.milliseconds) >= 1000
+    }
+
     /// Counts the leases that have changed since `earlier` as fresh, and returns the host names of their holders.
     mutating func creditRenewals(since earlier: Self) -> [String] {
         let before = Dictionary(earlier.nodes.map { ($0.name, $0.renewed) }) { first, _ in first }
-        let behind = staleNodes.filter { before[$0.name] != $0.renewed }.map(\.name)
+        let behind = staleNodes.filter { Self.isRenewal(from: before[$0.name] ?? nil, to: $0.renewed) }.map(\.name)
         let programs = stalePrograms.filter { earlier.leases[$0] != leases[$0] }
         var credited = nodes
         for index in credited.indices where behind.contains(credited[index].name) { credited[index].renewed = clock }

@@ -120,7 +120,7 @@ extension StepCatalogue {
             SignedCertificates(command: paths.command(Script.signedCertificates)),
             StaticPodReaders(paths),
             LeaderElections(paths),
-            LivenessProbes([]),
+            ReadinessProbes([]),
             StaticPods(api),
             Stragglers(command: paths.command(Script.hostStragglers)),
             SwapState(),

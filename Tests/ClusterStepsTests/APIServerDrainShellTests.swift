@@ -86,6 +86,41 @@ struct APIServerDrainShellTests {
         #expect(try await events(ofRestarting: "etcd") == "new etcd")
     }
 
+    @Test("it is not drained if its manifest cannot get the label")
+    func withoutLabels() async throws {
+        defer { tree.remove() }
+        let text = try String(contentsOfFile: "\(tree.root)\(manifests)/kube-apiserver.yaml", encoding: .utf8)
+        try tree.write("\(manifests)/kube-apiserver.yaml", text.replacing("labels:\n   ", with: "annotations:\n   "))
+        let answer = try await tree.run(StaticPodRestart.command("kube-apiserver", in: tree.root + "/etc/kubernetes"))
+        #expect(answer.exitCode == 1 && answer.errorOutput.text.contains("has no labels"), "\(answer)")
+        #expect(try String(contentsOfFile: tree.root + "/events", encoding: .utf8) == "")
+    }
+
+    @Test(
+        "in an upgrade, a kubelet is restarted if the old API server has ended and no new one starts",
+        arguments: [false, true]
+    )
+    func noSuccessor(isReplaced: Bool) async throws {
+        defer { tree.remove() }
+        let library = try #require("\(Script.upgradeKubeadm)".components(separatedBy: "version=$2; role=").first)
+        let script = """
+            \(library)
+            within() { shift; "$@"; }
+            may_restart_kubelet() { :; }
+            reconnect_kubelet() { :; }
+            restart_kubelet() { :; }
+            kubeadm_process=101 old_api_server=' 100 ' old_pods=
+            \(isReplaced ? "mv /proc/100 /proc/200" : "rm -r /proc/100")
+            after_api_server
+            """
+        let path = try file(script.replacing("/proc/", with: tree.root + "/proc/"))
+        let answer = try await tree.run(RemoteCommand(#"exec sh "$@""#, [path, tree.root + "/etc/kubernetes"]))
+        #expect(
+            answer.exitCode == 0 && answer.output.text.contains("restarting the kubelet") != isReplaced,
+            "\(answer)"
+        )
+    }
+
     @Test("kubeadm is paused for the drain, unless it has begun to move the manifest", arguments: [false, true])
     func besideKubeadm(isLate: Bool) async throws {
         defer { tree.remove() }

@@ -96,6 +96,21 @@ struct HandMadeSettingsTests {
         )
     }
 
+    @Test(
+        "a pod's readiness is asked at its readiness probe, and at its liveness probe only if it has none",
+        arguments: [
+            ("readinessProbe: { httpGet: { port: 1, path: /readyz } },", "/readyz"), ("", "/livez"),
+            ("readinessProbe: { exec: { command: [test] } },", nil),
+        ]
+    )
+    func readiness(probe: String, path: String?) throws {
+        let container =
+            "name: kube-scheduler, command: [kube-scheduler], livenessProbe: { httpGet: { port: 1, path: /livez } }"
+        let manifest = "spec: { containers: [{ \(probe) \(container) }] }"
+        let settings = try ComponentSettings(manifest: manifest, program: "kube-scheduler")
+        #expect(settings.readiness?.path == path && settings.liveness?.path == "/livez")
+    }
+
     private static let withOIDC = edited(server, "    image:", "    - --oidc-client-id=k8s\n    image:")
 
     /// Plans one gate or step, where these hosts have other files than kubeadm would write.

@@ -71,6 +71,41 @@ extension LabSuite {
             try await lab.kubectl("--request-timeout 0 -n demo rollout status deployment/web --timeout=3m")
         }
 
+        @Test(
+            "a wrong flag is repaired although the kubelet has started without an API server",
+            arguments: [false, true]
+        )
+        func repaired(hasRebooted: Bool) async throws {
+            try await lab.heal()
+            let controller = try Controller()
+            try controller.write(
+                "format: 1\napiServer: { flags: { authorization-mode: 'Node,RBAC' } }\n",
+                to: "settings.yaml"
+            )
+            try await lab.shell(
+                "master2",
+                """
+                sed 's/=Node,RBAC/=Nod,RBAC/' /etc/kubernetes/manifests/kube-apiserver.yaml >/root/wrong.yaml
+                mv /root/wrong.yaml /etc/kubernetes/manifests/kube-apiserver.yaml
+                timeout 120 sh -c 'until grep -qs Nod /var/log/pods/kube-system_kube-apiserver-*/*/1.log; do sleep 1; done'
+                """
+            )
+            if hasRebooted {
+                try await lab.run("fault", "power", "off", "master2")
+                try await lab.run("fault", "power", "on", "master2")
+            } else {
+                try await lab.shell("master2", "systemctl restart kubelet")
+            }
+            try await lab.shell(
+                "master2",
+                "timeout 120 sh -c 'until pgrep -x etcd && pgrep -x kubelet; do sleep 1; done; sleep 15'"
+            )
+            try await controller.run(inputs)
+            #expect(try await !manifests().joined().contains("Nod,"))
+            try await UpgradeDrill.waitForMasters(outOfService: [])
+            try await lab.kubectl("--request-timeout 0 wait --for=condition=Ready nodes --all --timeout=3m")
+        }
+
         /// Runs the settings while awk fails in the leader's test, edits the changed manifests, and does what the message says.
         private func retryUntested(_ flag: String, _ value: Int, _ controller: Controller) async throws -> Answer {
             try controller.write(

@@ -24,6 +24,8 @@ struct ComponentSettings: Codable, Sendable, Hashable {
     private(set) var fields: [String: String] = [:]
     /// The kubelet's liveness request, which needs no credentials; nil if the probe is of another kind.
     private(set) var liveness: Request?
+    /// The same for readiness. A pod without such a probe is ready for as long as it passes its liveness probe.
+    private(set) var readiness: Request?
     /// The API server's `ADDRESS:PORT`, from the annotation that kubeadm reads.
     private(set) var endpoint: String?
     private(set) var imageTag = ""
@@ -115,14 +117,8 @@ struct ComponentSettings: Codable, Sendable, Hashable {
     /// Records the probes without their host, path and port, which kubeadm derives from its version and from the flags.
     private mutating func readProbes(in container: inout [String: JSONValue]) {
         var ports = container.removeValue(forKey: "ports")?.arrayValue ?? []
-        if let request = container["livenessProbe"]?["httpGet"], request["httpHeaders"] == nil {
-            func text(_ key: String) -> String? { request[key]?.stringValue }
-            let named = ports.first { Self.name(of: $0) == text("port") }?["containerPort"]?.stringValue
-            if let port = Int(named ?? text("port") ?? "") {
-                let scheme = (text("scheme") ?? "http").lowercased()
-                liveness = Request(scheme: scheme, host: text("host"), port: port, path: text("path") ?? "/")
-            }
-        }
+        liveness = Self.request(of: container["livenessProbe"], ports)
+        readiness = Self.request(of: container["readinessProbe"] ?? container["livenessProbe"], ports)
         ports.removeAll { Self.name(of: $0) == "probe-port" }
         note(.array(ports), as: "ports")
         for name in ["livenessProbe", "readinessProbe", "startupProbe"] {
@@ -132,6 +128,15 @@ struct ComponentSettings: Codable, Sendable, Hashable {
             }
             note(.object(probe), as: name)
         }
+    }
+
+    private static func request(of probe: JSONValue?, _ ports: [JSONValue]) -> Request? {
+        guard let request = probe?["httpGet"], request["httpHeaders"] == nil else { return nil }
+        func text(_ key: String) -> String? { request[key]?.stringValue }
+        let named = ports.first { name(of: $0) == text("port") }?["containerPort"]?.stringValue
+        guard let port = Int(named ?? text("port") ?? "") else { return nil }
+        let scheme = (text("scheme") ?? "http").lowercased()
+        return Request(scheme: scheme, host: text("host"), port: port, path: text("path") ?? "/")
     }
 
     private mutating func readMetadata(of pod: JSONValue) {

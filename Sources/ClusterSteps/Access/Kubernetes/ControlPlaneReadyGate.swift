@@ -92,8 +92,8 @@ struct ControlPlaneReadyGate: Gate {
                 let own = pods.filter { $0.node == name }
                 // An upgrade waits for the kubelet's report, because kubeadm reads it.
                 let mayLag = self.version == nil && own.contains { !$0.isReady }
-                let live = mayLag ? await Self.liveComponents(of: master, state, facts) : []
-                problems += Self.problems(of: own, state, live: live).map {
+                let probed = mayLag ? await Self.readyComponents(of: master, state, facts) : []
+                problems += Self.problems(of: own, state, probed: probed).map {
                     Obstacle($0, next: Diagnosis.journal(of: "kubelet", on: master.name)).on(master.name)
                 }
             }
@@ -132,15 +132,16 @@ struct ControlPlaneReadyGate: Gate {
     }
 
     /// Probes the pods, because a kubelet whose API server was down neither probes nor reports them for up to a minute.
-    private static func liveComponents(
+    private static func readyComponents(
         of master: Host,
         _ state: ControlPlaneState.Value,
         _ facts: any FactReader
     ) async -> [String] {
-        guard case .seen(let settings) = await facts.look(at: NodeSettings(facts.cluster.paths), on: master.name),
-            case .seen(let live) = await facts.look(at: LivenessProbes(settings.probes(on: master)), on: master.name)
+        guard case .seen(let settings) = await facts.look(at: NodeSettings(facts.cluster.paths), on: master.name)
         else { return [] }
-        return live.filter { agesOfLateReport.contains(state.ages[$0] ?? 0) }
+        let probes = ReadinessProbes(settings.probes(\.readiness, on: master))
+        guard case .seen(let ready) = await facts.look(at: probes, on: master.name) else { return [] }
+        return ready.filter { agesOfLateReport.contains(state.ages[$0] ?? 0) }
     }
 
     private func versionCounts(on batch: [HostName], _ occasion: GateOccasion) throws -> Bool {
@@ -200,7 +201,7 @@ struct ControlPlaneReadyGate: Gate {
     private static func problems(
         of pods: [StaticPods.Pod],
         _ state: ControlPlaneState.Value,
-        live: [String]
+        probed: [String]
     ) -> [String] {
         state.images.keys.sorted().compactMap { part in
             guard let pod = pods.first(where: { $0.component == part }) else { return "no pod of \(part) is reported" }
@@ -209,7 +210,7 @@ struct ControlPlaneReadyGate: Gate {
             if let running = ProgramVersion(in: pod.runningImage), running != ProgramVersion(in: pod.image) {
                 return "\(part) still runs \(pod.runningImage)"
             }
-            return pod.isReady || live.contains(part) ? nil : "the pod of \(part) is not Ready"
+            return pod.isReady || probed.contains(part) ? nil : "the pod of \(part) is not Ready"
         }
     }
 }

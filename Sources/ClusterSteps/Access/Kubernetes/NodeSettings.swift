@@ -31,9 +31,9 @@ struct NodeSettings: ChangingFact {
 
         subscript(component: ControlPlaneSettings.Component) -> ComponentSettings? { pods[component.program] }
 
-        /// The liveness probes that need no credentials, each as `COMPONENT=URL`.
-        func probes(on master: Host) -> [String] {
-            pods.compactMap { program, settings in settings.liveness.map { "\(program)=\($0.url(on: master))" } }
+        /// The probes of one kind that need no credentials, each as `COMPONENT=URL`.
+        func probes(_ kind: (ComponentSettings) -> ComponentSettings.Request?, on master: Host) -> [String] {
+            pods.compactMap { program, settings in kind(settings).map { "\(program)=\($0.url(on: master))" } }
                 .sorted()
         }
 

@@ -24,6 +24,22 @@ enum StaticPodRestart {
     /// The same, for a step that also runs on hosts without an API server.
     static func drain(on target: StepTarget) -> [String] { target.host?.has(.master) == true ? [drain] : [] }
 
+    /// What plans say of `api-server-of-etcd.sh`.
+    static let endOfBlockingAPIServer =
+        "restart its API server, if that has no other etcd, and is down or blocks the kubelet"
+
+    /// What plans say of a restart of these components.
+    static func commands(for components: [String]) -> [String] {
+        if components.contains("etcd") { return [drain, endOfBlockingAPIServer] }
+        return components.contains("kube-apiserver") ? [drain] : []
+    }
+
+    /// What plans say of `change-control-plane.sh` for these components.
+    static func commandsOfChange(to components: [String]) -> [String] {
+        let restart = commands(for: components)
+        return restart.isEmpty ? [] : restart + [repairByNewKubelet]
+    }
+
     /// What plans say of `kubeadm-restarts.sh`.
     static let pauseOfKubeadm = "pause kubeadm with SIGSTOP meanwhile, at most for 3 minutes"
 
@@ -39,6 +55,8 @@ enum StaticPodRestart {
 
     /// What plans say of `stuck-kubelet.sh`.
     static let startByNewKubelet = "systemctl restart kubelet, only if a pod does not start then either"
+    private static let repairByNewKubelet =
+        "systemctl restart kubelet, and kill the old processes, only if the API server is down and the kubelet starts no new pod"
     static let stopBySignal =
         "systemctl restart kubelet, and kill the processes, only if the kubelet does not stop them, "
         + "or has run no pod from the API since the host booted"

@@ -68,18 +68,26 @@ end_drained_api_server() (
 restart_api_server_of() (
     if is_api_server_down "$1"; then replace_pod kube-apiserver; fi
 )
-# OLD_PROCESSES OLD_UIDS
-has_started_api_server() { has_new_pod kube-apiserver "$2" || is_restarted kube-apiserver "$1"; }
+# COMPONENT OLD_PROCESSES OLD_UIDS
+has_started_pod() {
+    has_new_pod "$1" "$3" && return 0
+    if [ "$1" = etcd ]; then has_new_etcd "$2"; else is_restarted "$1" "$2"; fi
+}
+# SECONDS COMPONENT OLD_PROCESSES OLD_UIDS: follows a change of the manifest. A kubelet that starts no new pod is restarted.
+ensure_new_pod() (
+    systemctl is-active kubelet >/dev/null || exit 0
+    if is_cut_off_since_boot; then seconds=1; else seconds=$1; fi
+    within "$seconds" has_started_pod "$2" "$3" "$4" && exit 0
+    stop_by_signal still_running "$3" etcd kube-apiserver kube-controller-manager kube-scheduler
+)
 # A kubelet that has never reached this API server does not replace its pod, so each would wait for the other; see stuck-kubelet.sh.
 recover_api_server_of() (
     is_api_server_down "$1" || exit 0
     old_servers=$(processes kube-apiserver)
     old_pods=$(pod_uids kube-apiserver)
     replace_pod kube-apiserver || exit
-    is_used_by_kubelet && systemctl is-active kubelet >/dev/null || exit 0
-    if is_cut_off_since_boot; then seconds=1; else seconds=25; fi
-    within "$seconds" has_started_api_server "$old_servers" "$old_pods" && exit 0
-    stop_by_signal still_running "$old_servers" kube-apiserver
+    is_used_by_kubelet || exit 0
+    ensure_new_pod 25 kube-apiserver "$old_servers" "$old_pods"
 )
 # OLD_PROCESSES: whether the kubelet has replaced etcd's pod.
 has_new_etcd() {

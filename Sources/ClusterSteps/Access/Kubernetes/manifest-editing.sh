@@ -1,12 +1,13 @@
 # Edits of a static pod's manifest that are made on the host itself. All other lines stay unchanged.
 #
 #   relabel MANIFEST                     makes it another pod for the kubelet
+#   with_new_label MANIFEST              only prints that manifest
 #   set_flags MANIFEST --NAME=VALUE…     sets these flags where the first of them stands; fails if it is not there
 #
-# Both exit the script when they fail. Edits that a plan shows are made on the admin machine, by `BlockYAML`.
+# All exit the script when they fail. Edits that a plan shows are made on the admin machine, by `BlockYAML`.
 . Basics/file-writing.sh
-relabel() {
-    edited=$(awk -v now="$(date +%s)" '
+with_new_label() {
+    awk -v now="$(date +%s)" '
         /^[^ #]/ { in_metadata = /^metadata:/ }
         in_metadata && /^ +rollbook[.]io\/restarted:/ { next }
         at_labels && match($0, /^ +/) {
@@ -16,7 +17,10 @@ relabel() {
         }
         { print }
         in_metadata && /^ +labels:[ \r]*$/ { at_labels = 1 }
-        END { exit !is_labelled }' "$1") || fail "$1 has no labels to note the restart in"
+        END { exit !is_labelled }' "$1" || fail "$1 has no labels to note the restart in"
+}
+relabel() {
+    edited=$(with_new_label "$1") || exit 1
     printf '%s\n' "$edited" | replace "$1" || exit 1
 }
 set_flags() {

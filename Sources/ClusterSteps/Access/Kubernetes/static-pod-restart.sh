@@ -9,6 +9,8 @@ has_restarted() {
 }
 
 [ -f "$manifest" ] || fail "there is no $manifest"
+# Nothing is drained for a restart that cannot follow.
+with_new_label "$manifest" >/dev/null
 case $name in
 etcd)
     client=$(etcd_client_url)

@@ -37,7 +37,7 @@ struct InstallCertificates: RepeatableStep, SigningFolderStep {
         let install = PlannedChange(
             "install \(new.listed), then restart the control plane, one component at a time",
             diff: hasKubeadm ? [] : ["  checked with openssl only: there is no kubeadm on this master"],
-            commands: [StaticPodRestart.drain]
+            commands: StaticPodRestart.commands(for: StaticPodRestart.components)
         )
         let readers = try await StaticPodReaders.changes(on: target.name, facts)
         return .change([install] + readers + LeaderTest().changes(on: target, facts))

@@ -69,9 +69,8 @@ package struct RenewCertificates: Step {
                     "\(outlook.summary): renew \(wanted.isEmpty ? "all that kubeadm manages" : wanted.joined(separator: ", ")), "
                         + "then restart etcd, API server, controller manager and scheduler, one by one",
                     diff: outlook.remarks.map { "  \($0)" },
-                    commands: (wanted.isEmpty ? ["all"] : wanted).map { "kubeadm certs renew \($0)" } + [
-                        StaticPodRestart.drain
-                    ]
+                    commands: (wanted.isEmpty ? ["all"] : wanted).map { "kubeadm certs renew \($0)" }
+                        + StaticPodRestart.commands(for: StaticPodRestart.components)
                 )
             ] + readers + LeaderTest().changes(on: target, facts)
         )

@@ -60,7 +60,7 @@ struct RotateAuthorities: RepeatableStep, ConsequentialStep {
             [
                 PlannedChange(
                     "\(action); restart \((components + ["kubelet"]).listed)",
-                    commands: [StaticPodRestart.drain]
+                    commands: StaticPodRestart.commands(for: components)
                 )
             ] + readers
                 + LeaderTest().changes(on: target, facts)

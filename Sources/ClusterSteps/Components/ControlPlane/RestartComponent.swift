@@ -23,7 +23,7 @@ struct RestartComponent: Step {
         if let obstacle = pods.obstacle(in: target.cluster.paths) { return .blocked(obstacle) }
         let restart = PlannedChange(
             "restart \(component.rawValue), and wait until the API server serves",
-            commands: component == .apiServer ? [StaticPodRestart.drain] : []
+            commands: StaticPodRestart.commands(for: [component.rawValue])
         )
         return .change([restart] + LeaderTest(of: [component.rawValue]).changes(on: target, facts))
     }

@@ -9,7 +9,7 @@ extension StepContext {
     func changeControlPlane(_ files: [String: String], within timeout: Duration) async throws {
         let master = try target.requiredHost
         // No change here touches a probe, so every attempt sends the same URLs.
-        let probes = try await facts.read(NodeSettings(cluster.paths), on: master.name).probes(on: master)
+        let probes = try await facts.read(NodeSettings(cluster.paths), on: master.name).probes(\.liveness, on: master)
         try await stage(files)
         let change = KubernetesAPI(on: master, in: cluster).command(
             Script.changeControlPlane,

@@ -1,7 +1,7 @@
 # Applies a staged change of the control plane, and rolls it back if a component does not serve afterwards.
 #
 # $1 the staged change, $2 seconds for a component to serve once the old one has stopped, then `COMPONENT=URL` of the liveness probes.
-. Access/Kubernetes/liveness-probe.sh
+. Access/Kubernetes/http-probe.sh
 . Components/ControlPlane/control-plane-rollback.sh
 allowed=$1
 shift
@@ -12,7 +12,7 @@ earlier_pods=$(ls -d /var/log/pods/kube-system_* 2>/dev/null || echo none)
 passes_probe() {
     url=$(printf '%s\n' "$probes" | sed -n "s/^$1=//p")
     [ -n "$url" ] && command -v curl >/dev/null || return 0
-    is_live "$url"
+    answers_probe "$url"
 }
 serves() {
     running=$(processes "$1")
@@ -62,15 +62,18 @@ start_first_early() (
     put_staged "$kubernetes/manifests/$1.yaml"
 )
 
+for name in $changed; do
+    relabel "$staged/new$kubernetes/manifests/$name.yaml"
+done
 drain_for_change
 old_processes=
 for name in $changed; do
     old_processes="$old_processes $(processes "$name")" || exit
-    relabel "$staged/new$kubernetes/manifests/$name.yaml"
 done
 put_new || roll_back 'its new files cannot be written'
 # shellcheck disable=SC2086 # a list of components
 start_first_early $changed || roll_back 'its new files cannot be written'
+ensure_repair_starts "$old_processes"
 for name in $changed; do
     echo "restarting $name"
     comes_up "$name" || roll_back "$name does not serve: $(complaint "$name")"

@@ -24,7 +24,18 @@ last_words() {
 # COMPONENT PROCESSES
 is_stopped() { still_running=$(processes "$1") && ! have_one_in_common "$still_running" "$2"; }
 is_changed() { case "$changed " in *" $1 "*) ;; *) return 1 ;; esac; }
+# Sets `to_repair` and its `old_pods` if the API server does not serve, because the kubelet may then be stuck; see stuck-kubelet.sh.
+note_repair() {
+    to_repair=
+    if is_changed kube-apiserver; then to_repair=kube-apiserver; fi
+    if is_changed etcd; then to_repair=etcd; fi
+    [ -n "$to_repair" ] || return 0
+    if K get --raw /readyz >/dev/null 2>&1; then to_repair=; else old_pods=$(pod_uids "$to_repair"); fi
+}
+# OLD_PROCESSES: a kubelet that works needs up to 30 s to stop a pod that was not drained, and 15 s more to start the next.
+ensure_repair_starts() { [ -z "$to_repair" ] || ensure_new_pod 50 "$to_repair" "$1" "$old_pods"; }
 drain_for_change() {
+    note_repair
     if is_changed kube-apiserver; then
         drain_api_server
     elif is_changed etcd; then
@@ -46,6 +57,7 @@ roll_back() {
     put_old || fail "$1; its old files cannot be put back from $staged/old"
     discard
     took=$(($(date +%s) - start))
+    ensure_repair_starts "$replaced"
     if is_changed etcd && within 60 has_new_etcd "$replaced"; then restart_api_server_of "$(etcd_client_url)"; fi
     # An API server that is about to be stopped must not be given clients.
     within 120 is_stopped kube-apiserver "$replaced"

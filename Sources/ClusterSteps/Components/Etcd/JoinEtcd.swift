@@ -35,7 +35,7 @@ struct JoinEtcd: Step {
                     "+ initial-cluster-state: existing",
                 ],
                 commands: found.form == .staticPod
-                    ? ["mv etcd.yaml back", StartEtcd.endOfBlockingAPIServer] : ["systemctl start etcd"]
+                    ? ["mv etcd.yaml back", StaticPodRestart.endOfBlockingAPIServer] : ["systemctl start etcd"]
             )
         ])
     }

@@ -21,10 +21,6 @@ struct StartEtcd: Step {
         [FactRequest(EtcdInstallation(paths: target.cluster.paths), on: target.name)]
     }
 
-    /// What `api-server-of-etcd.sh` does, for plans.
-    static let endOfBlockingAPIServer =
-        "restart its API server, if that has no other etcd, and is down or blocks the kubelet"
-
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let found = try await facts.read(EtcdInstallation(paths: facts.cluster.paths), on: target.name)
         switch found.form {
@@ -36,7 +32,7 @@ struct StartEtcd: Step {
                     commands: [
                         "mv /var/lib/rollbook-host/parked/etcd.yaml \(facts.cluster.paths.kubernetes)/manifests/etcd.yaml",
                         StaticPodRestart.endOfBackOff, StaticPodRestart.startByNewKubelet,
-                        Self.endOfBlockingAPIServer,
+                        StaticPodRestart.endOfBlockingAPIServer,
                     ]
                 )
             ])

@@ -63,7 +63,7 @@ struct DrillFault: ConsequentialStep {
             "\(condition)\(fault.action); it heals itself after \(duration.brief). Clients notice: \(fault.effect)"
         let warnings =
             try await bystanders(on: host, facts) + [Drill.blindSpot(of: fault, on: target)].compactMap(\.self)
-        let recovery = ["afterwards, \(StartEtcd.endOfBlockingAPIServer)"] + StaticPodRestart.recoveryOfAPIServer
+        let recovery = ["afterwards, \(StaticPodRestart.endOfBlockingAPIServer)"] + StaticPodRestart.recoveryOfAPIServer
         let commands = fault == .etcd ? recovery : []
         return .change([PlannedChange(summary, commands: commands)] + warnings.map { PlannedChange($0) })
     }

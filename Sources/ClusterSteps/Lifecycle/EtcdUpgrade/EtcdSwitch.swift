@@ -110,7 +110,7 @@ struct EtcdSwitch {
             let change = PlannedChange(
                 "pull \(image), and restart etcd with it\(remark); \(rollback)",
                 diff: diff,
-                commands: [StaticPodRestart.drain, StartEtcd.endOfBlockingAPIServer]
+                commands: StaticPodRestart.commands(for: ["etcd"])
             )
             return .change(try await facts.require(images: [image], on: host) + [change])
         case .programs(let folder, let path):

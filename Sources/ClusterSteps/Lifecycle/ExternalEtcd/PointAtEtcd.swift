@@ -47,7 +47,10 @@ struct PointAtEtcd: RepeatableStep {
         if !changes.isEmpty {
             try await facts.requireRestartablePods(on: target.name)
             changes.append(
-                PlannedChange("restart kube-apiserver; roll back if that fails", commands: [StaticPodRestart.drain])
+                PlannedChange(
+                    "restart kube-apiserver; roll back if that fails",
+                    commands: StaticPodRestart.commandsOfChange(to: ["kube-apiserver"])
+                )
             )
         }
         if target.isFirst {

@@ -20,7 +20,7 @@ struct RenewEtcdClient: RepeatableStep {
         return .change([
             PlannedChange(
                 "\(reason): have \(signer.name) issue apiserver-etcd-client; restart the API server, and roll back if that fails",
-                commands: [StaticPodRestart.drain]
+                commands: StaticPodRestart.commandsOfChange(to: ["kube-apiserver"])
             )
         ])
     }

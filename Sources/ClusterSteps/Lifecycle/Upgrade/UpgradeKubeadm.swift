@@ -151,7 +151,9 @@ struct UpgradeKubeadm: Step {
                 diff: host.role == .master ? seen.state.diff(to: version) : [],
                 commands: commands + [(["kubeadm"] + command(on: host, target)).joined(separator: " ")]
                     + (host.role == .master
-                        ? [StaticPodRestart.drain, StaticPodRestart.pauseOfKubeadm, Self.kubeletRestart] : [])
+                        ? StaticPodRestart.commands(for: StaticPodRestart.components) + [
+                            StaticPodRestart.pauseOfKubeadm, Self.kubeletRestart,
+                        ] : [])
             )
         )
         if host.role == .master {

@@ -21,7 +21,7 @@ is_unmoved() {
     [ -f "$1" ] && [ -f "$2" ]
 }
 
-# COMPONENT: fails if the API server still serves. Sets `old_etcd` and `old_api_server`.
+# COMPONENT: fails if the API server still serves. Sets `old_etcd`, `old_api_server` and its `old_pods`.
 # shellcheck disable=SC2086,SC2016 # a list of processes; the inner shell expands its arguments
 drain_before() {
     paused=$(kubeadm_processes)
@@ -34,6 +34,7 @@ drain_before() {
         wait
         old_etcd=$(processes etcd)
         old_api_server=$(processes kube-apiserver)
+        old_pods=$(pod_uids kube-apiserver)
         drain_api_server
         if [ -z "$(listening_api_servers)" ]; then result=drained; else result='no drain: it does not fit this API server'; fi
     fi
@@ -68,10 +69,15 @@ after_etcd() {
     end_old_api_server
     reconnect_kubelet kube-apiserver
 }
+# The end of the old one is no proof, because a drained API server may exit by itself.
+is_api_server_replaced() {
+    within 30 has_old_api_server_ended || return 1
+    within 30 has_started_pod kube-apiserver "$old_api_server" "$old_pods"
+}
 after_api_server() {
-    if ! within 30 has_old_api_server_ended && may_restart_kubelet && ! has_kubeadm_ended; then
+    if ! is_api_server_replaced && may_restart_kubelet && ! has_kubeadm_ended; then
         # The kubelet that `after_etcd` started has not reached the API server in time; see stuck-kubelet.sh.
-        note 'the old API server is not stopped: restarting the kubelet'
+        note 'the old API server is not replaced: restarting the kubelet'
         restart_kubelet
     fi
     reconnect_kubelet kube-controller-manager

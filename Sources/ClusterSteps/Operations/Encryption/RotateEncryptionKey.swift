@@ -37,7 +37,11 @@ struct RotateEncryptionKey: RepeatableStep {
             }
         let warnings = phase == .read && target.isFirst ? await unrecorded(facts, on: target) : []
         return .change([
-            PlannedChange("\(action); restart the API server", diff: warnings, commands: [StaticPodRestart.drain])
+            PlannedChange(
+                "\(action); restart the API server",
+                diff: warnings,
+                commands: StaticPodRestart.commandsOfChange(to: ["kube-apiserver"])
+            )
         ])
     }
 

@@ -99,7 +99,7 @@ struct ApplySettings: RepeatableStep {
         changes.append(
             PlannedChange(
                 "restart \(restarted.map(\.program).listed); roll back if that fails",
-                commands: stopsAPI ? [StaticPodRestart.drain] : []
+                commands: StaticPodRestart.commandsOfChange(to: restarted.map(\.program))
             )
         )
         return .change(changes + LeaderTest(of: restarted.map(\.program)).changes(on: target, facts))

@@ -24,7 +24,7 @@ struct ComponentSettings: Codable, Sendable, Hashable {
     private(set) var fields: [String: String] = [:]
     /// The kubelet's liveness request, which needs no credentials; nil if the probe is of another kind.
     private(set) var liveness: Request?
-    /// The same for readiness. A pod without such a probe is ready for as long as it passes its liveness probe.
+    /// The same for readiness; a pod without such a probe is ready for as long as it passes its liveness probe.
     private(set) var readiness: Request?
     /// The API server's `ADDRESS:PORT`, from the annotation that kubeadm reads.
     private(set) var endpoint: String?

@@ -12,7 +12,7 @@ package struct BundlePart: Sendable {
     package private(set) var clockDifference: Int64?
     var items: [BundleItem] = []
 
-    /// The correction for the times in the host's logs. Without a reading of its clock, they stay as they are.
+    /// The correction for the times in the host's logs; without a reading of its clock, they stay as they are.
     var ahead: Int64 { clockDifference ?? 0 }
 
     /// What to collect.

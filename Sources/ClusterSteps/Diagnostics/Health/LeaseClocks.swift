@@ -10,7 +10,7 @@ extension ClusterNodes.Value {
     /// The seconds within which the holders would renew all leases that look old; nil if no lease looks old.
     var secondsToRenew: Int? { !staleNodes.isEmpty ? 12 : stalePrograms.isEmpty ? nil : 4 }
 
-    /// A kubelet renews its lease every 10 s. A change of milliseconds comes from node-lease-loop.sh, while the kubelet is cut off.
+    /// A kubelet renews its lease every 10 s, whereas node-lease-loop.sh adds only milliseconds for a kubelet that is cut off.
     private static func isRenewal(from earlier: UTCMoment?, to later: UTCMoment?) -> Bool {
         guard let earlier, let later else { return earlier != later }
         return abs(later.milliseconds - earlier.milliseconds) >= 1000

@@ -11,7 +11,9 @@ struct RestoreEncryptionKeys: RepeatableStep {
     @Parameter("the age identity file on the admin machine, for an encrypted backup") var identity = ""
     @Parameter("true: the master gets the manifests from before an upgrade back") var rollback = false
 
-    /// rewrite-encrypted.sh says why this is an empty patch. Without `identity`, an object that is left in plain text is unreadable.
+    /// rewrite-encrypted.sh says why this is an empty patch.
+    ///
+    /// Without `identity`, an object that is left in plain text is unreadable.
     private static func encryptAgain(_ resources: [StoredResource]) -> String {
         let names = resources.map(\.fullName).joined(separator: ",")
         return "kubectl get \(names) -A -o json | kubectl patch -f - --type=merge -p '{}'; "

@@ -86,6 +86,17 @@ struct APIServerDrainShellTests {
         #expect(try await events(ofRestarting: "etcd") == "new etcd")
     }
 
+    @Test("it gets the pod's grace period at any indentation, also if a probe has one too")
+    func gracePeriod() async throws {
+        defer { tree.remove() }
+        try apiServer(more: "\n        terminationGracePeriodSeconds: 20\n    terminationGracePeriodSeconds: 135")
+        let library = try #require("\(Script.staticPodRestart)".components(separatedBy: "\nkubernetes=$1\n").first)
+        let script = library + "\n" + #"within() { echo "$1 s: $2"; }; kubernetes=$1; drain_api_server"#
+        let path = try file(script.replacing("/proc/", with: tree.root + "/proc/"))
+        let answer = try await tree.run(RemoteCommand(#"exec sh "$@""#, [path, tree.root + "/etc/kubernetes"]))
+        #expect(answer.output.text.hasPrefix("135 s: refuses_connections\n"), "\(answer)")
+    }
+
     @Test("it is not drained if its manifest cannot get the label")
     func withoutLabels() async throws {
         defer { tree.remove() }

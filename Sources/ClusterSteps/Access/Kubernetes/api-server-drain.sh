@@ -59,7 +59,8 @@ drain_api_server() (
     # The EndpointSlice is then the operator's, and nothing would repair it.
     pick_api_server_flag endpoint-reconciler-type
     [ "$picked" != none ] || exit 0
-    grace=$(sed -n 's/^ *terminationGracePeriodSeconds: *\([0-9]*\).*/\1/p' "$api_manifest")
+    # A probe can have a grace period of its own; the longest one cuts no request.
+    grace=$(sed -n 's/^ *terminationGracePeriodSeconds: *\([0-9]*\).*/\1/p' "$api_manifest" | sort -n | tail -n 1)
     # 10 s is the default timeout of a webhook. With these flags, the API server ends its watches by itself.
     last_requests=10
     if grep -Eq -- '--shutdown-(watch-termination|send-retry)' "$api_manifest"; then last_requests=${grace:-30}; fi

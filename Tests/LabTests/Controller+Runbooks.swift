@@ -34,7 +34,7 @@ extension Controller {
         }
         try require(answer, code: 0, saying: saying)
         #expect(try await runs().first?.status == "done")
-        await kills.expectEveryKindHit()
+        await kills.expectEveryPlaceHit()
         return await kills.kinds
     }
 

@@ -57,9 +57,9 @@ actor StepKills {
         }
     }
 
-    func expectEveryKindHit() {
+    func expectEveryPlaceHit() {
         let long = (run?.changes ?? []).filter { $0.durationMs ?? 0 >= Self.surelyHitMilliseconds }
-        let missed = Set(long.compactMap(\.step).map(RunFolder.kind)).subtracting(kinds)
+        let missed = Set(long.compactMap(\.step).map(startKey)).subtracting(hitAtStart)
         print("killed \(count) times, in: \(kinds.sorted().joined(separator: " "))")
         #expect(!kinds.isEmpty && missed.isEmpty, "no kill fell into \(missed.sorted())")
     }

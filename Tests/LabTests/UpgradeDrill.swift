@@ -15,16 +15,9 @@ enum UpgradeDrill {
         ["--set", "version=\(version)", "--set", "ignorePreflightErrors=SystemVerification"]
     }
 
-    /// How often the controller is killed, with `ROLLBOOK_UPGRADE_KILLS`.
-    static let kills = number("ROLLBOOK_UPGRADE_KILLS") ?? 50
     /// How many upgrades the cluster goes through, with `ROLLBOOK_UPGRADES`; by default one to each version.
-    static let upgrades = number("ROLLBOOK_UPGRADES") ?? Lab.versions.count - 1
-    /// Of the moments: another number, other moments.
-    static let seed = UInt64(number("ROLLBOOK_UPGRADE_SEED") ?? 1)
-
-    private static func number(_ name: String) -> Int? {
-        ProcessInfo.processInfo.environment[name].flatMap { Int($0) }
-    }
+    static let upgrades =
+        ProcessInfo.processInfo.environment["ROLLBOOK_UPGRADES"].flatMap { Int($0) } ?? Lab.versions.count - 1
 
     /// Hosts that were made a moment ago, of the old version.
     static func recreate() async throws {

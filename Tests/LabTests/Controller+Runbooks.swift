@@ -21,6 +21,7 @@ extension Controller {
     func run(
         _ words: [String],
         killedIn density: StepKills.Density,
+        atLeast leastKills: Int = 1,
         saying: String = "rollbook"
     ) async throws -> Set<String> {
         let kills = StepKills(density, of: self)
@@ -35,6 +36,7 @@ extension Controller {
         try require(answer, code: 0, saying: saying)
         #expect(try await runs().first?.status == "done")
         await kills.expectEveryPlaceHit()
+        #expect(await kills.count >= leastKills)
         return await kills.kinds
     }
 

@@ -8,7 +8,9 @@ extension LabSuite {
         func eachStep() async throws {
             let words = ["rolling-upgrade"] + UpgradeDrill.inputs.filter { $0 != "--set" }
             try await UpgradeDrill.makeOld()
-            let killed = try await upgrade("an upgrade with kills") { try await $0.run(words, killedIn: .eachStep) }
+            let killed = try await upgrade("an upgrade with kills") {
+                try await $0.run(words, killedIn: .eachStep, atLeast: 50)
+            }
             try await UpgradeDrill.recreate()
             let undisturbed = try await upgrade("an upgrade without kills") { try await $0.run(words) }
             #expect(killed == undisturbed, "\(killed.difference(from: undisturbed))")

@@ -35,7 +35,7 @@ extension Controller {
         }
         try require(answer, code: 0, saying: saying)
         #expect(try await runs().first?.status == "done")
-        await kills.expectEveryPlaceHit()
+        try await kills.expectEveryPlaceHit()
         #expect(await kills.count >= leastKills)
         return await kills.kinds
     }

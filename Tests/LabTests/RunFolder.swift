@@ -10,7 +10,10 @@ struct RunFolder: Sendable {
         let op: String?
         let outcome: String?
         let durationMs: Int?
+        /// The kind of gate that a `stage.gate` is about.
+        let gate: String?
 
+        var isAboutStep: Bool { type == "step.intent" || type == "step.outcome" }
         var beginsChange: Bool { type == "step.intent" && `class` != "read" }
     }
 
@@ -19,11 +22,12 @@ struct RunFolder: Sendable {
     var journal: String { path + "/journal.jsonl" }
 
     /// The records about steps, without a last line that is not whole yet.
-    var records: [Record] { Self.records(in: FileManager.default.contents(atPath: journal) ?? Data()) }
+    var records: [Record] {
+        Self.records(in: FileManager.default.contents(atPath: journal) ?? Data()).filter(\.isAboutStep)
+    }
 
     static func records(in lines: Data) -> [Record] {
         lines.split(separator: UInt8(ascii: "\n")).compactMap { try? JSONDecoder().decode(Record.self, from: $0) }
-            .filter { $0.type == "step.intent" || $0.type == "step.outcome" }
     }
 
     /// A step's id is `STAGE.HOST.KIND`, with a number after it if the stage has that kind again.

@@ -8,6 +8,8 @@ actor StepKills {
         case eachKind
         /// The same for every step.
         case eachStep
+        /// As `eachStep`, and once in each wait after a step, where the gates run.
+        case eachStepAndGate
     }
 
     private struct OpenStep {
@@ -15,6 +17,8 @@ actor StepKills {
         let since = ContinuousClock.now
     }
 
+    /// The journal has no record for the start of a gate, so a pause after a step stands for it.
+    private static let pause = Duration.milliseconds(500)
     private static let middle = Duration.seconds(12)
     /// A shorter step may end before its kill.
     private static let surelyHitMilliseconds = 2000
@@ -27,12 +31,17 @@ actor StepKills {
     private var open: [String: OpenStep] = [:]
     private var hitAtStart: Set<String> = []
     private var hitInMiddle: Set<String> = []
+    /// When the last step ended, until the next one begins or a kill falls.
+    private var idleSince: ContinuousClock.Instant?
+    private var wasKilledIdle = false
+    private var gates: Set<String> = []
     private(set) var count = 0
     private(set) var kinds: Set<String> = []
 
-    /// For the next run of this controller; `ROLLBOOK_KILL_EACH_STEP` overrides the density.
+    /// For the next run of this controller; `ROLLBOOK_KILL_EACH_STEP` raises the density to `eachStep`.
     init(_ density: Density, of controller: Controller) {
-        self.density = ProcessInfo.processInfo.environment["ROLLBOOK_KILL_EACH_STEP"] == nil ? density : .eachStep
+        let isRaised = ProcessInfo.processInfo.environment["ROLLBOOK_KILL_EACH_STEP"] != nil && density == .eachKind
+        self.density = isRaised ? .eachStep : density
         runs = controller.state + "/runs"
         earlierRuns = Self.names(in: runs)
     }
@@ -41,7 +50,7 @@ actor StepKills {
     func watch(_ running: RunningProcess) async throws {
         while !running.hasEnded {
             try readJournal()
-            if open.contains(where: { isDue($0.key, $0.value) }) { return try running.kill() }
+            if isGateDue || open.contains(where: { isDue($0.key, $0.value) }) { return try running.kill() }
             try await Task.sleep(for: .milliseconds(25))
         }
     }
@@ -50,6 +59,8 @@ actor StepKills {
     func noteKill() throws {
         try readJournal()
         count += 1
+        wasKilledIdle = idleSince != nil && open.isEmpty
+        idleSince = nil
         for (id, step) in open {
             kinds.insert(RunFolder.kind(of: id))
             hitAtStart.insert(startKey(id))
@@ -57,11 +68,20 @@ actor StepKills {
         }
     }
 
-    func expectEveryPlaceHit() {
+    func expectEveryPlaceHit() throws {
+        try readJournal()
         let long = (run?.changes ?? []).filter { $0.durationMs ?? 0 >= Self.surelyHitMilliseconds }
         let missed = Set(long.compactMap(\.step).map(startKey)).subtracting(hitAtStart)
         print("killed \(count) times, in: \(kinds.sorted().joined(separator: " "))")
         #expect(!kinds.isEmpty && missed.isEmpty, "no kill fell into \(missed.sorted())")
+        guard density == .eachStepAndGate else { return }
+        print("killed in these gates: \(gates.sorted().joined(separator: " "))")
+        #expect(!gates.isEmpty, "no kill fell into a gate")
+    }
+
+    private var isGateDue: Bool {
+        guard density == .eachStepAndGate, open.isEmpty, let idleSince else { return false }
+        return idleSince.duration(to: .now) >= Self.pause
     }
 
     private func isDue(_ id: String, _ step: OpenStep) -> Bool {
@@ -77,10 +97,10 @@ actor StepKills {
         }
     }
 
-    private func startKey(_ id: String) -> String { density == .eachStep ? id : RunFolder.kind(of: id) }
+    private func startKey(_ id: String) -> String { density == .eachKind ? RunFolder.kind(of: id) : id }
 
     private func middleKey(_ id: String) -> String {
-        density == .eachStep ? id : "\(id.prefix { $0 != "." }) \(RunFolder.kind(of: id))"
+        density == .eachKind ? "\(id.prefix { $0 != "." }) \(RunFolder.kind(of: id))" : id
     }
 
     var runID: String? { Self.names(in: runs).subtracting(earlierRuns).max() }
@@ -93,9 +113,19 @@ actor StepKills {
         try file.seek(toOffset: offset)
         guard let new = try file.readToEnd(), let end = new.lastIndex(of: UInt8(ascii: "\n")) else { return }
         offset += UInt64(end + 1)
-        for record in RunFolder.records(in: new[...end]) {
-            guard let id = record.step else { continue }
+        for record in RunFolder.records(in: new[...end]) { note(record) }
+    }
+
+    private func note(_ record: RunFolder.Record) {
+        if record.isAboutStep, let id = record.step {
             open[id] = record.beginsChange ? OpenStep(intent: record) : nil
+            idleSince = record.outcome == nil ? nil : .now
+            wasKilledIdle = false
+        } else if let gate = record.gate, wasKilledIdle {
+            gates.insert(gate)
+            wasKilledIdle = false
+        } else if record.type == "run.end" {
+            idleSince = nil
         }
     }
 

@@ -1,7 +1,7 @@
 import Testing
 
 extension LabSuite {
-    /// SIGKILL of the controller in any step of an upgrade costs nothing but a `resume`.
+    /// SIGKILL of the controller in any step or gate of an upgrade costs nothing but a `resume`.
     @Suite("upgrading Kubernetes while the controller is killed in every step")
     struct UpgradeKillTests {
         @Test("the upgrade ends as an undisturbed one, and kubeadm was run once on each node")
@@ -9,7 +9,7 @@ extension LabSuite {
             let words = ["rolling-upgrade"] + UpgradeDrill.inputs.filter { $0 != "--set" }
             try await UpgradeDrill.makeOld()
             let killed = try await upgrade("an upgrade with kills") {
-                try await $0.run(words, killedIn: .eachStep, atLeast: 50)
+                try await $0.run(words, killedIn: .eachStepAndGate, atLeast: 50)
             }
             try await UpgradeDrill.recreate()
             let undisturbed = try await upgrade("an upgrade without kills") { try await $0.run(words) }

@@ -67,6 +67,24 @@ extension LabSuite {
             }
         }
 
+        @Test("a reinstalled load balancer gets its programs although Rollbook is killed, and then takes over")
+        func reinstalled() async throws {
+            try await lab.heal()
+            let controller = try Controller()
+            // Hosts of this kind have neither HAProxy nor keepalived.
+            try await lab.run("reinstall", "--kind", "ubuntu", "lb2")
+            try await controller.run(["firewall-open", "clients=10.77.0.0/24", "--on=lb2"])
+            try await Clients.undisturbed(by: "a reinstalled load balancer") {
+                let kinds = try await controller.run(configure, killedIn: .eachKind)
+                #expect(kinds.contains("loadBalancer.install"))
+            }
+            try await controller.expectIdle(configure[0])
+
+            try await lab.shell("lb1", "systemctl stop keepalived haproxy")
+            try await lab.shell("lb2", "timeout 30 sh -c 'until ip -4 addr | grep -q 10.77.0.100/; do sleep 0.5; done'")
+            #expect(try await lab.kubectl("get --raw /readyz") == "ok")
+        }
+
         @Test("behind a shared HAProxy, a master is replaced in this cluster's backend, and the other's stays")
         func shared() async throws {
             try await restoring { controller in

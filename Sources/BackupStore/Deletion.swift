@@ -10,17 +10,17 @@ package struct DeletedBackup: Sendable, Hashable {
 extension BackupStore {
     /// Reads the catalogue and decides what to keep, without deleting anything.
     package func planRetention(
-        policy: RetentionPolicy,
-        interval: Duration,
+        by policy: BackupPolicy,
         now: UTCMoment,
         occasion: RetentionPlan.Occasion,
         inUse: Set<BackupID> = [],
         confirmedCount: Int? = nil
     ) throws(BackupError) -> RetentionDecision {
         let catalogue = try catalogue()
-        var plan = RetentionPlan(policy: policy, interval: interval, now: now, occasion: occasion)
+        var plan = RetentionPlan(policy: policy.retention, interval: policy.interval, now: now, occasion: occasion)
         plan.unreadable = catalogue.problems.filter(\.isSet).map(\.name)
         plan.inUse = inUse
+        plan.newestTested = RestoreTestSchedule(policy, catalogue)?.newestTested?.id
         plan.confirmedCount = confirmedCount
         return plan.decide(catalogue.sets)
     }

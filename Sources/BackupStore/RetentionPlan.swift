@@ -50,6 +50,8 @@ package struct RetentionPlan: Sendable {
     package var unreadable: [String] = []
     /// Backups that an unfinished run or its rollback needs.
     package var inUse: Set<BackupID> = []
+    /// The newest backup that passed its restore test, where not every backup gets one.
+    package var newestTested: BackupID?
     /// The number of deletions an operator agreed to, for more than half of the good backups at once.
     package var confirmedCount: Int?
 
@@ -64,7 +66,7 @@ package struct RetentionPlan: Sendable {
     package func decide(_ backups: [BackupSummary]) -> RetentionDecision {
         let sorted = backups.sorted { $0.id > $1.id }
         let good = sorted.filter(\.isGood)
-        let rules = RetentionRules(sorted, policy: policy, inUse: inUse, now: now)
+        let rules = RetentionRules(sorted, policy: policy, inUse: inUse, newestTested: newestTested, now: now)
         var decision = RetentionDecision(delete: [], keep: [], refusal: nil)
         if let refusal = refusal(sorted, good) {
             decision.refusal = refusal
@@ -106,7 +108,7 @@ package struct RetentionPlan: Sendable {
     }
 
     private func refusal(_ sorted: [BackupSummary], _ good: [BackupSummary]) -> BackupError? {
-        let counts = [policy.last, policy.daily, policy.weekly, policy.monthly]
+        let counts = policy.counts.map(\.count)
         if counts.contains(where: { $0 < 0 }) || policy.minGood < 1 {
             return .retentionPolicy("a retention count is below zero, or minGood below 1")
         }
@@ -148,19 +150,27 @@ private struct RetentionRules {
     private var kept: [BackupID: [String]] = [:]
 
     /// `backups` is newest first.
-    init(_ backups: [BackupSummary], policy: RetentionPolicy, inUse: Set<BackupID>, now: UTCMoment) {
+    init(
+        _ backups: [BackupSummary],
+        policy: RetentionPolicy,
+        inUse: Set<BackupID>,
+        newestTested: BackupID?,
+        now: UTCMoment
+    ) {
         let good = backups.filter(\.isGood)
         if let newest = good.first { kept[newest.id, default: []].append("newest") }
         for backup in good.prefix(max(0, policy.minGood)) { kept[backup.id, default: []].append("minGood") }
         for (index, backup) in good.prefix(max(0, policy.last)).enumerated() {
             kept[backup.id, default: []].append("last \(index + 1)/\(policy.last)")
         }
+        add("hourly", policy.hourly ?? 0, good) { $0.id.moment.hour }
         add("daily", policy.daily, good) { $0.id.moment.day }
         add("weekly", policy.weekly, good) { $0.id.moment.week }
         add("monthly", policy.monthly, good) { $0.id.moment.month }
         addUpgrades(among: backups, for: policy.timeForRollback, now: now)
         for backup in backups {
             if backup.pinned { kept[backup.id, default: []].append("pinned") }
+            if backup.id == newestTested { kept[backup.id, default: []].append("newest restore test") }
             if inUse.contains(backup.id) { kept[backup.id, default: []].append("in use by an unfinished run") }
         }
     }

@@ -15,58 +15,6 @@ package struct ClusterPaths: Sendable, Hashable, Codable {
     package init() {}
 }
 
-/// What the nightly backup contains, and how it is verified, kept and copied.
-package struct BackupPolicy: Sendable, Hashable {
-    package enum SnapshotSource: String, Sendable, Hashable, Codable, CaseIterable { case all, one }
-    package enum Encryption: String, Sendable, Hashable, Codable, CaseIterable { case none, optional, required }
-    /// What to do with a cluster that works but is not whole (a member down, a host unreachable).
-    package enum WhenDegraded: String, Sendable, Hashable, Codable, CaseIterable { case store, refuse }
-
-    /// How each new backup is tested after its publication.
-    package struct Verification: Sendable, Hashable, Codable {
-        /// 3 or 4.
-        package var level: Int
-        /// Path of the age identity file on the admin machine, for encrypted backups.
-        package var identity: String?
-
-        package init(level: Int, identity: String?) {
-            self.level = level
-            self.identity = identity
-        }
-    }
-
-    package var snapshotFrom: SnapshotSource = .all
-    package var encryption: Encryption = .none
-    /// age recipients (`age1…` or an SSH public key); public, so they may be in the inventory.
-    package var recipients: [String] = []
-    /// Only in plans of earlier releases, which stored this file's name and never read it.
-    package var recipientsFile: String?
-    package var whenDegraded: WhenDegraded = .store
-    package var retention = RetentionPolicy()
-    /// Further places that keep copies, in the order of the inventory.
-    package var copies: [BackupCopy] = []
-    /// Nil for level 2, which every backup gets.
-    package var verification: Verification?
-    /// Without effect: older plans have these two, and a plan is written again exactly as it was read.
-    var metricsFile: String?
-    var pingURL: String?
-    /// How often backups are expected, used to detect a wrong clock and by `backups status`.
-    package var interval: Duration = .seconds(86400)
-
-    package init() {}
-}
-
-/// Grandfather-father-son counts; the newest good backup and `minGood` good ones stay whatever the counts say.
-package struct RetentionPolicy: Sendable, Hashable, Codable {
-    package var last = 3
-    package var daily = 7
-    package var weekly = 5
-    package var monthly = 12
-    package var minGood = 3
-
-    package init() {}
-}
-
 /// The three address ranges of a cluster, as CIDR texts that were checked when the inventory was read.
 package struct ClusterNetworks: Sendable, Hashable, Codable {
     package var nodes: String?

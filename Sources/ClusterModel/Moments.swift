@@ -27,4 +27,11 @@ extension Duration {
         if seconds < 3600 { return "\(seconds / 60)m\(seconds % 60 < 10 ? "0" : "")\(seconds % 60)s" }
         return "\(seconds / 3600)h\(seconds % 3600 / 60 < 10 ? "0" : "")\(seconds % 3600 / 60)m"
     }
+
+    /// As an inventory or a flag has it: `90s`, `15m`, `26h`.
+    package var asWritten: String {
+        let seconds = components.seconds
+        if seconds == 0 || seconds % 60 != 0 { return "\(seconds)s" }
+        return seconds % 3600 == 0 ? "\(seconds / 3600)h" : "\(seconds / 60)m"
+    }
 }

@@ -135,7 +135,7 @@ extension Host: Codable {
 extension BackupPolicy: Codable {
     private enum Field: String, CodingKey {
         case snapshotFrom, encryption, recipients, recipientsFile, whenDegraded, retention, metricsFile
-        case pingURL, intervalMs, copies, verification
+        case pingURL, intervalMs, copies, verification, lockTimeoutMs, keepRuns
     }
 
     package init(from decoder: any Decoder) throws {
@@ -152,6 +152,9 @@ extension BackupPolicy: Codable {
         interval = .milliseconds(try fields.decode(Int64.self, forKey: .intervalMs))
         copies = try fields.decodeIfPresent([BackupCopy].self, forKey: .copies) ?? []
         verification = try fields.decodeIfPresent(Verification.self, forKey: .verification)
+        lockTimeout =
+            try fields.decodeIfPresent(Int64.self, forKey: .lockTimeoutMs).map { .milliseconds($0) } ?? lockTimeout
+        keepRuns = try fields.decodeIfPresent(Int.self, forKey: .keepRuns) ?? keepRuns
     }
 
     package func encode(to encoder: any Encoder) throws {
@@ -167,5 +170,8 @@ extension BackupPolicy: Codable {
         try fields.encode(interval.milliseconds, forKey: .intervalMs)
         if !copies.isEmpty { try fields.encode(copies, forKey: .copies) }
         try fields.encodeIfPresent(verification, forKey: .verification)
+        let usual = Self()
+        if lockTimeout != usual.lockTimeout { try fields.encode(lockTimeout.milliseconds, forKey: .lockTimeoutMs) }
+        if keepRuns != usual.keepRuns { try fields.encode(keepRuns, forKey: .keepRuns) }
     }
 }

@@ -53,6 +53,9 @@ package struct UTCMoment: Sendable, Hashable, Codable, Comparable, CustomStringC
         return date + "T" + pad(parts.hour, 2) + pad(parts.minute, 2) + pad(parts.second, 2) + "Z"
     }
 
+    /// Hours since 1970-01-01, rounded down.
+    package var hour: Int64 { seconds.flooredDivision(by: 3600) }
+
     /// Days since 1970-01-01, rounded down; the bucket of a daily retention rule.
     package var day: Int64 { seconds.flooredDivision(by: 86400) }
 

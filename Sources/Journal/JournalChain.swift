@@ -31,6 +31,14 @@ struct JournalChain {
         return record
     }
 
+    /// A line without the lines before it, verified only by its own hash; nil if it is no record.
+    static func record(alone line: ArraySlice<UInt8>) -> JournalRecord? {
+        guard let (object, hash) = RecordFrame.open(line),
+            let members = try? JournalChain().verifiedFirstMembers(of: object, hash: hash)
+        else { return nil }
+        return try? JournalRecord(members, hash: hash)
+    }
+
     /// Takes in a record that was made from this chain's own state, while it is being written.
     mutating func extend(by record: JournalRecord) throws(IllegalTransition) {
         try state.apply(record)

@@ -1,12 +1,14 @@
 package import ClusterModel
 
-/// What the holder of a lock says about itself, for messages only: the lock itself is the kernel's.
+/// What the holder of a lock says about itself, for those who find it taken: the lock itself is the kernel's.
 package struct LockHint: Sendable, Hashable {
     package let run: RunID
     package let process: ProcessIdentity
     package let program: String
     package let runbook: String
     package let since: UTCMoment
+    /// Whether the holder only makes a backup, so that it is worth waiting for.
+    package var isBackup = false
 
     package init(run: RunID, process: ProcessIdentity, program: String, runbook: String, since: UTCMoment) {
         self.run = run
@@ -26,7 +28,7 @@ package struct LockHint: Sendable, Hashable {
             of: .object([
                 "v": .integer(RecordFrame.version), "run": .string(run.text), "pid": .integer(process.pid),
                 "startTicks": .integer(process.startTicks), "boot": .string(process.boot), "program": .string(program),
-                "runbook": .string(runbook), "since": .string(since.description),
+                "runbook": .string(runbook), "since": .string(since.description), "backup": .bool(isBackup),
             ])
         ) + [newline]
     }
@@ -46,5 +48,6 @@ package struct LockHint: Sendable, Hashable {
             runbook: runbook,
             since: since
         )
+        isBackup = value["backup"] == .bool(true)
     }
 }

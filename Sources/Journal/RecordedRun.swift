@@ -70,7 +70,7 @@ package enum JournalReader {
     package static func begin(of folder: RunFolder) -> RunBegin? {
         guard let file = try? openFile(folder.journal, .readOnly) else { return nil }
         defer { file.discard() }
-        guard let bytes = try? file.readAll(limit: RecordFrame.maximumLength), let end = bytes.firstIndex(of: newline)
+        guard let bytes = try? file.read(RecordFrame.maximumLength, at: 0), let end = bytes.firstIndex(of: newline)
         else { return nil }
         var chain = JournalChain()
         guard case .runBegin(let begin) = try? chain.take(bytes[..<end]).event else { return nil }

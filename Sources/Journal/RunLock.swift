@@ -1,5 +1,4 @@
 import LocalFiles
-package import ClusterModel
 import Synchronization
 package import SystemPackage
 
@@ -22,31 +21,16 @@ package final class RunLock: Sendable {
     ///
     /// `what` is what is locked, in words: `cluster prod`.
     package static func take(_ path: FilePath, hint: LockHint, what: String) throws(JournalError) -> RunLock {
-        let attempt: Attempt
-        do throws(Errno) { attempt = try tryTake(path, hint: hint) } catch {
-            throw .writing(path, "take the lock of \(what)", error, state: "Nothing was sent")
-        }
-        switch attempt {
+        switch try attempt(path, hint: hint, what: what) {
         case .taken(let lock): return lock
         case .busy(let holder): throw .locked(what: what, holder: holder?.displayName)
         }
     }
 
-    /// Takes the lock, waiting for it for at most `limit`; cancelling the task ends the waiting.
-    package static func take(
-        _ path: FilePath,
-        hint: LockHint,
-        what: String,
-        waitingAtMost limit: Duration,
-        time: any TimeSource
-    ) async throws -> RunLock {
-        let start = time.uptime
-        while true {
-            let busy: JournalError
-            do throws(JournalError) { return try take(path, hint: hint, what: what) } catch { busy = error }
-            let left = limit - (time.uptime - start)
-            guard busy.code == .locked, left > .zero else { throw busy }
-            try await time.sleep(for: min(left, .milliseconds(250)))
+    /// Takes the lock if it is free.
+    package static func attempt(_ path: FilePath, hint: LockHint, what: String) throws(JournalError) -> Attempt {
+        do throws(Errno) { return try tryTake(path, hint: hint) } catch {
+            throw .writing(path, "take the lock of \(what)", error, state: "Nothing was sent")
         }
     }
 
@@ -63,8 +47,9 @@ package final class RunLock: Sendable {
         file.discard()
     }
 
-    private enum Attempt {
+    package enum Attempt {
         case taken(RunLock)
+        /// Without a hint while the holder is taking or releasing the lock.
         case busy(LockHint?)
     }
 

@@ -48,8 +48,11 @@ package struct StateDirectory: Sendable, Hashable {
     /// The folder of a recorded run, checked; nil when there is no such run.
     package func existingRun(_ run: RunID) throws(JournalError) -> RunFolder? {
         let folder = folder(of: run)
-        if case .none = try? Stat(folder.path, followTargetSymlink: false) { return nil }
-        try checkPrivate(folder.path)
+        do { try checkPrivate(folder.path) } catch {
+            // In this order, because the backup of another cluster may remove an old run at any moment.
+            if case .none = try? Stat(folder.path, followTargetSymlink: false) { return nil }
+            throw error
+        }
         return folder
     }
 
@@ -77,13 +80,30 @@ package struct StateDirectory: Sendable, Hashable {
     }
 
     /// What later runs of this folder remember of `run`, for `JournalReader.verify`.
-    package func witnesses(of run: RunID) throws(JournalError) -> [ContentHash] {
-        var hashes: [ContentHash] = []
-        for later in try runs() where later > run {
+    package func witnesses(of run: RunID) throws(JournalError) -> [ContentHash] { try witnesses(from: run)[run] ?? [] }
+
+    /// The same for `first` and every later run, in one pass.
+    package func witnesses(from first: RunID) throws(JournalError) -> [RunID: [ContentHash]] {
+        var hashes: [RunID: [ContentHash]] = [:]
+        for later in try runs() where later > first {
             guard let previous = JournalReader.begin(of: folder(of: later))?.previous else { continue }
-            if previous.run == run { hashes.append(previous.head) }
+            hashes[previous.run, default: []].append(previous.head)
         }
         return hashes
+    }
+
+    /// Removes runs for good, and what an interrupted removal has left; the caller holds the cluster's lock.
+    package func remove(_ runs: [RunID], of cluster: ClusterID) throws(JournalError) {
+        // A half removed run would look damaged, so each first leaves the list of runs by a rename.
+        let trash = runsPath.appending(".trash-\(cluster)")
+        try ensurePrivateFolder(trash)
+        do throws(Errno) {
+            for run in runs { try renameFile(folder(of: run).path, to: trash.appending(run.text)) }
+            try syncFolder(runsPath)
+        } catch { throw .writing(runsPath, "remove old runs", error, state: "No backup was changed") }
+        do { try FileManager.default.removeItem(atPath: trash.string) } catch {
+            throw .storage(path: trash.string, task: "remove old runs", cause: "\(error)")
+        }
     }
 
     /// The id of this admin machine: 16 hexadecimal digits, made once out of `candidate`.

@@ -52,6 +52,16 @@ extension FileDescriptor {
         do { return try unsafe contiguous.withUnsafeBytes { try unsafe write($0) } } catch { throw asErrno(error) }
     }
 
+    /// At most `count` bytes from `offset` on, with one system call.
+    package func read(_ count: Int, at offset: Int64) throws(Errno) -> [UInt8] {
+        do {
+            return try unsafe [UInt8](unsafeUninitializedCapacity: count) { buffer, filled in
+                let room = unsafe UnsafeMutableRawBufferPointer(start: buffer.baseAddress, count: count)
+                filled = try unsafe read(fromAbsoluteOffset: offset, into: room)
+            }
+        } catch { throw asErrno(error) }
+    }
+
     /// Everything from the start of the file, at most `limit` bytes and one more.
     package func readAll(limit: Int) throws(Errno) -> [UInt8] {
         var bytes: [UInt8] = []

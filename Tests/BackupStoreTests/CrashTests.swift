@@ -129,11 +129,11 @@ struct CrashTests {
                 in: sandbox.store()
             )
         }
-        var policy = RetentionPolicy()
-        (policy.last, policy.daily, policy.weekly, policy.monthly) = (3, 0, 0, 0)
+        var policy = BackupPolicy()
+        (policy.retention.daily, policy.retention.weekly, policy.retention.monthly) = (0, 0, 0)
         let now = UTCMoment(seconds: ClusterSupply.start.seconds + 6 * 3600)
         func plan(_ store: BackupStore) throws -> RetentionDecision {
-            try store.planRetention(policy: policy, interval: .seconds(86400), now: now, occasion: .asked)
+            try store.planRetention(by: policy, now: now, occasion: .asked)
         }
         let stop = StopAt(checkpoint, time: time)
         let stopped = try sandbox.store(hook: stop.hook)

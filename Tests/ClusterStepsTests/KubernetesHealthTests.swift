@@ -248,7 +248,7 @@ struct KubernetesHealthTests {
         let age = BackupAge(
             taken: UTCMoment(seconds: Self.now.seconds - hours * 3600),
             now: Self.now,
-            interval: .days(1)
+            limit: BackupPolicy().maxAge
         )
         #expect(causes(health(HealthScene(backup: age))) == (hours > 26 ? ["backup"] : []))
         let silenced = health(HealthScene(backup: age, silences: Silences(["backup": "taken elsewhere"])))
@@ -288,7 +288,9 @@ struct KubernetesHealthTests {
     @Test("backups of which none is proven are a finding")
     func unproven() {
         #expect(
-            causes(health(HealthScene(backup: BackupAge(taken: nil, now: Self.now, interval: .days(1))))) == ["backup"]
+            causes(health(HealthScene(backup: BackupAge(taken: nil, now: Self.now, limit: BackupPolicy().maxAge)))) == [
+                "backup"
+            ]
         )
     }
 

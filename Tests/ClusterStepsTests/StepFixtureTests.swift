@@ -11,11 +11,13 @@ import Testing
 struct CannedOutlook: BackupOutlook {
     var refusal: String?
     var decision = RetentionDecision.nothing
+    var tested: BackupID?
     let location = "/var/lib/rollbook/backups/sample"
 
     func obstacle(databaseBytes: [Int64]) async -> OperatorMessage? { refusal.map { OperatorMessage(.storage, $0) } }
     func retention() throws -> RetentionDecision { decision }
     func inUse() -> Set<BackupID> { [] }
+    func recentTest() -> BackupID? { tested }
 }
 
 @Suite("Decisions of steps")
@@ -34,6 +36,10 @@ struct StepFixtureTests {
         /// What the inventory wants of checks.
         let preflight: [String: CheckPolicy]?
         let vip: String?
+        let verification: BackupPolicy.Verification?
+        /// The backup whose restore test is recent.
+        let tested: BackupID?
+        let report: Runbook.Report?
         /// What is special about the backup that is to be restored; see `CannedRestore`.
         let backup: String?
     }
@@ -51,6 +57,7 @@ struct StepFixtureTests {
         var backup = BackupPolicy()
         backup.snapshotFrom = item.snapshotFrom ?? .all
         backup.copies = item.copies ?? []
+        backup.verification = item.verification
         let trial = EngineTrial(
             Cluster(id: sample.id, vip: item.vip, backup: backup, preflight: item.preflight, hosts: sample.hosts),
             registry: .shipped
@@ -80,7 +87,7 @@ struct StepFixtureTests {
         }
         for host in item.down ?? [] { trial.hosts[host].isUp = false }
         var views = StepServices()
-        views.add(CannedOutlook(refusal: item.obstacle) as any BackupOutlook)
+        views.add(CannedOutlook(refusal: item.obstacle, tested: item.tested) as any BackupOutlook)
         views.add(try CannedRestore(of: sample.id, item.backup ?? "") as any RestoreOutlook)
         views.add(CannedContents(cluster: sample) as any BackupContents)
         views.add(CannedHistory() as any DatabaseHistory)
@@ -89,7 +96,9 @@ struct StepFixtureTests {
             parameters: item.with ?? [:],
             location: SourceLocation(file: file, line: 1, column: 1)
         )
-        let plan = try await trial.plan(.toy([.toy(on: item.on, [call])]), views: views)
+        var runbook = Runbook.toy([.toy(on: item.on, [call])])
+        runbook.report = item.report ?? .none
+        let plan = try await trial.plan(runbook, views: views)
         struct Decided: Encodable {
             let host: String
             let decision: PlannedStep.Outlook

@@ -105,19 +105,6 @@ struct RunLockTests {
         try await child.kill()
     }
 
-    @Test("waiting ends with the lock, or with its deadline")
-    func waiting() async throws {
-        let lock = try take()
-        let time = ManualTime()
-        let error = await #expect(throws: JournalError.self) {
-            try await RunLock.take(path, hint: hint, what: "cluster prod", waitingAtMost: .seconds(600), time: time)
-        }
-        #expect(error?.code == .locked)
-        #expect(time.uptime >= .milliseconds(418_000) + .seconds(600))
-        lock.release()
-        try await RunLock.take(path, hint: hint, what: "cluster prod", waitingAtMost: .seconds(1), time: time).release()
-    }
-
     @Test("a lock file that is a symbolic link is refused")
     func symbolicLink() throws {
         try FileManager.default.createSymbolicLink(atPath: path.string, withDestinationPath: "/etc/passwd")

@@ -111,9 +111,9 @@ extension LabSuite {
             #expect(status.code == 4 && status.output.hasPrefix("lab: NONE"), "\(status)")
         }
 
-        @Test("is refused to a second run at the same time, with the first one named")
+        @Test("is refused to a second run that may not wait, with the first one named")
         func concurrently() async throws {
-            let controller = try Controller()
+            let controller = try Controller(backup: ["lockTimeout: 0s"])
             let first = try await controller.rollbook("run", "nightly-backup", "--yes", "--format", "json") { running in
                 try await running.line(with: "\"stage.began\"")
                 let holder = try #require(try await controller.runs().first).run
@@ -121,7 +121,7 @@ extension LabSuite {
                 #expect(second.code == 7, "\(second)")
                 #expect(
                     second.errors.contains("rollbook: locked: run \(holder) (pid ")
-                        && second.errors.contains("holds cluster lab. Nothing was done."),
+                        && second.errors.contains("holds cluster lab. No backup was made"),
                     "\(second)"
                 )
                 let resumed = try await controller.rollbook("resume", holder)

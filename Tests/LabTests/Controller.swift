@@ -148,6 +148,7 @@ struct RunList: Decodable, Sendable { let runs: [RunEntry] }
 
 struct RunEntry: Decodable, Sendable {
     let run: String
+    let runbook: String
     let status: String
     let exitCode: Int?
 }

@@ -60,7 +60,7 @@ private func describe(_ cluster: Cluster) -> [String] {
         "backup \(backup.snapshotFrom.rawValue) \(backup.encryption.rawValue) \(backup.recipients)"
             + " \(backup.whenDegraded.rawValue) every \(backup.interval.brief)",
         "keep last \(keep.last) daily \(keep.daily) weekly \(keep.weekly) monthly \(keep.monthly) good \(keep.minGood)",
-    ]
+    ] + [describeFrequent(backup)].compactMap(\.self)
         + backup.copies.flatMap { copy in
             let keep = copy.retention.map { "last \($0.last) monthly \($0.monthly)" } ?? "never removes"
             return ["copy \(copy.name) \(copy.location) config \(copy.rcloneConfig ?? "-") \(keep)"]
@@ -118,4 +118,11 @@ private func describe(_ host: Host) -> String {
     return "\(roles) \(names) \(ssh.user)@\(ssh.address):\(ssh.port) as \(host.clusterAddress)"
         + " keys \(keys) known \(ssh.knownHosts) alias \(ssh.hostKeyAlias ?? "-") via \(hops) become \(become)"
         + " timeout \(ssh.connectTimeout.brief) labels \(labels)"
+}
+
+private func describeFrequent(_ backup: BackupPolicy) -> String? {
+    guard let hourly = backup.retention.hourly else { return nil }
+    return "hourly \(hourly) in copies \(backup.copies.map { $0.retention?.hourly ?? 0 })"
+        + " test every \(backup.verification?.every?.asWritten ?? "-")"
+        + " lock timeout \(backup.lockTimeout.asWritten) runs \(backup.keepRuns)"
 }

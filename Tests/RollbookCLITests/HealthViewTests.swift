@@ -54,7 +54,7 @@ struct HealthViewTests {
             return HealthView(health: ClusterHealth(cluster, observations))
         }
         let now = try #require(UTCMoment("2026-12-27T12:00:00Z"))
-        let backup = BackupAge(taken: UTCMoment(seconds: now.seconds - 35_100), now: now, interval: .days(1))
+        let backup = BackupAge(taken: UTCMoment(seconds: now.seconds - 35_100), now: now, limit: BackupPolicy().maxAge)
         return HealthView(
             health: ClusterHealth(cluster, observations, above: try above(cluster), backup: backup),
             moment: now

@@ -7,6 +7,7 @@ import SystemPackage
 import TestSupport
 import Testing
 
+@testable import BackupStore
 @testable import RollbookCLI
 
 @Suite("Telling others of a run", .serialized)
@@ -38,7 +39,7 @@ final class NotifierTests {
             policy: policy,
             cluster: try #require(ClusterID("prod")),
             runbook: "nightly-backup",
-            run: RunID(moment: UTCMoment(seconds: 1_795_215_600), random: 0x9f3a_12c4),
+            run: { RunID(moment: UTCMoment(seconds: 1_795_215_600), random: 0x9f3a_12c4) },
             action: action,
             controller: "ops1",
             user: "root",
@@ -225,17 +226,64 @@ final class NotifierTests {
         await notifier.started()
         await notifier.ended(RunOutcome(.done, "done"), took: .seconds(1))
         await notifier.ended(RunOutcome(.partial, "partial"), took: .seconds(1))
-        await notifier.skipped()
+        #expect(try await meetAnotherRun(notifier) != nil)
         #expect(try await server.paths(4) == ["/check/start", "/check", "/check/fail", "/check/log"])
     }
 
-    private func takeLock() throws -> RunLock {
-        let run = RunID(moment: UTCMoment(seconds: 0), random: 1)
-        return try StateDirectory.prepare(at: FilePath(folder.path + "/state"))
-            .takeLock(of: try #require(ClusterID("prod")), for: run, runbook: "a", try Surroundings.current())
+    private func lock() throws -> ClusterLock {
+        ClusterLock(
+            of: try #require(ClusterID("prod")),
+            in: try StateDirectory.prepare(at: FilePath(folder.path + "/state")),
+            for: .init(name: "a"),
+            timeout: .zero,
+            time: TestTime(),
+            announce: { _ in }
+        )
     }
 
-    @Test("a lock that cannot be written is a failure, a held one a skip, and a first backup that fails counts 0 sets")
+    /// Lets the run meet another one; returns what the command ends with.
+    private func meetAnotherRun(_ notifier: Notifier) async throws -> (any Error)? {
+        let held = try lock()
+        try await held.take()
+        defer { held.release() }
+        return await #expect(throws: (any Error).self) {
+            try await notifier.follow(since: .zero, asks: true, holding: try lock()) { RunOutcome(.done, "done") }
+        }
+    }
+
+    @Test(
+        "a backup that meets another run is silent while the newest is recent, and reaches every channel once it is not",
+        arguments: [1, 3, nil]
+    )
+    func skippedBackup(hoursOld: Int64?) async throws {
+        let server = try await WebhookServer()
+        var policy = NotifyPolicy()
+        policy.webhooks = [try webhook(server.url("/hook"))]
+        policy.commands = [.init(words: ["/usr/bin/tee", folder.path + "/heard"])]
+        policy.backupPing = WebAddress(server.url("/backup"))
+        policy.metricsFile = folder.appending(path: "runs.prom").path
+        var reporting = try notifier(policy)
+        (reporting.report, reporting.maxAgeForSkipping, reporting.isQuiet) = (.backup, .minutes(120), true)
+        let taken = hoursOld.map { UTCMoment(seconds: reporting.time.now.seconds - $0 * 3600) }
+        let sets = taken.map { [BackupSummary(id: BackupID(moment: $0, random: 1))] } ?? []
+        reporting.backups = { Catalogue(sets: sets, problems: [], bad: [], quarantined: [], staging: [], trash: []) }
+
+        let ending = try await meetAnotherRun(reporting)
+        let metrics = try String(contentsOfFile: policy.metricsFile ?? "", encoding: .utf8)
+        let heard = try? String(contentsOfFile: folder.path + "/heard", encoding: .utf8)
+        #expect(metrics.contains("rollbook_backup_skipped_total{cluster=\"prod\"} 1"))
+        if hoursOld == 1 {
+            #expect((ending as? CommandEnding)?.code == .locked && heard == nil && !metrics.contains("exit_code"))
+            #expect(try await server.paths(1) == ["/backup/log"])
+        } else {
+            let why = hoursOld == nil ? "there is no good backup" : "the newest good backup is 3h00m old"
+            #expect((ending as? OperatorMessage)?.code == .locked && heard?.contains(why) == true)
+            #expect(metrics.contains("rollbook_backup_last_exit_code{cluster=\"prod\"} 7"))
+            #expect(Set(try await server.paths(2)) == ["/hook", "/backup/fail"])
+        }
+    }
+
+    @Test("a lock that cannot be written is a failure, and a first backup that fails counts 0 sets")
     func beforeTheLock() async throws {
         let server = try await WebhookServer()
         var policy = NotifyPolicy()
@@ -243,23 +291,15 @@ final class NotifierTests {
         policy.metricsFile = folder.appending(path: "runs.prom").path
         var reporting = try notifier(policy)
         reporting.report = .backup
-        let full = OperatorMessage(.storage, "no space left")
-        await #expect(throws: full) {
-            try await reporting.follow(
-                since: .zero,
-                asks: true,
-                locking: { throw full },
-                work: { RunOutcome(.done, "done") }
-            )
-        }
-        let held = try takeLock()
-        defer { held.release() }
+        let lock = try lock()
+        let file = folder.appending(path: "state/locks/cluster-prod.lock")
+        try FileManager.default.createDirectory(at: file, withIntermediateDirectories: false)
         await #expect(throws: JournalError.self) {
-            try await reporting.follow(since: .zero, asks: true, locking: takeLock) { RunOutcome(.done, "done") }
+            try await reporting.follow(since: .zero, asks: true, holding: lock) { RunOutcome(.done, "done") }
         }
-        #expect(try await server.paths(2) == ["/backup/fail", "/backup/log"])
+        #expect(try await server.paths(1) == ["/backup/fail"])
         let text = try String(contentsOfFile: policy.metricsFile ?? "", encoding: .utf8)
-        for sample in ["last_exit_code@ 12", "sets@ 0", "skipped_total@ 1"] {
+        for sample in ["last_exit_code@ 12", "sets@ 0", "skipped_total@ 0"] {
             #expect(text.contains("rollbook_backup_" + sample.replacing("@", with: "{cluster=\"prod\"}")), "\(text)")
         }
     }
@@ -274,12 +314,12 @@ final class NotifierTests {
         policy.metricsFile = metrics
         let reporting = try notifier(policy)
         await #expect(throws: RunOutcome.notConfirmed) {
-            try await reporting.follow(since: .zero, asks: true, locking: takeLock) { throw RunOutcome.notConfirmed }
+            try await reporting.follow(since: .zero, asks: true, holding: try lock()) { throw RunOutcome.notConfirmed }
         }
         #expect(!FileManager.default.fileExists(atPath: metrics))
         let refusal = OperatorMessage(.refused, "no quorum")
         await #expect(throws: refusal) {
-            try await reporting.follow(since: .zero, asks: true, locking: takeLock) { throw refusal }
+            try await reporting.follow(since: .zero, asks: true, holding: try lock()) { throw refusal }
         }
         #expect(Set(try await server.paths(2)) == ["/hook", "/backup/fail"])
         #expect(FileManager.default.fileExists(atPath: metrics))
@@ -328,7 +368,10 @@ final class NotifierTests {
         try await backup().ended(RunOutcome(.done, "done"), took: .seconds(3))
         try await backup().ended(failure, took: .seconds(7))
         try await notifier(policy).ended(RunOutcome(.partial, "partial"), took: .seconds(1))
-        try await backup().skipped()
+        var skipping = try backup()
+        let recent = BackupSummary(id: BackupID(moment: skipping.time.now, random: 1))
+        skipping.backups = { Catalogue(sets: [recent], problems: [], bad: [], quarantined: [], staging: [], trash: []) }
+        #expect(try await meetAnotherRun(skipping) != nil)
         #expect(try await server.paths(5) == ["/backup", "/backup/start", "/backup", "/backup/fail", "/backup/log"])
         for sample in [
             "last_exit_code@ 5", "duration_seconds@ 7", "skipped_total@ 1", "last_success_timestamp_seconds@",
@@ -385,15 +428,19 @@ final class NotifierTests {
         policy.metricsFile = path
         let notifier = try notifier(policy)
         #expect(Metrics.update(policy, of: notifier.cluster) { $0[.restoreTest] = 1500 }.isEmpty)
-        await notifier.skipped()
+        #expect(try await meetAnotherRun(notifier) != nil)
         await notifier.ended(failure, took: .seconds(1))
-        await notifier.skipped()
+        #expect(try await meetAnotherRun(notifier) != nil)
         let text = try String(contentsOfFile: path, encoding: .utf8)
         #expect(text.contains("rollbook_run_skipped_total{cluster=\"prod\",runbook=\"nightly-backup\"} 2\n"))
         #expect(text.contains("rollbook_backup_restore_test_success_timestamp_seconds{cluster=\"prod\"} 1500\n"))
         #expect(!text.contains("rollbook_run_last_success"))
         #expect(try Data(contentsOf: canary) == Data("canary".utf8))
-        #expect(try FileManager.default.contentsOfDirectory(atPath: folder.path).sorted() == ["canary", "runs.prom"])
+        #expect(
+            try FileManager.default.contentsOfDirectory(atPath: folder.path).sorted() == [
+                "canary", "runs.prom", "state",
+            ]
+        )
     }
 
     @Test("a notice stays small, whatever happened")

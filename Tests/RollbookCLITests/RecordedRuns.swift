@@ -18,7 +18,8 @@ extension StateDirectory {
             by: Operator(program: "rollbook test", host: "c", user: "u", pid: 1),
             cluster: cluster,
             runbook: runbook,
-            steps: 0
+            steps: 0,
+            previous: try witness(before: run)
         )
         let journal = try JournalWriter.create(
             in: try makeRun(run),

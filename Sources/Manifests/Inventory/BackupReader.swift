@@ -22,6 +22,8 @@ struct BackupReader {
         policy.whenDegraded = section.choice("whenDegraded", BackupPolicy.WhenDegraded.self)?.value ?? .store
         policy.interval =
             section.duration("interval", in: .seconds(300)...(.seconds(366 * 86400)))?.value ?? policy.interval
+        policy.lockTimeout = section.duration("lockTimeout", in: .zero...(.minutes(180)))?.value ?? policy.lockTimeout
+        policy.keepRuns = section.integer("keepRuns", in: 10...1_000_000)?.value ?? policy.keepRuns
         policy.retention = section.section("retention").map { RetentionPolicy($0) } ?? policy.retention
         policy.verification = section.section("verify").flatMap { verification($0, policy) }
         let copies = CopyReader(log: log, paths: paths).read(section)
@@ -36,7 +38,15 @@ struct BackupReader {
     private func verification(_ section: Section, _ policy: BackupPolicy) -> BackupPolicy.Verification? {
         let level = section.integer("level", in: 2...4)
         let identity = section.string("identity")
+        let every = section.duration("every", in: .minutes(15)...(.days(31)))
         section.finish()
+        if let every, !section.has("level") || level?.value == 2 {
+            log.error(
+                "'\(section.name("every"))' is for the restore tests of levels 3 and 4; every backup gets level 2",
+                at: every.mark,
+                suggestion: "write 'level: 4' beside it"
+            )
+        }
         guard let level, level.value > 2 else { return nil }
         if policy.encryption != .none, !policy.recipients.isEmpty, identity == nil {
             log.error(
@@ -46,7 +56,7 @@ struct BackupReader {
             )
         }
         let path = identity.flatMap { paths.resolve($0, section.name("identity"), log: log) }
-        return BackupPolicy.Verification(level: level.value, identity: path)
+        return BackupPolicy.Verification(level: level.value, identity: path, every: every?.value)
     }
 
     private func metricsFile(_ section: Section) -> String? {
@@ -146,12 +156,13 @@ extension RetentionPolicy {
         self.init()
         let counts = 0...100_000
         last = section.integer("last", in: counts)?.value ?? last
+        hourly = section.integer("hourly", in: counts)?.value
         daily = section.integer("daily", in: counts)?.value ?? daily
         weekly = section.integer("weekly", in: counts)?.value ?? weekly
         monthly = section.integer("monthly", in: counts)?.value ?? monthly
         minGood = section.integer("minGood", in: 1...100_000)?.value ?? minGood
         section.finish()
-        if last + daily + weekly + monthly == 0 {
+        if self.counts.allSatisfy({ $0.count == 0 }) {
             section.log.error(
                 "'\(section.path)' keeps nothing: a policy of zeros is refused",
                 at: section.mark,

@@ -159,6 +159,8 @@ enum InventorySchema {
         SchemaField("recipients", .list(.text), "Who can decrypt: age or SSH public keys."),
         SchemaField("whenDegraded", words(BackupPolicy.WhenDegraded.self), "What to do if a member is down."),
         SchemaField("interval", .duration, "How often backups are expected, by default 24h."),
+        SchemaField("lockTimeout", .duration, "How long a backup and another run wait for each other, by default 10m."),
+        SchemaField("keepRuns", .number(10...1_000_000), "Keep the journals of this many backup runs, by default 500."),
         SchemaField("retention", retention, "How long backups are kept."),
         SchemaField("verify", .mapping(verification), "How each new backup is tested."),
         SchemaField("copies", .list(.mapping(copy)), "Other places that keep encrypted copies."),
@@ -178,10 +180,12 @@ enum InventorySchema {
             "3 restores it in a temporary etcd, 4 lets its API server read it; by default 2."
         ),
         SchemaField("identity", .text, "The age key on the admin machine, for encrypted backups."),
+        SchemaField("every", .duration, "Test only this often, such as 24h; by default, each backup is tested."),
     ]
 
     static let retention = SchemaShape.mapping([
         SchemaField("last", count, "Keep this many of the newest backups, by default 3."),
+        SchemaField("hourly", count, "Keep the newest of each hour, for this many hours, by default 0."),
         SchemaField("daily", count, "Keep the newest of each day, for this many days, by default 7."),
         SchemaField("weekly", count, "Keep the newest of each week, for this many weeks, by default 5."),
         SchemaField("monthly", count, "Keep the newest of each month, for this many months, by default 12."),

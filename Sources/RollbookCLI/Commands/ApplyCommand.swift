@@ -25,14 +25,12 @@ struct ApplyCommand: AsyncParsableCommand {
         let (saved, id) = (stored.plan, stored.id)
         start.known = (saved.runbook, saved.report)
         let session = try await start.reportingFailure { try self.session(for: id, surroundings) }
-        let run = session.newRunID()
-        let report = session.notifier(for: run, saved.runbook, saved.report, action: "apply")
-        try await report.follow(since: began, asks: !yes) {
-            try session.lock(for: run, runbook: saved.runbook)
-        } work: {
+        let lock = session.lock(for: .init(name: saved.runbook, isBackup: saved.report == .backup))
+        let report = session.notifier(for: lock, saved.runbook, saved.report, action: "apply")
+        try await report.follow(since: began, asks: !yes, holding: lock) {
             try Staleness(session: session).check(saved, id: id)
             return try await RunFlow(session: session, view: session.view, asks: !yes, takesOver: ownership.takeOver)
-                .execute(saved, run: run, since: began, report)
+                .execute(saved, holding: lock, since: began, report)
         }
         // The operator approved only the saved plan, not the upgrade to the next minor version.
         guard let entry = try? session.source.find(saved.bindings.runbookFile ?? saved.runbook) else { return }

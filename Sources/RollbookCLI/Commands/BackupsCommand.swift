@@ -196,11 +196,10 @@ struct BackupsPruneCommand: AsyncParsableCommand {
         let store = try backups.store()
         let policy = backups.cluster.backup
         // Hold the lock so that the decision is still valid when it is applied.
-        let lock = yes ? try backups.lock(for: "backups prune") : nil
+        let lock = yes ? try await backups.lock(for: "backups prune") : nil
         defer { lock?.release() }
         let decision = try store.planRetention(
-            policy: policy.retention,
-            interval: policy.interval,
+            by: policy,
             now: backups.surroundings.time.now,
             occasion: .asked,
             inUse: try backups.inUse(),
@@ -224,22 +223,29 @@ struct BackupsStatusCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var cluster: ClusterOptions
-    @Option(help: "Maximum age: 90m, 26h, 2d.") var maxAge: String = "26h"
+    @Option(help: "Maximum age: 90m, 26h, 2d (else twice backup.interval, but at most 2h more than it).") var maxAge:
+        String?
 
     func run() async throws {
-        guard let limit = parseDuration(maxAge) else {
-            throw OperatorMessage(
-                .usage,
-                at: "--max-age \(maxAge)",
-                "is not a valid duration",
-                next: "write 26h, 90m or 2d"
-            )
+        let given = try maxAge.map { text in
+            guard let limit = parseDuration(text) else {
+                throw OperatorMessage(
+                    .usage,
+                    at: "--max-age \(text)",
+                    "is not a valid duration",
+                    next: "write 26h, 90m or 2d"
+                )
+            }
+            return limit
         }
         let backups = try Backups(cluster)
+        let limit = given ?? backups.cluster.backup.maxAge
+        let maxAge = maxAge ?? limit.asWritten
         let catalogue = try backups.existing?.catalogue()
         let now = backups.surroundings.time.now
         let status = catalogue.map { BackupStatus($0, maxAge: limit, now: now) }
         let newest = status?.newestGood
+        let tests = catalogue.flatMap { RestoreTestSchedule(backups.cluster.backup, $0) }
         let cannotRebuild = try newest.flatMap {
             try backups.store().manifest(of: $0.id).manifest.rebuildObstacle(in: backups.cluster)
         }
@@ -250,6 +256,7 @@ struct BackupsStatusCommand: AsyncParsableCommand {
                     "verdict": .string(status?.verdict.rawValue ?? "none"),
                     "maxAgeSeconds": .integer(limit.components.seconds),
                     "newestGood": newest.map { BackupRow($0, now: now).json } ?? .null,
+                    "newestTested": tests?.newestTested.map { BackupRow($0, now: now).json } ?? .null,
                     "cannotRestore": newest?.cannotRestore?.json ?? .null,
                     "cannotRebuild": cannotRebuild?.json ?? .null,
                 ])
@@ -260,6 +267,10 @@ struct BackupsStatusCommand: AsyncParsableCommand {
                 "\(backups.cluster.id): \(verdict): newest good backup \(newest.id) is \(age.brief) old (limit \(maxAge)), "
                     + "level \(newest.level), revision \(newest.revision.map(String.init) ?? "-")"
             )
+            if let tests {
+                let tested = tests.newestTested.map { "\($0.id), \($0.age(at: now).brief) old, level \($0.level)" }
+                Terminal.answer("  newest backup with a restore test: \(tested ?? "none")")
+            }
             for obstacle in [newest.cannotRestore, cannotRebuild].compactMap(\.self) {
                 Terminal.answer("  warning: \(obstacle.text)")
             }

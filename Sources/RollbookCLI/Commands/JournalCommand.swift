@@ -24,15 +24,15 @@ struct JournalVerifyCommand: ParsableCommand {
         let path = try Surroundings.current().stateDirectory(state.stateDir)
         let folder = try StateDirectory.known(at: path)
         let runs = try id.map { [try folder.run(named: $0).run] } ?? folder.runs()
+        let witnesses = try runs.first.map(folder.witnesses(from:)) ?? [:]
         var worst: [ExitCode] = []
         var entries: [JSONValue] = []
         for id in runs {
             var fields: [String: JSONValue] = ["run": .string(id.text)]
             do {
-                guard let place = try folder.existingRun(id) else {
-                    throw OperatorMessage(.usage, at: id.text, "there is no such run", next: "rollbook runs")
-                }
-                let recorded = try JournalReader.verify(place, witnesses: try folder.witnesses(of: id))
+                // A backup may have removed an old run in the meantime.
+                guard let place = try folder.existingRun(id) else { continue }
+                let recorded = try JournalReader.verify(place, witnesses: witnesses[id] ?? [])
                 let damaged = JournalReader.damagedOutputs(of: recorded)
                 guard damaged.isEmpty else {
                     throw OperatorMessage(

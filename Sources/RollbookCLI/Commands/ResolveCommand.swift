@@ -5,7 +5,7 @@ import RunEngine
 import SystemPackage
 
 /// `resolve RUN STEP --as done|not-done --why TEXT`: the operator states an outcome that neither host nor probe could determine.
-struct ResolveCommand: ParsableCommand {
+struct ResolveCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "resolve",
         abstract: "State whether a step with an unknown outcome is done; recorded with your name and reason."
@@ -25,7 +25,7 @@ struct ResolveCommand: ParsableCommand {
         }
     }
 
-    func run() throws {
+    func run() async throws {
         let surroundings = try Surroundings.current()
         let directory = try StateDirectory.prepare(at: FilePath(surroundings.stateDirectory(state.stateDir)))
         let folder = try directory.run(named: id)
@@ -47,7 +47,16 @@ struct ResolveCommand: ParsableCommand {
                 next: "rollbook show \(folder.run)"
             )
         }
-        let lock = try directory.takeLock(of: begin.cluster, for: folder.run, runbook: "resolve", surroundings)
+        // This command reads no inventory.
+        let lock = ClusterLock(
+            of: begin.cluster,
+            in: directory,
+            for: .init(name: "resolve", run: folder.run),
+            timeout: BackupPolicy().lockTimeout,
+            time: surroundings.time,
+            announce: { Terminal.error($0.escapedOnOneLine) }
+        )
+        try await lock.take()
         defer { lock.release() }
         let (journal, _) = try JournalWriter.reopen(
             folder,

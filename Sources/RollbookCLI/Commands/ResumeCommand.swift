@@ -109,10 +109,9 @@ struct ReopenedRun {
             ignored: ignored
         )
         let plan = try session.plan(of: folder)
-        let report = session.notifier(for: folder.run, plan.runbook, plan.report, action: purpose.rawValue)
-        try await report.follow(since: began, asks: false) {
-            try session.lock(for: folder.run, runbook: purpose.rawValue)
-        } work: {
+        let lock = session.lock(for: .init(name: purpose.rawValue, isBackup: plan.report == .backup, run: folder.run))
+        let report = session.notifier(for: lock, plan.runbook, plan.report, action: purpose.rawValue)
+        try await report.follow(since: began, asks: false, holding: lock) {
             let reopened = try await session.reopen(folder, purpose, options, report)
             return try RunFlow(session: session, view: session.view, asks: false).finish(
                 reopened.ending,
@@ -149,11 +148,11 @@ struct ReopenedRun {
 
     private func find(_ state: StateDirectory, _ cluster: ClusterID) throws -> RunFolder? {
         if let text = id { return try state.run(named: text) }
-        for id in try state.runs().reversed() {
-            guard let folder = try state.existingRun(id), let recorded = try? JournalReader.verify(folder),
-                recorded.state.begin?.cluster == cluster, runbook == nil || recorded.state.begin?.runbook == runbook
-            else { continue }
-            if recorded.state.status == .open || recorded.state.status == .held { return folder }
+        for run in try state.outlines(of: cluster).reversed() where runbook == nil || run.begin.runbook == runbook {
+            if !run.isOver {
+                guard (try? JournalReader.verify(run.folder)) != nil else { continue }
+                return run.folder
+            }
             if runbook != nil { break }
         }
         guard runbook == nil else { return nil }

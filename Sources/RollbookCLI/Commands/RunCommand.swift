@@ -54,12 +54,10 @@ struct RunCommand: AsyncParsableCommand {
         start.known = (entry.runbook.name, entry.runbook.report)
         let given = try await start.reportingFailure { try inputs.given(to: entry.runbook) }
         let session = try await start.reportingFailure { try self.session(surroundings) }
-        let run = session.newRunID()
-        let report = session.notifier(for: run, entry.runbook.name, entry.runbook.report, action: "run")
+        let lock = session.lock(for: .init(name: entry.runbook.name, isBackup: entry.runbook.report == .backup))
+        let report = session.notifier(for: lock, entry.runbook.name, entry.runbook.report, action: "run")
         let following = Mutex<FollowingRun?>(nil)
-        try await report.follow(since: began, asks: !yes) {
-            try session.lock(for: run, runbook: entry.runbook.name)
-        } work: {
+        try await report.follow(since: began, asks: !yes, holding: lock) {
             let plan = try await session.plan(entry, inputs: given, scope: scope, checks: checks, isUnattended: yes)
             // If a signal interrupted planning, the plan has false obstacles.
             try Task.checkCancellation()
@@ -72,7 +70,7 @@ struct RunCommand: AsyncParsableCommand {
                 takesOver: ownership.takeOver,
                 following: next
             )
-            return try await flow.execute(plan, run: run, since: began, report)
+            return try await flow.execute(plan, holding: lock, since: began, report)
         }
         return following.withLock { $0 }
     }
@@ -91,46 +89,5 @@ struct RunCommand: AsyncParsableCommand {
         let view = RunView(cluster.state, surroundings, progress.progress)
         let person = PersonAtTerminal(surroundings, answers: try answers.answers(), mayAsk: !yes)
         return try RunSession(context, stateOption: cluster.state.stateDir, view: view, person: person)
-    }
-}
-
-/// From a plan to the end of its run: refuse, show, ask, execute, summarise.
-struct RunFlow: Sendable {
-    let session: RunSession
-    let view: RunView
-    let asks: Bool
-    var takesOver = false
-    /// The run that the command starts when this run is done.
-    var following: FollowingRun?
-
-    func execute(_ plan: Plan, run: RunID, since began: Duration, _ report: Notifier) async throws -> RunOutcome {
-        let id = ContentHash(of: try plan.bytes()).text
-        try view.show(plan, id: id, earlier: session.usualDuration(of: plan))
-        guard plan.obstacles.isEmpty else {
-            RunView.showObstacles(of: plan)
-            let causes = SharedCauses(plan.cluster).merged(plan.obstacles)
-            return RunOutcome(.mostSevere(causes.map(\.code)), "refused", problems: causes)
-        }
-        if asks, !Terminal.confirm("Execute this plan on cluster \(plan.cluster.id)?") {
-            throw RunOutcome.notConfirmed
-        }
-        await report.started()
-        let ending = try await session.execute(plan, as: run, takingOver: takesOver, noting: following?.note)
-        return try finish(ending, plan: plan, run: run, since: began)
-    }
-
-    func finish(_ ending: Executor.Ending, plan: Plan, run: RunID, since began: Duration) throws -> RunOutcome {
-        let recorded = try JournalReader.verify(session.state.folder(of: run))
-        let facts = RunSummary.facts(of: plan, recorded.state) + RunSummary.health(of: plan, recorded)
-        let sessions = recorded.state.sessions
-        let own = session.surroundings.time.uptime - began
-        let time = RunTime(took: sessions > 1 ? recorded.duration ?? own : own, sessions: sessions)
-        try view.show(ending, of: plan, run: run, facts: facts, time)
-        if ending.result == .partial { try FollowingRun(notedIn: recorded)?.announce() }
-        let causes = SharedCauses(plan.cluster).merged(ending.problems)
-        var outcome = RunOutcome(ending.exitCode, ending.spokenResult, problems: causes, facts: facts)
-        outcome.certificates =
-            plan.steps.compactMap { recorded.state[$0.id]?.output.flatMap(CertificateExpiry.noted) }.first
-        return outcome
     }
 }

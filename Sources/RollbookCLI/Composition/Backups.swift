@@ -14,6 +14,7 @@ struct Backups {
     let notify: NotifyPolicy
     private let local: LocalBackups
     private let state: String
+    private let isQuiet: Bool
 
     init(_ options: ClusterOptions) throws {
         surroundings = try Surroundings.current()
@@ -21,6 +22,7 @@ struct Backups {
         let inventory = try ClusterContext.loadInventory(path, surroundings)
         cluster = inventory.cluster
         notify = inventory.notify
+        isQuiet = options.state.quiet
         state = surroundings.stateDirectory(options.state.stateDir)
         local = LocalBackups(state: state, cluster: cluster, time: surroundings.time)
     }
@@ -39,10 +41,17 @@ struct Backups {
     }
 
     /// Takes the cluster's lock, so that no run makes or removes a backup meanwhile.
-    func lock(for command: String) throws -> RunLock {
-        let run = RunID(moment: surroundings.time.now, random: UInt32.random(in: .min ... .max))
-        return try StateDirectory.prepare(at: FilePath(state))
-            .takeLock(of: cluster.id, for: run, runbook: command, surroundings)
+    func lock(for command: String) async throws -> ClusterLock {
+        let lock = ClusterLock(
+            of: cluster.id,
+            in: try StateDirectory.prepare(at: FilePath(state)),
+            for: .init(name: command),
+            timeout: cluster.backup.lockTimeout,
+            time: surroundings.time,
+            announce: { [isQuiet] in if !isQuiet { Terminal.error($0.escapedOnOneLine) } }
+        )
+        try await lock.take()
+        return lock
     }
 
     func inUse() throws -> Set<BackupID> { try local.inUse() }

@@ -71,7 +71,7 @@ extension LocalBackups {
             let store = try existing()
             let catalogue = try store?.catalogue()
             let newest = catalogue?.newestGood
-            var age = BackupAge(taken: newest?.id.moment, now: time.now, interval: cluster.backup.interval)
+            var age = BackupAge(taken: newest?.id.moment, now: time.now, limit: cluster.backup.maxAge)
             age.hasBackups = catalogue?.sets.isEmpty == false
             age.cannotRestore = newest?.cannotRestore
             if let newest {

@@ -35,8 +35,7 @@ struct LocalBackups: BackupOutlook {
     func retention() throws -> RetentionDecision {
         guard let store = try existing() else { return .nothing }
         return try store.planRetention(
-            policy: cluster.backup.retention,
-            interval: cluster.backup.interval,
+            by: cluster.backup,
             now: time.now,
             occasion: .asked,
             inUse: try inUse()
@@ -46,22 +45,26 @@ struct LocalBackups: BackupOutlook {
     func inUse() throws -> Set<BackupID> {
         guard let folder = try StateDirectory.existing(at: FilePath(state)) else { return [] }
         var needed = BackupsInUse()
-        for id in try folder.runs().sorted(by: { $0.text < $1.text }) {
-            guard let place = try folder.existingRun(id), JournalReader.begin(of: place)?.cluster == cluster.id else {
-                continue
-            }
-            // A damaged journal does not show that its run has ended.
-            let run = try? JournalReader.verify(place)
-            let age = Duration.seconds(time.now.seconds - (run?.records.last?.time.seconds ?? 0))
+        for run in try folder.outlines(of: cluster.id) {
+            let age = Duration.seconds(time.now.seconds - (run.last?.time.seconds ?? 0))
             let outcome: BackupsInUse.Outcome =
-                switch run?.state.status {
+                switch run.result {
                 case .done, .partial: age < cluster.backup.retention.timeForRollback ? .justFinished : .finished
                 case .abandoned: .abandoned
-                default: .unfinished
+                case .held, nil: .unfinished
                 }
-            needed.add(id, outcome) { run?.plan.flatMap { try? Plan.read($0, from: place.plan.string) } }
+            needed.add(run.run, outcome) {
+                (try? JournalReader.verify(run.folder))?.plan.flatMap {
+                    try? Plan.read($0, from: run.folder.plan.string)
+                }
+            }
         }
         return needed.all
+    }
+
+    func recentTest() throws -> BackupID? {
+        guard let catalogue = try existing()?.catalogue() else { return nil }
+        return RestoreTestSchedule(cluster.backup, catalogue)?.recentTest(at: time.now)?.id
     }
 
     /// The id that an alias stands for; nil if there is no such backup.

@@ -9,22 +9,18 @@ struct RunEvents {
     let cluster: ClusterID
     let since: UTCMoment
 
-    /// How many of the newest runs are read: a run may be resumed long after its start, but hardly after this many later runs.
-    private static let mostRuns = 200
-
     /// The events of all readable runs: a damaged run is skipped, because a bundle is needed most when things are broken.
     var all: [LogEvent] {
-        guard let folder = try? StateDirectory.existing(at: FilePath(state)), let runs = try? folder.runs() else {
+        guard let folder = try? StateDirectory.existing(at: FilePath(state)),
+            let runs = try? folder.outlines(of: cluster)
+        else {
             return []
         }
-        return runs.suffix(Self.mostRuns).flatMap { id -> [LogEvent] in
-            guard let place = try? folder.existingRun(id), let begin = JournalReader.begin(of: place),
-                begin.cluster == cluster,
-                let run = try? JournalReader.verify(place)
-            else { return [] }
+        return runs.filter { ($0.last?.time ?? since) >= since }.flatMap { outline -> [LogEvent] in
+            guard let run = try? JournalReader.verify(outline.folder) else { return [] }
             return run.records.filter { $0.time >= since }.compactMap { record in
                 Self.summary(record).map {
-                    LogEvent(at: record.time, place: "Rollbook", source: begin.runbook, $0.weight, $0.text)
+                    LogEvent(at: record.time, place: "Rollbook", source: outline.begin.runbook, $0.weight, $0.text)
                 }
             }
         }

@@ -55,17 +55,19 @@ extension RunSession {
     }
 
     /// The notifier of a run, configured from the current inventory.
-    func notifier(for run: RunID, _ runbook: String, _ report: Runbook.Report, action: String) -> Notifier {
+    func notifier(for lock: ClusterLock, _ runbook: String, _ report: Runbook.Report, action: String) -> Notifier {
         Notifier(
             policy: context.inventory.notify,
             cluster: context.cluster.id,
             runbook: runbook,
-            run: run,
+            run: { lock.run },
             action: action,
             controller: surroundings.hostname,
             user: surroundings.user,
             time: surroundings.time,
             report: report,
+            maxAgeForSkipping: context.cluster.backup.maxAgeForSkipping,
+            isQuiet: view.isQuiet && view.format == .text,
             backups: { [localBackups] in try localBackups.existing()?.catalogue() },
             disconnect: { [context] in await context.connections.close() },
             reminderFile: state.path.appending("\(context.cluster.id).reminder").string

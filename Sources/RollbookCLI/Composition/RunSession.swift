@@ -34,14 +34,21 @@ struct RunSession: Sendable {
     var surroundings: Surroundings { context.surroundings }
     var backupRoot: String { state.path.appending("backups").string }
 
-    func newRunID() -> RunID { RunID(moment: surroundings.time.now, random: UInt32.random(in: .min ... .max)) }
-
     /// How long earlier runs of the plan's runbook took on this cluster; nil when none was done.
-    func usualDuration(of plan: Plan) -> Duration? { RunFinder(state).pace(for: plan, before: newRunID())?.total }
+    func usualDuration(of plan: Plan) -> Duration? {
+        RunFinder(state).pace(for: plan, before: surroundings.time.newRunID)?.total
+    }
 
-    /// Takes the cluster's lock, or throws `locked` naming the holder.
-    func lock(for run: RunID, runbook: String) throws -> RunLock {
-        try state.takeLock(of: context.cluster.id, for: run, runbook: runbook, surroundings)
+    /// The cluster's lock, not taken yet.
+    func lock(for purpose: ClusterLock.Purpose) -> ClusterLock {
+        ClusterLock(
+            of: context.cluster.id,
+            in: state,
+            for: purpose,
+            timeout: context.cluster.backup.lockTimeout,
+            time: surroundings.time,
+            announce: { if !view.isQuiet { Terminal.error($0.escapedOnOneLine) } }
+        )
     }
 
     /// Executes a plan under a lock that is held already.

@@ -57,11 +57,12 @@ struct RunStart {
         guard let cluster = id ?? ClusterID("unknown") else { return nil }
         let known = known ?? salvagedRunbook
         let root = surroundings.stateDirectory(options.state.stateDir) + "/backups"
+        let run = surroundings.time.newRunID
         return Notifier(
             policy: policy,
             cluster: cluster,
             runbook: known.name,
-            run: RunID(moment: surroundings.time.now, random: .random(in: .min ... .max)),
+            run: { run },
             action: action,
             controller: surroundings.hostname,
             user: surroundings.user,

@@ -34,6 +34,20 @@ struct Staleness {
         }
     }
 
+    /// - Throws: `OperatorMessage` with code `stale` if another run has worked on the cluster since it had the runs `earlier`.
+    func checkOnlyBackupsRan(since earlier: [RunOutline], _ plan: Plan) throws {
+        let known = Set(earlier)
+        for other in try session.state.outlines(of: plan.cluster.id) where !known.contains(other) {
+            guard (try? session.plan(of: other.folder))?.report != .backup else { continue }
+            throw OperatorMessage(
+                .stale,
+                "run \(other.run) (\(other.begin.runbook)) has worked on the cluster while this plan waited for your answer",
+                state: "Nothing was changed",
+                next: "read what it did with rollbook show \(other.run); then start again, and read the new plan"
+            )
+        }
+    }
+
     private func inventoryDifference(_ plan: Plan) throws -> String {
         // The plan has these from the hosts, and no inventory can have them.
         var planned = plan.cluster

@@ -15,12 +15,16 @@ struct Notifier: Sendable {
     let policy: NotifyPolicy
     let cluster: ClusterID
     let runbook: String
-    let run: RunID
+    /// A new run has its final id only once it holds the lock.
+    let run: @Sendable () -> RunID
     let action: String
     let controller: String
     let user: String
     var time: any TimeSource
     var report = Runbook.Report.none
+    var maxAgeForSkipping = BackupPolicy().maxAgeForSkipping
+    /// Whether only failures are printed, because cron mails everything.
+    var isQuiet = false
     /// The cluster's backups, for the metrics; nil where none was ever made.
     var backups: @Sendable () throws -> Catalogue? = { nil }
     /// Closes the connections to the hosts.
@@ -40,19 +44,20 @@ struct Notifier: Sendable {
     func follow(
         since began: Duration,
         asks: Bool,
-        locking takeLock: () throws -> RunLock,
+        holding lock: ClusterLock,
         work: @escaping @Sendable () async throws -> RunOutcome
     ) async throws {
-        var lock: RunLock?
         // The lock also keeps two runs from writing the metrics at once.
-        defer { lock?.release() }
+        defer { lock.release() }
+        let whole: @Sendable () async throws -> RunOutcome = {
+            try await lock.take()
+            return try await work()
+        }
         let outcome: RunOutcome
         do {
-            lock = try takeLock()
-            outcome = try await asks ? work() : SignalWatcher.shared.interruptible(work)
-        } catch let error as JournalError where error.code == .locked && lock == nil {
-            await skipped()
-            throw error
+            outcome = try await asks ? whole() : SignalWatcher.shared.interruptible(whole)
+        } catch let error as JournalError where error.code == .locked {
+            throw await skip(because: error.message, since: began)
         } catch {
             await finish(RunOutcome(error), since: began)
             throw error
@@ -70,13 +75,36 @@ struct Notifier: Sendable {
 
     func started() async { await send(notice(.start, nil, nil), ping: "/start") }
 
-    /// Another run was active: neither success nor failure.
-    func skipped() async {
+    /// Reports that another run was active, which is no failure unless a backup is missing; returns what the command ends with.
+    private func skip(because locked: OperatorMessage, since began: Duration) async -> any Error {
         record { metrics in
             metrics[.skipped, runbook] = (metrics[.skipped, runbook] ?? 0) + 1
             if report == .backup { metrics[.backupSkipped] = (metrics[.backupSkipped] ?? 0) + 1 }
         }
+        let makesBackup = report == .backup && counts
+        if makesBackup, let missing = whyBackupIsMissing {
+            let failure = OperatorMessage(
+                .locked,
+                locked.event,
+                state: "No backup was made, and \(missing)",
+                next: locked.next
+            )
+            await finish(RunOutcome(failure), since: began)
+            return failure
+        }
         await deliver(pings("/log"))
+        return makesBackup && isQuiet ? CommandEnding(code: .locked) : locked
+    }
+
+    /// Nil if the newest good backup is so new that one backup can be left out.
+    private var whyBackupIsMissing: String? {
+        let catalogue: Catalogue?
+        do { catalogue = try DiskTimeout.run(within: .seconds(20), backups) } catch {
+            return "the earlier backups cannot be read"
+        }
+        guard let newest = catalogue?.newestGood else { return "there is no good backup" }
+        let age = newest.age(at: time.now)
+        return age > maxAgeForSkipping ? "the newest good backup is \(age.brief) old" : nil
     }
 
     private func record(_ change: (inout Metrics) -> Void) {
@@ -118,6 +146,9 @@ struct Notifier: Sendable {
             metrics[.snapshotBytes] = catalogue?.newestGood?.snapshotBytes
             metrics[.snapshotRevision] = catalogue?.newestGood?.revision
             metrics[.verifiedLevel] = catalogue?.newestGood.map { Int64($0.level) }
+            if let tested = catalogue?.sets.first(where: { $0.isGood && $0.level >= 3 }) {
+                metrics[.restoreTest] = max(metrics[.restoreTest] ?? 0, tested.id.moment.seconds)
+            }
         } catch {
             if report == .backup { metrics[.sets] = metrics[.sets] ?? 0 }
         }
@@ -141,7 +172,7 @@ struct Notifier: Sendable {
             action: action,
             cluster: cluster,
             runbook: runbook,
-            run: run,
+            run: run(),
             moment: time.now,
             controller: controller,
             user: user,

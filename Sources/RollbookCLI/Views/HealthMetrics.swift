@@ -101,7 +101,7 @@ struct HealthMetrics {
         note(.backup, health.backup.map { $0.taken?.seconds ?? 0 })
         note(
             .backupLimit,
-            isBackupSilenced ? nil : BackupAge.limit(for: health.cluster.backup.interval).components.seconds
+            isBackupSilenced ? nil : health.cluster.backup.maxAge.components.seconds
         )
     }
 

@@ -79,7 +79,8 @@ package struct Planner: Sendable {
             inputs: inputs,
             limit: request.limit,
             without: without,
-            skipped: request.skipped
+            skipped: request.skipped,
+            report: request.runbook.report
         )
         try request.limit?.requireHosts(in: drafts)
         await facts.prefetch(wantedFacts(of: drafts))
@@ -259,7 +260,8 @@ package struct Planner: Sendable {
         inputs: InputValues,
         limit: HostSelector?,
         without: [HostName],
-        skipped: Set<String>
+        skipped: Set<String>,
+        report: Runbook.Report
     ) throws -> [StageDraft] {
         var allowed = Set(cluster.hosts.map(\.name))
         do { if let limit { allowed.formIntersection(try limit.hosts(in: cluster).map(\.name)) } } catch {
@@ -280,7 +282,8 @@ package struct Planner: Sendable {
                 views: views,
                 allowed: allowed,
                 without: without,
-                skipped: skipped
+                skipped: skipped,
+                report: report
             )
             if !draft.hasNothingToApply { drafts.append(draft) }
         }

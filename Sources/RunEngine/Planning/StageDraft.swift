@@ -28,7 +28,8 @@ struct StageDraft {
         views: StepServices,
         allowed: Set<HostName>,
         without: [HostName],
-        skipped: Set<String>
+        skipped: Set<String>,
+        report: Runbook.Report
     ) throws {
         let selected = try Self.select(stage, inputs, in: cluster)
         hosts = selected.hosts.filter { allowed.contains($0.name) }
@@ -36,9 +37,9 @@ struct StageDraft {
         source = stage
         let targets =
             hosts.enumerated().map {
-                StepTarget(host: $1, cluster: cluster, without: without, isFirst: $0 == 0)
+                StepTarget(host: $1, cluster: cluster, without: without, isFirst: $0 == 0, report: report)
             }
-            + (selected.controller ? [StepTarget(host: nil, cluster: cluster, without: without)] : [])
+            + (selected.controller ? [StepTarget(host: nil, cluster: cluster, without: without, report: report)] : [])
         maxFailures = stage.maxFailures?.hosts(of: targets.count)
 
         var narrowed: [String: Set<HostName>] = [:]

@@ -100,7 +100,8 @@ struct StepAttempt {
         StepTarget(
             host: executor.plan.cluster.host(named: planned.host),
             cluster: executor.plan.cluster,
-            without: executor.plan.without ?? []
+            without: executor.plan.without ?? [],
+            report: executor.plan.report
         )
     }
 

@@ -159,8 +159,17 @@ package struct StepTarget: Sendable {
     package internal(set) var isFirst: Bool
     /// For how many hosts a plan decides this step on the same facts; nil in a run, where each host reads its own.
     package internal(set) var plannedHosts: Int?
+    /// Whether the run is there to make a backup, and does not just make one on its way.
+    package let isInBackupRun: Bool
 
-    package init(host: Host?, cluster: Cluster, without: [HostName] = [], isFirst: Bool = true) {
+    package init(
+        host: Host?,
+        cluster: Cluster,
+        without: [HostName] = [],
+        isFirst: Bool = true,
+        report: Runbook.Report = .none
+    ) {
+        isInBackupRun = report == .backup
         self.host = host
         self.cluster = cluster
         self.without = without

@@ -14,13 +14,10 @@ package struct BackupAge: Sendable, Hashable {
     /// This obstacle follows from the cluster's design, so the overview shows it, but not as a finding.
     package var cannotRebuild: RestoreObstacle?
 
-    /// A backup may start late and take long, so it gets a grace period of one more interval, but at most two hours.
-    package static func limit(for interval: Duration) -> Duration { interval + min(interval, .minutes(120)) }
-
-    package init(taken: UTCMoment?, now: UTCMoment, interval: Duration) {
+    package init(taken: UTCMoment?, now: UTCMoment, limit: Duration) {
         self.taken = taken
         age = taken.map { .seconds(max(0, now.seconds - $0.seconds)) }
-        limit = Self.limit(for: interval)
+        self.limit = limit
     }
 
     /// `14h05m`, or `3 days`.

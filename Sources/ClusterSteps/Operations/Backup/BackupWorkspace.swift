@@ -68,6 +68,8 @@ package protocol BackupOutlook: Sendable {
     func retention() throws -> RetentionDecision
     /// The backups that unfinished runs and their rollbacks need.
     func inUse() throws -> Set<BackupID>
+    /// The backup whose restore test is so recent that a new backup needs none; nil if a test is due.
+    func recentTest() throws -> BackupID?
     /// Where backups are published.
     var location: String { get }
 }

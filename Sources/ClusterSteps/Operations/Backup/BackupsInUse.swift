@@ -27,7 +27,7 @@ package struct BackupsInUse {
         if outcome == .justFinished || outcome == .finished && ofAbandonedUpgrades.isEmpty { return }
         let own = [run.text].compactMap { BackupID($0) }
         guard let plan = readPlan() else {
-            if outcome == .unfinished { ofUnfinishedRuns.formUnion(own) }
+            if outcome != .finished { ofUnfinishedRuns.formUnion(own) }
             return
         }
         let isUpgrade = plan.steps.contains { $0.kind == Self.upgradeKind && !$0.decision.isNothingToDo }

@@ -44,7 +44,7 @@ struct CopyBackup: Step {
     private static func changes(at copy: BackupCopy) -> [PlannedChange] {
         let sending = PlannedChange("copy missing backups to \(copy.name): \(copy.location)")
         guard let keep = copy.retention else { return [sending] }
-        let kept = "last \(keep.last), daily \(keep.daily), weekly \(keep.weekly), monthly \(keep.monthly)"
+        let kept = keep.counts.map { "\($0.rule) \($0.count)" }.joined(separator: ", ")
         return [sending, PlannedChange("remove Rollbook's own copies from \(copy.name), except \(kept)")]
     }
 

@@ -41,8 +41,7 @@ package struct RetainBackups: Step {
         let aged = try workspace.store.cleanSetAside(now: context.time.now).map(\.text)
         let setAside = aged.isEmpty ? nil : aged
         let decision = try workspace.store.planRetention(
-            policy: policy.retention,
-            interval: policy.interval,
+            by: policy,
             now: context.time.now,
             occasion: .afterBackup(published?.id),
             inUse: try context.service((any BackupOutlook).self).inUse()

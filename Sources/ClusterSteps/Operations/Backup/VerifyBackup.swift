@@ -9,7 +9,14 @@ struct VerifyBackup: RepeatableStep {
     static let stepClass = StepClass.idempotent
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        switch facts.cluster.backup.verification?.level {
+        let wanted = facts.cluster.backup.verification
+        // The backup of any other run is what its rollback relies on, so it is always tested.
+        if target.isInBackupRun, let every = wanted?.every,
+            let tested = try facts.view((any BackupOutlook).self).recentTest()
+        {
+            return .noop("a restore test is due every \(every.asWritten), and \(tested) has passed one")
+        }
+        return switch wanted?.level {
         case 3: .change([PlannedChange("level 3: restore the new backup in a temporary etcd")])
         case 4:
             .change([

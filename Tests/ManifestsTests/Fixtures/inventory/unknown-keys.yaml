@@ -8,4 +8,4 @@ masters:
   - { name: m2, adress: 10.0.0.2 }
   - { name: m3, address: 10.0.0.3, shh: {}, SSH: {} }
 paths: { etcd: /var/lib/etcd }
-backup: { etcd: { form: all }, retension: {}, retention: { hourly: 3 }, ping: { uri: x } }
+backup: { etcd: { form: all }, retension: {}, retention: { yearly: 3 }, ping: { uri: x } }

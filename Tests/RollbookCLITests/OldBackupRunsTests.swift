@@ -1,0 +1,84 @@
+import ClusterModel
+import Foundation
+import Journal
+import SystemPackage
+import TestSupport
+import Testing
+
+@testable import RollbookCLI
+
+@Suite("The journals of old backups")
+final class OldBackupRunsTests {
+    private let root = FileManager.default.temporaryDirectory.appending(path: "rollbook-old-\(UUID().uuidString)")
+    private let state: StateDirectory
+    private let cluster: Cluster
+    private var count: Int64 = 0
+
+    init() throws {
+        state = try StateDirectory.prepare(at: FilePath(root.path))
+        var policy = BackupPolicy()
+        policy.keepRuns = 2
+        cluster = Cluster(id: Cluster.sample().id, backup: policy, hosts: Cluster.sample().hosts)
+    }
+
+    deinit { try? FileManager.default.removeItem(at: root) }
+
+    @discardableResult
+    private func run(
+        _ runbook: String = "nightly-backup",
+        _ result: RunEnd.Result? = .done,
+        on other: ClusterID? = nil
+    ) throws -> RunID {
+        count += 1
+        let code: ExitCode = result == .held || result == .partial ? .stepFailed : .done
+        return try state.record(count * 3600, runbook, other ?? cluster.id, result, code)
+    }
+
+    private func remove() throws {
+        let backups = LocalBackups(state: root.path, cluster: cluster, time: TestTime())
+        try OldBackupRuns(state: state, backups: backups, runbook: "nightly-backup").remove()
+    }
+
+    @Test("only old backup runs go that are over, of this cluster, and no witness of other work")
+    func removed() throws {
+        var kept: [RunID] = []
+        try run()
+        try run("nightly-backup", .partial)
+        kept.append(try run("nightly-backup", .held))
+        kept.append(try run("nightly-backup", nil))
+        kept.append(try run(on: ClusterID("another")))
+        try run()
+        kept.append(try run("rolling-upgrade"))
+        kept.append(try run())
+        try run()
+        kept += [try run(), try run()]
+        try remove()
+        #expect(try state.runs() == kept)
+        #expect(try FileManager.default.contentsOfDirectory(atPath: root.path + "/runs").count == kept.count)
+    }
+
+    @Test("a run whose last record is torn or changed is not over", arguments: [false, true])
+    func damaged(isTorn: Bool) throws {
+        let first = try run()
+        let path = state.folder(of: first).journal.string
+        let whole = try String(contentsOfFile: path, encoding: .utf8)
+        let damaged = isTorn ? String(whole.dropLast(5)) : whole.replacing("\"done\"", with: "\"partial\"")
+        try damaged.write(toFile: path, atomically: false, encoding: .utf8)
+        for _ in 0..<3 { try run() }
+        try remove()
+        #expect(try state.runs().count == 3 && state.runs().first == first)
+    }
+
+    @Test("what an interrupted removal has left goes with the next one")
+    func interrupted() throws {
+        let left = "\(root.path)/runs/.trash-\(cluster.id)"
+        try FileManager.default.createDirectory(
+            atPath: left + "/half",
+            withIntermediateDirectories: true,
+            attributes: [.posixPermissions: 0o700]
+        )
+        for _ in 0..<3 { try run() }
+        try remove()
+        #expect(try state.runs().count == 2 && !FileManager.default.fileExists(atPath: left))
+    }
+}

@@ -31,6 +31,7 @@ cp -a %{tree}/. %{buildroot}
 /usr/bin/rollbook
 /usr/lib/systemd/system/rollbook@.service
 /usr/lib/systemd/system/rollbook@.timer
+/usr/lib/systemd/system/rollbook@*.timer.d
 /usr/share/bash-completion
 /usr/share/fish
 /usr/share/zsh

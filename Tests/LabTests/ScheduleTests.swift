@@ -6,14 +6,22 @@ extension LabSuite {
     @Suite("a schedule")
     struct ScheduleTests {
         @Test("as printed is accepted by systemd and by cron, and both really run it")
-        func installed() async throws {
-            let outcome = await Result { try await install() }
+        func installed() async throws { try await cleaningUp { try await install() } }
+
+        @Test(
+            "of hourly backups is silent while another run works, and mails as an ordinary user once a backup is missing"
+        )
+        func hourly() async throws { try await cleaningUp { try await installHourly() } }
+
+        private func cleaningUp(_ body: () async throws -> Void) async throws {
+            let outcome = await Result { try await body() }
             try await Lab.here.shell(
                 "lb1",
                 """
                 systemctl stop rollbook-nightly-backup.timer rollbook-nightly-backup.service || :
                 rm -rf /etc/cron.d/rollbook-nightly-backup /etc/systemd/system/rollbook-nightly-backup.* \\
                     /opt/rollbook /etc/rollbook /var/lib/rollbook-cron /var/lib/rollbook-systemd
+                ! id hourly || userdel --force --remove hourly
                 systemctl daemon-reload; systemctl reset-failed
                 """
             )
@@ -48,6 +56,37 @@ extension LabSuite {
                 "for i in $(seq 100); do grep -q '\"run.end\"' /var/lib/rollbook-cron/runs/*/journal.jsonl && exit 0; sleep 0.1; done; exit 1"
             )
             try await expectBackup("/var/lib/rollbook-cron")
+        }
+
+        private func installHourly() async throws {
+            let lab = Lab.here
+            try await copyProgram(try Controller(backup: ["lockTimeout: 2s"]))
+            try await lab.play("mailing-user.sh", on: ["lb1"])
+            let inventory = "/etc/rollbook/inventory/lab.yaml"
+            let schedule = """
+                runuser -u hourly -- /opt/rollbook/rollbook schedule nightly-backup --every 1h \
+                    --program /opt/rollbook/rollbook --inventory \(inventory) --state-dir /home/hourly/state 2>&1
+                """
+            let advice = try await lab.shell("lb1", schedule).matches(of: /Next: write '(.+?)'/).map(\.1)
+            try #require(advice.count == 2)
+            try await lab.shell("lb1", "printf '  %s\\n' '\(advice[0])' 'retention: { \(advice[1]) }' >>\(inventory)")
+            let printed = try await lab.shell("lb1", schedule)
+            try #require(!printed.contains("warning"), "\(printed)")
+            try await install(units: printed)
+            // The timer must not start a backup of its own in the middle of this test.
+            try await lab.shell("lb1", "systemctl stop rollbook-nightly-backup.timer")
+
+            let start = "systemctl start rollbook-nightly-backup.service && echo succeeded || echo failed"
+            let besideRun = "flock /home/hourly/state/locks/cluster-lab.lock sh -c '\(start)'"
+            let mail = "cat /opt/rollbook/maildrop/queue 2>/dev/null || :"
+            #expect(try await lab.shell("lb1", start) == "succeeded\n")
+            #expect(try await lab.shell("lb1", besideRun) == "succeeded\n")
+            #expect(try await lab.shell("lb1", mail) == "")
+            #expect(try await lab.shell("lb1", "ls /home/hourly/state/backups/lab | grep -c Z-") == "1\n")
+
+            try await lab.shell("lb1", "rm -r /home/hourly/state/backups/lab/*Z-*")
+            #expect(try await lab.shell("lb1", besideRun) == "failed\n")
+            #expect(try await lab.shell("lb1", mail).contains("No backup was made, and there is no good backup"))
         }
 
         private func schedule(_ kind: String, _ at: String, _ state: String) async throws -> String {

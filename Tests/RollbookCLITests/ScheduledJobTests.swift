@@ -29,6 +29,7 @@ final class ScheduledJobTests {
 
     private func job(
         _ runbook: String,
+        every interval: Duration = .days(1),
         inputs: [String: String] = [:],
         answers: [String: Bool] = [:],
         inventory: String = "i.yaml",
@@ -38,6 +39,7 @@ final class ScheduledJobTests {
         let places = ScheduledJob.Places(program: program, inventory: inventory)
         return try ScheduledJob(
             runbook: runbook,
+            every: interval,
             inputs: GivenInputs(values: inputs),
             answers: answers,
             places: places,
@@ -144,6 +146,40 @@ final class ScheduledJobTests {
             try job("nightly-backup", environment: ["SSH_AUTH_SOCK": "/a"]).warnings.first?.contains("SSH agent")
                 == true
         )
+    }
+
+    @Test("an inventory that does not fit the job's interval gets warnings, which end once their advice is followed")
+    func interval() throws {
+        let advice = try job("nightly-backup", every: .minutes(60)).warnings.compactMap {
+            $0.firstMatch(of: /write '(.+?)'/)?.1
+        }
+        try #require(advice == ["interval: 1h", "hourly: 24"])
+        let inventory = try String(contentsOfFile: folder + "/i.yaml", encoding: .utf8)
+        try write("i.yaml", inventory + "backup:\n  \(advice[0])\n  retention:\n    \(advice[1])\n")
+        #expect(try job("nightly-backup", every: .minutes(60)).warnings == [])
+        #expect(try job("nightly-backup").warnings.first?.contains("write 'interval: 24h'") == true)
+        #expect(try job("restore-rehearsal").warnings == [] && job("restore-rehearsal").backupStatus == nil)
+    }
+
+    @Test("a proxy that only this shell has is a warning, if a notification could need it")
+    func proxy() throws {
+        let proxy = ["https_proxy": "http://proxy.example:3128"]
+        #expect(try job("nightly-backup", environment: proxy).warnings == [])
+        let inventory = try String(contentsOfFile: folder + "/i.yaml", encoding: .utf8)
+        try write("i.yaml", inventory + "notify: { pings: [{ url: 'https://ping.example/a' }] }\n")
+        #expect(try job("nightly-backup", environment: proxy).warnings.first?.contains("get https_proxy from") == true)
+    }
+
+    @Test(
+        "an own runbook catches up only if it changes no host",
+        arguments: [("reboot", false), ("preflight.os", true)]
+    )
+    func catchUp(kind: String, isAllowed: Bool) throws {
+        try write(
+            "own.yaml",
+            "{ format: 1, runbook: own, summary: s, stages: [{ name: A, on: masters, steps: [{ uses: \(kind) }] }] }"
+        )
+        #expect(try job(folder + "/own.yaml").catchesUp == isAllowed)
     }
 
     @Test("the job runs as the user who asked for it, after the share of its state folder")

@@ -9,6 +9,7 @@ struct JobConditions {
     let inventory: String
     /// Nil if the inventory is not on this machine.
     let cluster: Cluster?
+    private let notify: NotifyPolicy
     private let state: String?
     private let surroundings: Surroundings
 
@@ -18,7 +19,9 @@ struct JobConditions {
         program = try Self.program(places.program, surroundings)
         inventory = surroundings.absolute(try InventoryFinder(surroundings).find(places.inventory))
         let isHere = FileManager.default.fileExists(atPath: inventory)
-        cluster = isHere ? try ClusterContext.loadInventory(inventory, surroundings).cluster : nil
+        let loaded = isHere ? try ClusterContext.loadInventory(inventory, surroundings) : nil
+        cluster = loaded?.cluster
+        notify = loaded?.notify ?? NotifyPolicy()
     }
 
     /// The cluster's id, or else the name of its inventory.
@@ -40,6 +43,35 @@ struct JobConditions {
         return MountPoints(touching: folder).separateMount(of: folder)
     }
 
+    /// The files and commands that notifications use.
+    var notificationPaths: [String] {
+        let addresses = notify.webhooks.map(\.address) + notify.pings.map(\.address)
+        let addressFiles = addresses.map { if case .file(let path) = $0 { path } else { String?.none } }
+        let files = addressFiles + notify.webhooks.map(\.secretFile) + [notify.metricsFile, notify.backupMetricsFile]
+        return files.compactMap(\.self) + notify.commands.flatMap(\.words)
+    }
+
+    /// What in the inventory does not fit a backup at this interval.
+    func warnings(aboutBackupsEvery interval: Duration) -> [String] {
+        guard let policy = cluster?.backup else { return [] }
+        var found: [String] = []
+        let isFrequent = interval < .days(1)
+        if policy.interval < interval || isFrequent && policy.interval != interval {
+            found.append(
+                "the inventory expects a backup every \(policy.interval.asWritten), so monitoring reports a missing one after "
+                    + "\(policy.maxAge.asWritten). Next: write 'interval: \(interval.asWritten)' under 'backup:' in \(inventory)"
+            )
+        }
+        guard isFrequent else { return found }
+        if policy.retention.hourly == nil, interval * policy.retention.last < .days(1) {
+            found.append(
+                "retention keeps only the newest \(max(policy.retention.last, policy.retention.minGood)) backups of today. "
+                    + "Next: write 'hourly: 24' under 'backup.retention', or 'hourly: 0' if that is enough"
+            )
+        }
+        return found
+    }
+
     var warnings: [String] {
         var found: [String] = []
         if !Self.isProgram(program) {
@@ -48,7 +80,8 @@ struct JobConditions {
         guard let cluster else {
             return found + ["there is no inventory \(inventory) here, so the job's inputs were not checked"]
         }
-        return found + [aboutAgent(cluster), aboutVariables(cluster), aboutPath, aboutShare].compactMap(\.self)
+        return found
+            + [aboutAgent(cluster), aboutVariables(cluster), aboutProxy, aboutPath, aboutShare].compactMap(\.self)
             + LocalProgramCheck(for: cluster, in: surroundings.etcdTools).warnings
     }
 
@@ -70,6 +103,17 @@ struct JobConditions {
         guard !names.isEmpty else { return nil }
         return "rclone gets \(names.sorted().joined(separator: ", ")) from this shell, and not from the job. "
             + "Next: put what it needs into its configuration file, or set the variables in the job"
+    }
+
+    private var aboutProxy: String? {
+        guard !notify.webhooks.isEmpty || !notify.pings.isEmpty || notify.backupPing != nil else { return nil }
+        let ofCurl = [
+            "http_proxy", "https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY", "CURL_CA_BUNDLE", "SSL_CERT_FILE",
+        ]
+        let names = ofCurl.filter { surroundings.environment[$0]?.isEmpty == false }
+        guard !names.isEmpty else { return nil }
+        return "webhooks and pings get \(names.joined(separator: ", ")) from this shell, and not from the job. "
+            + "Next: if they need that, add a line Environment=NAME=VALUE to the service, or NAME=VALUE to cron's file"
     }
 
     private var aboutShare: String? {

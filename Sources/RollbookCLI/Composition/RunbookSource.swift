@@ -100,3 +100,17 @@ struct RunbookSource: Sendable {
         }
     }
 }
+
+extension RunbookSource {
+    /// The built-in runbooks, each with those that it includes.
+    static func shippedWhole() throws -> [(runbook: Runbook, whole: WholeRunbook)] {
+        let all = try shipped()
+        func find(_ name: String) throws -> Runbook {
+            guard let found = all.first(where: { $0.name == name }) else {
+                throw OperatorMessage(.fault, "a built-in runbook includes \(name), which is not built in")
+            }
+            return found
+        }
+        return try all.map { ($0, try WholeRunbook($0, including: find)) }
+    }
+}

@@ -21,10 +21,15 @@ struct ScheduledJob {
     let words: [String]
     /// The disk or share of the backups, which the job requires.
     private(set) var mount: String?
+    private(set) var catchesUp = false
+    private(set) var notificationPaths: [String] = []
+    /// The command that fails if the newest backup is overdue; nil unless the job is there to make backups.
+    private(set) var backupStatus: [String]?
     let warnings: [String]
 
     init(
         runbook name: String,
+        every interval: Duration = .days(1),
         inputs: GivenInputs,
         answers: [String: Bool],
         places: Places,
@@ -59,12 +64,19 @@ struct ScheduledJob {
             words += ["--answer", "\(name)=\(isYes ? "yes" : "no")"]
         }
         let names = JobName(job: here, surroundings: surroundings)
+        let makesBackups = entry.runbook.report == .backup && whole.kinds.contains(PublishBackup.kind)
+        let ofBackups = makesBackups ? here.warnings(aboutBackupsEvery: interval) : []
         try self.init(
             names.of(entry.runbook.name),
             words,
-            warnings: here.warnings + names.warnings(of: entry.runbook.name)
+            warnings: here.warnings + names.warnings(of: entry.runbook.name) + ofBackups
         )
         self.mount = mount
+        catchesUp = whole.mayStartAtAnyHour(as: entry.runbook.report)
+        notificationPaths = here.notificationPaths
+        if makesBackups {
+            backupStatus = [here.program, "backups", "status", "--inventory", here.inventory] + here.stateOption
+        }
     }
 
     /// The job that writes a cluster's health into a file for node_exporter; without `metrics`, into Debian's folder for that.

@@ -1,13 +1,16 @@
 import ClusterModel
 import RemoteShell
 
-/// The systemd service and timer that run a runbook every day, or `health` all the time: what `schedule` prints for one runbook, and the
-/// templates that packages install for all of them.
+/// The systemd service and timer of a job: what `schedule` prints for one runbook, and the templates that packages install for all.
 struct ScheduledUnits {
     enum Rhythm {
         case daily(hour: String, minute: String)
-        /// For `health`, whose verdicts are not failures of the job; the number must divide 60.
+        /// For `health`, whose verdicts are not failures of the job.
         case everyMinutes(Int)
+        /// For backups; the minutes divide an hour, or are hours that divide a day.
+        ///
+        /// `status` is the command that fails if the newest backup is overdue.
+        case backups(minutes: Int, status: [String])
     }
 
     /// Without suffix: `rollbook-NAME`, or `rollbook@` for templates.
@@ -20,6 +23,10 @@ struct ScheduledUnits {
     var user = "root"
     /// A disk or share that the job needs.
     var mount: String?
+    /// Whether a start that was missed while the machine was off is made up for when it boots.
+    var catchesUp = false
+    /// What the job uses besides the words of its command, such as the commands of notifications.
+    var otherPaths: [String] = []
     /// An optional file of environment variables.
     var environmentFile: String?
     /// Whether systemd must replace `%i` in the command.
@@ -35,12 +42,15 @@ struct ScheduledUnits {
         isTemplate: true
     )
 
+    /// The drop-in that lets one instance of the template catch up.
+    static let catchUp = "[Timer]\nPersistent=true"
+
     /// Whether a word means nothing to a shell, to cron and to systemd.
     private static func isPlain(_ word: String) -> Bool { word.wholeMatch(of: #/[A-Za-z0-9_/.,:=+@-]+/#) != nil }
 
     /// systemd.service(5), "Command lines": systemd replaces `%` and `$` even inside quotes, but no `$` in the binary's path.
-    private var execStart: String {
-        command.enumerated().map { index, word in
+    private func commandLine(_ words: [String]) -> String {
+        words.enumerated().map { index, word in
             guard !isTemplate, !Self.isPlain(word) else { return word }
             let escapes: [Unicode.Scalar: String] = [
                 "\\": "\\\\", "\"": "\\\"", "%": "%%", "$": index == 0 ? "$" : "$$",
@@ -50,7 +60,7 @@ struct ScheduledUnits {
     }
 
     /// A service with a private `/tmp` does not see the files in the machine's `/tmp`.
-    private var needsSharedTmp: Bool { command.contains { $0.contains(#/(^|=)(/var)?/tmp(/|$)/#) } }
+    private var needsSharedTmp: Bool { (command + otherPaths).contains { $0.contains(#/(^|[= >])(/var)?/tmp(/|$)/#) } }
 
     /// The same job as a file of `/etc/cron.d`.
     ///
@@ -72,6 +82,8 @@ struct ScheduledUnits {
             switch rhythm {
             case .daily(let hour, let minute): "\(Int(minute) ?? 0) \(Int(hour) ?? 0)"
             case .everyMinutes(let count): "\(count == 1 ? "*" : "*/\(count)") *"
+            case .backups(let minutes, _) where minutes < 60: "*/\(minutes) *"
+            case .backups(let minutes, _): "0 \(minutes == 60 ? "*" : "*/\(minutes / 60)")"
             }
         // Debian's cron ignores a file with a dot in its name.
         return """
@@ -81,6 +93,8 @@ struct ScheduledUnits {
     }
 
     /// The service is a oneshot: a timer that fires while it still runs starts nothing, and the lock prevents a second run too.
+    ///
+    /// It must not have `NoNewPrivileges`: the commands of notifications need sudo, or the setuid and setgid programs of mail servers.
     var service: String {
         """
         [Unit]
@@ -90,13 +104,12 @@ struct ScheduledUnits {
 
         [Service]
         Type=oneshot
-        \(user == "root" ? "" : "User=\(user)\n")\(environmentFile.map { "EnvironmentFile=-\($0)\n" } ?? "")ExecStart=\(execStart)
+        \(user == "root" ? "" : "User=\(user)\n")\(environmentFile.map { "EnvironmentFile=-\($0)\n" } ?? "")ExecStart=\(commandLine(command))
         \(endings)
         TimeoutStopSec=2min
         UMask=0077
         Nice=10
         IOSchedulingClass=idle
-        NoNewPrivileges=yes
         PrivateTmp=\(needsSharedTmp ? "no" : "yes")
         """
     }
@@ -117,6 +130,13 @@ struct ScheduledUnits {
         switch rhythm {
         case .daily: "TimeoutStartSec=4h"
         case .everyMinutes: "SuccessExitStatus=4 10 11 13\nTimeoutStartSec=4min"
+        case .backups(_, let status):
+            """
+            # A backup that meets another run ends with 7. That fails the unit only once the newest backup is overdue.
+            SuccessExitStatus=7
+            ExecStartPost=\(commandLine(status))
+            TimeoutStartSec=4h
+            """
         }
     }
 
@@ -126,16 +146,22 @@ struct ScheduledUnits {
             case .daily(let hour, let minute):
                 (
                     "every day at \(hour):\(minute)",
-                    "OnCalendar=*-*-* \(hour):\(minute):00\nPersistent=true\nRandomizedDelaySec=5min"
+                    "OnCalendar=*-*-* \(hour):\(minute):00\nRandomizedDelaySec=5min"
                 )
             case .everyMinutes(let count): ("every \(count) min", "OnCalendar=*:0/\(count)\nAccuracySec=5s")
+            case .backups(let minutes, _):
+                // In local time, the end of summer time would leave an hour without backups.
+                (
+                    "every \(Duration.minutes(minutes).asWritten)",
+                    "OnCalendar=*-*-* \(minutes < 60 ? "*:00/\(minutes)" : "00/\(minutes / 60):00"):00 UTC\nAccuracySec=5s"
+                )
             }
         return """
             [Unit]
             Description=Rollbook \(runbook) \(title)
 
             [Timer]
-            \(settings)
+            \(settings)\(catchesUp ? "\nPersistent=true" : "")
 
             [Install]
             WantedBy=timers.target

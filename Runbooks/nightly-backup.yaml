@@ -23,6 +23,9 @@ failures:
   - code: 13
     cause: An etcd member or a load balancer is down. The backup was published as degraded or partial, and does not count as good.
     fix: Repair the host, then take a new backup.
+  - code: 13
+    cause: etcd has lost data since the newest good backup. The new backup is degraded, so that it does not replace that one.
+    fix: Run `rollbook health`. If you have replaced the cluster or its data on purpose, add `--accept-lost-data` once.
   - code: 4
     cause: >-
       etcd has no leader, has an alarm other than NOSPACE, or is split into two clusters. Or a member is down, and the inventory
@@ -45,6 +48,12 @@ failures:
     fix: Free space. Earlier backups are unchanged.
 rollback: Not needed.
 seeAlso: Docs/Backups.md
+
+inputs:
+  acceptLostData:
+    type: boolean
+    default: false
+    summary: Count the backup as good, although etcd has other or older data than the newest good backup.
 
 stages:
   # Without a leader or quorum, a snapshot would succeed but be stale, so this is checked first.
@@ -107,7 +116,7 @@ stages:
   - name: Publish
     on: controller
     steps:
-      - uses: backup.publish
+      - { uses: backup.publish, with: { acceptLostData: "${inputs.acceptLostData}" } }
 
   - name: Restore test
     on: controller

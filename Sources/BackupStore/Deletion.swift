@@ -58,12 +58,18 @@ extension BackupStore {
     }
 
     /// Removes backups under `bad` and `quarantine` that are older than 30 days, once a newer good backup exists.
+    ///
+    /// Each folder also keeps only its newest 50, because a fault that spoils every hourly backup would fill the disk.
     package func cleanSetAside(now: UTCMoment) throws(BackupError) -> [BackupID] {
-        guard let newest = try catalogue().newestGood else { return [] }
+        let newest = try catalogue().newestGood?.id
         var removed: [BackupID] = []
         for side in [Side.bad, .quarantine] {
             let directory = try self.side(side)
-            for id in try ids(in: side) where now.seconds - id.moment.seconds > 30 * 86400 && newest.id > id {
+            let all = try ids(in: side)
+            let surplus = all.dropLast(50)
+            for id in all {
+                let isReplaced = now.seconds - id.moment.seconds > 30 * 86400 && newest.map { $0 > id } == true
+                guard isReplaced || surplus.contains(id) else { continue }
                 try directory.moveDirectory(id.text, to: try self.side(.trash))
                 try remove(id, from: try self.side(.trash))
                 removed.append(id)

@@ -48,7 +48,7 @@ package struct RetentionPlan: Sendable {
     package var occasion: Occasion
     /// Names in the folder that have no readable manifest.
     package var unreadable: [String] = []
-    /// Backups that an unfinished run or its rollback needs.
+    /// Backups that a run or its rollback needs.
     package var inUse: Set<BackupID> = []
     /// The newest backup that passed its restore test, where not every backup gets one.
     package var newestTested: BackupID?
@@ -164,14 +164,23 @@ private struct RetentionRules {
             kept[backup.id, default: []].append("last \(index + 1)/\(policy.last)")
         }
         add("hourly", policy.hourly ?? 0, good) { $0.id.moment.hour }
-        add("daily", policy.daily, good) { $0.id.moment.day }
-        add("weekly", policy.weekly, good) { $0.id.moment.week }
-        add("monthly", policy.monthly, good) { $0.id.moment.month }
+        let prefersTested = newestTested != nil
+        add("daily", policy.daily, good, prefersTested: prefersTested) { $0.id.moment.day }
+        add("weekly", policy.weekly, good, prefersTested: prefersTested) { $0.id.moment.week }
+        add("monthly", policy.monthly, good, prefersTested: prefersTested) { $0.id.moment.month }
+        if let hours = policy.hourly, hours > 0 {
+            // While one host is down, no backup is good, and `minGood` alone would leave only the last few.
+            let sinceGood = backups.prefix { !$0.isGood }.filter { $0.unreadable == nil }
+            add("not good, hourly", hours, sinceGood) { $0.id.moment.hour }
+            add("not good, daily", policy.daily, sinceGood) { $0.id.moment.day }
+        }
         addUpgrades(among: backups, for: policy.timeForRollback, now: now)
         for backup in backups {
             if backup.pinned { kept[backup.id, default: []].append("pinned") }
             if backup.id == newestTested { kept[backup.id, default: []].append("newest restore test") }
-            if inUse.contains(backup.id) { kept[backup.id, default: []].append("in use by an unfinished run") }
+            if inUse.contains(backup.id) {
+                kept[backup.id, default: []].append("needed by an unfinished or recent run")
+            }
         }
     }
 
@@ -194,21 +203,24 @@ private struct RetentionRules {
 
     func names(of id: BackupID) -> [String] { kept[id] ?? [] }
 
-    /// Keeps the newest backup of each of the newest `count` buckets that have one; `good` is newest first.
+    /// Keeps the newest backup of each of the newest `count` buckets that have one; `backups` is newest first.
+    ///
+    /// With `prefersTested`, that is the newest one that has passed a restore test, if the bucket has such a backup.
     private mutating func add(
         _ name: String,
         _ count: Int,
-        _ good: [BackupSummary],
+        _ backups: [BackupSummary],
+        prefersTested: Bool = false,
         bucket: (BackupSummary) -> Int64
     ) {
+        var rest = backups[...]
         var used = 0
-        var last: Int64?
-        for backup in good where used < count {
-            let number = bucket(backup)
-            if number == last { continue }
-            last = number
+        while used < count, let newest = rest.first {
+            let members = rest.prefix { bucket($0) == bucket(newest) }
+            let tested = prefersTested ? members.first { $0.level >= 3 } : nil
             used += 1
-            kept[backup.id, default: []].append("\(name) \(used)/\(count)")
+            kept[(tested ?? newest).id, default: []].append("\(name) \(used)/\(count)")
+            rest = rest.dropFirst(members.count)
         }
     }
 }

@@ -53,10 +53,11 @@ package struct BackupPolicy: Sendable, Hashable {
     /// The age at which the newest backup is overdue.
     package var maxAge: Duration { interval + min(interval, Self.longestGrace) }
 
+    /// Whether another job starts between a backup that is left out and the moment when the newest is overdue.
+    package var isFrequent: Bool { interval <= Self.longestGrace }
+
     /// The age of the newest backup from which a skipped backup counts as a failure.
-    ///
-    /// With a long interval, no job starts between the backup that is due and the moment when it is overdue.
-    package var maxAgeForSkipping: Duration { interval > Self.longestGrace ? interval : maxAge }
+    package var maxAgeForSkipping: Duration { isFrequent ? maxAge : interval }
 }
 
 /// Grandfather-father-son counts; the newest good backup and `minGood` good ones stay whatever the counts say.

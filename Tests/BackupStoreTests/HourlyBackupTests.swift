@@ -64,8 +64,9 @@ struct HourlyBackupTests {
         let months = [
             "11-30", "10-31", "09-30", "08-31", "07-31", "06-30", "05-31", "04-30", "03-31", "02-28", "01-31",
         ]
-        let older = (days + sundays + months).map { "2026-\($0)T23" }
+        let older = (days + sundays + months).map { "2026-\($0)T00" }
         #expect(left.map { String($0.id.moment.description.prefix(13)) } == hours + older)
+        #expect(left.dropFirst(23).allSatisfy { $0.level == 4 })
         #expect(tests == (0..<365).map { $0 * Self.day })
     }
 
@@ -75,7 +76,7 @@ struct HourlyBackupTests {
         policy.interval = .minutes(15)
         let (left, tests) = try simulate(days: 3, every: 15, policy)
         #expect(tests == [0, Self.day, 2 * Self.day])
-        #expect(left.filter { $0.level == 4 }.map(\.id) == [set(2 * Self.day).id])
+        #expect(left.filter { $0.level == 4 }.map(\.id) == [2, 1, 0].map { set($0 * Self.day).id })
     }
 
     @Test("a policy without the new keys keeps the last three and one of each day, and tests each backup")
@@ -97,6 +98,46 @@ struct HourlyBackupTests {
         #expect(schedule([tested], bad: [unreadable.id], policy)?.recentTest(at: now) == nil)
         #expect(schedule([set(Self.hour, level: 3)], policy)?.recentTest(at: now) == nil)
         #expect(schedule([tested], policy)?.recentTest(at: moment(0)) == nil)
+    }
+
+    @Test("while no backup is good, the hours and days are kept all the same")
+    func degraded() {
+        let weak = (1...72).map { BackupSummary(id: set($0 * Self.hour).id, result: .degraded) }
+        let plan = RetentionPlan(
+            policy: policy.retention,
+            interval: policy.interval,
+            now: moment(3 * Self.day),
+            occasion: .asked
+        )
+        let hours = (49...72).reversed() + [47, 23, 0]
+        #expect(plan.decide([set(0)] + weak).keep.map(\.id) == hours.map { set($0 * Self.hour).id })
+    }
+
+    @Test("a place keeps the tested backup, also where it keeps no hours")
+    func testedCopy() {
+        let here = (0..<10).map { BackupSummary(id: set($0 * Self.hour).id, level: $0 == 2 ? 4 : 2, encrypted: true) }
+        let plan = CopyPlan(
+            here: here,
+            there: [],
+            policy: RetentionPolicy(),
+            interval: policy.interval,
+            now: moment(9 * Self.hour),
+            newestTested: here[2].id
+        )
+        #expect(plan.send == [9, 8, 7, 2].map { here[$0].id })
+    }
+
+    @Test(
+        "data is lost if kube-system is another, or the revision went back without a restore",
+        arguments: [
+            ("a", "1", 100, false), ("a", "2", 50, false), (nil, "1", 200, false),
+            ("b", "1", 200, true), ("a", "1", 50, true), (nil, "2", 1, true),
+        ] as [(String?, String, Int64, Bool)]
+    )
+    func lostData(uid: String?, cluster: String, revision: Int64, isLost: Bool) {
+        let earlier = EtcdHistory(kubeSystemUID: "a", etcdCluster: "1", revision: 100)
+        let now = EtcdHistory(kubeSystemUID: uid, etcdCluster: cluster, revision: revision)
+        #expect((now.loss(since: earlier) != nil) == isLost)
     }
 
     @Test("a place gets the hours that its own retention keeps")

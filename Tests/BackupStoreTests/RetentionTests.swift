@@ -149,7 +149,7 @@ struct RetentionTests {
         plan.confirmedCount = 1
         let decision = plan.decide([set(0, pinned: true), set(1), set(2), set(3)])
         #expect(hours(decision.delete.map(\.id)) == [2])
-        #expect(decision.keep.map(\.rules).suffix(2) == [["in use by an unfinished run"], ["pinned"]])
+        #expect(decision.keep.map(\.rules).suffix(2) == [["needed by an unfinished or recent run"], ["pinned"]])
     }
 
     static let empty: [RetentionPolicy] = [(0, 0), (-1, 0), (0, -5)].map { last, daily in

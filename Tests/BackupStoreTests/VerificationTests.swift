@@ -153,6 +153,16 @@ struct VerificationTests {
         #expect(try store.cleanSetAside(now: late) == [newer])
     }
 
+    @Test("only the newest 50 bad backups stay, also without a good one")
+    func manyBad() async throws {
+        let ids = (1...52).map { ClusterSupply.id(UInt32($0), hoursLater: Int64($0)) }
+        for id in ids {
+            try await ClusterSupply.publish(id, in: store)
+            try store.markBad(id, reason: "damaged", findings: [], at: id.moment)
+        }
+        #expect(try store.cleanSetAside(now: ids[51].moment) == [ids[0], ids[1]])
+    }
+
     @Test("a snapshot whose facts are not the manifest's fails level 2")
     func facts() async throws {
         try await ClusterSupply.publish(id, in: store)

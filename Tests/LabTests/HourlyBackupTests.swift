@@ -72,6 +72,39 @@ extension LabSuite {
             #expect(try await controller.runs().map(\.runbook) == ["slow", "nightly-backup"])
         }
 
+        @Test("resume without an id takes the operator's run, and not a later backup that was killed")
+        func resumed() async throws {
+            let controller = try controller([])
+            for runbook in ["./slow.yaml", "nightly-backup"] {
+                let killed = try await controller.rollbook("run", runbook, "--yes", "--format", "json") { running in
+                    try await running.line(with: "\"stage.began\"")
+                    try running.kill()
+                }
+                try #require(killed.code == -9, "\(killed)")
+            }
+            #expect(try await controller.rollbook("resume").code == 0)
+            #expect(try await controller.runs().map(\.status) == ["open", "done"])
+        }
+
+        @Test("the backup of a cluster that was replaced counts only after the command that its message names")
+        func replacedCluster() async throws {
+            let controller = try controller([])
+            let old = try await controller.backup()
+            let edited = try await controller.bash(
+                #"""
+                set -e; cd \#(controller.sets)/\#(old.id)
+                sed -i 's/"kubeSystemUID":"[^"]*"/"kubeSystemUID":"of-the-old-cluster"/g' manifest.json
+                sed -i "1s/.*/$(sha256sum manifest.json)/" SHA256SUMS
+                """#
+            )
+            try #require(edited.code == 0, "\(edited)")
+            let refused = try await controller.run(["nightly-backup"], code: 13, saying: "etcd has lost data since")
+            let advice = try #require(refused.errors.firstMatch(of: /on purpose: rollbook run ([a-z -]+)/)).1
+            try await controller.run(advice.split(separator: " ").map(String.init))
+            try await controller.backup()
+            #expect(try await controller.backups().backups.map(\.good) == [true, true, false, true])
+        }
+
         @Test("a plan is refused if another run has worked while its question was open")
         func overtaken() async throws {
             let controller = try controller([])

@@ -85,6 +85,9 @@ extension LabSuite {
             for kind in ["namespaces", "secrets", "deployments"] {
                 try await lab.run("etcdctl", "del", "--prefix", "/registry/\(kind)/")
             }
+            // A timer's backup in between must not hide the loss.
+            try await controller.health(until: "lost") { $0.causes.contains { $0.next.contains("run etcd-restore") } }
+            try await controller.run(["nightly-backup"], code: 13, saying: "etcd has lost data since")
             try await repair(by: "etcd-restore", on: controller)
             try await lab.kubectl("-n sample get secret password")
         }

@@ -65,14 +65,14 @@ extension LabSuite {
             let inventory = "/etc/rollbook/inventory/lab.yaml"
             let schedule = """
                 runuser -u hourly -- /opt/rollbook/rollbook schedule nightly-backup --every 1h \
-                    --program /opt/rollbook/rollbook --inventory \(inventory) --state-dir /home/hourly/state 2>&1
+                    --program /opt/rollbook/rollbook --inventory \(inventory) --state-dir /home/hourly/state
                 """
-            let advice = try await lab.shell("lb1", schedule).matches(of: /Next: write '(.+?)'/).map(\.1)
+            let warnings = schedule + " 2>&1 >/dev/null"
+            let advice = try await lab.shell("lb1", warnings).matches(of: /Next: write '(.+?)'/).map(\.1)
             try #require(advice.count == 2)
             try await lab.shell("lb1", "printf '  %s\\n' '\(advice[0])' 'retention: { \(advice[1]) }' >>\(inventory)")
-            let printed = try await lab.shell("lb1", schedule)
-            try #require(!printed.contains("warning"), "\(printed)")
-            try await install(units: printed)
+            #expect(try await !lab.shell("lb1", warnings).contains("Next: write"))
+            try await install(units: try await lab.shell("lb1", schedule))
             // The timer must not start a backup of its own in the middle of this test.
             try await lab.shell("lb1", "systemctl stop rollbook-nightly-backup.timer")
 

@@ -13,6 +13,11 @@ struct LocalBackupsTests {
     private static let plans = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
         .appending(path: "ClusterStepsTests/Fixtures/plans")
 
+    static func plan(of runbook: String) throws -> [UInt8] {
+        let folder = runbook == "nightly-backup" ? plans.appending(path: "../older-plans") : plans
+        return Array(try Data(contentsOf: folder.appending(path: "\(runbook)-lab.json")))
+    }
+
     @Test("the backup of a restore that can be resumed or abandoned is in use")
     func inUse() throws {
         let root = FileManager.default.temporaryDirectory.appending(path: "rollbook-use-\(UUID().uuidString)")
@@ -58,5 +63,27 @@ struct LocalBackupsTests {
         if endings.first == .abandoned { #expect(try local.inUse().contains { $0.text == runs[0].text }) }
         time.advance(by: .seconds(8 * 86400))
         #expect(try local.inUse().map(\.text).sorted() == kept.map { runs[$0].text })
+    }
+
+    @Test("with hourly backups, those that another run made or used stay for the days of daily", arguments: [nil, 24])
+    func recent(hourly: Int?) throws {
+        let root = FileManager.default.temporaryDirectory.appending(path: "rollbook-use-\(UUID().uuidString)")
+        defer { try? FileManager.default.removeItem(at: root) }
+        let state = try StateDirectory.prepare(at: FilePath(root.path))
+        var policy = BackupPolicy()
+        policy.retention.hourly = hourly
+        let cluster = Cluster(id: Cluster.sample().id, backup: policy, hosts: Cluster.sample().hosts)
+        let runs = try ["nightly-backup", "etcd-restore"].enumerated().map { number, runbook in
+            let plan = try Self.plan(of: runbook)
+            return try state.record(Int64(1000 * number), runbook, cluster.id, .done, plan: plan)
+        }
+        let time = TestTime()
+        let local = LocalBackups(state: root.path, cluster: cluster, time: time)
+        #expect(
+            try local.inUse().map(\.text).sorted()
+                == (hourly == nil ? [] : [runs[1].text, "20261120T021500Z-9f3a12c4"])
+        )
+        time.advance(by: .days(8))
+        #expect(try local.inUse().isEmpty)
     }
 }

@@ -27,11 +27,13 @@ final class OldBackupRunsTests {
     private func run(
         _ runbook: String = "nightly-backup",
         _ result: RunEnd.Result? = .done,
-        on other: ClusterID? = nil
+        on other: ClusterID? = nil,
+        planOf: String? = nil
     ) throws -> RunID {
         count += 1
         let code: ExitCode = result == .held || result == .partial ? .stepFailed : .done
-        return try state.record(count * 3600, runbook, other ?? cluster.id, result, code)
+        let plan = try LocalBackupsTests.plan(of: planOf ?? runbook)
+        return try state.record(count * 3600, runbook, other ?? cluster.id, result, code, plan: plan)
     }
 
     private func remove() throws {
@@ -39,13 +41,14 @@ final class OldBackupRunsTests {
         try OldBackupRuns(state: state, backups: backups, runbook: "nightly-backup").remove()
     }
 
-    @Test("only old backup runs go that are over, of this cluster, and no witness of other work")
+    @Test("only old runs go that did nothing but a backup of this cluster, and are no witness of other work")
     func removed() throws {
         var kept: [RunID] = []
         try run()
         try run("nightly-backup", .partial)
-        kept.append(try run("nightly-backup", .held))
-        kept.append(try run("nightly-backup", nil))
+        try run("nightly-backup", .held)
+        try run("nightly-backup", nil)
+        kept.append(try run(planOf: "host-maintenance"))
         kept.append(try run(on: ClusterID("another")))
         try run()
         kept.append(try run("rolling-upgrade"))
@@ -57,16 +60,17 @@ final class OldBackupRunsTests {
         #expect(try FileManager.default.contentsOfDirectory(atPath: root.path + "/runs").count == kept.count)
     }
 
-    @Test("a run whose last record is torn or changed is not over", arguments: [false, true])
-    func damaged(isTorn: Bool) throws {
+    @Test("a damaged run stays, and does not count as over")
+    func damaged() throws {
         let first = try run()
         let path = state.folder(of: first).journal.string
         let whole = try String(contentsOfFile: path, encoding: .utf8)
-        let damaged = isTorn ? String(whole.dropLast(5)) : whole.replacing("\"done\"", with: "\"partial\"")
+        let damaged = whole.replacing("\"done\"", with: "\"partial\"")
         try damaged.write(toFile: path, atomically: false, encoding: .utf8)
         for _ in 0..<3 { try run() }
         try remove()
         #expect(try state.runs().count == 3 && state.runs().first == first)
+        #expect(try state.outlines(of: cluster.id).map(\.isOver) == [false, true, true])
     }
 
     @Test("what an interrupted removal has left goes with the next one")

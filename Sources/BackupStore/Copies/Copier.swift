@@ -53,6 +53,7 @@ package struct Copier: Sendable {
         policy: RetentionPolicy?,
         interval: Duration,
         inUse: Set<BackupID> = [],
+        newestTested: BackupID? = nil,
         withholding reason: String? = nil,
         progress: (String) -> Void
     ) async throws(BackupError) -> Outcome {
@@ -60,7 +61,15 @@ package struct Copier: Sendable {
         let here = try store.catalogue().sets
         let pinned = Set(here.filter(\.pinned).map(\.id))
         let there = folders.compactMap { $0.summary(isPinned: pinned.contains($0.id)) }
-        let plan = CopyPlan(here: here, there: there, policy: policy, interval: interval, now: time.now, inUse: inUse)
+        let plan = CopyPlan(
+            here: here,
+            there: there,
+            policy: policy,
+            interval: interval,
+            now: time.now,
+            inUse: inUse,
+            newestTested: newestTested
+        )
         var outcome = Outcome()
         var copies = Set(there.map(\.id))
         for (index, id) in plan.send.enumerated() {

@@ -17,7 +17,8 @@ package struct CopyPlan: Sendable, Hashable {
         policy: RetentionPolicy?,
         interval: Duration,
         now: UTCMoment,
-        inUse: Set<BackupID> = []
+        inUse: Set<BackupID> = [],
+        newestTested: BackupID? = nil
     ) {
         let known = Set(there.map(\.id))
         let new = here.filter { $0.encrypted && !known.contains($0.id) }
@@ -29,6 +30,7 @@ package struct CopyPlan: Sendable, Hashable {
         }
         var plan = RetentionPlan(policy: policy, interval: interval, now: now, occasion: .asked)
         plan.inUse = inUse
+        plan.newestTested = newestTested
         // The records that releases up to 0.2.0 wrote do not say which copies belong to an upgrade.
         let there = there.map { copy in
             var copy = copy

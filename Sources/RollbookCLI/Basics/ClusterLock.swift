@@ -62,15 +62,19 @@ final class ClusterLock: Sendable {
             guard time.uptime < deadline, holder.map(waits(for:)) ?? (isWaiting || purpose.isBackup) else {
                 throw JournalError.locked(what: "cluster \(cluster)", holder: holder?.displayName)
             }
-            if !isWaiting {
-                announce("rollbook: waiting up to \(timeout.asWritten) for \(holder?.displayName ?? "another process")")
-            }
+            if !isWaiting { announce(waitingLine(for: holder)) }
             isWaiting = true
             try await time.sleep(for: Self.pause)
         }
     }
 
     func release() { current.withLock { $0.lock.take() }?.release() }
+
+    private func waitingLine(for holder: LockHint?) -> String {
+        let line = "rollbook: waiting up to \(timeout.asWritten) for \(holder?.displayName ?? "another process")"
+        guard let holder, holder.isBackup, !purpose.isBackup else { return line }
+        return line + ". If you cannot wait, stop that backup: kill \(holder.process.pid)"
+    }
 
     private func waits(for holder: LockHint) -> Bool {
         holder.run != purpose.run && (purpose.isBackup || holder.isBackup)

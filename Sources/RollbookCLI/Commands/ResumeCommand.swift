@@ -148,14 +148,19 @@ struct ReopenedRun {
 
     private func find(_ state: StateDirectory, _ cluster: ClusterID) throws -> RunFolder? {
         if let text = id { return try state.run(named: text) }
-        for run in try state.outlines(of: cluster).reversed() where runbook == nil || run.begin.runbook == runbook {
-            if !run.isOver {
-                guard (try? JournalReader.verify(run.folder)) != nil else { continue }
-                return run.folder
-            }
-            if runbook != nil { break }
+        let runs = try state.outlines(of: cluster).reversed()
+        if let runbook {
+            let newest = runs.first { $0.begin.runbook == runbook && (try? JournalReader.verify($0.folder)) != nil }
+            return newest?.isOver == false ? newest?.folder : nil
         }
-        guard runbook == nil else { return nil }
+        // A timer's backup that was cut off must not hide the run that the operator means.
+        var backup: RunFolder?
+        for run in runs where !run.isOver {
+            guard (try? JournalReader.verify(run.folder)) != nil else { continue }
+            guard run.plan?.isOnlyBackup == true else { return run.folder }
+            backup = backup ?? run.folder
+        }
+        if let backup { return backup }
         throw OperatorMessage(.refused, "cluster \(cluster) has no run to resume", next: "rollbook runs")
     }
 }

@@ -28,7 +28,7 @@ struct RunFlow: Sendable {
         if asks { try await confirm(plan, releasing: lock) }
         await report.started()
         let ending = try await session.execute(plan, as: lock.run, takingOver: takesOver, noting: following?.note)
-        if plan.report == .backup { removeOldRuns(of: plan) }
+        if plan.isOnlyBackup { removeOldRuns(of: plan) }
         return try finish(ending, plan: plan, run: lock.run, since: began)
     }
 

@@ -45,6 +45,8 @@ struct LocalBackups: BackupOutlook {
     func inUse() throws -> Set<BackupID> {
         guard let folder = try StateDirectory.existing(at: FilePath(state)) else { return [] }
         var needed = BackupsInUse()
+        var kinds = BackupRuns()
+        let keepsHours = cluster.backup.retention.hourly ?? 0 > 0
         for run in try folder.outlines(of: cluster.id) {
             let age = Duration.seconds(time.now.seconds - (run.last?.time.seconds ?? 0))
             let outcome: BackupsInUse.Outcome =
@@ -53,11 +55,9 @@ struct LocalBackups: BackupOutlook {
                 case .abandoned: .abandoned
                 case .held, nil: .unfinished
                 }
-            needed.add(run.run, outcome) {
-                (try? JournalReader.verify(run.folder))?.plan.flatMap {
-                    try? Plan.read($0, from: run.folder.plan.string)
-                }
-            }
+            needed.add(run.run, outcome) { run.plan }
+            // With one backup a day, the rule `last` keeps such a backup for days. With frequent ones, it is gone within the hour.
+            if keepsHours, outcome == .justFinished, !kinds.isOfBackupRunbook(run) { needed.keep(run.run, run.plan) }
         }
         return needed.all
     }

@@ -6,7 +6,7 @@ import Journal
 struct OldBackupRuns {
     let state: StateDirectory
     let backups: LocalBackups
-    /// A runbook with `report: backup`.
+    /// A runbook that only makes a backup.
     let runbook: String
 
     /// The caller holds the cluster's lock.
@@ -18,16 +18,18 @@ struct OldBackupRuns {
     private func find() throws -> [RunID] {
         let cluster = backups.cluster
         let own = try state.outlines(of: cluster.id).filter { $0.begin.runbook == runbook }
-        let old = own.dropLast(cluster.backup.keepRuns).filter(\.isOver)
+        let old = own.dropLast(cluster.backup.keepRuns)
         guard !old.isEmpty else { return [] }
         let kept = Set(try backups.existing()?.catalogue().sets.map(\.id.text) ?? [])
-        return old.filter { !kept.contains($0.run.text) && !isWitnessOfOtherWork($0) }.map(\.run)
-    }
-
-    /// A run remembers how the journal before it ended, and without that, `journal verify` could not find that journal cut off.
-    private func isWitnessOfOtherWork(_ run: RunOutline) -> Bool {
-        guard let previous = run.begin.previous, let begin = JournalReader.begin(of: state.folder(of: previous.run))
-        else { return false }
-        return begin.runbook != runbook
+        var kinds = BackupRuns()
+        var expired: [RunID] = []
+        for run in old where !kept.contains(run.run.text) {
+            // A run remembers how the journal before it ended; without that, `journal verify` could not find that journal cut off.
+            let witnessed = run.begin.previous.flatMap { RunOutline(state.folder(of: $0.run)) }
+            if let witnessed, !kinds.isOfBackupRunbook(witnessed) { continue }
+            // The runbook may have done more at that time, and a damaged run is evidence.
+            if run.plan?.isOnlyBackup == true { expired.append(run.run) }
+        }
+        return expired
     }
 }

@@ -67,7 +67,7 @@ extension RunSession {
             time: surroundings.time,
             report: report,
             maxAgeForSkipping: context.cluster.backup.maxAgeForSkipping,
-            isQuiet: view.isQuiet && view.format == .text,
+            isQuiet: view.isQuiet && view.format == .text && context.cluster.backup.isFrequent,
             backups: { [localBackups] in try localBackups.existing()?.catalogue() },
             disconnect: { [context] in await context.connections.close() },
             reminderFile: state.path.appending("\(context.cluster.id).reminder").string

@@ -38,7 +38,7 @@ struct Staleness {
     func checkOnlyBackupsRan(since earlier: [RunOutline], _ plan: Plan) throws {
         let known = Set(earlier)
         for other in try session.state.outlines(of: plan.cluster.id) where !known.contains(other) {
-            guard (try? session.plan(of: other.folder))?.report != .backup else { continue }
+            guard other.plan?.isOnlyBackup != true else { continue }
             throw OperatorMessage(
                 .stale,
                 "run \(other.run) (\(other.begin.runbook)) has worked on the cluster while this plan waited for your answer",

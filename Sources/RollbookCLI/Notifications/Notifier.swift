@@ -23,7 +23,7 @@ struct Notifier: Sendable {
     var time: any TimeSource
     var report = Runbook.Report.none
     var maxAgeForSkipping = BackupPolicy().maxAgeForSkipping
-    /// Whether only failures are printed, because cron mails everything.
+    /// Whether a skipped backup that is no failure prints nothing, because cron mails everything.
     var isQuiet = false
     /// The cluster's backups, for the metrics; nil where none was ever made.
     var backups: @Sendable () throws -> Catalogue? = { nil }

@@ -130,12 +130,13 @@ struct ScheduledUnits {
         switch rhythm {
         case .daily: "TimeoutStartSec=4h"
         case .everyMinutes: "SuccessExitStatus=4 10 11 13\nTimeoutStartSec=4min"
-        case .backups(_, let status):
+        case .backups(let minutes, let status):
+            // While a backup hangs, its timer starts no other, so the timeout follows the interval.
             """
             # A backup that meets another run ends with 7. That fails the unit only once the newest backup is overdue.
             SuccessExitStatus=7
             ExecStartPost=\(commandLine(status))
-            TimeoutStartSec=4h
+            TimeoutStartSec=\(min(4, max(1, minutes / 30)))h
             """
         }
     }

@@ -137,7 +137,7 @@ extension RepairChoice {
             ),
             cause: (.wrong, .etcdData, [], what),
             advice:
-                "If you have replaced the cluster or its data on purpose, take a new backup. Otherwise, restore etcd",
+                "If you have replaced the cluster or its data on purpose, run nightly-backup with --accept-lost-data. Otherwise, restore etcd",
             command: means.command("etcd-restore", means.flags(toRestore: backup, on: cluster))
         )
     }

@@ -17,10 +17,20 @@ package struct BackupsInUse {
     private var ofUnfinishedRuns: Set<BackupID> = []
     /// `abandon` does not roll back a control plane, so such an upgrade may still be half done.
     private var ofAbandonedUpgrades: Set<BackupID> = []
+    private var ofRecentRuns: Set<BackupID> = []
 
     package init() {}
 
-    package var all: Set<BackupID> { ofUnfinishedRuns.union(ofAbandonedUpgrades) }
+    package var all: Set<BackupID> { ofUnfinishedRuns.union(ofAbandonedUpgrades).union(ofRecentRuns) }
+
+    /// Keeps the backup that a finished run made before its changes, and those that it used.
+    package mutating func keep(_ run: RunID, _ plan: Plan?) {
+        ofRecentRuns.formUnion([run.text].compactMap { BackupID($0) } + (plan.map(Self.named) ?? []))
+    }
+
+    private static func named(in plan: Plan) -> [BackupID] {
+        plan.steps.flatMap(\.parameters.values).compactMap(\.stringValue).compactMap { BackupID($0) }
+    }
 
     /// Takes the runs oldest first; `readPlan` gives nil for a plan that cannot be read.
     package mutating func add(_ run: RunID, _ outcome: Outcome, readPlan: () -> Plan?) {
@@ -31,7 +41,7 @@ package struct BackupsInUse {
             return
         }
         let isUpgrade = plan.steps.contains { $0.kind == Self.upgradeKind && !$0.decision.isNothingToDo }
-        let named = plan.steps.flatMap(\.parameters.values).compactMap(\.stringValue).compactMap { BackupID($0) }
+        let named = Self.named(in: plan)
         switch outcome {
         case .unfinished:
             ofUnfinishedRuns.formUnion(named)

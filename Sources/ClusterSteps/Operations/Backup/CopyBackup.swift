@@ -67,6 +67,7 @@ struct CopyBackup: Step {
                     policy: copy.retention,
                     interval: policy.interval,
                     inUse: try context.service((any BackupOutlook).self).inUse(),
+                    newestTested: RestoreTestSchedule(policy, try workspace.store.catalogue())?.newestTested?.id,
                     withholding: try context.reasonToKeepOlderBackups,
                     progress: context.progress
                 )

@@ -12,6 +12,8 @@ package struct PublishBackup: Step {
     /// The step writes only on the admin machine.
     package var traits: StepTraits { StepTraits(Self.stepClass, changesHost: false) }
 
+    @Parameter("true if etcd has other or older data than the newest good backup on purpose") var acceptLostData = false
+
     package init() {}
 
     package struct Output: Codable, Sendable {
@@ -105,6 +107,17 @@ package struct PublishBackup: Step {
         let workspace = try context.service(BackupWorkspace.self)
         var identity = opened.identity
         identity.kubeSystemUID = snapshots.lazy.compactMap(\.output.facts.kubeSystemUID).first
+        if context.target.isInBackupRun, !acceptLostData {
+            let revision = (snapshots.map(\.output.facts.revision) + [opened.etcd.revisionAtGate]).max() ?? 0
+            let now = EtcdHistory(
+                kubeSystemUID: identity.kubeSystemUID,
+                etcdCluster: opened.etcd.clusterID,
+                revision: revision
+            )
+            if let loss = try workspace.store.lossSinceNewestGood(now) {
+                degradations.append("\(loss); if that is on purpose: rollbook run nightly-backup --accept-lost-data")
+            }
+        }
         var etcd = opened.etcd
         etcd.keyspaceHash = compared?.hash
         let cluster = context.target.cluster

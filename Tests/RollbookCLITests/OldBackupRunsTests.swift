@@ -1,6 +1,7 @@
 import ClusterModel
 import Foundation
 import Journal
+import RunEngine
 import SystemPackage
 import TestSupport
 import Testing
@@ -58,6 +59,18 @@ final class OldBackupRunsTests {
         try remove()
         #expect(try state.runs() == kept)
         #expect(try FileManager.default.contentsOfDirectory(atPath: root.path + "/runs").count == kept.count)
+    }
+
+    @Test("a backup that also changes the cluster from the admin machine keeps its journal")
+    func changesCluster() throws {
+        let plan = String(decoding: try LocalBackupsTests.plan(of: "nightly-backup"), as: UTF8.self)
+        let changing = plan.replacing("\"backup.retain\"", with: "\"dns.spread\"")
+        try #require(changing != plan)
+        let first = try state.record(0, "nightly-backup", cluster.id, .done, plan: Array(changing.utf8))
+        try #require(RunOutline(state.folder(of: first))?.plan != nil)
+        for _ in 0..<2 { try run() }
+        try remove()
+        #expect(try state.runs().first == first)
     }
 
     @Test("a damaged run stays, and does not count as over")

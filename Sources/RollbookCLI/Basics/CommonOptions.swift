@@ -160,3 +160,11 @@ struct CheckOptions: ParsableArguments {
         return found
     }
 }
+
+/// Reads the value of `--max-age`.
+func parseMaxAge(_ text: String) throws -> Duration {
+    guard let limit = parseDuration(text) else {
+        throw OperatorMessage(.usage, at: "--max-age \(text)", "is not a valid duration", next: "write 26h, 90m or 2d")
+    }
+    return limit
+}

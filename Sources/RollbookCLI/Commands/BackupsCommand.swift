@@ -227,17 +227,7 @@ struct BackupsStatusCommand: AsyncParsableCommand {
         String?
 
     func run() async throws {
-        let given = try maxAge.map { text in
-            guard let limit = parseDuration(text) else {
-                throw OperatorMessage(
-                    .usage,
-                    at: "--max-age \(text)",
-                    "is not a valid duration",
-                    next: "write 26h, 90m or 2d"
-                )
-            }
-            return limit
-        }
+        let given = try maxAge.map(parseMaxAge)
         let backups = try Backups(cluster)
         let limit = given ?? backups.cluster.backup.maxAge
         let maxAge = maxAge ?? limit.asWritten

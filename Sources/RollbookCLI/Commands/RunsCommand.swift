@@ -69,14 +69,7 @@ struct RunsCommand: ParsableCommand {
     }
 
     private func checkAge(_ text: String, _ cluster: ClusterID?, _ surroundings: Surroundings) throws {
-        guard let limit = parseDuration(text) else {
-            throw OperatorMessage(
-                .usage,
-                at: "--max-age \(text)",
-                "is not a valid duration",
-                next: "write 26h, 90m or 2d"
-            )
-        }
+        let limit = try parseMaxAge(text)
         let folder = try StateDirectory.existing(at: FilePath(surroundings.stateDirectory(state.stateDir)))
         let newest = try folder.flatMap {
             try RunFreshnessFinder(folder: $0, runbook: runbook, cluster: cluster).newest()

@@ -1,4 +1,3 @@
-import ClusterModel
 import ClusterSteps
 import Journal
 import RunEngine
@@ -25,13 +24,13 @@ extension RunOutline {
 }
 
 extension Plan {
-    /// An operator's own runbook may have `report: backup`, and still change hosts.
+    /// An operator's own runbook may have `report: backup`, and still change hosts, or the cluster through its API.
     var isOnlyBackup: Bool {
         guard report == .backup else { return false }
         return steps.allSatisfy { step in
-            let isOnAdminMachine = cluster.host(named: step.host) == nil
-            return isOnAdminMachine
-                || (try? StepRegistry.shipped.step(step.kind, step.parameters))?.traits.changesHost == false
+            // These kinds change only the stored backups and their copies.
+            if step.kind.hasPrefix("backup.") { return true }
+            return (try? StepRegistry.shipped.step(step.kind, step.parameters))?.traits.changesHost == false
         }
     }
 }

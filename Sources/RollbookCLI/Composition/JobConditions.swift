@@ -55,14 +55,14 @@ struct JobConditions {
     func warnings(aboutBackupsEvery interval: Duration) -> [String] {
         guard let policy = cluster?.backup else { return [] }
         var found: [String] = []
-        let isFrequent = interval < .days(1)
-        if policy.interval < interval || isFrequent && policy.interval != interval {
+        let isSeveralADay = interval < .days(1)
+        if policy.interval < interval || isSeveralADay && policy.interval != interval {
             found.append(
                 "the inventory expects a backup every \(policy.interval.asWritten), so monitoring reports a missing one after "
                     + "\(policy.maxAge.asWritten). Next: write 'interval: \(interval.asWritten)' under 'backup:' in \(inventory)"
             )
         }
-        guard isFrequent else { return found }
+        guard isSeveralADay else { return found }
         if policy.retention.hourly == nil, interval * policy.retention.last < .days(1) {
             found.append(
                 "retention keeps only the newest \(max(policy.retention.last, policy.retention.minGood)) backups of today. "

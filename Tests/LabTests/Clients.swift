@@ -29,10 +29,12 @@ struct Clients {
     /// Measures while `body` runs.
     static func during(
         dense: Bool = false,
+        busy: Bool = false,
         fromPod: Bool = false,
         _ body: @Sendable @escaping () async throws -> Void
     ) async throws -> Self {
-        let clients = Lab.here.helper("clients", (dense ? ["dense"] : []) + (fromPod ? ["pod"] : []))
+        let modes = (dense ? ["dense"] : []) + (busy ? ["busy"] : []) + (fromPod ? ["pod"] : [])
+        let clients = Lab.here.helper("clients", modes)
         let answer = try await clients.run { running in
             try await running.line(with: " write ")
             if fromPod { try await running.line(with: " pod ok") }
@@ -47,10 +49,11 @@ struct Clients {
     /// `fromPod` adds a client that uses the Service `kubernetes` from worker2, which must stay up then.
     static func undisturbed(
         by title: String,
+        busy: Bool = false,
         fromPod: Bool = false,
         _ body: @Sendable @escaping () async throws -> Void
     ) async throws {
-        let seen = try await during(fromPod: fromPod, body)
+        let seen = try await during(busy: busy, fromPod: fromPod, body)
         print("clients, \(title): \(seen.summary)")
         Figure.note("gap outside leader changes, \(title)", seconds: seen.longestGapOutsideElections)
         #expect(seen.firstWrite != nil, "\(title): no write succeeded")

@@ -1,5 +1,6 @@
 # $1 the folder of kubernetes, $2 the component.
 . Access/Kubernetes/api-server-of-etcd.sh
+. Access/Kubernetes/etcd-drain.sh
 kubernetes=$1
 name=$2
 manifest=$kubernetes/manifests/$name.yaml
@@ -19,5 +20,6 @@ etcd)
 kube-apiserver) drain_api_server ;;
 esac
 old=$(processes "$name") || exit
+if [ "$name" = etcd ]; then drain_etcd_pod; fi
 replace_pod "$name" || exit
 within 180 has_restarted || fail "$name was not restarted within 3 min of the change of its manifest"

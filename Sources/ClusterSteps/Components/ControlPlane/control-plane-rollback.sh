@@ -2,6 +2,7 @@
 # shellcheck disable=SC2010 # these file names have no special characters
 . Access/Kubernetes/kubectl.sh
 . Access/Kubernetes/api-server-of-etcd.sh
+. Access/Kubernetes/etcd-drain.sh
 . Basics/script-outcome.sh
 . Basics/staged-files.sh
 start=$(date +%s)
@@ -42,6 +43,7 @@ drain_for_change() {
         drain_api_server_of "$(etcd_client_url)"
         end_drained_api_server "$(etcd_client_url)"
     fi
+    if is_changed etcd; then drain_etcd_pod; fi
 }
 # REASON
 roll_back() {

@@ -67,7 +67,8 @@ struct ParkEtcd: Step {
                 PlannedChange(
                     "stop etcd: move its manifest away and wait until its process is gone",
                     commands: (keepNodeReady && target.host?.has(.master) == true ? [NodeLease.renewal] : []) + [
-                        StaticPodRestart.drain, "mv \(found.source) /var/lib/rollbook-host/parked/etcd.yaml",
+                        StaticPodRestart.drain, StaticPodRestart.drainOfEtcd,
+                        "mv \(found.source) /var/lib/rollbook-host/parked/etcd.yaml",
                         StaticPodRestart.stopBySignal,
                     ]
                 )
@@ -77,7 +78,7 @@ struct ParkEtcd: Step {
             return .change([
                 PlannedChange(
                     "stop etcd and keep it stopped",
-                    commands: ["systemctl disable etcd", "systemctl stop etcd"]
+                    commands: ["systemctl disable etcd", StaticPodRestart.drainOfEtcd, "systemctl stop etcd"]
                 )
             ])
         }

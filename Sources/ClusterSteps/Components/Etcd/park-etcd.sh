@@ -3,6 +3,7 @@
 . Basics/file-writing.sh
 . Access/Kubernetes/stuck-kubelet.sh
 . Access/Kubernetes/api-server-of-etcd.sh
+. Components/Etcd/installed-etcd-drain.sh
 
 has_stopped() { ! running; }
 # Only a process that writes this member's data gets a signal: another etcd can look like it in every other way.
@@ -22,7 +23,9 @@ static-pod)
             drain_api_server_of "$client"
             end_drained_api_server "$client"
         fi
-        copy_file "$source" "$parked" && rm -f -- "$source" && sync "${source%/*}" || exit 1
+        copy_file "$source" "$parked" || exit 1
+        drain_installed_etcd
+        rm -f -- "$source" && sync "${source%/*}" || exit 1
     fi
     if is_cut_off_since_boot; then
         # The old kubelet would not start the next etcd either, even if this one is not running.
@@ -33,6 +36,8 @@ static-pod)
     within 35 has_stopped || stop_by_signal etcd_process ;;
 unit)
     if systemctl is-enabled -q etcd 2>/dev/null; then : >"${parked%/*}/etcd.was-enabled"; fi
-    systemctl disable -q etcd && systemctl stop etcd || exit 1 ;;
+    systemctl disable -q etcd || exit 1
+    drain_installed_etcd
+    systemctl stop etcd || exit 1 ;;
 esac
 within 40 has_stopped || fail 'etcd still runs long after it was asked to stop'

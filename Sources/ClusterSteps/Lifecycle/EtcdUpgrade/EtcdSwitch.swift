@@ -116,7 +116,10 @@ struct EtcdSwitch {
         case .programs(let folder, let path):
             let replacing = "restart etcd with \(new) from \(folder) instead of \(path)"
             return .change([
-                PlannedChange("\(replacing), and of the etcdctl and etcdutl beside it\(remark); \(rollback)")
+                PlannedChange(
+                    "\(replacing), and of the etcdctl and etcdutl beside it\(remark); \(rollback)",
+                    commands: [StaticPodRestart.drainOfEtcd]
+                )
             ])
         }
     }

@@ -1,12 +1,11 @@
 # Read-only: the fact `etcd.unit-program`, parsed by EtcdUnitProgram. $1 is a folder of new binaries, or empty.
 # shellcheck disable=SC2154 # etcd-access.sh sets `args` and `told`
-. Basics/time-limit.sh
+. Components/Etcd/etcd-program.sh
 . Components/Etcd/installed-etcd.sh
 
-version_of() { limited 10 "$@" 2>/dev/null | grep -Eo '[0-9]+\.[0-9]+\.[0-9]+' | head -n 1; }
-program=$(printf '%s\n' "$args" | head -n 1)
+program=$(unit_program)
 printf '[path]\n%s\n[version]\n' "$program"
-if [ "${program##*/}" = etcd ] && head -c 4 -- "$program" 2>/dev/null | grep -q ELF; then version_of "$program" --version; fi
+version_of_unit
 echo '[package]'
 for file in "$program" "${program%/*}/etcdctl" "${program%/*}/etcdutl"; do
     owner=$(dpkg-query --search "$file" 2>/dev/null || rpm --query --file "$file" 2>/dev/null) || continue

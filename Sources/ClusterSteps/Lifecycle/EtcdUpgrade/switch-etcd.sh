@@ -4,12 +4,13 @@
 # binaries in the folder $3, and its old binaries are kept with the change.
 # shellcheck disable=SC2154 # etcd-access.sh sets `form`, `source`, `args`, `parked` and `kubernetes`
 . Components/Etcd/installed-etcd.sh
+. Components/Etcd/etcd-program.sh
 . Basics/script-outcome.sh
 . Basics/staged-files.sh
 
 side=$1
 manifest=$staged/$side$kubernetes/manifests/etcd.yaml
-program=$(printf '%s\n' "$args" | head -n 1)
+program=$(unit_program)
 installed=${program%/*}
 kept=$staged/old-programs
 if [ "$side" = old ]; then programs=$kept; else programs=$2; fi

@@ -49,7 +49,7 @@ struct RotateEtcdAuthority: RepeatableStep, ConsequentialStep {
             case .drop: "stop trusting the old CA; restart etcd"
             case .clear: "delete what is left of the rotation, including the old key"
             }
-        return .change([PlannedChange(action)])
+        return .change([PlannedChange(action, commands: phase.restarts ? [StaticPodRestart.drainOfEtcd] : [])])
     }
 
     private func requireOwnAuthority(on host: Host, _ facts: any FactReader) async throws {

@@ -151,7 +151,8 @@ struct UpgradeKubeadm: Step {
                 diff: host.role == .master ? seen.state.diff(to: version) : [],
                 commands: commands + [(["kubeadm"] + command(on: host, target)).joined(separator: " ")]
                     + (host.role == .master
-                        ? StaticPodRestart.commands(for: StaticPodRestart.components) + [
+                        ? [
+                            StaticPodRestart.drain, StaticPodRestart.endOfBlockingAPIServer,
                             StaticPodRestart.pauseOfKubeadm, Self.kubeletRestart,
                         ] : [])
             )

@@ -47,8 +47,19 @@ extension LabSuite {
         func staticPod() async throws {
             let drill = try await EtcdDrill()
             try await expectUnnoticedStops(drill, of: "static pod")
-            try await Clients.undisturbed(by: "etcd-ca-rotate", busy: true) {
-                try await drill.controller.run(["etcd-ca-rotate"])
+            // The first stages of etcd-ca-rotate. Its later ones drain API servers, which closes these clients' connections.
+            let restarts = """
+                format: 1
+                runbook: own
+                summary: A test
+                stages:
+                  - { name: Create, on: etcd, serial: 1, steps: [{ uses: ca.rotate-etcd, with: { phase: create } }] }
+                  - { name: Accept, on: etcd, takeOut: [etcd], steps: [{ uses: ca.rotate-etcd, with: { phase: accept } }] }
+
+                """
+            try drill.controller.write(restarts, to: "own.yaml")
+            try await Clients.undisturbed(by: "a restart of each static pod", busy: true) {
+                try await drill.controller.run(["own.yaml"])
             }
             try await expectNoRules(drill)
         }

@@ -5,8 +5,8 @@ import RunEngine
 ///
 /// A drained server gets no new connections, and its checks continue. Open connections stay (watches for hours), and would hang
 /// when the API server stops. So the step gives short requests some seconds, then ends the sessions, and clients reconnect elsewhere.
-/// With this order a write load loses nothing; without it, a client can hang for 5 s. A server that an operator took out of service
-/// stays out. The step records its own changes on the load balancer, because HAProxy does not. It also records what the other masters
+/// A connection that is kept can lose one request then; without that, its client can hang for 5 s. A server that an operator took out of
+/// service stays out. The step records its own changes on the load balancer, because HAProxy does not. It also records what the other masters
 /// serve, as the baseline for letting clients come back. Source: HAProxy's management guide, `set server` and
 /// `shutdown sessions server`.
 struct DrainBackend: ConsequentialStep {

@@ -2,7 +2,7 @@ package import ClusterModel
 
 /// A client configuration as OpenSSH reads it (ssh_config(5)), restricted to what decides how a host is reached.
 ///
-/// Honoured are Host, Match, Include, HostName, User, Port, IdentityFile, CertificateFile, IdentitiesOnly, IdentityAgent,
+/// Honoured are Host, Match, Tag, Include, HostName, User, Port, IdentityFile, CertificateFile, IdentitiesOnly, IdentityAgent,
 /// ProxyJump, ProxyCommand, UserKnownHostsFile, GlobalKnownHostsFile and HostKeyAlias. What else ssh would take another
 /// way for is in `SSHConfigurationIgnored`; every other keyword is passed over. A pure value: `SSHConfigurationLoader`
 /// reads the files.
@@ -34,6 +34,7 @@ package struct SSHConfiguration: Sendable {
         case userKnownHostsFiles([String])
         case globalKnownHostsFiles([String])
         case hostKeyAlias(String)
+        case tag(String)
         case ignored(SSHConfigurationIgnored, value: String)
     }
 
@@ -75,12 +76,12 @@ package struct SSHConfiguration: Sendable {
     ) -> SSHConfigurationEntry {
         var reading = Reading(entry: SSHConfigurationEntry(alias: alias, user: user, port: port), client: client)
         reading.host = Array(alias.utf8)
-        for file in files { reading.apply(file, enclosing: true, mayMatch: true) }
+        for file in files { reading.apply(file, enclosing: .holds, mayMatch: true) }
         guard files.contains(where: Self.wantsSecondReading) else { return reading.entry }
         reading.entry.settleHostName()
         reading.host = Array(reading.entry.hostName.utf8)
         reading.isSecond = true
-        for file in files { reading.apply(file, enclosing: true, mayMatch: true) }
+        for file in files { reading.apply(file, enclosing: .holds, mayMatch: true) }
         return reading.entry
     }
 
@@ -102,16 +103,22 @@ package struct SSHConfiguration: Sendable {
         var isSecond = false
 
         /// Goes through one file; a block within it ends with it, and one included where nothing applies applies nowhere.
-        mutating func apply(_ items: [Item], enclosing: Bool, mayMatch: Bool) {
-            var isActive = enclosing
+        mutating func apply(_ items: [Item], enclosing: SSHConfigurationMatch.Verdict, mayMatch: Bool) {
+            var block = enclosing
             for item in items {
                 switch item {
-                case .host(let patterns): isActive = mayMatch && HostPattern.list(patterns, admits: host)
+                case .host(let patterns): block = mayMatch && HostPattern.list(patterns, admits: host) ? .holds : .fails
                 case .match(let match):
-                    isActive = mayMatch && match?.holds(for: entry, isSecondReading: isSecond, client: client) ?? false
-                case .setting(let setting, let location): if isActive { entry.take(setting, at: location) }
+                    let considered = mayMatch ? match : nil
+                    block = considered?.verdict(for: entry, isSecondReading: isSecond, client: client) ?? .fails
+                case .setting(let setting, let location):
+                    switch block {
+                    case .holds: entry.take(setting, at: location)
+                    case .dependsOn(let condition): entry.skip(setting, at: location, dependingOn: condition)
+                    case .fails: break
+                    }
                 case .include(let files):
-                    for file in files { apply(file, enclosing: isActive, mayMatch: mayMatch && isActive) }
+                    for file in files { apply(file, enclosing: block, mayMatch: mayMatch && block == .holds) }
                 }
             }
         }

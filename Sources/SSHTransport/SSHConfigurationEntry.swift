@@ -31,8 +31,12 @@ package struct SSHConfigurationEntry: Sendable, Hashable {
     package var warnings: [Diagnostic] {
         SSHConfigurationIgnored.allCases.compactMap { directive in
             ignored[directive]?.map { directive.warning(at: $0) }
-        }
+        } + skipped
     }
+
+    /// For `Match tagged`.
+    private(set) var tag: String?
+    private var skipped: [Diagnostic] = []
 
     private var isHostNameSet = false
     /// Whether a ProxyCommand, `none` included, or a ProxyJump decided on the way.
@@ -55,6 +59,15 @@ package struct SSHConfigurationEntry: Sendable, Hashable {
     /// Ends the first of two readings: a HostName that the second one finds comes too late.
     mutating func settleHostName() { isHostNameSet = true }
 
+    /// Warns of a setting whose `Match` cannot be evaluated, unless the setting would change nothing.
+    mutating func skip(_ setting: SSHConfiguration.Setting, at location: SourceLocation, dependingOn name: String) {
+        var changed = self
+        changed.take(setting, at: location)
+        let text = "Match \(name) is not supported, so this line is not followed: if it is needed, put it under Host"
+        let warning = Diagnostic(.warning, at: location, text)
+        if changed != self, !skipped.contains(warning) { skipped.append(warning) }
+    }
+
     /// Takes a setting unless an earlier one decided; identity and certificate files add up.
     mutating func take(_ setting: SSHConfiguration.Setting, at location: SourceLocation) {
         switch setting {
@@ -63,6 +76,7 @@ package struct SSHConfigurationEntry: Sendable, Hashable {
             isHostNameSet = true
             hostName = Self.canonical(SSHConfigurationTokens.hostName(template, alias: alias))
         case .user(let name): user = user ?? name
+        case .tag(let name): tag = tag ?? name
         case .port(let number): port = port ?? number
         case .identityFile(let path): if !identityFiles.contains(path) { identityFiles.append(path) }
         case .certificateFile(let path): if !certificateFiles.contains(path) { certificateFiles.append(path) }

@@ -9,6 +9,17 @@ struct SSHConfigurationMatch: Sendable, Hashable {
         case user([HostPattern])
         case localUser([HostPattern])
         case exec(String)
+        /// No pattern stands for a host without a tag.
+        case tagged([HostPattern])
+        case sessionType([HostPattern])
+        /// A condition of OpenSSH that Rollbook cannot evaluate.
+        case unsupported(String)
+    }
+
+    enum Verdict: Sendable, Hashable {
+        case holds, fails
+        /// Every other condition holds.
+        case dependsOn(String)
     }
 
     struct Condition: Sendable, Hashable {
@@ -42,9 +53,14 @@ struct SSHConfigurationMatch: Sendable, Hashable {
                 criterion = .all
             case "final": criterion = .final
             case "canonical": criterion = .canonical
-            case "host", "originalhost", "user", "localuser", "exec":
+            case "host", "originalhost", "user", "localuser", "exec", "sessiontype", "localnetwork", "version":
                 guard let value = Self.word(&rest) else { throw Problem(text: "'\(name)' has no value") }
                 criterion = Self.criterion(name, value)
+            // These two may have an empty value.
+            case "tagged", "command":
+                guard !rest.isEmpty, let value = SSHConfigurationLexer.token(&rest), value.first != UInt8(ascii: "#")
+                else { throw Problem(text: "'\(name)' has no value") }
+                criterion = Self.criterion(name, String(decoding: value, as: UTF8.self))
             default: throw Problem(text: "'\(name)' is not a condition that is known")
             }
             conditions.append(Condition(isNegated: isNegated, criterion: criterion))
@@ -63,7 +79,10 @@ struct SSHConfigurationMatch: Sendable, Hashable {
         case "originalhost": .originalHost(patterns)
         case "user": .user(patterns)
         case "localuser": .localUser(patterns)
-        default: .exec(value)
+        case "tagged": .tagged(value.isEmpty ? [] : patterns)
+        case "sessiontype": .sessionType(patterns)
+        case "exec": .exec(value)
+        default: .unsupported(name)
         }
     }
 
@@ -80,26 +99,34 @@ struct SSHConfigurationMatch: Sendable, Hashable {
 
     /// Whether everything holds for what is known of a host so far.
     ///
-    /// Commands run only while everything before them holds.
-    func holds(for entry: SSHConfigurationEntry, isSecondReading: Bool, client: SSHConfigurationClient) -> Bool {
-        conditions.allSatisfy { condition in
-            func admits(_ patterns: [HostPattern], _ text: String) -> Bool {
-                HostPattern.list(patterns, admits: Array(text.utf8))
-            }
-            let holds =
-                switch condition.criterion {
-                case .all: true
-                case .final, .canonical: isSecondReading
-                case .host(let patterns): admits(patterns, entry.hostName.asciiLowercased)
-                case .originalHost(let patterns): admits(patterns, entry.alias.asciiLowercased)
-                case .user(let patterns): admits(patterns, entry.user ?? client.user)
-                case .localUser(let patterns): admits(patterns, client.user)
-                case .exec(let command):
-                    (try? SSHConfigurationTokens(entry, client: client).condition(command)).map(client.succeeds)
-                        ?? false
-                }
-            return holds != condition.isNegated
+    /// Commands run only while everything before them is known to hold.
+    func verdict(for entry: SSHConfigurationEntry, isSecondReading: Bool, client: SSHConfigurationClient) -> Verdict {
+        func admits(_ patterns: [HostPattern], _ text: String) -> Bool {
+            HostPattern.list(patterns, admits: Array(text.utf8))
         }
+        var verdict = Verdict.holds
+        for condition in conditions {
+            let holds: Bool
+            switch condition.criterion {
+            case .all: holds = true
+            case .final, .canonical: holds = isSecondReading
+            case .host(let patterns): holds = admits(patterns, entry.hostName.asciiLowercased)
+            case .originalHost(let patterns): holds = admits(patterns, entry.alias.asciiLowercased)
+            case .user(let patterns): holds = admits(patterns, entry.user ?? client.user)
+            case .localUser(let patterns): holds = admits(patterns, client.user)
+            case .tagged(let patterns): holds = entry.tag.map { admits(patterns, $0) } ?? patterns.isEmpty
+            case .sessionType(let patterns): holds = admits(patterns, "exec")
+            case .unsupported(let name):
+                verdict = .dependsOn(name)
+                continue
+            case .exec(let command):
+                guard verdict == .holds else { continue }
+                let expanded = try? SSHConfigurationTokens(entry, client: client).condition(command)
+                holds = expanded.map(client.succeeds) ?? false
+            }
+            if holds == condition.isNegated { return .fails }
+        }
+        return verdict
     }
 }
 

@@ -57,7 +57,7 @@ struct SSHConfigurationParser {
     private enum Keyword: String {
         case host, match, include
         case hostName = "hostname"
-        case user, port
+        case user, port, tag
         case identityFile = "identityfile"
         case certificateFile = "certificatefile"
         case identitiesOnly = "identitiesonly"
@@ -153,6 +153,7 @@ struct SSHConfigurationParser {
             default: report(.error, place, "'\(argument)' is neither yes nor no")
             }
         case .user: return .user(argument)
+        case .tag: return .tag(argument)
         case .identityFile: return .identityFile(argument)
         case .certificateFile: return .certificateFile(argument)
         case .identityAgent: return .identityAgent(argument)

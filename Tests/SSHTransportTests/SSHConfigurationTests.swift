@@ -69,7 +69,8 @@ struct SSHConfigurationTests {
             ("user root", true), ("user alice", false), ("localuser u host web*", true), ("localuser x", false),
             ("exec \"test %n = web1\"", true), ("exec false", false), ("!exec false", true),
             ("host db !exec true", false), ("final", true), ("canonical all", true), ("!final host x", false),
-            ("host=web*", true), ("host web* # comment", true),
+            ("host=web*", true), ("host web* # comment", true), ("sessiontype exec", true),
+            ("sessiontype shell,none", false),
         ]
     )
     func match(condition: String, applies: Bool) throws {
@@ -80,6 +81,43 @@ struct SSHConfigurationTests {
         )
         #expect(configuration.diagnostics.isEmpty)
         #expect((configuration.entry(for: "web1", client: client).port == 3) == applies)
+    }
+
+    @Test(
+        "the first Tag of a host selects a Match",
+        arguments: [("nas", 1), ("web", 2), ("db", 3)]
+    )
+    func tags(host: String, port: Int) throws {
+        let configuration = try Self.parse(
+            """
+            Host nas
+              Tag toys
+            Host nas web
+              Tag work
+            Match tagged toy*,games
+              Port 1
+            Match tagged ""
+              Port 3
+            Match !tagged toys
+              Port 2
+            """
+        )
+        #expect(configuration.diagnostics.isEmpty)
+        #expect(configuration.entry(for: host, client: Self.client).port == port)
+    }
+
+    @Test(
+        "a valid condition that is not supported is no error, and is named only for a host that it could change",
+        arguments: ["!localnetwork 192.168.7.0/24", "version OpenSSH_10.*", "command \"\""]
+    )
+    func unsupported(condition: String) throws {
+        let text = "Host db\nUser a\nMatch \(condition) originalhost nas,db\nForwardAgent yes\nUser b\n"
+        let configuration = try Self.parse(text)
+        #expect(configuration.diagnostics.isEmpty)
+        for host in ["web", "db"] { #expect(configuration.entry(for: host, client: Self.client).warnings.isEmpty) }
+        let nas = configuration.entry(for: "nas", client: Self.client)
+        #expect(nas.user == nil && nas.warnings.count == 1)
+        #expect(nas.warnings.first?.rendered.contains(/config:5:.*is not supported/) == true)
     }
 
     @Test("commands of a Match run only while everything before them holds")

@@ -80,7 +80,8 @@ struct Login: Sendable {
             "\(parts.joined(separator: "; ")) (\(endpoint.text))",
             next: refused.isEmpty
                 ? remedy
-                : "add the public key to authorized_keys of \(endpoint.user) on \(endpoint.name), or name another key"
+                : "add the public key to authorized_keys of \(endpoint.user) on \(endpoint.name), or name another key; "
+                    + "if it is there already, sshd's log on that host says why it refuses"
         )
     }
 

@@ -4,7 +4,7 @@ import Glibc
 /// Puts right what libssh2 writes behind a login request that it signs for.
 ///
 /// For the signature's algorithm it writes the name of the key offered. That is wrong for most certificates before
-/// libssh2 1.11, and for security keys; servers refuse them. The whole request lies in one piece of memory
+/// libssh2 1.11, which also has no place for a security key's counter; servers refuse both. The whole request lies in one piece of memory
 /// that comes from this program's allocator, and the signature is given back to it before the request is sent. That is the
 /// moment when the right signature takes the place of a stand-in of the same length, if all is where it should be.
 ///
@@ -18,6 +18,8 @@ import Glibc
     private let place: Int
     /// What libssh2 writes as the signature's algorithm.
     private let written: [UInt8]
+    /// For a security key, libssh2 1.11 writes no length, and takes all that follows the algorithm from the caller.
+    private let wantsEncodedSignature: Bool
     private var memory: UnsafeMutableRawPointer?
     private var standIn: UnsafeMutableRawPointer?
     private var signature: UserSignature?
@@ -28,10 +30,14 @@ import Glibc
         size = place + Self.length * 3 + name.utf8.count + blob
         let isKnown = key.isCertificate && (LibSSH2.isModern || name.hasPrefix("ecdsa-"))
         written = Array((isKnown ? key.plainType : name).utf8)
+        wantsEncodedSignature = LibSSH2.isModern && name.hasPrefix("sk-")
     }
 
     /// What libssh2 is to be given for `signature`: the signature itself, or a stand-in.
     mutating func answer(_ signature: UserSignature) -> (bytes: [UInt8], isStandIn: Bool) {
+        if wantsEncodedSignature {
+            return (Array(signature.blob.dropFirst(Self.length + signature.algorithm.count)), false)
+        }
         let count = signature.blob.count - 2 * Self.length - written.count
         guard written != signature.algorithm || !signature.addition.isEmpty, count > 0 else {
             return (signature.bytes, false)

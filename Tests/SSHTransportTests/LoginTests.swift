@@ -154,6 +154,18 @@ struct LoginTests {
         }
     }
 
+    @Test("a FIDO key of an agent logs in")
+    func securityKey() async throws {
+        let server = try TestServer.shared
+        let socket = server.folder.appending(path: "token-\(UUID().uuidString.prefix(8))")
+        let script = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Fixtures/fido-agent")
+        let agent = try ChildProcess([script.path, socket.path])
+        defer { agent.stop() }
+        try await agent.waitForLine(containing: "listening")
+        try server.authorize(socket.appendingPathExtension("pub"))
+        try await expectLogin(with: [.agent], agent: socket.path)
+    }
+
     @Test("an agent that is gone, empty or not configured is named")
     func agentTrouble() async throws {
         let noFile = "there is no key file to log in with, and "

@@ -63,6 +63,8 @@ package struct FrameScanner: Sendable {
         return .ended(exitCode: code, rest: Array(held[..<start]))
     }
 
+    package var hasBegun: Bool { state == .inBody }
+
     /// The last line of what came in place of the begin line; nil once that has come.
     package var noise: String? {
         guard state == .awaitingBegin else { return nil }

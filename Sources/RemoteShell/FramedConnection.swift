@@ -131,22 +131,9 @@ package struct FramedConnection: HostConnection {
         case .unfinished(let rest):
             // The last bytes show how far a slow command came; its timeout is the error, whatever the sink says.
             if failure?.isOfSlowHost == true { try? output.write(unsafe rest.span.bytes) }
-            if failure == nil, let said = framed.noise {
-                throw TransportError(
-                    .noShell,
-                    host: host,
-                    "Rollbook needs a shell, and this login has none: \(said)",
-                    next: "log in as a user with a shell, and without a forced command",
-                    commandMayHaveStarted: true
-                )
-            }
-            throw failure
-                ?? TransportError(
-                    .lost,
-                    host: host,
-                    "the channel closed before the command's end was reported",
-                    commandMayHaveStarted: true
-                )
+            if let failure { throw failure }
+            let refusal = LoginRefusal(output: framed.noise, errorOutput: errors.finished.text)
+            throw framed.hasBegun ? .closedEarly(on: host) : refusal.error(on: host)
         }
     }
 }
@@ -165,6 +152,7 @@ private final class FrameSink: ByteSink {
     private let scanner: Mutex<FrameScanner>
     private let downstream: any ByteSink
 
+    var hasBegun: Bool { scanner.withLock { $0.hasBegun } }
     var noise: String? { scanner.withLock { $0.noise } }
 
     init(nonce: String, downstream: any ByteSink) {

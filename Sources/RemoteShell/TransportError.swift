@@ -13,7 +13,7 @@ package struct TransportError: Error, Sendable, Hashable, CustomStringConvertibl
         case localStream
         /// `sudo` refused before the command began: nothing ran.
         case becomeRefused
-        /// The host closed the channel normally before the command started: the login runs something other than a shell.
+        /// The host closed the channel normally before the command started: the login may not run a shell.
         case noShell
     }
 

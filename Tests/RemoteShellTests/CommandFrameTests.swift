@@ -72,6 +72,25 @@ struct CommandFrameTests {
     }
 
     @Test(
+        "what a host says instead of running the command is repeated, and only a lasting cause is a refusal",
+        arguments: [
+            ("WARNING: Your password has expired.\nPassword change required but no TTY available.", "passwd USER"),
+            ("rbash: line 1: exec: restricted", "unrestricted shell"),
+            ("System is booting up. Unprivileged users are not permitted to log in yet.", nil),
+        ] as [(String, String?)]
+    )
+    func refusedLogin(said: String, advice: String?) async throws {
+        let transport = CannedTransport(host: try #require(HostName("here")), output: "", errorOutput: said + "\r\n")
+        let thrown = await #expect(throws: TransportError.self) {
+            try await FramedConnection(transport, become: .sudo).run(RemoteCommand("true"))
+        }
+        let error = try #require(thrown)
+        #expect(error.event.hasSuffix(said.replacing("\n", with: " ")))
+        #expect(error.mayPass == (advice == nil))
+        if let advice { #expect(error.next?.contains(advice) == true) }
+    }
+
+    @Test(
         "an end line with another nonce, a cut one, or one with more behind it proves nothing",
         arguments: [
             "\nRB1 n BEGIN\nx\nRB1 m rc=0 END\n", "\nRB1 n BEGIN\nx\nRB1 n rc=0 END",
@@ -112,11 +131,14 @@ struct CommandFrameTests {
 private struct CannedTransport: ExecTransport {
     let host: HostName
     let output: String
+    var errorOutput = ""
     var chunk = 4096
 
     func exec(_ request: ExecRequest) async throws(TransportError) -> ChannelEnd {
         let bytes = Array(output.utf8)
+        let complaint = Array(errorOutput.utf8)
         do {
+            try request.errorOutput.write(unsafe complaint.span.bytes)
             for start in stride(from: 0, to: bytes.count, by: chunk) {
                 let part = Array(bytes[start..<min(start + chunk, bytes.count)])
                 try request.output.write(unsafe part.span.bytes)

@@ -182,6 +182,17 @@ struct SudoFrameTests {
         #expect(host.lines(of: "failures").count == 1)
     }
 
+    @Test("a sudo that reads the script together with the password is named")
+    func swallowedScript() async throws {
+        let host = try SudoHost()
+        defer { host.remove() }
+        try StandInProgram.write(#"cat >/dev/null; shift 4; "$@""#, to: host.folder + "/sudo")
+        let connection = try host.connection(password: "right")
+        try await connection.checkPassword()
+        let error = await #expect(throws: TransportError.self) { try await connection.run(RemoteCommand("true")) }
+        #expect(error?.exitCode == .refused && error?.next?.hasPrefix("sudo-rs before 0.2.7") == true)
+    }
+
     @Test("a root shell that cannot start programs is refused, and NOEXEC is named")
     func noExec() async throws {
         let host = try SudoHost()

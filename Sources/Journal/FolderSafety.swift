@@ -49,7 +49,7 @@ func checkPrivate(_ path: FilePath) throws(JournalError) {
         throw .security(
             path: path.string,
             reason: "has mode \(octal(status)), others may look into it or change it",
-            remedy: "chmod 0700 \(path)"
+            remedy: chmodAdvice("0700", path.string)
         )
     }
 }
@@ -69,7 +69,7 @@ private func checkShared(_ path: FilePath) throws(JournalError) {
         throw .security(
             path: path.string,
             reason: "has mode \(octal(status)), others could exchange what lies below",
-            remedy: "chmod go-w \(path), or use another state folder (--state-dir)"
+            remedy: chmodAdvice("go-w", path.string) + "; or use another state folder (--state-dir)"
         )
     }
 }

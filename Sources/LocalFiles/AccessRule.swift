@@ -18,5 +18,10 @@ package enum AccessRule: Sendable {
     }
 }
 
+/// The advice for a mode that is too open; on a share, chmod can succeed and change nothing.
+package func chmodAdvice(_ mode: String, _ path: String) -> String {
+    "chmod \(mode) \(path) (if the mode stays, it comes from the mount: for CIFS, use dir_mode=0700,file_mode=0600)"
+}
+
 /// A mode as chmod takes it: `0644`.
 package func octal(mode: UInt32) -> String { String(String(0o10000 | mode & 0o7777, radix: 8).dropFirst()) }

@@ -27,9 +27,11 @@ struct BinarySource {
     private var isFolder: Bool { place.hasPrefix("/") }
 
     private var advice: String {
-        place == Self.official
-            ? "check the version; without access to that site, set cluster.binaries in the inventory (Docs/Upgrade.md)"
-            : "check the version and cluster.binaries; each binary needs its NAME.sha256 beside it (Docs/Upgrade.md)"
+        // sudo does not pass the login's variables on, so a proxy that works for the operator may be missing.
+        let proxy = isFolder ? "" : ". If \(host) needs a proxy, add the line proxy = URL to /root/.curlrc there"
+        return place == Self.official
+            ? "check the version; without access to that site, set cluster.binaries in the inventory (Docs/Upgrade.md)\(proxy)"
+            : "check the version and cluster.binaries; each binary needs its NAME.sha256 beside it (Docs/Upgrade.md)\(proxy)"
     }
 
     /// For plans.

@@ -38,6 +38,29 @@ struct AnsibleImportTests {
         #expect(cluster.hosts[3].ssh.jump.map(\.name) == ["ops@bastion.example:22"])
     }
 
+    @Test("a host that is a worker only through a group of all nodes is named")
+    func groupOfAllNodes() throws {
+        let result = try imported(
+            """
+            [master]
+            m1 ansible_host=10.0.0.1
+            [other_masters]
+            m2 ansible_host=10.0.0.2
+            [workers]
+            w1 ansible_host=10.0.0.3
+            [nodes:children]
+            master
+            other_masters
+            workers
+            """,
+            id: "prod"
+        )
+        #expect(result.changed.count == 1)
+        #expect(
+            result.changed.first?.hasPrefix("host m2: is written as a worker, because its group other_masters") == true
+        )
+    }
+
     @Test("what does not come along is said, and a password is never repeated")
     func leftOut() throws {
         let left = try fixture("kubespray.ini").leftOut

@@ -37,11 +37,7 @@ package struct ImportedInventory: Sendable, Hashable {
     package init(_ source: AnsibleInventory, id: String?, from file: String) throws(OperatorMessage) {
         let variables = try AnsibleVariables(source, from: file)
         func members(_ names: Set<String>) -> [String] {
-            source.hosts.map(\.name).filter { host in
-                variables.groups(of: host).contains {
-                    names.contains(String($0.lowercased().map { $0 == "-" ? "_" : $0 }))
-                }
-            }
+            source.hosts.map(\.name).filter { variables.groups(of: $0).contains { names.contains(Self.plain($0)) } }
         }
         func members(_ role: Role) -> [String] { members(Self.groups[role] ?? []) }
         let masters = members(.master)
@@ -81,7 +77,7 @@ package struct ImportedInventory: Sendable, Hashable {
 
         let settings = source.hosts.first { $0.name == master }.map { variables.variables(of: $0) } ?? [:]
         let cluster = ImportedCluster(settings, of: master, addresses: machines.addresses)
-        var changed = machines.remarks
+        var changed = machines.remarks + Self.doubts(about: members(.worker).filter { !masters.contains($0) }, source)
         let wanted: String
         if let named = id ?? cluster.name, id != nil || named != Self.usualName {
             wanted = named
@@ -104,6 +100,25 @@ package struct ImportedInventory: Sendable, Hashable {
         text = InventoryText(draft, comment: comment).text
         leftOut = report
         hostCount = machines.count
+    }
+
+    private static func plain(_ group: String) -> String { group.lowercased().replacing("-", with: "_") }
+
+    /// The hosts that are workers only through a group of all nodes, such as `[nodes:children]` with the masters in it.
+    private static func doubts(about workers: [String], _ source: AnsibleInventory) -> [String] {
+        func isNamed(_ group: String, for role: Role) -> Bool { groups[role]?.contains(plain(group)) == true }
+        let roleNames = groups.values.joined()
+        return source.groups.filter { all in
+            isNamed(all.name, for: .worker) && all.children.contains { isNamed($0, for: .master) }
+        }.flatMap { all in
+            source.groups.filter { all.children.contains($0.name) && !roleNames.contains(plain($0.name)) }
+                .flatMap { group in
+                    workers.filter(group.hosts.contains).map {
+                        "host \($0): is written as a worker, because its group \(group.name) is part of \(all.name); "
+                            + "if it is a master, move it to masters:"
+                    }
+                }
+        }
     }
 
     /// Clusters with one id share their lock and their folder of backups, so the id comes from where the masters are.

@@ -1,5 +1,6 @@
 import ArgumentParser
 import ClusterModel
+import ClusterSteps
 import FoundationEssentials
 import Manifests
 import SystemPackage
@@ -46,8 +47,9 @@ struct InventoryImportCommand: ParsableCommand {
         for line in imported.leftOut { _ = Terminal.error("not carried over: \(line)") }
         let count = counted(imported.hostCount, "host")
         let next =
-            output.map { "rollbook inventory check \($0)" }
-            ?? "rollbook inventory import \(file) --output inventory.yaml"
+            output.map { "rollbook inventory check \($0.asShellWord)" }
+            ?? "rollbook inventory import \(file.asShellWord) --output inventory.yaml"
+            + (id.map { " --id \($0.asShellWord)" } ?? "")
         _ = Terminal.error("\(count), \(counted(imported.leftOut.count, "thing")) not carried over. Next: \(next)")
     }
 

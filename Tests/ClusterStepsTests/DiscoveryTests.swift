@@ -23,6 +23,8 @@ private struct RunningCluster: DraftHosts {
     var etcdPods = ["master1", "master2", "master3"]
     var moreNodes = ""
     var peers = ""
+    /// What `sudo -l` prints on every host.
+    var sudo = ""
     /// The hosts that have another cluster's CA.
     var foreign: Set<String> = []
     /// What master1's kubelet reports as its InternalIP.
@@ -39,6 +41,8 @@ private struct RunningCluster: DraftHosts {
         let text = InventoryText(draft, comment: "").text
         return try InventoryLoader.load(Array(text.utf8), path: "i.yaml", context: context).cluster
     }
+
+    func login(_ given: InventoryDraft.Login, for address: String, like first: String) -> InventoryDraft.Login { given }
 
     func open(_ draft: InventoryDraft) async throws -> (cluster: Cluster, facts: FactCache) {
         let trial = EngineTrial(try inventory(of: draft))
@@ -76,6 +80,8 @@ private struct RunningCluster: DraftHosts {
             return ConfigMapText.answer(
                 "clusterName: kubernetes\ncontrolPlaneEndpoint: '\(endpoint)'\nnetworking: { podSubnet: 10.244.0.0/16 }"
             )
+        case "\(Script.rootAccess)":
+            return "[user]\n0\n[login]\nops\n[sudo]\n\(sudo)\n[capabilities]\n000001ffffffffff\n[end]\n"
         case "\(Script.endpointAddress)": return resolved.asText
         case "\(Script.apiClients)": return "[clients]\n\(clients.asText)[end]\n"
         case "\(Script.hostAddresses)":
@@ -123,6 +129,28 @@ struct DiscoveryTests {
         #expect(cluster.paths.etcdData == "/srv/etcd" && cluster.paths.pki == "/etc/kubernetes/ssl")
         #expect(cluster.networks.pods == "10.244.0.0/16" && cluster.hosts.allSatisfy { $0.ssh.user == "ops" })
         #expect(found.problems.isEmpty && found.gaps.isEmpty, "\(found.problems) \(found.gaps)")
+    }
+
+    @Test(
+        "a sudo that records output is named for each master, unless a later default or a tag exempts the user",
+        arguments: [
+            ("log_output", "", 3), ("log_stdout", "", 3), ("env_reset", "LOG_OUTPUT: ", 3),
+            ("log_output, !log_output", "", 0), ("log_output", "NOLOG_OUTPUT: ", 0), ("log_input", "", 0),
+            ("log_output\n    Defaults!/usr/bin/sudoreplay env_reset, !log_output", "", 3),
+            ("env_reset\n    Defaults>root log_output", "", 3),
+        ]
+    )
+    func outputLog(defaults: String, tag: String, count: Int) async throws {
+        let (found, _) = try await discover {
+            $0.sudo = """
+                Matching Defaults entries for ops on master1:
+                    \(defaults)
+
+                User ops may run the following commands on master1:
+                    (ALL : ALL) \(tag)NOPASSWD: ALL
+                """
+        }
+        #expect(found.warnings.count == count, "\(found.warnings)")
     }
 
     @Test(

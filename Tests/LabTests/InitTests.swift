@@ -53,6 +53,29 @@ extension LabSuite {
             try await follow(answer, on: controller)
         }
 
+        @Test("an alias of ssh gives its user, key, known hosts and jump host to all hosts")
+        func alias() async throws {
+            let controller = try Controller()
+            let net = try net(controller)
+            let configuration = """
+                Host prod-m1
+                  HostName \(net).11
+                  ProxyJump door
+                Host door
+                  HostName \(net).13
+                Host prod-* door
+                  User ops
+                  IdentityFile \(lab.state)/id_ed25519
+                  UserKnownHostsFile \(lab.state)/known_hosts
+                Host *
+                  User nobody
+                """
+            _ = try await controller.bash("mkdir .ssh; echo '\(configuration)' >.ssh/config")
+            let answer = try await controller.rollbook("init", "prod-m1", "-o", "found.yaml")
+            try #require(answer.code == 0 && answer.output.contains("worker2"), "\(answer)")
+            try await follow(answer, on: controller)
+        }
+
         @Test("no host key is trusted unseen, and a cluster works without its load balancers")
         func strangers() async throws {
             let controller = try Controller()

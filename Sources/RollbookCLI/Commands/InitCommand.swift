@@ -133,12 +133,21 @@ struct InitCommand: AsyncParsableCommand {
         throw OperatorMessage(message.code, at: master, message.event, state: "Nothing was written", next: message.next)
     }
 
-    /// The usual advice for an unknown host key needs an inventory.
+    /// The usual advice for these failures needs an inventory.
     private func advised(_ failure: TransportError, _ address: String, _ login: InventoryDraft.Login) -> OperatorMessage
     {
-        guard failure.kind == .hostKeyUnknown else { return failure.message }
-        let next =
-            "connect once with \(sshCommand(address, login)), and compare the fingerprint with one from the host's console"
+        let ssh = sshCommand(address, login)
+        let next: String
+        switch failure.kind {
+        case .hostKeyUnknown:
+            next = "connect once with \(ssh), and compare the fingerprint with one from the host's console"
+        case .authenticationFailed:
+            next =
+                "try \(ssh). If that logs in with a key, name the key with --identity-file, or load it with ssh-add; "
+                + "if not, add your public key to authorized_keys there"
+        case .handshakeTimeout: next = "check the address and the port with \(ssh)"
+        default: return failure.message
+        }
         return OperatorMessage(failure.exitCode, failure.event, next: next)
     }
 

@@ -1,5 +1,6 @@
 import ClusterModel
 import ClusterSteps
+import FoundationEssentials
 import Manifests
 import RemoteShell
 import RunEngine
@@ -55,6 +56,36 @@ final class DraftConnections: DraftHosts {
     func hasKey(for host: Host) -> Bool {
         let (name, port) = host.ssh.hostKeyAlias.map { ($0, 22) } ?? (host.ssh.address, host.ssh.port)
         return current.withLock { $0?.hostKeys.knownKeyTypes(forHost: name, port: port).isEmpty == false }
+    }
+
+    /// An address with settings of its own keeps them; those that every host gets, as from `Host *`, do not count as such.
+    func login(_ given: InventoryDraft.Login, for address: String, like first: String) -> InventoryDraft.Login {
+        let (worked, own, common) = (configured(first), configured(address), configured("rollbook.invalid"))
+        func inherited<Value: Equatable>(_ setting: KeyPath<InventoryDraft.Login, Value?>) -> Value? {
+            let isMissing = own[keyPath: setting] == common[keyPath: setting]
+            return isMissing && worked[keyPath: setting] != own[keyPath: setting] ? worked[keyPath: setting] : nil
+        }
+        var login = given
+        login.user = given.user ?? inherited(\.user)
+        login.port = given.port ?? inherited(\.port)
+        login.key = given.key ?? inherited(\.key)
+        login.jump = given.jump ?? inherited(\.jump)
+        login.knownHosts = given.knownHosts ?? inherited(\.knownHosts)
+        return login
+    }
+
+    /// What ssh's configuration has for a host, as an inventory would say it.
+    private func configured(_ address: String) -> InventoryDraft.Login {
+        let entry = defaults.sshDefaults.entry(for: address)
+        let hops = entry.proxyJump.map { hop in
+            let user = defaults.sshDefaults.entry(for: String(hop.prefix { $0 != ":" })).user ?? surroundings.user
+            return hop.contains("@") ? hop : "\(user)@\(hop)"
+        }
+        var login = InventoryDraft.Login(user: entry.user, port: entry.port.map { "\($0)" })
+        login.key = entry.identityFiles?.first { FileManager.default.fileExists(atPath: $0) }
+        login.jump = hops.isEmpty ? nil : hops
+        login.knownHosts = entry.knownHosts.first
+        return login
     }
 
     func close() async { await current.withLock { $0.take() }?.connections.close() }

@@ -27,7 +27,7 @@ struct DiscoveryView {
             "Wrote \(file): cluster \(draft.id), etcd \(draft.topology.rawValue)\(place)\(vip)", table.text,
             "To see who made this cluster, and which runbooks fit it: \(command("describe"))",
             Self.section("Hosts that could not be checked:", failures), Self.section("Not found out:", found.gaps),
-            Self.section("Next:", repairs + backup),
+            Self.section("Warnings, before the first backup:", found.warnings), Self.section("Next:", repairs + backup),
         ]
         return parts.compactMap(\.self).joined(separator: "\n\n")
     }

@@ -36,8 +36,10 @@ struct CheckSudo: PreflightCheck {
         if access.isInputRecorded {
             warnings.append("sudo records what commands are given on standard input (log_input), secrets too")
         }
-        return warnings.isEmpty
-            ? .ok("sudo makes \(user) root without a prompt") : .warn(warnings.joined(separator: "; "))
+        let outputLog = access.outputLog(of: host, in: facts.cluster)
+        if let outputLog { warnings.append(outputLog.finding) }
+        guard !warnings.isEmpty else { return .ok("sudo makes \(user) root without a prompt") }
+        return .warn(warnings.joined(separator: "; "), remedy: outputLog?.remedy)
     }
 
     /// `(ALL : ALL) NOPASSWD: ALL`, or for the shell alone; `!authenticate` in the defaults is the same for all rules.
@@ -61,7 +63,21 @@ struct RootAccess: Fact {
         /// What sudo allows that user, a rule each, and `!authenticate` when it never asks.
         let rules: [String]
         let isInputRecorded: Bool
+        /// Nil stands for false, so that the plans of earlier releases still match.
+        var isOutputRecorded: Bool?
         let missingCapabilities: [String]
+
+        /// Nil unless sudo keeps a copy of the secrets that a backup fetches from this host.
+        func outputLog(of host: Host, in cluster: Cluster) -> (finding: String, remedy: String)? {
+            let hasSecrets = host.has(.master) || cluster.etcdHosts.contains(host)
+            guard isOutputRecorded == true, hasSecrets, let login else { return nil }
+            return (
+                "sudo records what commands print (log_output), so each backup leaves etcd's data and private keys in its log",
+                "echo 'Defaults:\(login) !log_output' >/etc/sudoers.d/zz-rollbook && visudo -c"
+                    + (rules.contains { $0.contains(" LOG_OUTPUT:") }
+                        ? "; also remove the tag LOG_OUTPUT from the rule for \(login)" : "")
+            )
+        }
     }
 
     /// Without these, loading modules, mounting, firewalls or services do not work.
@@ -91,7 +107,8 @@ struct RootAccess: Fact {
             user: user,
             login: login.isEmpty ? nil : login,
             rules: listing.rules + (listing.defaults.contains("!authenticate") ? ["!authenticate"] : []),
-            isInputRecorded: listing.defaults.contains("log_input"),
+            isInputRecorded: listing.isOn("log_input", "log_stdin"),
+            isOutputRecorded: listing.isOn("log_output", "log_stdout") ? true : nil,
             missingCapabilities: Self.capabilities.filter { effective & (1 << UInt64($0.bit)) == 0 }.map(\.name)
         )
     }
@@ -110,9 +127,21 @@ struct RootAccess: Fact {
                 } else if isRules {
                     rules.append(String(line.drop(while: \.isWhitespace)))
                 } else {
-                    defaults += line.split(separator: ",").map { String($0.drop(while: \.isWhitespace)) }
+                    // Of the defaults for one command or one target user, only those for root apply.
+                    let settings = line.replacing(/^ +Defaults>(root|ALL)\s/, with: "")
+                    guard !settings.contains(/^ +Defaults[!>]/) else { continue }
+                    defaults += settings.split(separator: ",").map { String($0.drop(while: \.isWhitespace)) }
                 }
             }
+        }
+
+        /// The tag of the last rule that allows a shell decides, and without one the last default.
+        func isOn(_ flag: String, _ partOfIt: String) -> Bool {
+            let rule = rules.last { $0.hasSuffix("ALL") || $0.contains("/bin/sh") } ?? ""
+            if rule.contains("NO\(flag.uppercased()):") { return false }
+            if rule.contains("\(flag.uppercased()):") { return true }
+            let last = defaults.last { [flag, partOfIt].contains(String($0.trimmingPrefix("!"))) }
+            return last?.hasPrefix("!") == false
         }
     }
 }

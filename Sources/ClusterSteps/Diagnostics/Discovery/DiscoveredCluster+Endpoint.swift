@@ -15,7 +15,7 @@ extension DiscoveredCluster {
     mutating func addEndpoint(
         of master: FirstMaster,
         named: [String],
-        login: InventoryDraft.Login,
+        logins: Logins,
         _ hosts: any DraftHosts
     ) async throws {
         let endpoint = master.endpoint
@@ -28,8 +28,8 @@ extension DiscoveredCluster {
 
         var asked = Set<String>()
         let clients = try await searchMasters(besides: master.podRanges, hosts)
-        let found = try await search(named: named, clients, login, &asked, hosts)
-        _ = try await search(named: [], found.flatMap(\.peers), login, &asked, hosts)
+        let found = try await search(named: named, clients, logins, &asked, hosts)
+        _ = try await search(named: [], found.flatMap(\.peers), logins, &asked, hosts)
         // The endpoint may be the own address of a single load balancer.
         if let vip = draft.vip, machine(at: vip) != nil { draft.vip = nil }
 
@@ -88,7 +88,7 @@ extension DiscoveredCluster {
     private mutating func search(
         named: [String],
         _ others: [String],
-        _ login: InventoryDraft.Login,
+        _ logins: Logins,
         _ asked: inout Set<String>,
         _ hosts: any DraftHosts
     ) async throws -> [Balancer] {
@@ -101,7 +101,9 @@ extension DiscoveredCluster {
         trial.draft.vip = nil
         for address in addresses {
             let name = trial.freeName("load-balancer")
-            trial.draft.machines.append(.init(name: name, address: address, roles: [.loadBalancer], login: login))
+            trial.draft.machines.append(
+                .init(name: name, address: address, roles: [.loadBalancer], login: logins(address))
+            )
         }
         let candidates = trial.draft.machines.suffix(addresses.count)
         guard !candidates.isEmpty else { return [] }

@@ -7,10 +7,12 @@ extension DiscoveredCluster {
         let (cluster, cache) = try await hosts.open(draft)
         let ofNodes: [any Fact] = [HostAddresses(cluster.paths), CertificateAuthority(pki: master.pki)]
         let ofMembers: [any Fact] = [EtcdInstallation(paths: cluster.paths), MachineIdentity()]
-        await cache.prefetch(
-            cluster.hosts.filter(\.isNode).flatMap { host in ofNodes.map { FactRequest($0, on: host.name) } }
-                + cluster.etcdHosts.flatMap { host in ofMembers.map { FactRequest($0, on: host.name) } }
-        )
+        var wanted = cluster.hosts.filter(\.isNode).flatMap { host in ofNodes.map { FactRequest($0, on: host.name) } }
+        wanted += cluster.etcdHosts.flatMap { host in ofMembers.map { FactRequest($0, on: host.name) } }
+        wanted += cluster.hosts.filter { $0.has(.master) || $0.has(.etcd) }.map {
+            FactRequest(RootAccess(), on: $0.name)
+        }
+        await cache.prefetch(wanted)
         let facts = cache.reader(of: cluster)
         var folders: [String] = []
         for host in cluster.hosts {
@@ -21,6 +23,7 @@ extension DiscoveredCluster {
                     draft.machines.removeAll { $0.name == host.name.text }
                     continue
                 }
+                try await noteOutputLog(of: host, facts)
                 guard cluster.etcdHosts.contains(host) else { continue }
                 folders.append(
                     try await facts.read(EtcdInstallation(paths: cluster.paths), on: host.name).dataDirectory
@@ -32,6 +35,14 @@ extension DiscoveredCluster {
             }
         }
         if let folder = folders.first(where: { $0.hasPrefix("/") }) { draft.paths.etcdData = folder }
+    }
+
+    /// The operator must know this before the first backup, because Rollbook cannot remove what sudo has logged.
+    private mutating func noteOutputLog(of host: Host, _ facts: any FactReader) async throws(FactFailure) {
+        guard host.has(.master) || host.has(.etcd) else { return }
+        let access = try await facts.read(RootAccess(), on: host.name)
+        guard let log = access.outputLog(of: host, in: facts.cluster) else { return }
+        warnings.append("\(host.ssh.address): \(log.finding). As root there: \(log.remedy)")
     }
 
     /// What shows that the machine is not this node; nil if nothing does.

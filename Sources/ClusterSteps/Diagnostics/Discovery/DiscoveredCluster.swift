@@ -7,15 +7,22 @@ package protocol DraftHosts: Sendable {
     func open(_ draft: InventoryDraft) async throws -> (cluster: Cluster, facts: FactCache)
     /// Whether known_hosts has a key for the host; nothing is contacted.
     func hasKey(for host: Host) -> Bool
+    /// The login for `address`: the given one, and what ssh's configuration adds to it for the first host alone.
+    func login(_ given: InventoryDraft.Login, for address: String, like first: String) -> InventoryDraft.Login
 }
 
 /// The inventory of a running cluster, read from one of its masters; no host is changed.
 package struct DiscoveredCluster {
+    /// The login for each address.
+    typealias Logins = @Sendable (String) -> InventoryDraft.Login
+
     package var draft: InventoryDraft
     /// By the name of a host, why it could not be checked.
     package internal(set) var problems: [String: OperatorMessage] = [:]
     /// What could not be found out, or was left out.
     package internal(set) var gaps: [String] = []
+    /// What should be changed before the first backup.
+    package internal(set) var warnings: [String] = []
 
     /// - Parameters:
     ///   - address: Where the operator logs in to a master.
@@ -36,10 +43,11 @@ package struct DiscoveredCluster {
         draft.provesBackups = true
         draft.apiPort = master.apiPort
         draft.paths.pki = master.pki
-        addNodes(of: master, reachedAt: address, login: login)
-        addEtcd(of: master, login: login)
+        let logins: Logins = { hosts.login(login, for: $0, like: address) }
+        addNodes(of: master, reachedAt: address, logins: logins)
+        addEtcd(of: master, logins: logins)
         try await checkMachines(against: master, hosts)
-        try await addEndpoint(of: master, named: balancers, login: login, hosts)
+        try await addEndpoint(of: master, named: balancers, logins: logins, hosts)
         addRanges(of: master)
     }
 
@@ -51,7 +59,7 @@ package struct DiscoveredCluster {
     }
 
     /// The other nodes get the kind of address that the operator used for the first: a name, an external or an internal one.
-    private mutating func addNodes(of master: FirstMaster, reachedAt given: String, login: InventoryDraft.Login) {
+    private mutating func addNodes(of master: FirstMaster, reachedAt given: String, logins: Logins) {
         let own = master.node
         let isByName = given.lowercased() == own.name || given.lowercased().hasPrefix(own.name + ".")
         let isExternal = own.externalAddresses.contains { IPAddress.areSame($0, given) }
@@ -85,13 +93,13 @@ package struct DiscoveredCluster {
                     address: address,
                     clusterAddress: IPAddress.areSame(address, inner ?? address) ? nil : inner,
                     roles: [node.isMaster || node == own ? .master : .worker],
-                    login: login
+                    login: logins(address)
                 )
             )
         }
     }
 
-    private mutating func addEtcd(of master: FirstMaster, login: InventoryDraft.Login) {
+    private mutating func addEtcd(of master: FirstMaster, logins: Logins) {
         guard !master.hasEtcdPods else { return addStackedEtcd(master.members.nodes) }
         let servers = master.etcdServers.filter { !$0.isLocalHost }
         guard !servers.isEmpty else {
@@ -110,7 +118,9 @@ package struct DiscoveredCluster {
                 draft.machines[index].roles.append(.etcd)
             } else {
                 let name = freeName("etcd-\(draft.machines.count { $0.roles.contains(.etcd) } + 1)")
-                draft.machines.append(InventoryDraft.Machine(name: name, address: server, roles: [.etcd], login: login))
+                draft.machines.append(
+                    InventoryDraft.Machine(name: name, address: server, roles: [.etcd], login: logins(server))
+                )
             }
         }
     }

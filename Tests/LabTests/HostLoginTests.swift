@@ -39,7 +39,7 @@ extension LabSuite {
             let controller = try Controller()
             let keys = "find /var/log/sudo-io -name stdout -exec zcat -f {} + | grep -ac 'PRIVATE KEY' || :"
             try await withMaster(
-                changedBy: "echo 'Defaults log_output' >/etc/sudoers.d/audit",
+                changedBy: "echo 'Defaults log_output' >/etc/sudoers.d/audit; chmod 440 /etc/sudoers.d/audit",
                 restoredBy: "rm -rf /etc/sudoers.d/audit /etc/sudoers.d/zz-rollbook /var/log/sudo-io"
             ) {
                 try await controller.run(["nightly-backup"])
@@ -52,7 +52,8 @@ extension LabSuite {
                 let warned = try await controller.rollbook("plan", "preflight", "--only", "sudo")
                 #expect(warned.output.contains(advice.1), "\(warned)")
 
-                try await lab.shell("master1", "\(advice.1); rm -r /var/log/sudo-io/*")
+                try await lab.shell("master1", String(advice.1))
+                try await lab.shell("master1", "rm -r /var/log/sudo-io/*")
                 try await controller.run(["nightly-backup"])
                 #expect(try await lab.shell("master1", keys).hasPrefix("0"))
                 let quiet = try await controller.rollbook("plan", "preflight", "--only", "sudo")

@@ -71,9 +71,16 @@ extension LabSuite {
                   User nobody
                 """
             _ = try await controller.bash("mkdir .ssh; echo '\(configuration)' >.ssh/config")
-            let answer = try await controller.rollbook("init", "prod-m1", "-o", "found.yaml")
-            try #require(answer.code == 0 && answer.output.contains("worker2"), "\(answer)")
-            try await follow(answer, on: controller)
+            // As ssh does, the program takes the home folder from /etc/passwd, so it gets a copy of its own.
+            let commands = """
+                awk -F: -v OFS=: '$3 == 0 { $6 = ENVIRON["HOME"] } 1' /etc/passwd >passwd
+                unshare --mount sh -ec 'mount --bind passwd /etc/passwd
+                    $ROLLBOOK init prod-m1 -o found.yaml
+                    $ROLLBOOK run nightly-backup -i found.yaml --yes'
+                """
+            let answer = try await controller.bash(commands, deadline: .seconds(400))
+            #expect(answer.code == 0 && answer.output.contains(/worker2 .* works/), "\(answer)")
+            #expect("\(answer)".contains("verified at level 4"), "\(answer)")
         }
 
         @Test("no host key is trusted unseen, and a cluster works without its load balancers")

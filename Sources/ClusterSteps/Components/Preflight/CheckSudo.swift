@@ -19,7 +19,7 @@ struct CheckSudo: PreflightCheck {
         let access = try await facts.read(RootAccess(), on: host.name)
         let user = access.login ?? host.ssh.user
         let rule = "\(user) ALL=(root) NOPASSWD: ALL"
-        let remedy = "echo '\(rule)' >/etc/sudoers.d/rollbook && visudo -c"
+        let remedy = Self.command(toWrite: rule, into: "rollbook")
         guard access.user == 0 else {
             return .fail("commands run as user \(access.user), not as root", remedy: remedy)
         }
@@ -40,6 +40,12 @@ struct CheckSudo: PreflightCheck {
         if let outputLog { warnings.append(outputLog.finding) }
         guard !warnings.isEmpty else { return .ok("sudo makes \(user) root without a prompt") }
         return .warn(warnings.joined(separator: "; "), remedy: outputLog?.remedy)
+    }
+
+    /// visudo refuses a file with any other mode.
+    static func command(toWrite line: String, into name: String) -> String {
+        let file = "/etc/sudoers.d/\(name)"
+        return "echo '\(line)' >\(file) && chmod 440 \(file) && visudo -c"
     }
 
     /// `(ALL : ALL) NOPASSWD: ALL`, or for the shell alone; `!authenticate` in the defaults is the same for all rules.
@@ -73,7 +79,7 @@ struct RootAccess: Fact {
             guard isOutputRecorded == true, hasSecrets, let login else { return nil }
             return (
                 "sudo records what commands print (log_output), so each backup leaves etcd's data and private keys in its log",
-                "echo 'Defaults:\(login) !log_output' >/etc/sudoers.d/zz-rollbook && visudo -c"
+                CheckSudo.command(toWrite: "Defaults:\(login) !log_output", into: "zz-rollbook")
                     + (rules.contains { $0.contains(" LOG_OUTPUT:") }
                         ? "; also remove the tag LOG_OUTPUT from the rule for \(login)" : "")
             )

@@ -8,7 +8,8 @@ struct LoginRefusal {
 
     func error(on host: HostName) -> TransportError {
         let complaint = Self.lastLines(of: errorOutput)
-        if complaint.contains(/(?i)password (has )?expired|password change required|change your password/) {
+        // These are sshd's own words; a banner may also speak of passwords and restrictions.
+        if complaint.contains("Password change required") {
             return refusal(
                 "the login user's password has expired, so no command runs: \(complaint)",
                 Self.renewal,
@@ -16,7 +17,7 @@ struct LoginRefusal {
             )
         }
         // A restricted shell complains on standard error, and an SFTP-only login or nologin on standard output.
-        guard let said = complaint.contains("restricted") ? complaint : output else {
+        guard let said = complaint.contains(/: restricted\b/) ? complaint : output else {
             // A host that is booting or shutting down also ends a session like this, so another attempt may work.
             return .closedEarly(on: host, saying: complaint)
         }

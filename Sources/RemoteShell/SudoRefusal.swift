@@ -30,13 +30,14 @@ enum SudoRefusal {
     }
 
     private static let addRule =
-        "add 'USER ALL=(root) NOPASSWD: ALL' to /etc/sudoers.d/rollbook for the login user, then visudo -c"
+        "add 'USER ALL=(root) NOPASSWD: ALL' to /etc/sudoers.d/rollbook for the login user, with mode 440, then visudo -c"
 
     /// The next action for what sudo said on standard error; `%sudo` and such are left to the person.
     static func next(after said: String) -> String {
         let lower = said.lowercased()
         if lower.contains("you must have a tty") {
-            return "add 'Defaults:USER !requiretty' to /etc/sudoers.d/rollbook for the login user, then visudo -c"
+            return
+                "add 'Defaults:USER !requiretty' to /etc/sudoers.d/rollbook for the login user, with mode 440, then visudo -c"
         }
         if lower.contains("password is expired") { return LoginRefusal.renewal }
         if lower.contains("account validation failure") || lower.contains("account has expired") {

@@ -102,6 +102,20 @@ package struct SSHConfiguration: Sendable {
         var host: [UInt8] = []
         var isSecond = false
 
+        /// Goes through a file that ssh may or may not include; each `Match` in it counts as one that may hold.
+        mutating func skip(_ items: [Item], dependingOn condition: String) {
+            var mayApply = true
+            for item in items {
+                switch item {
+                case .host(let patterns): mayApply = HostPattern.list(patterns, admits: host)
+                case .match(let match): mayApply = match != nil
+                case .setting(let setting, let location):
+                    if mayApply { entry.skip(setting, at: location, dependingOn: condition) }
+                case .include(let files): for file in files where mayApply { skip(file, dependingOn: condition) }
+                }
+            }
+        }
+
         /// Goes through one file; a block within it ends with it, and one included where nothing applies applies nowhere.
         mutating func apply(_ items: [Item], enclosing: SSHConfigurationMatch.Verdict, mayMatch: Bool) {
             var block = enclosing
@@ -118,6 +132,10 @@ package struct SSHConfiguration: Sendable {
                     case .fails: break
                     }
                 case .include(let files):
+                    if case .dependsOn(let condition) = block {
+                        for file in files { skip(file, dependingOn: condition) }
+                        continue
+                    }
                     for file in files { apply(file, enclosing: block, mayMatch: mayMatch && block == .holds) }
                 }
             }

@@ -76,6 +76,7 @@ struct CommandFrameTests {
         arguments: [
             ("WARNING: Your password has expired.\nPassword change required but no TTY available.", "passwd USER"),
             ("rbash: line 1: exec: restricted", "unrestricted shell"),
+            ("Access is restricted. Please change your password regularly.", nil),
             ("System is booting up. Unprivileged users are not permitted to log in yet.", nil),
         ] as [(String, String?)]
     )

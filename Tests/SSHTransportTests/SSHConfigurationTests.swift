@@ -120,6 +120,17 @@ struct SSHConfigurationTests {
         #expect(nas.warnings.first?.rendered.contains(/config:5:.*is not supported/) == true)
     }
 
+    @Test("a file that such a condition includes is named too")
+    func unsupportedInclude() throws {
+        let text = "Match !localnetwork 10.0.0.0/8\nInclude away\n"
+        let configuration = try SSHConfiguration(files: [.init(path: "config", bytes: Array(text.utf8))]) {
+            (_, _) throws(OperatorMessage) in [.init(path: "away", bytes: Array("Host 10.*\nProxyJump door\n".utf8))]
+        }
+        #expect(configuration.entry(for: "web", client: Self.client).warnings.isEmpty)
+        let inner = configuration.entry(for: "10.0.0.1", client: Self.client)
+        #expect(inner.proxyJump == nil && inner.warnings.first?.rendered.contains("away:2:") == true)
+    }
+
     @Test("commands of a Match run only while everything before them holds")
     func matchCommands() throws {
         let asked = Mutex<[String]>([])

@@ -59,6 +59,8 @@ final class DraftConnections: DraftHosts {
     }
 
     /// An address with settings of its own keeps them; those that every host gets, as from `Host *`, do not count as such.
+    ///
+    /// The port is left out, because an alias often names a port that a gateway forwards to one host.
     func login(_ given: InventoryDraft.Login, for address: String, like first: String) -> InventoryDraft.Login {
         let (worked, own, common) = (configured(first), configured(address), configured("rollbook.invalid"))
         func inherited<Value: Equatable>(_ setting: KeyPath<InventoryDraft.Login, Value?>) -> Value? {
@@ -67,9 +69,9 @@ final class DraftConnections: DraftHosts {
         }
         var login = given
         login.user = given.user ?? inherited(\.user)
-        login.port = given.port ?? inherited(\.port)
         login.key = given.key ?? inherited(\.key)
-        login.jump = given.jump ?? inherited(\.jump)
+        let hasOwnRoute = defaults.sshDefaults.entry(for: address).proxyCommand != nil
+        login.jump = given.jump ?? (hasOwnRoute ? nil : inherited(\.jump))
         login.knownHosts = given.knownHosts ?? inherited(\.knownHosts)
         return login
     }
@@ -81,7 +83,7 @@ final class DraftConnections: DraftHosts {
             let user = defaults.sshDefaults.entry(for: String(hop.prefix { $0 != ":" })).user ?? surroundings.user
             return hop.contains("@") ? hop : "\(user)@\(hop)"
         }
-        var login = InventoryDraft.Login(user: entry.user, port: entry.port.map { "\($0)" })
+        var login = InventoryDraft.Login(user: entry.user)
         login.key = entry.identityFiles?.first { FileManager.default.fileExists(atPath: $0) }
         login.jump = hops.isEmpty ? nil : hops
         login.knownHosts = entry.knownHosts.first

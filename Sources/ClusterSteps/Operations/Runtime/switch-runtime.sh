@@ -6,7 +6,6 @@
 # of another version.
 # shellcheck disable=SC2046,SC2086 # lists are split into words on purpose
 . Access/Kubernetes/api-server-drain.sh
-. Access/Kubernetes/etcd-drain.sh
 . Basics/script-outcome.sh
 . Operations/Runtime/kept-packages.sh
 . Operations/Runtime/kept-settings.sh
@@ -110,7 +109,6 @@ fi
 
 echo 'stopping the kubelet and all pods'
 drain_api_server
-drain_etcd_pod
 stop_node || roll_back 'its pods cannot be stopped'
 finish_interrupted || roll_back 'an interrupted installation cannot be finished'
 for version in $route; do

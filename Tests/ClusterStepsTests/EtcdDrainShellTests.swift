@@ -15,7 +15,7 @@ struct EtcdDrainShellTests {
         tree = try HostTree(KubernetesHealthTests.worker)
         try connect(from: "0100000A")
         try tree.write("/events", "")
-        try tree.program("nft", #"case $1 in -f) grep -o '[0-9]* timeout 4s' ;; *) echo "$1" ;; esac >>@/events"#)
+        try tree.program("nft", #"case $1 in -f) grep -o '[0-9]* timeout 3s' ;; *) echo "$1" ;; esac >>@/events"#)
     }
 
     private func connect(from address: String) throws {
@@ -55,7 +55,7 @@ struct EtcdDrainShellTests {
             within 20 grep -q delete "$1/events"
             cat "$1/events"
             """
-        #expect(try await output(of: script) == Self.holding + "2379 timeout 4s\nstop\ndelete\n")
+        #expect(try await output(of: script) == Self.holding + "2379 timeout 3s\nstop\ndelete\n")
     }
 
     @Test("old and unknown versions are drained", arguments: ["3.4.37", "v3.5.17", "3.5.9-0@sha256:3618", "latest"])

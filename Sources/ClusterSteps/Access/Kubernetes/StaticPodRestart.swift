@@ -21,16 +21,12 @@ enum StaticPodRestart {
     static let drain =
         "before an API server or its only etcd stops: remove it from the EndpointSlice default/kubernetes, and send it SIGTERM"
 
+    /// The same, for a step that also runs on hosts without an API server.
+    static func drain(on target: StepTarget) -> [String] { target.host?.has(.master) == true ? [drain] : [] }
+
     /// What plans say of `etcd-drain.sh`.
     static let drainOfEtcd =
-        "before an etcd older than 3.5.18 stops, if other hosts use it: hold back its new requests with nft, for 4 s at most"
-
-    /// What plans say of the drains before all that runs on a host is stopped.
-    static func drain(on target: StepTarget) -> [String] {
-        guard let host = target.host else { return [] }
-        let hasEtcd = target.cluster.etcdHosts.contains { $0.name == host.name }
-        return (host.has(.master) ? [drain] : []) + (hasEtcd ? [drainOfEtcd] : [])
-    }
+        "before an etcd older than 3.5.18 stops, if other hosts use it: hold back its new requests with nft, for 3 s at most"
 
     /// What plans say of `api-server-of-etcd.sh`.
     static let endOfBlockingAPIServer =

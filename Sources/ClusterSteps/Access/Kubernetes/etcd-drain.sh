@@ -25,15 +25,16 @@ is_port_closed() { ! is_port_open "$1"; }
 
 # URL: drops the packets that carry data, which TCP sends again. Bare acknowledgements pass, or etcd could not send its answers.
 #
-# The kernel takes the port out of the set after 4 s, so a script that is killed leaves no rule that matches. Loopback is left alone,
-# because etcd closes one address after the other, and would wait for its own connection there.
+# The kernel takes the port out of the set after 3 s, so a script that is killed leaves no rule that matches. TCP tries again just after
+# that time, and then only after 6 s, which is longer than a leader may take to renew its lease.
+# Loopback is left alone, because etcd closes one address after the other, and would wait for its own connection there.
 hold_etcd_requests() {
     nft -f - <<RULES
 table inet rollbook_etcd_drain {
     set held {
         type inet_service
         flags timeout
-        elements = { ${1##*:} timeout 4s }
+        elements = { ${1##*:} timeout 3s }
     }
     chain input {
         type filter hook input priority 0;

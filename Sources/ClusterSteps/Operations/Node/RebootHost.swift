@@ -34,11 +34,13 @@ struct RebootHost: Step {
         _ = try await facts.read(HostIdentity(), on: target.name)
         let reasons = ifNeeded ? try await facts.read(RebootNeed(), on: target.name) : []
         if ifNeeded, reasons.isEmpty { return .noop("no reboot is needed") }
+        let hasEtcd = target.cluster.etcdHosts.contains { $0.name == target.name }
+        let drains = StaticPodRestart.drain(on: target) + (hasEtcd ? [StaticPodRestart.drainOfEtcd] : [])
         return .change([
             PlannedChange(
                 "restart the host, and wait until it is back, \(timeout.brief) at most",
                 diff: reasons.map { "  \($0)" },
-                commands: StaticPodRestart.drain(on: target) + ["systemctl reboot"]
+                commands: drains + ["systemctl reboot"]
             )
         ])
     }

@@ -1,7 +1,9 @@
 import Testing
 
 extension LabSuite {
-    /// These need `lab up --external-etcd --old-etcd`. The clients are so busy that etcd always has open writes.
+    /// These need `lab up --external-etcd --old-etcd`.
+    ///
+    /// The clients are so busy that etcd always has open writes.
     @Suite("an old external etcd stops without a failed write", .enabled(if: Lab.topology == .external))
     struct EtcdDrainTests {
         private let lab = Lab.here

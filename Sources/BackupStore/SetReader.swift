@@ -28,16 +28,23 @@ struct SetReader {
             throw fault("has no manifest.json")
         }
         do {
-            let format = try JSONFile.value(FormatMark.self, from: bytes).format
-            guard format == Manifest.currentFormat else { throw BackupError.newerFormat(id.text, format: format) }
-            let manifest = try JSONFile.value(Manifest.self, from: bytes)
+            let digest = FileDigest(of: bytes)
+            let manifest = try ParsedManifests.manifest(withDigest: digest.sha256) { try parse(bytes) }
             if let problem = problem(of: manifest) { throw fault("manifest.json \(problem)") }
-            return (manifest, FileDigest(of: bytes))
+            return (manifest, digest)
         } catch let error as BackupError {
             throw error
         } catch {
             throw fault("manifest.json \(JSONFile.explanation(of: error))")
         }
+    }
+
+    private func parse(_ bytes: [UInt8]) throws -> Manifest {
+        let parsed = Result { try JSONFile.value(Manifest.self, from: bytes) }
+        // A newer format may not parse, and must not be taken for damage.
+        let format = try (try? parsed.get())?.format ?? JSONFile.value(FormatMark.self, from: bytes).format
+        guard format == Manifest.currentFormat else { throw BackupError.newerFormat(id.text, format: format) }
+        return try parsed.get()
     }
 
     /// The manifest of a backup without findings up to `level` (0 or 1); throws `integrity` with the findings otherwise.

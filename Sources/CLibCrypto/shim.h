@@ -8,6 +8,7 @@
 #include <openssl/param_build.h>
 #include <openssl/pem.h>
 #include <openssl/x509.h>
+#include <openssl/x509v3.h>
 
 /* Swift does not import a macro that is made of other macros. */
 static const int rollbook_key_pair = EVP_PKEY_KEYPAIR;

@@ -7,6 +7,10 @@ package struct X509Certificate: Sendable {
     package let notAfter: Int64
     /// As `openssl x509 -issuer` prints it, such as `CN = kubernetes`.
     package let issuer: String
+    /// In the same form.
+    package let subject: String
+    /// Whether it may sign other certificates.
+    package let isCA: Bool
     /// The SHA-256 of the whole certificate.
     package let fingerprint: [UInt8]
 
@@ -29,6 +33,8 @@ package struct X509Certificate: Sendable {
         notBefore = start
         notAfter = end
         issuer = unsafe Self.text(of: X509_get_issuer_name(certificate))
+        subject = unsafe Self.text(of: X509_get_subject_name(certificate))
+        isCA = unsafe X509_check_ca(certificate) != 0
         fingerprint = digest
     }
 

@@ -45,4 +45,45 @@ struct CertificatesInUseShellTests {
         let first = try #require(CertificateExpiry.first(of: [(master, value)], paths))
         #expect(first.daysLeft == 5 && first.next.contains("a new chain for \(paths.pki)/apiserver.crt"))
     }
+
+    @Test(
+        "an expired CA in a file blocks by the flag that names the file, whatever its name and order",
+        arguments: [
+            ("client-ca-file", "trusted.pem", "valid old", false),
+            ("client-ca-file", "ca-bundle.crt", "old valid", false),
+            ("kubelet-certificate-authority", "nodes.crt", "valid old", false),
+            ("client-ca-file", "trusted.pem", "old old", true),
+            ("tls-cert-file", "with-ca.crt", "valid old", true), ("client-ca-file", "ca.crt", "old valid", true),
+            ("tls-sni-cert-key", "name.crt", "leaf valid", true), ("etcd-cafile", "trusted.pem", "valid signer", true),
+        ]
+    )
+    func byUse(flag: String, file: String, parts: String, blocks: Bool) async throws {
+        let tree = try HostTree(try #require(HostName("master1")))
+        defer { tree.remove() }
+        try tree.program("systemctl", "echo 0")
+        try tree.program("date", "echo $(($(/bin/date +%s) + 10 * 86400))")
+        try tree.write("/k/manifests/kube-apiserver.yaml", "    - --\(flag)=@/k/pki/\(file)\n")
+        try tree.program(
+            "make-all",
+            """
+            new() { /usr/bin/openssl req -x509 -newkey ed25519 -nodes -keyout /dev/null -subj /CN=x -days "$1"; }
+            mkdir @/k/pki; cd @/; new 300 >valid; new 1 >old
+            make() { /usr/bin/openssl req -x509 -newkey ed25519 -nodes "$@"; }
+            make -keyout signer.key -subj /CN=signer -days 1 >signer
+            leaf() { make -keyout /dev/null -subj /CN=leaf -CA signer -CAkey signer.key -addext basicConstraints=CA:FALSE -days "$1"; }
+            leaf 1 >leaf; leaf 300 >k/pki/apiserver-etcd-client.crt
+            cat \(parts) >k/pki/\(file)
+            """
+        )
+        try #require(try await tree.run(RemoteCommand("make-all")).exitCode == 0)
+        var paths = ClusterPaths()
+        (paths.kubernetes, paths.pki) = (tree.root + "/k", tree.root + "/k/pki")
+        let fact = HostCertificates(paths: paths, address: "")
+        let value = try fact.parse(try await tree.run(fact.command))
+        let expired = (value.certificates + (value.others ?? [])).filter {
+            CheckCertificates.trouble(with: $0, at: value.now) != nil
+        }
+        try #require(!expired.isEmpty)
+        #expect(expired.contains { !CheckCertificates.isDispensable($0) } == blocks)
+    }
 }

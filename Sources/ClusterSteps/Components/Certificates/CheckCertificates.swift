@@ -108,13 +108,15 @@ struct CheckCertificates: PreflightCheck {
     ///
     /// A CA bundle may keep an old CA next to the one in use.
     static func isDispensable(_ certificate: HostCertificates.Certificate) -> Bool {
-        let isFurtherCA = certificate.place == .chain && certificate.path.contains(/(\/|-)ca[.]\w+$/)
-        return certificate.place == .leftover || isFurtherCA
+        certificate.place == .leftover || certificate.isFurtherCA == true
     }
 
     static func remedy(for certificates: [HostCertificates.Certificate], _ renewal: Renewal) -> String? {
         let renewable = certificates.filter { $0.place != .chain && $0.place != .leftover }
         guard renewable.isEmpty, let first = certificates.first else { return renewal.remedy(for: renewable) }
+        if first.isFurtherCA == true {
+            return "remove that CA from \(first.path), once nothing that it has signed is in use"
+        }
         return first.place == .leftover
             ? "move \(first.path) away" : "get a new chain for \(first.path) from the CA that issued it"
     }

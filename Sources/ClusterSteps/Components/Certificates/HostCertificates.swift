@@ -32,7 +32,7 @@ package struct HostCertificates: Fact {
             case leftover
         }
 
-        package let place: Place
+        package internal(set) var place: Place
         /// The file; for a served certificate, the file that it should match.
         package let path: String
         /// Only for a served certificate.
@@ -42,6 +42,8 @@ package struct HostCertificates: Fact {
         package let notAfter: UTCMoment?
         package let fingerprint: String
         package let issuer: String
+        /// True for a further CA in a file that only says whom a process trusts; else nil.
+        package var isFurtherCA: Bool?
     }
 
     /// A process that keeps in memory what was in its kubeconfig when it started.
@@ -79,11 +81,14 @@ package struct HostCertificates: Fact {
     package func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         let output = try SectionedOutput(complete: answer)
         guard let now = Int64(try output.line("now")) else { throw IncompleteAnswer(section: "now") }
-        let served = Self.certificates(try output.lines("served")).sorted { ($0.port ?? 0) < ($1.port ?? 0) }
+        let served = Self.certificates(try output.lines("served")).map(\.certificate).sorted {
+            ($0.port ?? 0) < ($1.port ?? 0)
+        }
         // Earlier releases recorded neither part.
         let copies = (try? output.lines("copies")) ?? []
         let missing = try output.rows("missing").filter { $0.count == 2 }.map { ($0[0], $0[1]) }
-        let inFiles = Self.certificates(try output.lines("files"))
+        let bundles = CABundles(paths: (try? output.lines("bundles")) ?? [], pki: pki, now: UTCMoment(seconds: now))
+        let inFiles = bundles.marking(Self.certificates(try output.lines("files")))
         let others = inFiles.filter { $0.place == .chain || $0.place == .leftover }
         return Value(
             hasOpenSSL: try !output.lines("openssl").isEmpty,
@@ -111,7 +116,7 @@ package struct HostCertificates: Fact {
     }
 
     /// Parses headings (`file PATH`, `kubeconfig PATH`, `served PORT PATH` and so on), each followed by its certificates in PEM, if any.
-    private static func certificates(_ lines: [String]) -> [Certificate] {
+    private static func certificates(_ lines: [String]) -> [CABundles.Entry] {
         var texts: [(heading: Heading, blocks: [String])] = []
         for line in lines {
             if let heading = Heading(line) {
@@ -122,7 +127,7 @@ package struct HostCertificates: Fact {
                 texts[last].blocks[block] += "\(line)\n"
             }
         }
-        return texts.flatMap { heading, blocks -> [Certificate] in
+        return texts.flatMap { heading, blocks -> [CABundles.Entry] in
             let chain = heading.place == .file ? Array(blocks.dropFirst()) : []
             return [heading.certificate(blocks.first ?? "", as: heading.place)]
                 + chain.map { heading.certificate($0, as: .chain) }
@@ -144,10 +149,10 @@ package struct HostCertificates: Fact {
             port = hasPort ? Int(rest[0]) : nil
         }
 
-        func certificate(_ pem: String, as place: Certificate.Place) -> Certificate {
+        func certificate(_ pem: String, as place: Certificate.Place) -> CABundles.Entry {
             let read = X509Certificate(pem: pem)
             let pairs = (read?.fingerprint ?? []).map { [$0].hexadecimal.uppercased() }
-            return Certificate(
+            let certificate = Certificate(
                 place: place,
                 path: path,
                 port: port,
@@ -156,6 +161,7 @@ package struct HostCertificates: Fact {
                 fingerprint: pairs.joined(separator: ":"),
                 issuer: read?.issuer ?? ""
             )
+            return (certificate, read)
         }
     }
 

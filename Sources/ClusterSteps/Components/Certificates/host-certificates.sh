@@ -19,19 +19,21 @@ pick "$etcd_flags" --peer-cert-file=; peer=$picked
 now=$(date +%s)
 { IFS=. read -r uptime _ </proc/uptime; } 2>/dev/null
 
-# SETTING…: adds the certificates that they name to `named`.
+# SETTING…: adds the certificates that they name to `named`, and those that a process shows to its peers also to `presented`.
 add_named() {
     for setting; do
         case ${setting%%=*} in
-        --cert-file | --tls-cert-file | --peer-cert-file | --proxy-client-cert-file | --trusted-ca-file | --peer-trusted-ca-file) ;;
-        --client-ca-file | --requestheader-client-ca-file | --etcd-cafile | --etcd-certfile | --kubelet-client-certificate) ;;
-        ETCD_CERT_FILE | ETCD_PEER_CERT_FILE | ETCD_TRUSTED_CA_FILE | ETCD_PEER_TRUSTED_CA_FILE) ;;
+        --cert-file | --tls-cert-file | --peer-cert-file | --proxy-client-cert-file | --etcd-certfile | --kubelet-client-certificate | \
+            ETCD_CERT_FILE | ETCD_PEER_CERT_FILE) presented=$presented${setting#*=}$eol ;;
+        --trusted-ca-file | --peer-trusted-ca-file | --client-ca-file | --requestheader-client-ca-file | --etcd-cafile) ;;
+        ETCD_TRUSTED_CA_FILE | ETCD_PEER_TRUSTED_CA_FILE) ;;
         *) continue ;;
         esac
         named=$named${setting#*=}$eol
     done
 }
 named=
+presented=
 set --
 for manifest in "$etc"/manifests/kube-[acs]*.yaml; do
     [ "${manifest##*/}" = kube-apiserver.yaml ] || [ ! -r "$manifest" ] || set -- "$@" "$manifest"
@@ -43,12 +45,26 @@ of_unit=
 [ "${unit:-0}" = 0 ] || of_unit=$(cat "/proc/$unit/cmdline" "/proc/$unit/environ" 2>/dev/null | tr '\0' '\n')
 with_lines "$api_flags$eol$flags_of_pod$eol$etcd_flags$eol$of_unit" add_named
 
+is_leaf_of_kubeadm() {
+    case ${1#"$pki"/} in
+    apiserver.crt | apiserver-kubelet-client.crt | apiserver-etcd-client.crt | front-proxy-client.crt) return 0 ;;
+    etcd/server.crt | etcd/peer.crt | etcd/healthcheck-client.crt) return 0 ;;
+    esac
+    return 1
+}
+is_presented() {
+    [ "$1" != "$current" ] || return 0
+    for other in $presented; do [ ! "$1" -ef "$other" ] || return 0; done
+    is_leaf_of_kubeadm "$1"
+}
+# Of the listed files, those that only say whom a process trusts.
+list_bundles() {
+    for file in $listed; do is_presented "$file" || echo "$file"; done
+}
 # FILE: whether kubeadm makes it, or a configuration names it.
 is_in_use() {
-    case ${1#"$pki"/} in
-    ca.crt | apiserver.crt | apiserver-kubelet-client.crt | apiserver-etcd-client.crt | front-proxy-ca.crt) return 0 ;;
-    front-proxy-client.crt | etcd/ca.crt | etcd/server.crt | etcd/peer.crt | etcd/healthcheck-client.crt) return 0 ;;
-    esac
+    case ${1#"$pki"/} in ca.crt | front-proxy-ca.crt | etcd/ca.crt) return 0 ;; esac
+    ! is_leaf_of_kubeadm "$1" || return 0
     case $eol$named$eol in *"$eol$1$eol"*) return 0 ;; esac
     grep -rqsF --exclude-dir=tmp -- "/${1##*/}" "$etc/" /var/lib/kubelet/config.yaml
 }
@@ -145,6 +161,7 @@ report() {
     echo '[now]'; echo "$now"
     read_kubeconfigs
     echo '[files]'; list_files; list_files_of_proxies; with_lines "$settings" list_embedded
+    echo '[bundles]'; list_bundles
     echo '[missing]'; with_lines "$settings" list_missing
     echo '[keys]'
     for key in "$pki"/ca.key "$pki"/front-proxy-ca.key "$pki"/etcd/ca.key; do [ -e "$key" ] && echo "$key"; done

@@ -88,6 +88,38 @@ struct PendingPatchesShellTests {
         #expect(found.hasSecuritySource)
     }
 
+    @Test(
+        "a repository that cannot be read is an error, unless it is that of Kubernetes",
+        arguments: [("core:/stable:/v1.33/deb", true), ("addons:/cri-o:/stable:/v1.33/deb", false), ("other", false)]
+    )
+    func unreadable(repository: String, isIgnored: Bool) async throws {
+        let tree = try HostTree(try #require(HostName("worker1")))
+        defer { tree.remove() }
+        try tree.write("/dpkg/status", Self.packages(["base": "1"], more: "Status: install ok installed"))
+        try tree.write("/trixie-security/Packages", Self.packages(["base": "2"], more: "Filename: x.deb\nSize: 1"))
+        do {
+            let found = try await Self.pending(in: tree, from: [repository, "trixie-security"])
+            #expect(isIgnored && found.packages == ["base 2"])
+        } catch {
+            #expect(!isIgnored && "\(error)".contains(repository), "\(error)")
+        }
+    }
+
+    @Test("a repository of Kubernetes without a signature hides no other that cannot be read")
+    func twoUnreadable() async throws {
+        let tree = try HostTree(try #require(HostName("worker1")))
+        defer { tree.remove() }
+        try tree.write("/dpkg/status", Self.packages(["base": "1"], more: "Status: install ok installed"))
+        try tree.write("/trixie-security/Packages", Self.packages(["base": "2"], more: "Filename: x.deb\nSize: 1"))
+        try tree.write("/core:/stable:/v1.33/deb/Release", "Date: Sat, 01 Jan 2022 00:00:00 UTC\n")
+        try tree.write("/apt/sources.list.d/kubernetes.list", "deb file:@/core:/stable:/v1.33/deb ./\n")
+        #expect(try await Self.pending(in: tree, from: ["trixie-security"]).packages == ["base 2"])
+        let error = await #expect(throws: (any Error).self) {
+            try await Self.pending(in: tree, from: ["gone", "trixie-security"])
+        }
+        #expect("\(String(describing: error))".contains("/gone"))
+    }
+
     @Test("a reading that waits for a slow mirror gives signs of life, so that it does not count as failed")
     func slowMirror() async throws {
         let tree = try HostTree(try #require(HostName("worker1")))

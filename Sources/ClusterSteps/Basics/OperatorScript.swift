@@ -4,7 +4,9 @@ import RunEngine
 /// A script from an inventory or a runbook, with the program that runs it.
 ///
 /// dash takes bash's `if [[ … ]]` for a missing program and carries on, so a guard in the wrong shell would open in silence.
-struct OperatorScript {
+package struct OperatorScript {
+    package enum Dialect { case posix, bash }
+
     private static let defaultShell = "/bin/sh"
     private static let shells: Set<Substring> = ["sh", "ash", "dash", "bash", "ksh", "zsh"]
 
@@ -12,7 +14,13 @@ struct OperatorScript {
     /// The words of the `#!` line; without one, bash for a script with its syntax, or else `/bin/sh`.
     let interpreter: [String]
 
-    init(_ text: String) {
+    /// Nil for any other program.
+    package var dialect: Dialect? {
+        let names = interpreter.compactMap { $0.split(separator: "/").last }
+        return names.contains("bash") ? .bash : names.contains { ["sh", "ash", "dash"].contains($0) } ? .posix : nil
+    }
+
+    package init(_ text: String) {
         self.text = text
         let firstLine = text.drop(while: \.isWhitespace).prefix { !$0.isNewline }
         let words = firstLine.hasPrefix("#!") ? firstLine.dropFirst(2).split(whereSeparator: \.isWhitespace) : []

@@ -6,12 +6,16 @@ import YAMLParser
 struct HookReader {
     /// Nil if the file has other errors: a host may then be missing, and no selector can be judged.
     let cluster: Cluster?
+    /// The commands that were read.
+    private(set) var scripts: [Inventory.Script] = []
+
+    init(cluster: Cluster?) { self.cluster = cluster }
 
     /// Linux takes 128 KiB in one argument, and quoting for the shell of a host can make a text five times as long.
     private static let longestCommand = 16 << 10
 
     /// Nil for none.
-    func read(_ nodes: [YAMLNode], log: ProblemLog) -> [HostHook]? {
+    mutating func read(_ nodes: [YAMLNode], log: ProblemLog) -> [HostHook]? {
         var hooks: [HostHook] = []
         for (index, node) in nodes.enumerated() {
             guard let section = Section(node, path: "hooks[\(index)]", log: log), let hook = hook(section) else {
@@ -25,7 +29,7 @@ struct HookReader {
         return hooks.isEmpty ? nil : hooks
     }
 
-    private func hook(_ section: Section) -> HostHook? {
+    private mutating func hook(_ section: Section) -> HostHook? {
         let log = section.log
         let problems = log.count
         let name = section.string("name", required: true).flatMap { hostName($0, section.name("name"), log: log) }
@@ -92,7 +96,7 @@ struct HookReader {
         return HostDuty.allCases.filter { named.contains($0.rawValue) }
     }
 
-    private func command(_ section: Section, timeout usual: Duration) -> HostHook.Command? {
+    private mutating func command(_ section: Section, timeout usual: Duration) -> HostHook.Command? {
         let run = section.string("run", required: true)
         let place = section.choice("on", HostHook.Place.self)?.value ?? .host
         let timeout = section.duration("timeout", in: .seconds(1) ... .seconds(86400))?.value ?? usual
@@ -105,6 +109,13 @@ struct HookReader {
                 suggestion: "put it into a script, and write the script's path here"
             )
         }
+        scripts.append(
+            Inventory.Script(
+                name: section.name("run"),
+                text: run.value,
+                location: section.log.source.location(run.mark)
+            )
+        )
         return HostHook.Command(run: run.value, on: place, timeout: timeout)
     }
 }

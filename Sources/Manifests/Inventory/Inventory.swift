@@ -2,12 +2,20 @@ package import ClusterModel
 
 /// A valid inventory file: the cluster it names, what is doubtful about it, and which bytes it was.
 package struct Inventory: Sendable, Hashable {
+    /// A hook's command, with its key and its place in the file.
+    package struct Script: Sendable, Hashable {
+        package let name: String
+        package let text: String
+        package let location: SourceLocation
+    }
+
     /// The file's path as it was given, for messages.
     package let path: String
     package let cluster: Cluster
     /// Who is notified of runs.
     package let notify: NotifyPolicy
     package let silences: Silences
+    package let scripts: [Script]
     /// What an operator should look at; none of it keeps the inventory from being used.
     package let warnings: [Diagnostic]
     /// `sha256:…` of the file's bytes; plans bind it.
@@ -18,6 +26,7 @@ package struct Inventory: Sendable, Hashable {
         cluster: Cluster,
         notify: NotifyPolicy = NotifyPolicy(),
         silences: Silences = Silences(),
+        scripts: [Script] = [],
         warnings: [Diagnostic],
         digest: String
     ) {
@@ -25,6 +34,7 @@ package struct Inventory: Sendable, Hashable {
         self.cluster = cluster
         self.notify = notify
         self.silences = silences
+        self.scripts = scripts
         self.warnings = warnings
         self.digest = digest
     }

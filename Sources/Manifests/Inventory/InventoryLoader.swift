@@ -20,6 +20,7 @@ package enum InventoryLoader {
             cluster: found.cluster,
             notify: found.notify,
             silences: found.silences,
+            scripts: found.scripts,
             warnings: log.sorted,
             digest: digest(of: bytes)
         )
@@ -29,7 +30,7 @@ package enum InventoryLoader {
         _ top: Section,
         path: String,
         context: InventoryContext
-    ) -> (cluster: Cluster, notify: NotifyPolicy, silences: Silences)? {
+    ) -> (cluster: Cluster, notify: NotifyPolicy, silences: Silences, scripts: [Inventory.Script])? {
         let log = top.log
         guard checkFormat(top) else { return nil }
         let paths = LocalPaths(inventory: path, context: context)
@@ -54,7 +55,8 @@ package enum InventoryLoader {
         let hosts = Array(all.prefix(groups.drafts.count))
         backup.copies = copies.map { $0.resolved(among: all.dropFirst(hosts.count)) }
         guard let id = shape.id else {
-            _ = HookReader(cluster: nil).read(hooks, log: log)
+            var reader = HookReader(cluster: nil)
+            _ = reader.read(hooks, log: log)
             return nil
         }
         var cluster = Cluster(
@@ -72,8 +74,9 @@ package enum InventoryLoader {
         (cluster.drills, cluster.timeZone, cluster.ingress) = (drills, shape.timeZone, ingress)
         cluster.binaries = shape.binaries
         cluster.settleTimeoutMs = shape.settleTimeout?.milliseconds
-        cluster.hooks = HookReader(cluster: log.hasErrors ? nil : cluster).read(hooks, log: log)
-        return (cluster, notify, silences)
+        var reader = HookReader(cluster: log.hasErrors ? nil : cluster)
+        cluster.hooks = reader.read(hooks, log: log)
+        return (cluster, notify, silences, reader.scripts)
     }
 
     private static func readDrills(_ section: Section) -> DrillPolicy {

@@ -15,7 +15,7 @@ struct InventoryCommand: ParsableCommand {
 }
 
 /// `inventory check [FILE…]`: every problem of every file; contacts nothing.
-struct InventoryCheckCommand: ParsableCommand {
+struct InventoryCheckCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "check",
         abstract: "Validate inventories; contacts no host."
@@ -24,13 +24,16 @@ struct InventoryCheckCommand: ParsableCommand {
     @Argument(help: "Inventory files (else the one other commands would use).") var files: [String] = []
     @OptionGroup var cluster: ClusterOptions
 
-    func run() throws {
+    func run() async throws {
         let surroundings = try Surroundings.current()
         let paths = files.isEmpty ? [try InventoryFinder(surroundings).find(cluster.inventory)] : files
         var failed = false
         for path in paths {
             do {
                 let inventory = try ClusterContext.loadInventory(path, surroundings)
+                let ofHooks = try await Self.problemsOfHooks(in: inventory)
+                for diagnostic in ofHooks { Terminal.error(diagnostic.rendered) }
+                guard ofHooks.allSatisfy({ $0.severity == .warning }) else { throw CommandEnding(ofHooks) }
                 let programs = LocalProgramCheck(for: inventory.cluster, in: surroundings.etcdTools)
                 programs.warn()
                 let hosts = inventory.cluster.hosts
@@ -40,13 +43,21 @@ struct InventoryCheckCommand: ParsableCommand {
                 }
                 Terminal.answer(
                     "\(path): ok, cluster \(inventory.cluster.id), \(counts.joined(separator: ", ")), "
-                        + counted(inventory.warnings.count + programs.warnings.count, "warning")
+                        + counted(inventory.warnings.count + ofHooks.count + programs.warnings.count, "warning")
                 )
             } catch is CommandEnding {
                 failed = true
             }
         }
         if failed { throw CommandEnding(code: .invalidInput) }
+    }
+
+    private static func problemsOfHooks(in inventory: Inventory) async throws -> [Diagnostic] {
+        var found: [Diagnostic?] = []
+        for script in inventory.scripts {
+            found.append(try await ScriptSyntax.diagnostic(of: script.text, "'\(script.name)'", at: script.location))
+        }
+        return found.compactMap(\.self)
     }
 }
 

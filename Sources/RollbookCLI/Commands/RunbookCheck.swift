@@ -4,7 +4,7 @@ import ClusterSteps
 import Manifests
 import RunEngine
 
-/// All that can be wrong with a runbook that loads: its includes, its stages, its flags and its help.
+/// All that can be wrong with a runbook that loads: its includes, its stages, its scripts, its flags and its help.
 struct RunbookCheck {
     private(set) var diagnostics: [Diagnostic] = []
 
@@ -13,7 +13,7 @@ struct RunbookCheck {
     private var runbook: Runbook { entry.runbook }
 
     /// - Throws: `CommandEnding` after the loader has printed its errors.
-    init(_ name: String, cluster: Cluster?, _ surroundings: Surroundings) throws {
+    init(_ name: String, cluster: Cluster?, _ surroundings: Surroundings) async throws {
         source = RunbookSource(surroundings, registry: .shipped)
         entry = try source.find(name)
         for stage in runbook.stages {
@@ -28,6 +28,7 @@ struct RunbookCheck {
             let whole = try WholeRunbook(runbook) { [source] in try source.find($0).runbook }
             diagnostics += RunbookReview(whole, registry: .shipped, views: views, cluster: cluster).diagnostics
         }
+        try await checkScripts()
         checkFlags()
         for alternative in runbook.help.instead {
             if let problem = absence(of: alternative.runbook) {
@@ -45,6 +46,19 @@ struct RunbookCheck {
         guard !source.names.contains(name), name != runbook.name else { return nil }
         return "there is no runbook '\(name)'"
             + (nearest(to: name, among: source.names).map { "; did you mean '\($0)'?" } ?? "")
+    }
+
+    private mutating func checkScripts() async throws {
+        for call in runbook.stages.flatMap(\.steps) {
+            for parameter in source.registry.stepSignatures[call.kind]?.parameters ?? [] where parameter.type == .script
+            {
+                guard let text = call.parameters[parameter.name]?.stringValue else { continue }
+                let subject = "'\(parameter.name)' of \(call.kind)"
+                if let found = try await ScriptSyntax.diagnostic(of: text, subject, at: call.location) {
+                    diagnostics.append(found)
+                }
+            }
+        }
     }
 
     private mutating func checkFlags() {

@@ -5,7 +5,7 @@ import Manifests
 import RunEngine
 
 /// `runbooks check FILE…`: finds an author's mistakes, and contacts no host.
-struct RunbooksCheckCommand: ParsableCommand {
+struct RunbooksCheckCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "check",
         abstract: "Find mistakes in runbooks; contacts no host.",
@@ -16,14 +16,14 @@ struct RunbooksCheckCommand: ParsableCommand {
     @Option(name: [.customShort("i"), .long], help: "Inventory file (else the one that other commands would use).")
     var inventory: String?
 
-    func run() throws {
+    func run() async throws {
         let surroundings = try Surroundings.current()
         let path = inventoryPath(surroundings)
         let cluster = try path.map { try ClusterContext.loadInventory($0, surroundings).cluster }
         var hasErrors = false
         for file in files {
             do {
-                let diagnostics = try RunbookCheck(file, cluster: cluster, surroundings).diagnostics
+                let diagnostics = try await RunbookCheck(file, cluster: cluster, surroundings).diagnostics
                 for diagnostic in diagnostics { Terminal.error(diagnostic.rendered) }
                 guard diagnostics.allSatisfy({ $0.severity == .warning }) else { throw CommandEnding(diagnostics) }
                 Terminal.answer("\(file): ok, \(diagnostics.count) \(diagnostics.count == 1 ? "warning" : "warnings")")

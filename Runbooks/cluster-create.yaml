@@ -37,6 +37,8 @@ failures:
 rollback: None. Rollbook never deletes a cluster.
 seeAlso: Docs/Creation.md
 
+needs: [no-cluster]
+
 inputs:
   version:
     type: kubernetesVersion

@@ -154,6 +154,14 @@ stages:
     steps:
       - { uses: service.ensure, with: { name: kubelet, restart: true } }
 
+  # Workers that joined after the backup have just registered again.
+  - name: Changes since the backup
+    on: masters
+    serial: 1
+    when: "${inputs.restoreEtcd}"
+    steps:
+      - { uses: restore.catch-up, with: { backup: "${inputs.backup}", identity: "${inputs.identity}", rebuilt: true } }
+
   - name: Everything is ready
     on: masters:workers
     gate: [node.ready, controlplane.ready, etcd.healthy]

@@ -50,6 +50,9 @@ failures:
   - code: [5, 14]
     cause: An etcd member does not stop, or does not start.
     fix: Read its log on the host, then run the `rollbook resume` that the message prints.
+  - code: 14
+    cause: etcd is restored, but CoreDNS, kube-proxy or the Node of a newer master does not come up.
+    fix: Fix the cause that the message names, then run `rollbook resume RUN`.
   - code: 13
     cause: All steps are done, but the cluster or a repaired host does not work.
     fix: Run `rollbook health`, and fix what it names.
@@ -165,11 +168,11 @@ stages:
     steps:
       - { uses: service.ensure, with: { name: kubelet, restart: true } }
 
-  # The restored cluster knows the version, the CAs and the nodes of the day of the backup.
+  # The restored cluster knows the version, the CAs and the nodes of the day of the backup. A failure holds the run, because
+  # only this run can repeat the step without another restore.
   - name: Changes since the backup
     on: masters
     serial: 1
-    onFailure: continue
     steps:
       - { uses: restore.catch-up, with: { backup: "${inputs.backup}", identity: "${inputs.identity}" } }
 

@@ -181,7 +181,6 @@ stages:
   - name: Changes since the backup
     on: masters
     serial: 1
-    onFailure: continue
     steps:
       - { uses: restore.catch-up, with: { backup: "${inputs.backup}", identity: "${inputs.identity}", rollback: true } }
 

@@ -18,6 +18,7 @@ package enum ClusterNeed: String, Sendable, Hashable, CaseIterable {
     case rebuildableEtcd = "rebuildable-etcd"
     case externalEtcdPods = "external-etcd-pods"
     case vip
+    case noCluster = "no-cluster"
 
     /// The need as a sentence, for help and for the manual.
     package var summary: String {
@@ -38,6 +39,7 @@ package enum ClusterNeed: String, Sendable, Hashable, CaseIterable {
         case .rebuildableEtcd: "If etcd is a systemd unit on the masters, it uses no container and is their only etcd."
         case .externalEtcdPods: "etcd runs as kubeadm's static pods on hosts of its own."
         case .vip: "The API has a VIP."
+        case .noCluster: "No master has an API server yet."
         }
     }
 }

@@ -70,6 +70,10 @@ package struct OperatorMessage: Error, Sendable, Hashable, Codable, CustomString
     package let state: String?
     /// The literal next command or action.
     package let next: String?
+    /// Only a run in progress uses this, and stores it as part of `next`.
+    package private(set) var continuation: Continuation?
+    /// The id of the failed step, if `resume` repeats it only with `--retry`; not stored.
+    package private(set) var retriedStep: String?
 
     private enum CodingKeys: String, CodingKey { case code, place, event, state, next }
 
@@ -105,6 +109,21 @@ package struct OperatorMessage: Error, Sendable, Hashable, Codable, CustomString
             next: self.next ?? next
         )
         .passing(if: isPassing)
+        .continued(by: continuation, retrying: retriedStep)
+    }
+
+    /// The same message with another code, and with another state if one is given.
+    package func with(code: ExitCode, state: String? = nil) -> OperatorMessage {
+        OperatorMessage(code, at: place, event, state: state ?? self.state, next: next)
+            .continued(by: continuation, retrying: retriedStep)
+    }
+
+    /// The same message, with the way in which its run goes on.
+    package func continued(by continuation: Continuation?, retrying step: String? = nil) -> OperatorMessage {
+        var message = self
+        message.continuation = continuation
+        message.retriedStep = step
+        return message
     }
 
     /// The same message, marked as passing or as lasting.

@@ -35,6 +35,8 @@ package enum Guess: String, Sendable, Hashable, CaseIterable {
     case leaderTest = "leader-test"
     /// A part of the cluster's health cannot be read before the first change, so the run could not notice damage to it.
     case healthBaseline = "health-baseline"
+    /// After a restore, a newer master does not register, or kube-proxy or CoreDNS does not get new pods.
+    case catchUp = "catch-up"
 
     /// What the operator must know in order to ignore the refusal.
     package var exception: String {
@@ -55,6 +57,7 @@ package enum Guess: String, Sendable, Hashable, CaseIterable {
         case .localProxy: "you set up that proxy on the new worker yourself"
         case .leaderTest: "the component works, and only its election is unusual"
         case .healthBaseline: "you watch these parts yourself during the whole run"
+        case .catchUp: "you repair that yourself after the run"
         }
     }
 }

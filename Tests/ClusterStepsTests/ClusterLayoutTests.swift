@@ -95,14 +95,14 @@ struct ClusterLayoutTests {
                 .rebuildableEtcd,
                 LayoutScene.kubespray.with(["api-server": ["--etcd-servers-overrides=/events#https://e:2383"]])
             ),
-            (.externalEtcdPods, plain), (.externalEtcdPods, .etcdUnits),
+            (.externalEtcdPods, plain), (.externalEtcdPods, .etcdUnits), (.noCluster, plain),
         ]
         for (need, scene) in lacking {
             #expect(try scene.layout().refusal(of: [need]) != nil, "\(need)")
             #expect(try LayoutScene.empty.layout().refusal(of: [need]) == nil, "\(need)")
         }
         #expect(try LayoutScene.kubespray.layout().refusal(of: [.packagesOrBinaries, .rebuildableEtcd]) == nil)
-        let usual = ClusterNeed.allCases.filter { ![.externalEtcdPods, .vip].contains($0) }
+        let usual = ClusterNeed.allCases.filter { ![.externalEtcdPods, .vip, .noCluster].contains($0) }
         #expect(try plain.layout().refusal(of: usual) == nil)
         #expect(try plain.with(["distribution": ["/var/lib/k0s"]]).layout().refusal(of: usual) == nil)
     }

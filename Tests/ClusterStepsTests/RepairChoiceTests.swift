@@ -96,6 +96,48 @@ struct RepairChoiceTests {
         #expect(try scene("!ee").health.causes.map(\.cause.what) == ["its etcd data is gone"])
     }
 
+    @Test("a rebuild takes an older backup if the newest has no files of the masters")
+    func olderForRebuild() throws {
+        var scene = try scene("bbb")
+        scene.means.sets?.insert(
+            BackupSummary(id: try #require(BackupID("20261121T120000Z-00000001")), revision: 500),
+            at: 0
+        )
+        #expect(commands(scene) == ["control-plane-rebuild --backup \(Self.id) --confirm sample"])
+    }
+
+    @Test(
+        "a runbook that would refuse the cluster is not printed, but the installer's way",
+        arguments: Installer.allCases
+    )
+    func unfit(installer: Installer) throws {
+        var scene = try scene("Lva")
+        let cluster = scene.health.cluster
+        let layout = NodeLayout.Value(
+            apiServer: .staticPod,
+            etcd: .unit,
+            etcdServers: [],
+            hasSecondEtcd: false,
+            hasEtcdContainer: false,
+            encrypts: false,
+            hasCAKey: true,
+            kubelet: nil,
+            hasContainerdPackage: false,
+            endpoint: nil,
+            endpointAddresses: [],
+            kubeVIP: nil,
+            networkPlugin: nil,
+            runsKubeProxy: true,
+            installer: installer,
+            otherDistribution: nil
+        )
+        scene.damage?.layout = ClusterLayout(cluster, seen: [(cluster.hosts[0], layout)])
+        #expect(commands(scene) == ["master-replace --host master3"])
+        scene.means.needs = { $0 == "master-replace" ? [.manageNodes] : [] }
+        #expect(commands(scene) == [])
+        #expect(scene.health.causes.contains { $0.cause.advice.contains("Instead, use \(installer.rawValue)") })
+    }
+
     @Test("a saved member is restored, and not the older good backup")
     func afterSaving() throws {
         var scene = try scene("!ee")

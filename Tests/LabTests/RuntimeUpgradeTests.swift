@@ -54,7 +54,10 @@ extension LabSuite {
             try await lab.play("runtime-faults.sh", on: ["worker1"], fault)
             let answer = try await controller.run(words + ["timeout=45s"], code: 5, saying: reason)
             #expect(answer.errors.contains("rolled back to \(before[0]). It has its old containerd"), "\(answer)")
-            let advice = try #require(answer.errors.firstMatch(of: /rollbook resume (\S+) --retry (\S+),/), "\(answer)")
+            let advice = try #require(
+                answer.errors.firstMatch(of: /rollbook resume (\S+) --retry (\S+)\.\s/),
+                "\(answer)"
+            )
             if fault == "no-start" {
                 let again = try await controller.resume(String(advice.1), "--retry", String(advice.2))
                 #expect(again.code == 5 && again.errors.contains("runtime.upgrade begins (attempt 2)"), "\(again)")

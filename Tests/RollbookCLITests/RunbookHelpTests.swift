@@ -1,4 +1,5 @@
 import ClusterModel
+import Foundation
 @testable import ClusterSteps
 import RunEngine
 import TestSupport
@@ -13,12 +14,12 @@ struct RunbookHelpTests {
     init() throws { trial = try RunbookTrial() }
 
     @Test("every shipped one has its use, its impact and examples that parse, and passes the check")
-    func shipped() throws {
+    func shipped() async throws {
         for runbook in try RunbookSource.shipped() {
             let help = runbook.help
             #expect([help.group, help.useWhen, help.impact, help.rollback].allSatisfy { $0 != nil }, "\(runbook.name)")
             #expect(!help.examples.isEmpty && runbook.inputs.allSatisfy { $0.summary != nil }, "\(runbook.name)")
-            #expect(try RunbookCheck(runbook.name, cluster: nil, trial.surroundings).diagnostics == [])
+            #expect(try await RunbookCheck(runbook.name, cluster: nil, trial.surroundings).diagnostics == [])
             let lines = HelpText.text(of: RunbookPage(runbook)).lines.filter {
                 !$0.contains("rollbook run \(runbook.name)")
             }
@@ -54,9 +55,9 @@ struct RunbookHelpTests {
         #expect(text.hasPrefix("etcd-restore: ") && text.contains("OUTAGE") && text.contains("etcd-save-member"))
     }
 
-    private func check(_ body: String, cluster: Cluster? = nil) throws -> [String] {
+    private func check(_ body: String, cluster: Cluster? = nil) async throws -> [String] {
         let file = try trial.write("format: 1\nrunbook: mine\nsummary: s\n\(body)\n", to: "mine.yaml")
-        return try RunbookCheck(file, cluster: cluster, trial.surroundings).diagnostics.map {
+        return try await RunbookCheck(file, cluster: cluster, trial.surroundings).diagnostics.map {
             "\($0.severity) \($0.location.line): \($0.message)"
         }
     }
@@ -99,14 +100,34 @@ struct RunbookHelpTests {
             ),
         ]
     )
-    func mistakes(body: String, finding: String) throws {
-        let found = try check(body)
+    func mistakes(body: String, finding: String) async throws {
+        let found = try await check(body)
         #expect(!found.isEmpty && found.allSatisfy { $0.contains(finding) }, "\(found)")
     }
 
     @Test("with an inventory, the names of hosts are checked against it")
-    func withInventory() throws {
-        #expect(try check(Self.stage(on: "master1"), cluster: .sample()) == [])
-        #expect(try check(Self.stage(on: "master9"), cluster: .sample()).first?.hasPrefix("error 4: ") == true)
+    func withInventory() async throws {
+        #expect(try await check(Self.stage(on: "master1"), cluster: .sample()) == [])
+        #expect(try await check(Self.stage(on: "master9"), cluster: .sample()).first?.hasPrefix("error 4: ") == true)
+    }
+
+    @Test(
+        "a script that no shell can parse is an error, and one that only bash can parse is a warning",
+        arguments: [
+            ("if true; then date", ["error"]), (#"echo \"a"#, ["error"]), ("hosts=(a b)", ["warning"]),
+            (#"#!/bin/bash\nhosts=(a b)"#, []), (#"#!/usr/bin/python3\nif (a"#, []), ("[[ -e /x ]] || date", []),
+            ("if [[ a b ]]; then date; fi", ["error"]),
+        ]
+    )
+    func scripts(text: String, severities: [String]) async throws {
+        let found = try await check(Self.stage(#"uses: shell.run, with: { changes: false, script: "\#(text)" }"#))
+        #expect(found.map { String($0.prefix { $0 != ":" }) } == severities.map { "\($0) 4" }, "\(found)")
+    }
+
+    @Test("the check runs nothing of a script")
+    func notRun() async throws {
+        let mark = try trial.write("", to: "mark")
+        #expect(try await check(Self.stage("uses: shell.run, with: { changes: false, script: rm \(mark) }")) == [])
+        #expect(FileManager.default.fileExists(atPath: mark))
     }
 }

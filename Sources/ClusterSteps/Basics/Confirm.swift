@@ -72,17 +72,14 @@ package struct Confirm: Step {
         guard let answer = try await attendance.ask(question, within: timeout) else {
             throw OperatorMessage(
                 .deadline,
-                "no answer to '\(question)' within \(timeout.brief)",
-                next: "\(context.resumeCommand) asks again"
-            )
+                "no answer to '\(question)' within \(timeout.brief)"
+            ).continued(by: .resume(when: "to be asked again"))
         }
         guard answer else {
             throw OperatorMessage(
                 .refused,
-                "\(attendance.person) answered '\(question)' with no",
-                next:
-                    "\(context.resumeCommand) asks again; rollbook abandon \(context.run) rolls back what was done"
-            )
+                "\(attendance.person) answered '\(question)' with no"
+            ).continued(by: .resume(when: "to be asked again", or: .abandon(why: "To roll back what was done")))
         }
         return Output(answer: "yes", by: attendance.person, at: context.time.now, beforehand: false)
     }

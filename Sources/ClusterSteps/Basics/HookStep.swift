@@ -96,9 +96,9 @@ extension HookStep {
             deadline: command.timeout + .seconds(30)
         )
         let subject = "the command of hook \(name) \(command.place)"
-        let next =
-            "fix the cause, then \(context.resumeCommand); "
-            + "to skip this command for all remaining hosts, add --ignore \(ignoredName(ofCommand: key))"
+        let retry = Continuation.resume(
+            or: .ignore(ignoredName(ofCommand: key), why: "To skip this command for all remaining hosts")
+        )
         switch outcome.exitCode {
         case 0:
             return RunShell.Output(
@@ -107,10 +107,10 @@ extension HookStep {
             )
         case 124:
             let event = "\(subject) was stopped at its timeout of \(command.timeout.brief): \(outcome.lastLine)"
-            throw OperatorMessage(.deadline, event, state: state, next: next)
+            throw OperatorMessage(.deadline, event, state: state).continued(by: retry)
         default:
             let event = "\(subject) ended with \(outcome.exitCode): \(outcome.lastLine)"
-            throw OperatorMessage(.stepFailed, event, state: state, next: next)
+            throw OperatorMessage(.stepFailed, event, state: state).continued(by: retry)
         }
     }
 

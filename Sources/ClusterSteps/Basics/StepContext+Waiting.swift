@@ -42,13 +42,16 @@ extension StepContext {
         within timeout: Duration,
         every pause: Duration = .seconds(1),
         failure: String,
+        then continuation: Continuation? = nil,
         _ look: () async throws -> Awaited<Value>
     ) async throws -> Value {
         switch try await watch(within: timeout, every: pause, look) {
         case .done(let value): return value
         case .notYet(let obstacle):
             let event = "\(failure) after \(timeout.brief): \(obstacle.text)"
-            throw OperatorMessage(.deadline, event, next: obstacle.next)
+            throw OperatorMessage(.deadline, event, next: obstacle.next.isEmpty ? nil : obstacle.next).continued(
+                by: continuation
+            )
         }
     }
 
@@ -58,9 +61,10 @@ extension StepContext {
         every pause: Duration = .seconds(1),
         failure: String,
         next: String,
+        then continuation: Continuation? = nil,
         for problem: () async throws -> String?
     ) async throws {
-        try await wait(within: timeout, every: pause, failure: failure) {
+        try await wait(within: timeout, every: pause, failure: failure, then: continuation) {
             try await problem().map { .notYet($0, next: next) } ?? .done(())
         }
     }

@@ -36,10 +36,8 @@ struct WaitForHook: HookStep {
             throw OperatorMessage(
                 .deadline,
                 late.event,
-                state: "The host has not left service",
-                next:
-                    "to wait again: \(context.resumeCommand); to continue without it, add --ignore \(ignoredName)"
-            )
+                state: "The host has not left service"
+            ).continued(by: .resume(when: "to wait again", or: .ignore(ignoredName, why: "To continue without it")))
         }
         return StepNote()
     }

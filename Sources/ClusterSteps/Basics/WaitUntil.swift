@@ -43,7 +43,12 @@ struct WaitUntil: Step {
         let line = ["timeout", "60"] + OperatorScript(run).commandLine(arguments)
         let command = RemoteCommand(Script.runOperatorScript, line, as: self.as)
         var questions = 0
-        return try await context.wait(within: timeout, every: pause, failure: "still waiting for \(purpose)") {
+        return try await context.wait(
+            within: timeout,
+            every: pause,
+            failure: "still waiting for \(purpose)",
+            then: .resume(when: "to wait again")
+        ) {
             questions += 1
             let problem: String
             do {
@@ -62,7 +67,7 @@ struct WaitUntil: Step {
                 await context.reconnect()
                 problem = error.event
             }
-            return .notYet(problem, next: "\(context.resumeCommand) waits again")
+            return .notYet(problem, next: "")
         }
     }
 

@@ -10,7 +10,7 @@ enum SharedInputs {
             "backup",
             .backupId,
             "latest",
-            "The id of the backup (see `rollbook backups list`), or `latest` for the newest good one."
+            "The id of the backup (see `rollbook backups list`), or `latest` for the newest good one that this runbook can use."
         ),
         input("confirm", .string, "no", "The id of the cluster. With any other value, the run changes nothing."),
         input("identity", .file, "", "The age key file, if the backup is encrypted."),

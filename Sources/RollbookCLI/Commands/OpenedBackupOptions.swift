@@ -1,10 +1,11 @@
 import ArgumentParser
 import BackupStore
 import ClusterModel
+import ClusterSteps
 
 /// The options of the commands that start an API server on a backup.
 struct OpenedBackupOptions: ParsableArguments {
-    @Argument(help: "Backup id (else the newest).") var id: String?
+    @Argument(help: "Backup id (else the newest with files of a master).") var id: String?
     @OptionGroup var cluster: ClusterOptions
     @Option(help: "age identity file, for encrypted backups.") var identity: String?
     @Flag(help: "Allow Secrets to be read.") var secrets = false
@@ -16,6 +17,12 @@ struct OpenedBackupOptions: ParsableArguments {
         let access: SnapshotAccess
     }
 
+    private static func newestReadable(in store: BackupStore, of cluster: Cluster) throws -> BackupID? {
+        try store.catalogue().sets.map(\.id).first {
+            try !BackupUse.objects.passesOver(store.manifest(of: $0).manifest, in: cluster)
+        }
+    }
+
     /// `deadline` is for the whole command.
     func choose(deadline: Duration) throws -> Chosen {
         guard cluster.state.format == .text else {
@@ -23,7 +30,7 @@ struct OpenedBackupOptions: ParsableArguments {
         }
         let backups = try Backups(cluster)
         let store = try backups.store()
-        let id = try backups.identify(id, in: store)
+        let id = try backups.identify(id ?? Self.newestReadable(in: store, of: backups.cluster)?.text, in: store)
         let taken = try store.manifest(of: id).manifest.started
         if !cluster.state.quiet { Terminal.error("opening \(id), taken \(taken)") }
         let access = SnapshotAccess(

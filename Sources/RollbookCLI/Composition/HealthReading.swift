@@ -26,6 +26,7 @@ struct HealthReading: Sendable {
         let cache = FactCache(cluster: context.cluster, connections: context.connections, parallel: context.parallel)
         var means = backups.repairMeans
         means.options = (inventory.map { ["--inventory", $0] } ?? []) + (state.map { ["--state-dir", $0] } ?? [])
+        means.needs = { RunbookNeeds.of($0, in: RunbookSource(context.surroundings, registry: .shipped)) }
         health = await ClusterHealth.read(
             context.cluster,
             cache,
@@ -52,11 +53,15 @@ extension LocalBackups {
         do {
             let store = try existing()
             means.sets = try store?.catalogue().sets ?? []
-            for set in means.candidates {
+            let newestGood = means.usable.first(where: \.isGood)
+            for set in means.usable {
                 guard let manifest = try store?.manifest(of: set.id).manifest else { continue }
+                if set.id == newestGood?.id {
+                    means.clusterUID = manifest.identity.kubeSystemUID
+                    means.memberCount = manifest.etcd.members.count
+                }
                 if manifest.rebuildObstacle(in: cluster) == nil { means.rebuildable.insert(set.id) }
-                guard set.isGood else { continue }
-                (means.clusterUID, means.memberCount) = (manifest.identity.kubeSystemUID, manifest.etcd.members.count)
+                if set.isGood, !BackupUse.rebuild.passesOver(manifest, in: cluster) { break }
             }
         } catch {
             // The repair then names the backup as `latest`.
@@ -74,9 +79,10 @@ extension LocalBackups {
             var age = BackupAge(taken: newest?.id.moment, now: time.now, limit: cluster.backup.maxAge)
             age.hasBackups = catalogue?.sets.isEmpty == false
             age.cannotRestore = newest?.cannotRestore
-            if let newest {
-                age.cannotRebuild = try store?.manifest(of: newest.id).manifest.rebuildObstacle(in: cluster)
-            }
+            // An overdue backup does not make up for what the newest one lacks.
+            var recent = catalogue
+            recent?.sets.removeAll { $0.id != newest?.id && $0.age(at: time.now) > cluster.backup.maxAge }
+            age.cannotRebuild = try latest(for: .rebuild, among: recent)?.rebuildObstacle(in: cluster)
             return age
         } catch {
             return nil

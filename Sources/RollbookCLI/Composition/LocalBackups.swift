@@ -67,11 +67,28 @@ struct LocalBackups: BackupOutlook {
         return RestoreTestSchedule(cluster.backup, catalogue)?.recentTest(at: time.now)?.id
     }
 
+    /// The newest good backup for that use; if there is none, the newest good one, so that the refusal can say what it lacks.
+    func latest(for use: BackupUse, among catalogue: Catalogue?) throws -> Manifest? {
+        guard let store = try existing() else { return nil }
+        var newest: Manifest?
+        for set in catalogue?.sets ?? [] where set.isGood {
+            let manifest = try store.manifest(of: set.id).manifest
+            if !use.passesOver(manifest, in: cluster) { return manifest }
+            newest = newest ?? manifest
+        }
+        return newest
+    }
+
     /// The id that an alias stands for; nil if there is no such backup.
-    func find(_ alias: BackupAlias, without: [HostName], _ facts: any FactReader) async throws -> String? {
+    func find(
+        _ alias: BackupAlias,
+        for use: BackupUse,
+        without: [HostName],
+        _ facts: any FactReader
+    ) async throws -> String? {
         switch alias {
         case .latest:
-            return try existing()?.catalogue().newestGood?.id.text
+            return try latest(for: use, among: existing()?.catalogue())?.id.text
         case .beforeUpgrade:
             let run = try await LastUpgrade.run(without: without, facts)
             if try existing()?.catalogue().sets.contains(where: { $0.id.text == run }) == true { return run }

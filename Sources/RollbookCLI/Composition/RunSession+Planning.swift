@@ -49,7 +49,8 @@ extension RunSession {
             time: surroundings.time
         )
         let find: @Sendable (String) throws -> Runbook = { [source] in try source.find($0).runbook }
-        let skipped = try checks.skipped(of: try WholeRunbook(entry.runbook, including: find).kinds)
+        let kinds = try WholeRunbook(entry.runbook, including: find).kinds
+        let skipped = try checks.skipped(of: kinds)
         let views = try self.views(inputs: inputs.values)
         var request = Planner.Request(
             runbook: entry.runbook,
@@ -62,7 +63,12 @@ extension RunSession {
             skipped: skipped,
             files: RunbookFolder(surroundings: surroundings),
             findBackup: { [localBackups, context] alias, without in
-                try await localBackups.find(alias, without: without, facts.reader(of: context.cluster))
+                try await localBackups.find(
+                    alias,
+                    for: BackupUse(ofKinds: kinds),
+                    without: without,
+                    facts.reader(of: context.cluster)
+                )
             }
         )
         request.flags = inputs.flags

@@ -53,8 +53,8 @@ struct RunView: Sendable {
     /// The end of a run: each cause of a problem on standard error, one summary line on standard output.
     func show(_ ending: Executor.Ending, of plan: Plan, run: RunID, facts: [String], _ time: RunTime) throws {
         // An operator must not resume before an unexpected host key or machine is explained.
-        let mayResume = ending.result == .held && ending.exitCode != .security
-        let next = mayResume ? "rollbook resume \(run)" : "rollbook show \(run)"
+        let command = ending.exitCode == .security ? nil : ending.nextCommand
+        let next = command ?? "rollbook show \(run)"
         for problem in SharedCauses(plan.cluster).merged(ending.problems) {
             Terminal.error(problem.completed(next: next).description)
         }
@@ -73,7 +73,7 @@ struct RunView: Sendable {
             return
         }
         let details = facts.isEmpty ? "" : ": " + facts.joined(separator: ", ")
-        let advice = mayResume && !ending.mayNeedNewRun ? ". Next: \(next)" : ""
+        let advice = command != nil && !ending.mayNeedNewRun ? ". Next: \(next)" : ""
         Terminal.answer(
             "rollbook: \(plan.runbook) \(result) on \(plan.cluster.id) in \(time.text)\(details) (run \(run))\(advice)"
                 .escapedOnOneLine

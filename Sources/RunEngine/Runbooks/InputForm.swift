@@ -8,7 +8,7 @@ package protocol InputFiles: Sendable {
 
 /// A word that stands for a backup, until a plan puts the backup's id in its place.
 package enum BackupAlias: String, Sendable, Hashable {
-    /// The newest good backup.
+    /// The newest good backup that the runbook can use.
     case latest
     /// The backup that the last upgrade made before its first change.
     case beforeUpgrade = "before-upgrade"

@@ -175,14 +175,7 @@ extension Executor {
         guard stage.onFailure == .continue || stage.maxFailures != nil else { return message }
         switch message.code {
         case .outcomeUnknown, .integrity, .security, .storage, .locked, .fault: return message
-        default:
-            return OperatorMessage(
-                .partial,
-                at: message.place,
-                message.event,
-                state: message.state,
-                next: message.next
-            )
+        default: return message.with(code: .partial)
         }
     }
 }

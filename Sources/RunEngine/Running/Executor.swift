@@ -99,6 +99,8 @@ package struct Executor: Sendable {
         package let problems: [OperatorMessage]
         /// No step that changes a host has started, so a new run can replace this one.
         package let isUntouched: Bool
+        /// The command that a held run goes on with; nil for a run that has ended.
+        package let nextCommand: String?
     }
 
     /// Does what is left to do, and records the end.
@@ -180,11 +182,18 @@ package struct Executor: Sendable {
     /// In this order, a process that dies in between leaves a run that can be resumed, never hosts owned by a run that is over.
     func finish(_ result: RunEnd.Result, _ code: ExitCode, _ problems: [OperatorMessage]) async throws -> Ending {
         if let fence, result != .held || !holdsHosts { await fence.release() }
-        let summary = try JSONValue(encoding: problems)
+        let advised = problems.map { advising($0, after: result) }
+        let summary = try JSONValue(encoding: advised)
         try journal.append(
             .runEnd(RunEnd(result: result, exitCode: code, summary: .object(["problems": summary])))
         )
-        return Ending(result: result, exitCode: code, problems: problems, isUntouched: !holdsHosts)
+        return Ending(
+            result: result,
+            exitCode: code,
+            problems: advised,
+            isUntouched: !holdsHosts,
+            nextCommand: result == .held ? nextCommand(after: problems) : nil
+        )
     }
 }
 

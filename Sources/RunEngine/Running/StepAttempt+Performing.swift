@@ -134,17 +134,12 @@ extension StepAttempt {
         return operations.settled.isEmpty ? .refused : .unknown
     }
 
-    private var resumeCommand: String {
-        "rollbook resume \(executor.run)" + (mayRepeat ? "" : " --retry \(planned.id.text)")
-    }
-
-    /// The advice for a failed step that Rollbook does not retry automatically.
-    var retryCommand: String { "after fixing the cause: \(resumeCommand)" }
-
-    /// What to do after a failure: the step's own advice, followed by the retry command unless the advice has a command.
-    private func nextOfFailure(_ message: OperatorMessage) -> String {
-        guard let own = message.next else { return retryCommand }
-        return own.contains("rollbook ") ? own : "\(own); \(retryCommand)"
+    /// The message of a failed step, with what `resume` needs to run it again.
+    func retryable(_ message: OperatorMessage) -> OperatorMessage {
+        guard !mayRepeat else { return message }
+        // Advice with a command of its own replaces the retry.
+        let usual: Continuation? = message.next?.contains("rollbook ") == true ? nil : .resume()
+        return message.continued(by: message.continuation ?? usual, retrying: planned.id.text)
     }
 
     /// The message with the code that fits what was recorded.
@@ -152,29 +147,10 @@ extension StepAttempt {
         switch (result, message.code) {
         case (.unknown, .outcomeUnknown), (.unknown, .security): message
         case (.unknown, _):
-            OperatorMessage(
-                .outcomeUnknown,
-                at: message.place,
-                message.event,
-                state: "It may have been done",
-                next: message.next ?? "rollbook resume \(executor.run)"
-            )
-        case (.failed, .outcomeUnknown):
-            OperatorMessage(
-                .stepFailed,
-                at: message.place,
-                message.event,
-                state: "It may be repeated safely",
-                next: message.next
-            )
-        case (.failed, _) where !mayRepeat:
-            OperatorMessage(
-                message.code,
-                at: message.place,
-                message.event,
-                state: message.state,
-                next: nextOfFailure(message)
-            )
+            message.with(code: .outcomeUnknown, state: "It may have been done")
+                .completed(next: message.continuation == nil ? executor.nextCommand(after: []) : nil)
+        case (.failed, .outcomeUnknown): message.with(code: .stepFailed, state: "It may be repeated safely")
+        case (.failed, _): retryable(message)
         default: message
         }
     }
@@ -208,7 +184,6 @@ extension StepAttempt {
             ),
             step: planned.id,
             attempt: attempt,
-            resumeCommand: resumeCommand,
             facts: RecordingFactReader(cluster: plan.cluster, cache: cache, views: executor.services),
             history: RunHistory(plan: plan, state: state, outputs: executor.outputs, stage: planned.stage),
             services: executor.services,

@@ -131,7 +131,7 @@ extension StepAttempt {
             at: message.place ?? place,
             "its outcome is still not known: \(message.event)",
             state: "It may have been done",
-            next: message.next ?? "rollbook resume \(executor.run)"
+            next: message.next ?? executor.nextCommand(after: [])
         )
     }
 }

@@ -46,7 +46,10 @@ struct StepLane {
                     trustsSession: !typed.traits.changesHost
                 )
             )
-            if let failure = try await turn.named({ try await $0.take(from: state) }) { return failure }
+            guard let failure = try await turn.named({ try await $0.take(from: state) }) else { continue }
+            let isReturning = typed.traits.purpose == .restoration
+            guard !isReturning, isOutOfService(before: steps[index...], after: steps[..<index]) else { return failure }
+            return failure.completed(state: "The host stays out of service")
         }
         return nil
     }
@@ -72,14 +75,22 @@ struct StepLane {
     private func mayContinue(before rest: ArraySlice<PlannedStep>, after done: ArraySlice<PlannedStep>) -> Bool {
         let isStopping = executor.stop.requested != nil
         guard isStopping || budget.isExhausted else { return true }
-        guard budget.hold < .everything else { return false }
+        guard budget.hold < .everything, isOutOfService(before: rest, after: done) else { return false }
+        return !isStopping || purposes(ofOpen: rest).allSatisfy { $0 == .restoration }
+    }
+
+    private func isOutOfService(before rest: ArraySlice<PlannedStep>, after done: ArraySlice<PlannedStep>) -> Bool {
         let state = executor.journal.state
         let isPrepared = done.contains { step in
             guard state[step.id]?.phase == .ok, let traits = executor.traits(of: step) else { return false }
             return traits.purpose == .preparation && traits.changesHost
         }
-        let left = rest.filter { !(state[$0.id]?.isSatisfied ?? false) }.map { executor.traits(of: $0)?.purpose }
-        return isPrepared && (isStopping ? left.allSatisfy { $0 == .restoration } : left.contains(.restoration))
+        return isPrepared && purposes(ofOpen: rest).contains(.restoration)
+    }
+
+    private func purposes(ofOpen steps: ArraySlice<PlannedStep>) -> [StepPurpose?] {
+        let state = executor.journal.state
+        return steps.filter { !(state[$0.id]?.isSatisfied ?? false) }.map { executor.traits(of: $0)?.purpose }
     }
 }
 
@@ -135,12 +146,13 @@ struct StepAttempt {
         case .change, .unknown: break
         }
         if let state, state.phase == .failed, !mayRepeat, !executor.retry.contains(planned.id) {
-            return OperatorMessage(
-                .stepFailed,
-                at: place,
-                state.outcome?.message ?? "it failed",
-                state: "Rollbook does not retry this step automatically",
-                next: retryCommand
+            return retryable(
+                OperatorMessage(
+                    .stepFailed,
+                    at: place,
+                    state.outcome?.message ?? "it failed",
+                    state: "Rollbook does not retry this step automatically"
+                )
             )
         }
         let isUntested = typed.traits.testsOnRetry && state?.intent != nil

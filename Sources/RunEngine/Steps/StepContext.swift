@@ -9,8 +9,6 @@ package struct StepContext: Sendable {
     package let plan: PlanSummary
     package let step: StepID
     package let attempt: Int
-    /// The command that runs this step again after it has failed.
-    package let resumeCommand: String
     package let facts: any FactReader
     let history: RunHistory
     package let services: StepServices

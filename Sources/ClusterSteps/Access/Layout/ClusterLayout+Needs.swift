@@ -8,6 +8,11 @@ extension ClusterLayout {
         return nil
     }
 
+    /// The cause of that refusal, for advice that would name such a runbook.
+    func firstObstacle(among needs: [ClusterNeed]) -> Obstacle? {
+        needs.lazy.compactMap { installer?.conflict(with: $0) }.first ?? needs.lazy.compactMap(obstacle).first
+    }
+
     /// Returns a warning for each refusal that the operator has ignored.
     ///
     /// The installer comes first, because its way to do the task also solves the other obstacles.
@@ -35,14 +40,14 @@ extension ClusterLayout {
         case .kubernetesPackages:
             guard let (host, kubelet) = kubelets.first(where: { !$0.kubelet.isPackaged }) else { return nil }
             return Obstacle(
-                "the kubelet of \(host.name), \(kubelet.program), is not from a package",
+                "the kubelet of \(host.name)\(kubelet.place) is not from a package",
                 next: "use a runbook that handles plain binaries, such as the built-in rolling-upgrade"
             )
         case .packagesOrBinaries:
             let others = kubelets.filter { !$0.kubelet.isPackaged && !$0.kubelet.isPlainBinary }
             guard let (host, kubelet) = others.first else { return nil }
             return Obstacle(
-                "the kubelet of \(host.name), \(kubelet.program), is a script, or belongs to another package than kubelet",
+                "the kubelet of \(host.name)\(kubelet.place) is a script, or belongs to another package than kubelet",
                 next: "upgrade by hand, as kubernetes.io says in \"Upgrading kubeadm clusters\""
             )
         case .containerdPackage:
@@ -81,6 +86,15 @@ extension ClusterLayout {
         case .vip:
             guard cluster.vip == nil else { return nil }
             return Obstacle("the cluster has no VIP", next: "if it has one, set cluster.vip in the inventory")
+        case .noCluster:
+            guard let (host, _) = seen.first(where: { $0.host.has(.master) && $0.layout.apiServer != nil }) else {
+                return nil
+            }
+            return Obstacle(
+                "\(host.name) has an API server, and so files from an earlier cluster or a running one",
+                next:
+                    "check the inventory; node-join adds hosts to a running cluster, and a new cluster needs reinstalled hosts"
+            )
         }
     }
 
@@ -99,6 +113,10 @@ extension ClusterLayout {
         case .podsElsewhere, .elsewhere, nil: nil
         }
     }
+}
+
+extension NodeLayout.Kubelet {
+    fileprivate var place: String { program.isEmpty ? "" : ", \(program)," }
 }
 
 extension Obstacle {

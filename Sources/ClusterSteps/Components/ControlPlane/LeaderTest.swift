@@ -47,10 +47,8 @@ struct LeaderTest {
             OperatorMessage(
                 .stepFailed,
                 outcome.reason,
-                state: "This master has the change; later masters were not changed",
-                next: "fix the cause, then \(context.resumeCommand). "
-                    + "If \(Guess.leaderTest.exception), add --ignore \(Guess.leaderTest.rawValue)"
-            )
+                state: "This master has the change, and stays out of service; later masters were not changed"
+            ).continued(by: .resume(or: .ignore(Guess.leaderTest.rawValue, why: "If \(Guess.leaderTest.exception)")))
         }
         if let untested { context.progress(untested) }
     }

@@ -37,7 +37,8 @@ extension StepContext {
                 .stepFailed,
                 outcome.reason,
                 state:
-                    "The master may have its new files, untested; the old ones are then in \(SavedFiles(changeName).old("/"))"
+                    "The master stays out of the load balancers. It may have its new files, untested; "
+                    + "the old ones are then in \(SavedFiles(changeName).old("/"))"
             )
         }
         let serves = (try? await proveAPIServer(of: target.requiredHost, within: .minutes(2))) != nil
@@ -48,7 +49,7 @@ extension StepContext {
             state: serves
                 ? "It serves again; later masters were not changed"
                 : "It does not serve, and stays out of the load balancers",
-            next: "rollbook abandon \(run), fix the cause, and run it again"
-        )
+            next: "fix the cause, and run it again"
+        ).continued(by: .abandon)
     }
 }

@@ -36,7 +36,8 @@ struct ParkEtcd: Step {
                     .refused,
                     "there is neither a manifest nor a unit of etcd",
                     state: "Nothing was changed",
-                    next: "join the host with kubeadm first"
+                    next:
+                        "name a host that has an etcd member; rollbook health shows the members, and the repair of a reinstalled host"
                 )
             )
         case .staticPod:

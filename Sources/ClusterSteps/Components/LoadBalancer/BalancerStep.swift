@@ -137,8 +137,8 @@ extension BalancerStep {
             throw OperatorMessage(
                 ending == .unchanged ? .refused : .stepFailed,
                 outcome.reason,
-                next: "rollbook abandon \(context.run), fix the cause, and run it again"
-            )
+                next: "fix the cause, and run it again"
+            ).continued(by: .abandon)
         }
         return outcome.text
     }

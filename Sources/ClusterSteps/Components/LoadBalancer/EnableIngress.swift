@@ -37,15 +37,14 @@ struct EnableIngress: RepeatableStep {
         guard !balancers.isEmpty else { return StepNote() }
         _ = try await BalancerRelease.release(.ingress, heldBy: nil, on: balancers, context)
         guard wait else { return StepNote() }
-        let next =
-            "fix the ingress pod, or put that server into maintenance in HAProxy for now; then \(context.resumeCommand)"
+        let next = "fix the ingress pod, or put that server into maintenance in HAProxy for now"
         var shortages: [Shortage] = []
         let _: Awaited<Void> = try await context.watch(within: timeout) {
             shortages = Self.shortages(of: servers, in: try await IngressServers.now(context))
             return shortages.first.map { .notYet($0.text, next: next) } ?? .done(())
         }
         guard let grave = shortages.first(where: \.isGrave) else { return StepNote(shortages.first?.text) }
-        throw OperatorMessage(.deadline, "after \(timeout.brief): \(grave.text)", next: next)
+        throw OperatorMessage(.deadline, "after \(timeout.brief): \(grave.text)", next: next).continued(by: .resume())
     }
 
     private struct Shortage {

@@ -53,8 +53,8 @@ struct InstallBalancer: RepeatableStep {
                 throw OperatorMessage(
                     .stepFailed,
                     "SELinux still has haproxy_connect_any off",
-                    next: "on \(context.target.name): setsebool -P haproxy_connect_any 1; then resume"
-                )
+                    next: "on \(context.target.name): setsebool -P haproxy_connect_any 1"
+                ).continued(by: .resume(when: "afterwards"))
             }
         }
         return StepNote()

@@ -13,6 +13,8 @@ struct DamageObservation: Sendable {
     var certificates: [HostName: HostCertificates.Value] = [:]
     /// The workers' mirror of the Kubernetes packages, if the masters are empty and have none.
     var mirror: String?
+    /// How the cluster is built, by the masters and members that answer.
+    var layout: ClusterLayout?
 
     init() {}
 
@@ -31,10 +33,15 @@ struct DamageObservation: Sendable {
         let suspects = (masters + members).uniqued
         let (installation, leftovers) = (EtcdInstallation(paths: cluster.paths), ClusterLeftovers(cluster.paths))
         let files = HostCertificates(paths: cluster.paths, address: "")
+        let isDamaged = !suspects.isEmpty || !notReady.isEmpty || observations.contains(where: \.isSilent)
+        let witnesses = answering.map(\.host).filter {
+            isDamaged && ($0.has(.master) || cluster.etcdHosts.contains($0))
+        }
         await cache.prefetch(
             members.map { FactRequest(installation, on: $0) } + suspects.map { FactRequest(leftovers, on: $0) }
-                + notReady.map { FactRequest(files, on: $0) }
+                + notReady.map { FactRequest(files, on: $0) } + ClusterLayout.facts(on: witnesses, in: cluster)
         )
+        if isDamaged { layout = await ClusterLayout(of: witnesses, facts) }
         for host in members {
             if case .seen(let value) = await facts.look(at: installation, on: host) { installations[host] = value }
         }

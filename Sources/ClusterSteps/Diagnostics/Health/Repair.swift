@@ -19,12 +19,17 @@ struct Repair: Sendable {
         }
     }
 
+    struct Command: Sendable {
+        let runbook: String
+        let text: String
+    }
+
     let scope: Scope
     /// A cause that no other finding names; those in `scope` become its effects.
     var cause: (severity: HealthFinding.Severity, part: HealthPart, hosts: [HostName], what: String)?
     /// A sentence that leads to the command.
-    let advice: String
-    let command: String?
+    var advice: String
+    var command: Command?
     /// The damage is not certain, so the finding's own next step, such as reading a log, stays in front.
     var isConditional = false
 
@@ -33,12 +38,12 @@ struct Repair: Sendable {
         guard let cause else {
             return findings.map { finding in
                 guard scope.contains(finding), finding.command == nil else { return finding }
-                return finding.repaired(by: command, isConditional ? "\(finding.advice). \(advice)" : advice)
+                return finding.repaired(by: command?.text, isConditional ? "\(finding.advice). \(advice)" : advice)
             }
         }
         let hosts: [HostName?] = cause.hosts.isEmpty ? [nil] : cause.hosts
         let roots = hosts.map {
-            HealthFinding(cause.severity, cause.part, on: $0, cause.what, next: "").repaired(by: command, advice)
+            HealthFinding(cause.severity, cause.part, on: $0, cause.what, next: "").repaired(by: command?.text, advice)
         }
         // The cause says it better than a finding of its own part on the same host.
         let others = findings.filter { $0.part != cause.part || !hosts.contains($0.host) }

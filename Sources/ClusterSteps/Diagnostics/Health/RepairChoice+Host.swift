@@ -25,7 +25,7 @@ extension RepairChoice {
                 command: host.has(.master) && !wasMember ? means.command("node-join") : replacement(of: host)
             )
         }
-        func replaceMember(_ reason: ReplaceableGate.Reason) -> String {
+        func replaceMember(_ reason: ReplaceableGate.Reason) -> Repair.Command {
             means.command("etcd-member-replace", ["--host", host.name.text, "--reason", reason.rawValue])
         }
         let advice = "Replace the member; the others have all the data"
@@ -57,7 +57,7 @@ extension RepairChoice {
         }
     }
 
-    private func lost(_ host: Host) -> (advice: String, command: String)? {
+    private func lost(_ host: Host) -> (advice: String, command: Repair.Command)? {
         // A node that reports to the API is alive, and only SSH fails.
         if let nodes, let node = nodes.node(of: host), node.silence(at: nodes.clock) == nil { return nil }
         if host.has(.master) || host.role == .etcd {
@@ -73,7 +73,7 @@ extension RepairChoice {
         )
     }
 
-    private func replacement(of host: Host) -> String {
+    private func replacement(of host: Host) -> Repair.Command {
         means.command(host.has(.master) ? "master-replace" : "etcd-host-replace", ["--host", host.name.text])
     }
 }

@@ -5,7 +5,7 @@ import ClusterModel
 ///
 /// They ask the operator to switch hosts off or to reinstall them before any plan can refuse, so each needs more proof than the others.
 extension RepairChoice {
-    private typealias Remedy = (advice: String, command: String?)
+    private typealias Remedy = (advice: String, command: Repair.Command?)
 
     private static let noBackup =
         "This machine has no backup to restore. If there is a copy elsewhere: rollbook backups fetch --from PLACE"

@@ -16,7 +16,20 @@ struct RepairChoice {
 
     static let hostIsEmpty = "the host has no files of a cluster: it is new, or was reinstalled"
 
-    var repairs: [Repair] {
+    var repairs: [Repair] { chosen.map(fitted) }
+
+    /// A runbook that would refuse this cluster is replaced by the way that its refusal names.
+    private func fitted(_ repair: Repair) -> Repair {
+        guard let runbook = repair.command?.runbook,
+            let obstacle = damage.layout?.firstObstacle(among: means.needs(runbook))
+        else { return repair }
+        var fitted = repair
+        fitted.advice = "\(repair.advice). \(runbook) does not fit here: \(obstacle.text). Instead, \(obstacle.next)"
+        fitted.command = nil
+        return fitted
+    }
+
+    private var chosen: [Repair] {
         guard observations.contains(where: { $0.failure == nil }), !isServedFromAfar else { return [] }
         let members = MemberStates(cluster, observations, damage, means)
         let ofMasters = observations.compactMap { seen in seen.certificates.map { (seen.host.name, $0) } }

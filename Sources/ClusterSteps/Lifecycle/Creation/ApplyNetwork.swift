@@ -111,8 +111,8 @@ struct ApplyNetwork: RepeatableStep {
                 .stale,
                 at: manifest,
                 "changed since the plan was made",
-                next: "restore the file, then \(context.resumeCommand)"
-            )
+                next: "restore the file"
+            ).continued(by: .resume(when: "afterwards"))
         }
         let text = try adapted(bytes, to: context.cluster)
         let api = KubernetesAPI(on: try context.target.requiredHost, in: context.cluster)

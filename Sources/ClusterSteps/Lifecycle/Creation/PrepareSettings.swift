@@ -95,15 +95,14 @@ struct PrepareSettings: RepeatableStep {
 
     private func refusal(
         _ event: String,
-        remedy: String = "correct the file",
-        _ context: StepContext
+        remedy: String = "correct the file"
     ) -> OperatorMessage {
         OperatorMessage(
             .refused,
             event,
             state: "No cluster was created",
-            next: "rollbook abandon \(context.run), \(remedy), and run it again"
-        )
+            next: "\(remedy), and run it again"
+        ).continued(by: .abandon)
     }
 
     private func requirePreflight(_ context: StepContext) async throws {
@@ -123,8 +122,7 @@ struct PrepareSettings: RepeatableStep {
         guard !objection.isEmpty else { return }
         throw refusal(
             "kubeadm refuses this host: \(objection.joined(separator: " "))",
-            remedy: "fix that or add --ignore-preflight-errors NAME",
-            context
+            remedy: "fix that or add --ignore-preflight-errors NAME"
         )
     }
 
@@ -152,7 +150,7 @@ struct PrepareSettings: RepeatableStep {
         }
         for document in documents {
             let objection = try await facts.read(KubeadmObjection(to: document), on: host)
-            guard objection.isEmpty else { throw refusal("kubeadm refuses the settings: \(objection)", context) }
+            guard objection.isEmpty else { throw refusal("kubeadm refuses the settings: \(objection)") }
         }
 
         var unchecked: [String] = []
@@ -168,7 +166,7 @@ struct PrepareSettings: RepeatableStep {
                 continue
             }
             if let (flag, reason) = objections.min(by: { $0.key < $1.key }) {
-                throw refusal("\(image.name) does not start with \(flag): \(reason)", context)
+                throw refusal("\(image.name) does not start with \(flag): \(reason)")
             }
         }
         return unchecked

@@ -51,6 +51,10 @@ struct ProveNetwork: RepeatableStep {
         return StepNote(note)
     }
 
+    private static func continuation(_ host: Host) -> Continuation {
+        .resume(or: .ignore("\(name(host))", why: "To continue without this check"))
+    }
+
     private func proveAll(
         _ pods: TestPods,
         _ nodes: ClusterNodes.Value,
@@ -94,8 +98,7 @@ struct ProveNetwork: RepeatableStep {
         _ context: StepContext
     ) async throws -> String {
         let cordon = "kubectl cordon \(try nodes.entry(of: host).name) keeps applications off the node meanwhile"
-        let wayOut = "\(cordon). To continue without this check, resume with --ignore \(Self.name(host))"
-        let (own, others) = try await start(on: host, pods, nodes, context, wayOut: wayOut)
+        let (own, others) = try await start(on: host, pods, nodes, context, cordon: cordon)
         // Rebuilt masters share their faults, so they do not excuse each other.
         let areOlder = !rebuilt || others.allSatisfy { !$0.host.has(.master) }
 
@@ -115,7 +118,11 @@ struct ProveNetwork: RepeatableStep {
                 let isOlder =
                     areOlder && others.count > 1
                     ? try await Self.problem(between: others[0], others[1], pods) != nil : false
-                guard isOlder else { throw OperatorMessage(.deadline, problem, next: "\(Self.firewall); \(wayOut)") }
+                guard isOlder else {
+                    throw OperatorMessage(.deadline, problem, next: "\(Self.firewall); \(cordon)").continued(
+                        by: Self.continuation(host)
+                    )
+                }
                 note =
                     "the pod network of \(host.name) is NOT proven: test pods on older nodes do not reach each other either"
             }
@@ -129,7 +136,9 @@ struct ProveNetwork: RepeatableStep {
         guard let problem else { return note + "; it reaches a Service" + (services.hasDNS ? " and cluster DNS" : "") }
         let failing = try await services.problems(from: others, pods)
         guard areOlder, !others.isEmpty, failing.count == others.count else {
-            throw OperatorMessage(.deadline, problem, next: "\(Self.proxies); \(wayOut)")
+            throw OperatorMessage(.deadline, problem, next: "\(Self.proxies); \(cordon)").continued(
+                by: Self.continuation(host)
+            )
         }
         return "\(note); \(problem), and older nodes fail too"
     }
@@ -140,7 +149,7 @@ struct ProveNetwork: RepeatableStep {
         _ pods: TestPods,
         _ nodes: ClusterNodes.Value,
         _ context: StepContext,
-        wayOut: String
+        cordon: String
     ) async throws -> (own: TestPods.Pod, others: [TestPods.Pod]) {
         let joined = Set(try context.results(of: JoinNode.kind).filter { !$0.wasSkipped }.map(\.host))
         let older = Self.olderNodes(of: context.target, nodes, joined: joined)
@@ -153,9 +162,13 @@ struct ProveNetwork: RepeatableStep {
         try await pods.start(images, among: nodes)
 
         let failure = "the pod network of \(host.name) is not up"
-        let own: TestPods.Pod = try await context.wait(within: .minutes(5), failure: failure) {
+        let own: TestPods.Pod = try await context.wait(
+            within: .minutes(5),
+            failure: failure,
+            then: Self.continuation(host)
+        ) {
             let pod = try await pods.running(on: [host], among: nodes).first
-            return pod.map { .done($0) } ?? .notYet("its test pod does not run", next: "\(pods.description); \(wayOut)")
+            return pod.map { .done($0) } ?? .notYet("its test pod does not run", next: "\(pods.description); \(cordon)")
         }
         let hosts = images.dropFirst().map(\.host)
         var others: [TestPods.Pod] = []

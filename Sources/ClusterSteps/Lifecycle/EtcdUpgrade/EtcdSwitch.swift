@@ -170,10 +170,8 @@ struct EtcdSwitch {
                 failure.event,
                 state:
                     "It stays on \(new): it cannot be queried, or its data may have been converted. Members after it were not touched",
-                next:
-                    "\(Diagnosis.log(of: "etcd", on: host)), or journalctl -u etcd; then \(context.resumeCommand), "
-                    + "or abandon it and replace this member: etcd-member-replace"
-            )
+                next: "\(Diagnosis.log(of: "etcd", on: host)), or journalctl -u etcd"
+            ).continued(by: .resume(or: .abandon(why: "To replace this member with etcd-member-replace, first")))
         }
         context.progress("rolling back")
         try await restart(with: "old", context)
@@ -184,8 +182,8 @@ struct EtcdSwitch {
             .stepFailed,
             "etcd \(new) did not come up: \(failure.event)",
             state: "It runs \(back.version) again; members after it were not touched",
-            next: "\(Diagnosis.log(of: "etcd", on: host)), or journalctl -u etcd; then rollbook abandon \(context.run)"
-        )
+            next: "find the cause \(Diagnosis.log(of: "etcd", on: host)), or journalctl -u etcd"
+        ).continued(by: .abandon)
     }
 
     /// Once all members run the new minor version, etcd raises the version of the cluster and its data, and no older etcd can start.

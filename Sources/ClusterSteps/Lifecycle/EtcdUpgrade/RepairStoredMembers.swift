@@ -53,9 +53,9 @@ struct RepairStoredMembers: RepeatableStep {
                 .stepFailed,
                 "its database is still wrong: \(left.joined(separator: "; "))",
                 state: "No member was upgraded to etcd 3.6",
-                next: "rollbook abandon \(context.run), then rollbook run etcd-member-replace "
+                next: "rollbook run etcd-member-replace "
                     + "--host \(context.target.name) --reason bad-disk"
-            )
+            ).continued(by: .abandon)
         }
         return StepNote("\(context.target.name): corrected in etcd's database: \(wrong.joined(separator: "; "))")
     }

@@ -76,8 +76,8 @@ struct UpgradeEtcd: RepeatableStep {
             else { continue }
             throw OperatorMessage.refusal(
                 "\(host) runs etcd \(running), and all members need \(least) before the first gets \(release)",
-                next: "rollbook abandon \(context.run), then run etcd-upgrade on all members"
-            )
+                next: "run etcd-upgrade on all members"
+            ).continued(by: .abandon)
         }
         return try await change.perform(context)
     }

@@ -112,8 +112,8 @@ extension StepContext {
         for member in cluster.etcdHosts where try await freshFacts().leftovers(on: member.name).run != run.text {
             throw OperatorMessage.refusal(
                 "this run has not created the etcd member on \(member.name), and will not use an etcd that may hold another cluster",
-                next: "rollbook abandon \(run), and run it with all hosts"
-            )
+                next: "run it with all hosts"
+            ).continued(by: .abandon)
         }
         try await waitForEtcd(within: .minutes(5))
         let signer = try await ExternalEtcd.signer(freshFacts(), for: target)

@@ -7,7 +7,7 @@ struct PointAtEtcd: RepeatableStep {
     static let summary = "Point an API server at the members of an external etcd, and roll back if it does not serve"
     static let stepClass = StepClass.guarded
     static let reversal = Reversal.irreversible(reason: "the old list names a member that is gone")
-    var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true) }
+    var traits: StepTraits { StepTraits(Self.stepClass, Self.reversal, isDisruptive: true, testsOnRetry: true) }
 
     private static let server = ControlPlaneSettings.Component.apiServer
 

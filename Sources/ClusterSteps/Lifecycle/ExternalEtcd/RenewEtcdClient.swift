@@ -6,7 +6,7 @@ struct RenewEtcdClient: RepeatableStep {
     static let kind = "certificates.etcd-client"
     static let summary = "Give an API server a new certificate for an external etcd, and roll back if it does not serve"
     static let stepClass = StepClass.guarded
-    var traits: StepTraits { StepTraits(Self.stepClass, isDisruptive: true) }
+    var traits: StepTraits { StepTraits(Self.stepClass, isDisruptive: true, testsOnRetry: true) }
 
     @Parameter("only if it expires within this time") var within = Duration.days(30)
     @Parameter("only if this list is empty, or includes apiserver-etcd-client") var names: [String] = []

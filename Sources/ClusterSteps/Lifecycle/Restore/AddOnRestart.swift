@@ -48,7 +48,7 @@ struct AddOnRestart {
             throw OperatorMessage(
                 .stepFailed,
                 "\(path) of \(api.master.name) is missing or empty",
-                next: "copy it from another master, then run \(context.resumeCommand)"
+                next: "copy it from another master"
             )
         }
         let forPods = ConfigMapText(api: api, map: "kube-root-ca.crt", key: "ca.crt")
@@ -93,8 +93,10 @@ struct AddOnRestart {
         let restart = ["rollout", "restart", "deployment,daemonset", "--selector=\(Self.dnsPods)"]
         try await api.kubectl(["-n", "kube-system"] + restart, in: context)
         let next =
-            "restart the network plugin's pods, which may trust only the old CA, then run \(context.resumeCommand)"
-        try await context.wait(within: Self.timeout, failure: "cluster DNS does not work") { () -> Awaited<Void> in
+            "restart the network plugin's pods, which may trust only the old CA, "
+            + "and read kubectl -n kube-system describe pods -l '\(Self.dnsPods)'"
+        try await context.wait(within: Self.timeout, failure: "cluster DNS does not work") {
+            () -> Awaited<Void> in
             let new = Self.newReadyPods(old: old, now: try await pods(of: Self.dnsPods))
             return new.isEmpty ? .notYet("no new pod is ready", next: next) : .done(())
         }

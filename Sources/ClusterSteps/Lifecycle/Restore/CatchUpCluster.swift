@@ -13,6 +13,12 @@ struct CatchUpCluster: RepeatableStep {
     @Parameter("the backup's id") var backup: String
     @Parameter("the age identity file on the admin machine, for an encrypted backup") var identity = ""
     @Parameter("true: the hosts were rolled back to the backup's version") var rollback = false
+    @Parameter("true: the masters were rebuilt from the backup") var rebuilt: Bool?
+
+    /// The run's later steps, such as its backup, must not depend on a wait that may never end.
+    private static let continuation = Continuation.resume(
+        or: .ignore(Guess.catchUp.rawValue, why: "If \(Guess.catchUp.exception)")
+    )
 
     private static let role = "node-role.kubernetes.io/control-plane"
     /// The labels that kubeadm gives a master's Node.
@@ -21,6 +27,7 @@ struct CatchUpCluster: RepeatableStep {
     private struct Work {
         let version: KubernetesVersion?
         let hasOtherCAs: Bool
+        let lacksKubeletBinding: Bool
         let nodes: NodesSinceBackup
 
         var newMasters: [Host] { nodes.joined.filter { $0.has(.master) } }
@@ -30,13 +37,15 @@ struct CatchUpCluster: RepeatableStep {
         let changes = try ChangesSinceBackup(
             backup,
             identity: identity,
-            for: rollback ? .rolledBack : .present,
+            for: rebuilt == true ? .rebuilt : rollback ? .rolledBack : .present,
             facts,
             target
         )
+        let versions = try await changes.versions()
         return Work(
-            version: try await changes.versions().toRecord,
+            version: versions.toRecord,
             hasOtherCAs: try await changes.hasOtherCAs(),
+            lacksKubeletBinding: await KubeletClientBinding.isOwed(after: changes, versions),
             nodes: try await changes.nodes()
         )
     }
@@ -46,6 +55,16 @@ struct CatchUpCluster: RepeatableStep {
         let work = try await work(facts, target)
         var changes = work.newMasters.map { PlannedChange("mark the Node of \($0.name) as a master, like the others") }
         if let version = work.version { changes.append(PlannedChange("write \(version.tag) into kubeadm-config")) }
+        if work.lacksKubeletBinding {
+            changes.append(
+                PlannedChange(
+                    "create the ClusterRoleBinding \(KubeletClientBinding.name) if it is missing, for kubectl logs and exec"
+                )
+            )
+        }
+        if !work.nodes.joined.isEmpty {
+            changes.append(PlannedChange("give the newer Nodes the annotation cri-socket, if their kubeadm needs it"))
+        }
         if work.hasOtherCAs {
             changes.append(PlannedChange("update the CAs in cluster-info and extension-apiserver-authentication"))
             changes.append(AddOnRestart.change)
@@ -67,9 +86,30 @@ struct CatchUpCluster: RepeatableStep {
                 return configuration.text
             }
         }
-        for master in work.newMasters { try await markAsMaster(master, through: api, context) }
-        let aboutPods = work.hasOtherCAs ? try await AddOnRestart(api: api, context: context).run() : nil
-        let notes = [aboutPods, work.nodes.aboutJoined, work.nodes.aboutLeft].compactMap(\.self)
+        if work.lacksKubeletBinding { try await KubeletClientBinding.createIfMissing(through: api, context) }
+        var notes: [String] = []
+        /// Its failure holds the run, unless the operator has chosen to go on without it.
+        func attempt(_ task: String, _ work: () async throws -> String?) async throws {
+            do { notes += [try await work()].compactMap(\.self) } catch let failure as OperatorMessage {
+                guard context.facts.ignored.contains(.catchUp) else { throw failure.continued(by: Self.continuation) }
+                notes.append("you must still \(task): \(failure.event)")
+            }
+        }
+        for master in work.newMasters {
+            try await attempt("give \(master.name) the label and the taint \(Self.role)") {
+                try await markAsMaster(master, through: api, context)
+                return nil
+            }
+        }
+        try await attempt("set the annotation \(SocketAnnotation.key)") {
+            try await SocketAnnotation.restore(on: work.nodes.joined, through: api, context)
+        }
+        if work.hasOtherCAs {
+            try await attempt("restart kube-proxy, CoreDNS and other pods that use the API") {
+                try await AddOnRestart(api: api, context: context).run()
+            }
+        }
+        notes += [work.nodes.aboutJoined, work.nodes.aboutLeft].compactMap(\.self)
         return StepNote(notes.isEmpty ? nil : notes.joined(separator: "; "))
     }
 
@@ -77,7 +117,10 @@ struct CatchUpCluster: RepeatableStep {
     ///
     /// Without the label, kubeadm does not count the Node as a master. Without the taint, the Node would get ordinary pods.
     private func markAsMaster(_ master: Host, through api: KubernetesAPI, _ context: StepContext) async throws {
-        let (node, others) = try await context.wait(within: .minutes(3), failure: "\(master.name) has no Node") {
+        let (node, others) = try await context.wait(
+            within: .minutes(3),
+            failure: "\(master.name) has no Node"
+        ) {
             () -> Awaited<(NodeEntry, [NodeEntry])> in
             let all = try await context.freshFacts().read(ClusterNodes(api), on: api.master.name)
             guard let own = all.node(of: master) else {

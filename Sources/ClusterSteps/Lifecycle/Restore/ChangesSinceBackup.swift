@@ -94,7 +94,7 @@ struct ChangesSinceBackup {
     ///
     /// The objects go through the running API servers, so revisions, keys and space do not matter.
     func reviewForObjects() async throws -> [String] {
-        var lines: [String] = []
+        var lines = try BackupUse.objects.linesAboutNewer(than: backup, outlook, in: facts.cluster)
         let versions = try await versions()
         if let saved = versions.saved, let present = versions.apiServers.map(\.version).min(),
             present.minor < saved.minor

@@ -60,8 +60,8 @@ struct MakeEtcdWritable: RepeatableStep {
             throw OperatorMessage(
                 .integrity,
                 "the restored etcd has raised the alarm \(own)",
-                next: "rollbook abandon \(context.run) puts the old data back"
-            )
+                state: "A rollback puts the old data back"
+            ).continued(by: .abandon)
         }
         // Disarm first, because etcd refuses a compaction while CORRUPT is active.
         if let first = members.first, !health.alarms.isEmpty {

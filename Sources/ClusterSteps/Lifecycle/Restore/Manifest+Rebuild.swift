@@ -8,7 +8,7 @@ enum EtcdOfBackup: Sendable {
 }
 
 extension Manifest {
-    private func masterArchives(in cluster: Cluster) -> [StoredArchive] {
+    func masterArchives(in cluster: Cluster) -> [StoredArchive] {
         archives.filter {
             $0.kind == .master && $0.file(at: "\(cluster.paths.kubernetes)/manifests/kube-apiserver.yaml") != nil
         }

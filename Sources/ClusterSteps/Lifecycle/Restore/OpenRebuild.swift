@@ -47,6 +47,7 @@ struct OpenRebuild: ConsequentialStep {
         if let why = try outlook.unreadable(manifest.id) {
             lines.append("- the backup failed level 4, with its own keys: \(why)")
         }
+        lines += try BackupUse.rebuild.linesAboutNewer(than: manifest, outlook, in: facts.cluster)
         lines += plane.successions.map {
             "  \($0.node) (\($0.host.clusterAddress)) \($0.takesItsPlace ? "takes the place" : "gets the settings") of \($0.old.node) (\($0.old.address))"
         }

@@ -82,7 +82,7 @@ struct RebuildNodes: RepeatableStep {
         patch["metadata", "labels"] = .object(
             (old["metadata", "labels"]?.entries ?? [:]).filter { !ownLabels.contains($0.key) }
         )
-        let socket = "kubeadm.alpha.kubernetes.io/cri-socket"
+        let socket = SocketAnnotation.key
         patch["metadata", "annotations", socket] = old["metadata", "annotations", socket]
         patch["spec", "taints"] = .array(taints(old, ofCondition: false) + taints(new, ofCondition: true))
         return patch

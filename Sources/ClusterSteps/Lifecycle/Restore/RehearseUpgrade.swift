@@ -99,8 +99,8 @@ struct RehearseUpgrade: RepeatableStep {
                 .refused,
                 "the rehearsal of \(version) failed: \(regressions.joined(separator: "; "))",
                 state: "Nothing in the cluster was changed",
-                next: "rollbook abandon \(context.run), remove the cause, and run it again"
-            )
+                next: "remove the cause, and run it again"
+            ).continued(by: .abandon)
         }
         return StepNote("\(passed); as with \(present): \(new.findings.listed)")
     }

@@ -2,7 +2,7 @@ import ClusterModel
 import RunEngine
 import BackupStore
 
-/// `certificates.restore`: restores a master's damaged certificates from the newest good backup.
+/// `certificates.restore`: restores a master's damaged certificates from the newest good backup that has its files.
 ///
 /// The backup's certificates may have expired, but they have the names that new ones need. A lost CA exists nowhere else.
 struct RestoreCertificates: RepeatableStep {
@@ -21,10 +21,14 @@ struct RestoreCertificates: RepeatableStep {
         }
     }
 
+    private static func source(for host: HostName, _ outlook: any RestoreOutlook) throws -> Manifest? {
+        try outlook.newestGood { $0.archives.contains { $0.file.name == .archive(of: host) } }
+    }
+
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let paths = damaged(try await facts.certificates(on: target.name))
         guard !paths.isEmpty else { return .noop("no file is damaged") }
-        guard let backup = try facts.view((any RestoreOutlook).self).newestGood() else {
+        guard let backup = try Self.source(for: target.name, facts.view((any RestoreOutlook).self)) else {
             return .warning("there is no backup to take \(paths.listed) from")
         }
         guard backup.archives.allSatisfy({ $0.file.encryption == .none }) || !identity.isEmpty else {
@@ -56,7 +60,9 @@ struct RestoreCertificates: RepeatableStep {
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
-        guard let backup = try context.service((any RestoreOutlook).self).newestGood() else { return StepNote() }
+        guard let backup = try Self.source(for: context.target.name, context.service((any RestoreOutlook).self)) else {
+            return StepNote()
+        }
         guard await isOfThisCluster(backup, context.facts, context.target) else {
             return StepNote("backup \(backup.id) has another CA, and was not used")
         }

@@ -66,8 +66,8 @@ struct RestoreEtcdData: ConsequentialStep {
             throw OperatorMessage(
                 .stepFailed,
                 "no step of this run has made its data",
-                next: "rollbook abandon \(context.run), or put \(PrepareEtcdData.kind) before this step"
-            )
+                next: "put \(PrepareEtcdData.kind) before this step in the runbook"
+            ).continued(by: .abandon)
         }
         return try made.output.decode(PrepareEtcdData.Output.self).database
     }

@@ -50,15 +50,13 @@ struct VerifyRestored: Step {
                 throw differs(
                     "it holds \(found.keys) keys at revision \(found.revision), the backup \(opened.keys) "
                         + "(\(least) of them without a lease) at \(opened.revision)",
-                    at: host.name.text,
-                    context
+                    at: host.name.text
                 )
             }
             if let first = opened.firstRevision, found.revision < first {
                 throw differs(
                     "it is at revision \(found.revision), and had to start at \(first): clients that watch would miss changes",
-                    at: host.name.text,
-                    context
+                    at: host.name.text
                 )
             }
             (revision, keys) = (max(revision, found.revision), min(keys, found.keys))
@@ -66,7 +64,7 @@ struct VerifyRestored: Step {
         do { _ = try await CompareKeyspace().compare(health, context) } catch let message as OperatorMessage
             where message.code == .integrity
         {
-            throw differs(message.event, at: message.place, context)
+            throw differs(message.event, at: message.place)
         }
         return Output(
             cluster: String(health.healthy.first?.status.clusterID ?? 0, radix: 16),
@@ -75,23 +73,22 @@ struct VerifyRestored: Step {
         )
     }
 
-    private func differs(_ how: String, at place: String?, _ context: StepContext) -> OperatorMessage {
+    private func differs(_ how: String, at place: String?) -> OperatorMessage {
         OperatorMessage(
             .integrity,
             at: place,
             how,
-            state: "The control plane is still stopped, and the old data is kept aside on every host",
-            next: "rollbook abandon \(context.run) puts the old data back"
-        )
+            state:
+                "The control plane is still stopped, and the old data is kept aside on every host; a rollback puts it back"
+        ).continued(by: .abandon)
     }
 
     /// Waits up to a minute for `etcd.healthy` to open, and returns the members' status.
     private func whenHealthy(_ context: StepContext) async throws -> EtcdHealth {
-        try await context.wait(within: .minutes(1), failure: "etcd is not healthy") {
+        try await context.wait(within: .minutes(1), failure: "etcd is not healthy", then: .resume()) {
             let health = await EtcdHealth.now(context)
             guard case .closed(let message) = EtcdHealthyGate().verdict(on: health) else { return .done(health) }
-            let disarm =
-                "the backup has an alarm: on an etcd host, etcdctl alarm disarm; then \(context.resumeCommand)"
+            let disarm = "the backup has an alarm: on an etcd host, etcdctl alarm disarm"
             return .notYet(message.event, next: health.alarms.isEmpty ? message.next ?? Diagnosis.etcdMembers : disarm)
         }
     }

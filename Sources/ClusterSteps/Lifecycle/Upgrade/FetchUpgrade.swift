@@ -67,8 +67,7 @@ struct FetchUpgrade: RepeatableStep {
             _ = try facts.ignored.warning(
                 orRefusal: .missingImage,
                 "\(host.name) cannot pull \(unpulled.joined(separator: "; "))",
-                next:
-                    "put the image into your registry or onto the node, then: \(context.resumeCommand)"
+                next: "put the image into your registry or onto the node"
             )
         }
         return note(about: unfetched + ((try? output.lines("packages")) ?? []) + unpulled, on: host)

@@ -20,11 +20,9 @@ struct AddOnProof {
                 .stepFailed,
                 problem,
                 state: "The DaemonSet kube-proxy has \(addOn.newImage.text)",
-                next: advice(
-                    "kubectl -n kube-system describe pods --selector=k8s-app=kube-proxy; "
-                        + "kubectl -n kube-system rollout undo daemonset/kube-proxy brings back the old pods meanwhile"
-                )
-            )
+                next: "kubectl -n kube-system describe pods --selector=k8s-app=kube-proxy; "
+                    + "kubectl -n kube-system rollout undo daemonset/kube-proxy brings back the old pods meanwhile"
+            ).continued(by: Self.continuation)
         }
         func outdated(among nodes: [String]) async throws -> [String] {
             let old = try await KubeProxyPod.all(api, context).filter { !$0.isLeaving && $0.tag != tag }.map(\.node)
@@ -65,12 +63,13 @@ struct AddOnProof {
         guard addOn.workload.live?["spec", "paused"] != .bool(true) else {
             return ["the Deployment coredns is paused, so its pods get \(addOn.newImage.tag) only when you resume it"]
         }
-        let next = advice("kubectl -n kube-system describe pods --selector=k8s-app=kube-dns, and read their logs")
+        let next = "kubectl -n kube-system describe pods --selector=k8s-app=kube-dns, and read their logs"
         try await context.wait(
             within: timeout,
             every: .seconds(2),
             failure: "CoreDNS does not run \(addOn.newImage.text)",
-            next: next
+            next: next,
+            then: Self.continuation
         ) {
             let question = ["-n", "kube-system", "get", "deployment", "coredns", "-o", "json"]
             return Self.problem(ofRollout: try AddOnObjects.decoded(try await api.kubectl(question, in: context)))
@@ -78,7 +77,13 @@ struct AddOnProof {
 
         // One answer shows that CoreDNS works. Whether a node has lost DNS is for the comparison of health, which knows the past.
         var answers: [ServiceProbe.Value] = []
-        try await context.wait(within: timeout, every: .seconds(2), failure: "cluster DNS does not work", next: next) {
+        try await context.wait(
+            within: timeout,
+            every: .seconds(2),
+            failure: "cluster DNS does not work",
+            next: next,
+            then: Self.continuation
+        ) {
             let all = try await serviceAnswers(from: context.target.present(context.cluster.nodes))
             answers = all.sorted { $0.key < $1.key }.map(\.value).filter {
                 $0.nameServer != nil && ($0.reachesService == true || $0.answerCode != nil)
@@ -111,7 +116,7 @@ struct AddOnProof {
         return answers
     }
 
-    private func advice(_ command: String) -> String {
-        "\(command). After the fix, run \(context.resumeCommand). If it was so before: \(AddOnUpgrade.ignoring(context))"
-    }
+    private static let continuation = Continuation.resume(
+        or: .ignore(Guess.addOns.rawValue, why: "If it was so before")
+    )
 }

@@ -123,12 +123,12 @@ struct AddOnUpgrade {
         try await context.wait(
             within: Self.timeout,
             every: .seconds(3),
-            failure: "kube-proxy and CoreDNS are not upgraded"
+            failure: "kube-proxy and CoreDNS are not upgraded",
+            then: .resume(when: "afterwards", or: .ignore(Guess.addOns.rawValue, why: "To leave them as they are"))
         ) { () -> Awaited<[String]> in
             do { return .done(try await attempt(context)) } catch {
                 try Task.checkCancellation()
-                let next = "fix that; or leave them as they are: \(Self.ignoring(context))"
-                return .notYet(Self.reason(of: error), next: next)
+                return .notYet(Self.reason(of: error), next: "fix that")
             }
         }
     }
@@ -162,11 +162,6 @@ struct AddOnUpgrade {
             input: update.patch.inOneLine,
             in: context
         )
-    }
-
-    /// The command that continues a held run without upgrading or verifying the add-ons.
-    static func ignoring(_ context: StepContext) -> String {
-        "\(context.resumeCommand) --ignore \(Guess.addOns.rawValue)"
     }
 
     static func reason(of error: any Error) -> String {

@@ -31,8 +31,8 @@ struct ProveEncryption: RepeatableStep {
                 .stepFailed,
                 "\(stale.count) of \(all) objects do not use the new key: \(stale.prefix(5).listed)",
                 state: "The old keys stay",
-                next: "rewrite or delete those objects, then \(context.resumeCommand)"
-            )
+                next: "rewrite or delete those objects"
+            ).continued(by: .resume(when: "afterwards"))
         }
         return StepNote("in a snapshot, all \(all) \(resources.listed) use the key \(key)")
     }

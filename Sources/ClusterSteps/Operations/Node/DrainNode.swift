@@ -126,13 +126,11 @@ struct DrainNode: ConsequentialStep {
                 lastProblem = OperatorMessage(.unreachable, error.description)
             }
             let why = refusals.first.map { "; \($0)" } ?? ""
-            return .notYet((left == 1 ? "1 pod left" : "\(left) pods left") + why, next: Self.nextStep(context))
+            return .notYet((left == 1 ? "1 pod left" : "\(left) pods left") + why, next: "")
         }
-        if case .notYet = last { throw try await late(node, evicted: count - left, lastProblem, refusals, in: context) }
-    }
-
-    private static func nextStep(_ context: StepContext) -> String {
-        "fix that, then \(context.resumeCommand); or roll back: rollbook abandon \(context.run)"
+        guard case .notYet = last else { return }
+        throw try await late(node, evicted: count - left, lastProblem, refusals, in: context)
+            .continued(by: .resume(or: .abandon(why: "To roll back")))
     }
 
     /// Why the node is not empty when the timeout expires.
@@ -143,7 +141,6 @@ struct DrainNode: ConsequentialStep {
         _ refusals: [String],
         in context: StepContext
     ) async throws -> OperatorMessage {
-        let next = Self.nextStep(context)
         let state = "\(node) stays cordoned; \(evicted) pods were evicted"
         do {
             let facts = context.freshFacts()
@@ -155,16 +152,14 @@ struct DrainNode: ConsequentialStep {
                 "after \(timeout.brief) \(number == 1 ? "1 pod is" : "\(number) pods are") still there: "
                     + outlook.culprits
                     + (refusals.isEmpty ? "" : "; kubectl says: \(refusals.joined(separator: "; "))"),
-                state: state,
-                next: next
+                state: state
             )
         } catch let error where !(error is CancellationError) {
             let why = problem?.event ?? "the pods that are left cannot be listed"
             return OperatorMessage(
                 .deadline,
                 "the node is not drained after \(timeout.brief): \(why)",
-                state: state,
-                next: next
+                state: state
             )
         }
     }

@@ -121,8 +121,8 @@ struct OpenFirewall: RepeatableStep {
             throw OperatorMessage(
                 .stepFailed,
                 "an earlier firewall rule still blocks \(left.prefix(3).joined(separator: "; "))",
-                next: "on \(host.name): ufw status numbered, or firewall-cmd --list-all; remove that rule, and resume"
-            )
+                next: "on \(host.name): ufw status numbered, or firewall-cmd --list-all"
+            ).continued(by: .resume(when: "after removing that rule"))
         }
         return StepNote()
     }

@@ -89,9 +89,8 @@ struct OpenWindow: Step {
                 left == 0
                     ? "the window \(between) is closed"
                     : "\(left / 60) min of the window \(between) are left, and a host needs \(needed / 60)",
-                state: "It was not started",
-                next: "in the next window: rollbook resume --runbook \(context.plan.runbook)"
-            )
+                state: "It was not started"
+            ).continued(by: .resume(when: "in the next window"))
         }
         return Output(start: now, end: UTCMoment(seconds: now.seconds + left))
     }

@@ -31,7 +31,8 @@ struct WaitForWorkloads: Step {
             within: timeout,
             every: .seconds(5),
             failure: "some evicted pods are not running again",
-            next: "kubectl get pods -A --field-selector status.phase!=Running; then \(context.resumeCommand)"
+            next: "kubectl get pods -A --field-selector status.phase!=Running",
+            then: .resume()
         ) {
             let lacking = try await lacking(of: evicted, context)
             return lacking.isEmpty ? nil : WorkloadsGate.list(lacking)

@@ -132,8 +132,8 @@ struct ConfigureKubeProxy: RepeatableStep {
             return OperatorMessage(
                 .stepFailed,
                 "\(problem); and the rollback copy, the ConfigMap \(KubeProxyBackup.name), is gone",
-                next: "rollbook abandon \(context.run), and run it again with the old values"
-            )
+                next: "run it again with the old values"
+            ).continued(by: .abandon)
         }
         try await ConfigMapText.kubeProxy(api).update(in: context) { _ in old }
         let touched = try await restartedSinceTheChange(api, context)
@@ -148,8 +148,7 @@ struct ConfigureKubeProxy: RepeatableStep {
             .stepFailed,
             problem,
             state: remaining.isEmpty ? "\(state), on all nodes" : "\(state), but \(remaining.joined(separator: "; "))",
-            next: remaining.isEmpty
-                ? "rollbook abandon \(context.run), fix the file, and run it again" : "rollbook health"
-        )
+            next: remaining.isEmpty ? "fix the file, and run it again" : "rollbook health"
+        ).continued(by: remaining.isEmpty ? .abandon : nil)
     }
 }

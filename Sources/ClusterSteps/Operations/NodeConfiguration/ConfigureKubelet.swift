@@ -163,8 +163,7 @@ struct ConfigureKubelet: RepeatableStep {
             state: isRolledBack
                 ? "The node has its old configuration again, still drained" : "The node is still drained",
             next: isRolledBack
-                ? "rollbook abandon \(context.run), fix the file, and run it again"
-                : Diagnosis.journal(of: "kubelet", on: context.target.name)
-        )
+                ? "fix the file, and run it again" : Diagnosis.journal(of: "kubelet", on: context.target.name)
+        ).continued(by: isRolledBack ? .abandon : nil)
     }
 }

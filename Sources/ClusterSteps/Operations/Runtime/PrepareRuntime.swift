@@ -60,7 +60,7 @@ struct PrepareRuntime: RepeatableStep {
         throw OperatorMessage.refusal(
             "with containerd \(version), \(refused.map(\.text).joined(separator: "; "))",
             next: "\(next); or accept the loss: --accept-loss \(names)"
-        )
+        ).continued(by: .resume(when: "after a change of the configuration"))
     }
 
     func perform(_ context: StepContext) async throws -> StepNote {
@@ -86,7 +86,7 @@ struct PrepareRuntime: RepeatableStep {
         try requireAccepted(
             comparison.losses,
             with: destination,
-            next: "change that in containerd's config.toml, then: \(context.resumeCommand)"
+            next: "change that in containerd's config.toml"
         )
 
         let others = try output.lines("others")

@@ -65,8 +65,8 @@ struct UpgradeRuntime: RepeatableStep {
             throw OperatorMessage(
                 .stepFailed,
                 "the node runs containerd \(running?.description ?? "of an unknown version"), not \(version)",
-                next: "rollbook abandon \(context.run), and plan again"
-            )
+                next: "plan again"
+            ).continued(by: .abandon)
         }
         return StepNote()
     }
@@ -79,15 +79,13 @@ struct UpgradeRuntime: RepeatableStep {
                 .stepFailed,
                 outcome.reason,
                 state: "The node is out of service, and its old packages are in /var/lib/rollbook-host/runtime/old",
-                next: "\(log); then \(context.resumeCommand)"
-            )
+                next: log
+            ).continued(by: .resume())
         }
         return OperatorMessage(
             .stepFailed,
             outcome.reason,
-            state: "It has its old containerd, and is still drained",
-            next:
-                "fix the cause and \(context.resumeCommand), or return it to service with rollbook abandon \(context.run)"
-        )
+            state: "It has its old containerd, and is still drained"
+        ).continued(by: .resume(or: .abandon(why: "To return it to service")))
     }
 }

@@ -58,6 +58,14 @@ extension Controller {
         return try await process.run()
     }
 
+    /// Types the command that a held run has printed in its last line; it must succeed.
+    func followLastLine(of answer: Answer) async throws {
+        let command = try #require(answer.output.firstMatch(of: /Next: rollbook (.*)/), "\(answer)").1
+        let followed = try await bash(#""$ROLLBOOK" \#(command) --yes"#, deadline: .seconds(900))
+        print(followed.output)
+        try #require(followed.code == 0, "\(followed)")
+    }
+
     /// Its plan has nothing to do.
     func expectIdle(_ words: String...) async throws {
         let answer = try await process(["plan", "--check"] + Self.arguments(words)).run()

@@ -81,6 +81,49 @@ extension LabSuite {
             try await controller.waitUntilWell()
         }
 
+        /// Kills the script that changes master2 while it tests the new API server, and then types the run's last line.
+        private func retryUntested(_ words: [String], _ controller: Controller) async throws {
+            let sed = "/usr/local/sbin/sed"
+            let killing =
+                #"case $* in *^kube-apiserver=*) kill $(ps -o ppid= -p $PPID) ;; esac; exec /usr/bin/sed "$@""#
+            try await lab.shell("master2", "printf '%s\\n' '#!/bin/sh' '\(killing)' >\(sed); chmod +x \(sed)")
+            let failed = try await controller.run(words, code: 5, saying: "stays out of the load balancers")
+            try await lab.shell("master2", "rm \(sed)")
+            let untested = try await lab.shell("master2", "pgrep -x kube-apiserver")
+            try await controller.followLastLine(of: failed)
+            #expect(try await lab.shell("master2", "pgrep -x kube-apiserver") != untested)
+            try await controller.waitUntilWell()
+        }
+
+        @Test("a retry tests a new list of members, and a new client certificate, although both are in place")
+        func retried() async throws {
+            let new = try await cluster()
+            let url = "https://\(new.net).42:2379"
+            try await lab.shell(
+                "master2",
+                """
+                manifest=/etc/kubernetes/manifests/kube-apiserver.yaml
+                sed 's|\(url),||' $manifest >/etc/kubernetes/new; mv /etc/kubernetes/new $manifest
+                timeout 90 sh -c 'while pgrep -ax kube-apiserver | grep -q \(url); do sleep 1; done'
+                timeout 90 sh -c 'until curl -skf https://127.0.0.1:6443/readyz; do sleep 1; done'
+                """
+            )
+            try await retryUntested(["etcd-endpoints"], new.controller)
+
+            // Only a certificate that was due before the first attempt, and is not due after it, looks like nothing to do.
+            let key = try await lab.shell("etcd1", "cat /etc/kubernetes/pki/etcd/ca.key")
+            try await lab.shell(
+                "master2",
+                """
+                cd /etc/kubernetes/pki; name=apiserver-etcd-client
+                echo '\(key)' >/run/ca.key
+                openssl x509 -in $name.crt -CA etcd/ca.crt -CAkey /run/ca.key -days 10 -out /run/due.crt
+                cat /run/due.crt >$name.crt; rm /run/ca.key /run/due.crt
+                """
+            )
+            try await retryUntested(["certificates-renew"], new.controller)
+        }
+
         @Test("after its certificates have expired, one command brings the cluster back")
         func recovered() async throws {
             let controller = try await cluster().controller

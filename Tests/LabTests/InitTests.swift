@@ -53,6 +53,33 @@ extension LabSuite {
             try await follow(answer, on: controller)
         }
 
+        @Test("the manual's section and the printed job lead from there to hourly backups with one restore test a day")
+        func hourly() async throws {
+            let controller = try Controller()
+            let answer = try await initialize(controller, at: 12, keys: "\(lab.state)/known_hosts", as: "found.yaml")
+            try #require(answer.code == 0, "\(answer)")
+            let schedule = ["schedule", "nightly-backup", "--every", "1h", "--inventory", "found.yaml"]
+            #expect(try await controller.process(schedule).run().errors.contains("write 'interval: 1h'"))
+
+            let manual = text(of: lab.scene("../../../Docs/Backups.md"))
+            let section = try #require(manual.firstMatch(of: /(?s)## A backup every hour.*?```yaml\n(.*?)```/)).1
+            let found = text(of: controller.folder.path + "/found.yaml")
+            try controller.write(found.components(separatedBy: "backup:\n")[0] + section, to: "found.yaml")
+            let units = try await controller.process(schedule).run()
+            try #require(units.code == 0 && !units.errors.contains("Next: write"), "\(units)")
+            #expect(units.output.contains(/OnCalendar=.* \*:\d\d/), "\(units)")
+
+            let job = try #require(units.output.firstMatch(of: /ExecStart=(.*)/)).1
+            for _ in 0..<3 {
+                let ran = try await controller.bash(String(job), deadline: .seconds(400))
+                try #require(ran.code == 0, "\(ran)")
+            }
+            let levels = try await controller.bash(
+                "$ROLLBOOK backups list -i found.yaml --format json | jq -c '[.backups[].level]'"
+            )
+            #expect(levels.output == "[2,2,4]\n", "\(levels)")
+        }
+
         @Test("an alias of ssh gives its user, key, known hosts and jump host to all hosts")
         func alias() async throws {
             let controller = try Controller()

@@ -102,7 +102,14 @@ extension LabSuite {
             let before = try await lab.shell("master2", layout)
             let containers = "ctr -n k8s.io tasks list | grep RUNNING | sort"
             let running = try await lab.shell("worker1", containers)
-            try await lab.run("reinstall", "master1", "master2", "master3")
+            try await lab.run("reinstall", "master3")
+            let health = try await controller.health()
+            print(health.output)
+            #expect(
+                health.output.contains("recover-control-plane.yml") && !health.output.contains("run:  "),
+                "\(health)"
+            )
+            try await lab.run("reinstall", "master1", "master2")
 
             let rebuild = ["control-plane-rebuild", "--backup", "latest", "--confirm", "lab"]
             try controller.takeBinaries(from: "http://packages.lab/nothing")

@@ -25,6 +25,34 @@ extension LabSuite {
             #expect(try await Set(sums()) == [official.output])
         }
 
+        /// lb1 is the proxy: its web server takes the whole URL of such a request for a path.
+        @Test("a mirror that only a proxy reaches is used after the printed line is in place")
+        func proxy() async throws {
+            let controller = try Controller()
+            let releases = try await lab.run("releases").trimmingCharacters(in: .newlines)
+            let served = "\(lab.state)/hosts/lb1/root/usr/local/lib/rollbook-lab/packages/http:/mirror.invalid"
+            let copied = try await controller.bash(
+                "umask 022; mkdir -p \(served); cp -rL --no-preserve=mode \(releases)/v\(UpgradeDrill.new) \(served)"
+            )
+            try #require(copied.code == 0, "\(copied)")
+            try controller.takeBinaries(from: "http://mirror.invalid")
+            try controller.write(
+                """
+                format: 1
+                runbook: own
+                summary: s
+                stages:
+                  - { name: Mirror, on: master1, steps: [{ uses: package.repository, with: { version: \(UpgradeDrill.new) } }] }
+                """,
+                to: "own.yaml"
+            )
+            let refused = try await controller.run(["own.yaml"], code: 4)
+            let advice = try #require("\(refused)".firstMatch(of: /add the line (.*) URL to (\S+) there/), "\(refused)")
+            try await lab.shell("master1", "echo '\(advice.1) http://packages.lab:80' >\(advice.2)")
+            try await controller.run(["own.yaml"])
+            try await lab.shell("master1", "rm \(advice.2); find /var -path '*/\(UpgradeDrill.new)/kubelet' | grep .")
+        }
+
         @Test(
             "a damaged binary stops the upgrade before any change; then it is upgraded from a folder"
         )

@@ -105,11 +105,26 @@ extension LabSuite {
             try await lab.kubectl("get configmap certificates")
         }
 
-        @Test("all masters reinstalled")
+        @Test("all masters reinstalled, after a repair of etcd has made a backup without their files")
         func allMasters() async throws {
             try await lab.apply("network.yaml")
             let controller = try await prepared("all-masters")
+            let whole = try #require(try await controller.backups().backups.first).id
+            try await controller.run(["etcd-member-replace", "--host", "master3", "--reason", "bad-disk"])
+            let newer = try #require(try await controller.backups().backups.first).id
+            let passedOver = "backup \(newer) is newer, but has no files of the masters"
+            try await lab.kubectl("-n sample delete secret password")
+            try await controller.run(["objects-restore", "--namespace", "sample"], saying: passedOver)
             try await lab.run("reinstall", "master1", "master2", "master3")
+            let plan = try await controller.rollbook(
+                "plan",
+                "control-plane-rebuild",
+                "--backup",
+                "latest",
+                "--confirm",
+                "lab"
+            )
+            #expect(plan.code == 0 && plan.output.contains(whole) && plan.output.contains(passedOver), "\(plan)")
             try await repair(by: "control-plane-rebuild", on: controller)
             try await lab.kubectl("-n sample get secret password")
         }

@@ -35,7 +35,7 @@ package enum Guess: String, Sendable, Hashable, CaseIterable {
     case leaderTest = "leader-test"
     /// A part of the cluster's health cannot be read before the first change, so the run could not notice damage to it.
     case healthBaseline = "health-baseline"
-    /// After a restore, a newer master does not register, or kube-proxy or CoreDNS does not get new pods.
+    /// After a restore, a newer master does not register, kube-proxy or CoreDNS gets no new pods, or the API refuses an update.
     case catchUp = "catch-up"
 
     /// What the operator must know in order to ignore the refusal.

@@ -78,21 +78,18 @@ struct CatchUpCluster: RepeatableStep {
     func perform(_ context: StepContext) async throws -> StepNote {
         let work = try await work(context.facts, context.target)
         let api = KubernetesAPI(on: try context.target.requiredHost, in: context.cluster)
-        if work.hasOtherCAs { _ = try await PublishAuthority(parameters: [:]).perform(context) }
-        if let version = work.version {
-            try await ConfigMapText.kubeadm(api).update(in: context) { text in
-                var configuration = BlockYAML(text)
-                configuration.set("kubernetesVersion", to: version.tag)
-                return configuration.text
-            }
-        }
-        if work.lacksKubeletBinding { try await KubeletClientBinding.createIfMissing(through: api, context) }
         var notes: [String] = []
         /// Its failure holds the run, unless the operator has chosen to go on without it.
         func attempt(_ task: String, _ work: () async throws -> String?) async throws {
             do { notes += [try await work()].compactMap(\.self) } catch let failure as OperatorMessage {
                 guard context.facts.ignored.contains(.catchUp) else { throw failure.continued(by: Self.continuation) }
                 notes.append("you must still \(task): \(failure.event)")
+            }
+        }
+        if work.hasOtherCAs {
+            try await attempt("update the CAs in cluster-info and extension-apiserver-authentication") {
+                _ = try await PublishAuthority(parameters: [:]).perform(context)
+                return nil
             }
         }
         for master in work.newMasters {
@@ -107,6 +104,23 @@ struct CatchUpCluster: RepeatableStep {
         if work.hasOtherCAs {
             try await attempt("restart kube-proxy, CoreDNS and other pods that use the API") {
                 try await AddOnRestart(api: api, context: context).run()
+            }
+        }
+        // An admission webhook may refuse these two until kube-proxy works again.
+        if let version = work.version {
+            try await attempt("write \(version.tag) as kubernetesVersion into the ConfigMap kubeadm-config") {
+                try await ConfigMapText.kubeadm(api).update(in: context) { text in
+                    var configuration = BlockYAML(text)
+                    configuration.set("kubernetesVersion", to: version.tag)
+                    return configuration.text
+                }
+                return nil
+            }
+        }
+        if work.lacksKubeletBinding {
+            try await attempt("create the ClusterRoleBinding \(KubeletClientBinding.name)") {
+                try await KubeletClientBinding.createIfMissing(through: api, context)
+                return nil
             }
         }
         notes += [work.nodes.aboutJoined, work.nodes.aboutLeft].compactMap(\.self)

@@ -93,7 +93,7 @@ extension ClusterLayout {
             return Obstacle(
                 "\(host.name) has an API server, and so files from an earlier cluster or a running one",
                 next:
-                    "check the inventory; node-join adds hosts to a running cluster, and a new cluster needs reinstalled hosts"
+                    "check the inventory; node-join adds hosts to a running cluster, and a new cluster needs empty hosts (Docs/Creation.md)"
             )
         }
     }

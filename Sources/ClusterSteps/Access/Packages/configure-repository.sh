@@ -39,6 +39,7 @@ if [ "$pm" = apt-get ]; then
 fi
 if ! read_lists; then
     problem="the repository $new cannot be read: $(why_unread)"
+    [ -n "$old$given" ] || problem="$problem; if you use a mirror of it, add that to the host's repositories"
     is_key_refused "$key" || back "$problem"
     renew_key "$key" "$new" "$minor" || back "$problem; no key that it offers is valid${why:+ ($why)}; put a valid one at $key by hand"
 fi

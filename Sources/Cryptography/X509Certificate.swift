@@ -11,6 +11,9 @@ package struct X509Certificate: Sendable {
     package let subject: String
     /// Whether it may sign other certificates.
     package let isCA: Bool
+    /// The identifiers of its own key and of its issuer's; old certificates have none.
+    private let keyID: [UInt8]?
+    private let issuerKeyID: [UInt8]?
     /// The SHA-256 of the whole certificate.
     package let fingerprint: [UInt8]
 
@@ -35,7 +38,22 @@ package struct X509Certificate: Sendable {
         issuer = unsafe Self.text(of: X509_get_issuer_name(certificate))
         subject = unsafe Self.text(of: X509_get_subject_name(certificate))
         isCA = unsafe X509_check_ca(certificate) != 0
+        keyID = unsafe Self.bytes(of: X509_get0_subject_key_id(certificate))
+        issuerKeyID = unsafe Self.bytes(of: X509_get0_authority_key_id(certificate))
         fingerprint = digest
+    }
+
+    /// Whether it names that CA as its issuer; two CAs of the same name differ in their keys.
+    package func namesAsIssuer(_ authority: X509Certificate) -> Bool {
+        guard issuer == authority.subject else { return false }
+        guard let issuerKeyID, let keyID = authority.keyID else { return true }
+        return issuerKeyID == keyID
+    }
+
+    private static func bytes(of string: UnsafePointer<ASN1_OCTET_STRING>?) -> [UInt8]? {
+        guard let string = unsafe string else { return nil }
+        let count = unsafe Int(ASN1_STRING_length(string))
+        return unsafe Array(UnsafeBufferPointer(start: ASN1_STRING_get0_data(string), count: count))
     }
 
     private static func seconds(of time: UnsafePointer<ASN1_TIME>?) -> Int64? {

@@ -55,6 +55,8 @@ struct CertificatesInUseShellTests {
             ("client-ca-file", "trusted.pem", "old old", true),
             ("tls-cert-file", "with-ca.crt", "valid old", true), ("client-ca-file", "ca.crt", "old valid", true),
             ("tls-sni-cert-key", "name.crt", "leaf valid", true), ("etcd-cafile", "trusted.pem", "valid signer", true),
+            ("etcd-cafile", "trusted.pem", "namesake signer", true),
+            ("client-ca-file", "trusted.pem", "ending valid", false),
         ]
     )
     func byUse(flag: String, file: String, parts: String, blocks: Bool) async throws {
@@ -67,9 +69,10 @@ struct CertificatesInUseShellTests {
             "make-all",
             """
             new() { /usr/bin/openssl req -x509 -newkey ed25519 -nodes -keyout /dev/null -subj /CN=x -days "$1"; }
-            mkdir @/k/pki; cd @/; new 300 >valid; new 1 >old
+            mkdir @/k/pki; cd @/; new 300 >valid; new 1 >old; new 15 >ending
             make() { /usr/bin/openssl req -x509 -newkey ed25519 -nodes "$@"; }
             make -keyout signer.key -subj /CN=signer -days 1 >signer
+            make -keyout /dev/null -subj /CN=signer -days 300 >namesake
             leaf() { make -keyout /dev/null -subj /CN=leaf -CA signer -CAkey signer.key -addext basicConstraints=CA:FALSE -days "$1"; }
             leaf 1 >leaf; leaf 300 >k/pki/apiserver-etcd-client.crt
             cat \(parts) >k/pki/\(file)

@@ -13,20 +13,23 @@ struct CABundles {
     /// The certificates, with the further CAs of each bundle marked as such.
     func marking(_ entries: [Entry]) -> [HostCertificates.Certificate] {
         var marked = entries.map(\.certificate)
-        let issuersInUse = Set(
-            entries.filter { $0.fields?.isCA == false && $0.certificate.place != .leftover }.map(\.certificate.issuer)
-        )
+        let leaves = entries.filter { $0.certificate.place != .leftover }.compactMap(\.fields).filter { !$0.isCA }
+        func signed(_ leaf: X509Certificate, by index: Int) -> Bool {
+            entries[index].fields.map(leaf.namesAsIssuer) ?? false
+        }
         for path in paths {
             let all = marked.indices.filter { marked[$0].path == path && [.file, .chain].contains(marked[$0].place) }
             // A file that begins with a leaf is that leaf's chain, whatever names it.
             guard let first = all.first, entries[first].fields?.isCA == true else { continue }
             let valid = all.filter { index in marked[index].notAfter.map { $0 > now } ?? false }
             // The order means nothing to a client, but kubeadm signs with the first certificate of its own CAs.
-            let main = isOfKubeadm(path) ? first : valid.first ?? first
+            let longest = valid.max { entries[$0].fields?.notAfter ?? 0 < entries[$1].fields?.notAfter ?? 0 }
+            let main = isOfKubeadm(path) ? first : longest ?? first
             for index in all {
-                let subject = entries[index].fields?.subject ?? ""
-                let hasSuccessor = valid.contains { $0 != index && entries[$0].fields?.subject == subject }
-                let isNeeded = index == main || issuersInUse.contains(subject) && !hasSuccessor
+                let isOnlyIssuer = leaves.contains { leaf in
+                    signed(leaf, by: index) && !valid.contains { $0 != index && signed(leaf, by: $0) }
+                }
+                let isNeeded = index == main || isOnlyIssuer
                 marked[index].place = index == main ? .file : .chain
                 marked[index].isFurtherCA = isNeeded ? nil : true
             }

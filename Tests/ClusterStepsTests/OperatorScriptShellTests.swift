@@ -25,7 +25,7 @@ struct OperatorScriptShellTests {
             "# it's a guard\nif [[ $1 != '1' ]]; then exit 1; fi", "if [ \"$1\" == 0 ]; then exit 1; fi",
             "if (( $1 != 1 )); then exit 1; fi", "[ $1 = 1 ] &>/dev/null",
             "if (( $(echo $1) != 1 )); then exit 1; fi", #"if [ "$EUID" -ge 0 ]; then [ $1 = 1 ]; fi"#,
-            "#!/usr/bin/perl\nexit($ARGV[0] != 1)",
+            "[ ${1/1/yes} = yes ]", "a=x$1; [ ${a:1} = 1 ]", "#!/usr/bin/perl\nexit($ARGV[0] != 1)",
         ]
     )
     func guards(script: String) async throws {
@@ -42,6 +42,7 @@ struct OperatorScriptShellTests {
         "a script for /bin/sh stays there",
         arguments: [
             "grep '[[:space:]]$' f", "echo $((1 == 1))", "true # not [[ this ]]", "awk '$1 == 2' f", #"echo "a &> b""#,
+            "echo ${1:-0} ${1%/*}",
         ]
     )
     func plain(script: String) { #expect(OperatorScript(script).interpreter == ["/bin/sh"]) }

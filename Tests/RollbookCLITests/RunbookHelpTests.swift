@@ -116,7 +116,9 @@ struct RunbookHelpTests {
         arguments: [
             ("if true; then date", ["error"]), (#"echo \"a"#, ["error"]), ("hosts=(a b)", ["warning"]),
             (#"#!/bin/bash\nhosts=(a b)"#, []), (#"#!/usr/bin/python3\nif (a"#, []), ("[[ -e /x ]] || date", []),
-            ("if [[ a b ]]; then date; fi", ["error"]),
+            ("if [[ a b ]]; then date; fi", ["error"]), (#"cat <<EOF\n  a\n  EOF\ndate"#, ["error"]),
+            (#"cat <<EOF\na\nEOF"#, []),
+            ("echo ${host.name}", ["warning"]), ("echo '${host.name}'", []),
         ]
     )
     func scripts(text: String, severities: [String]) async throws {

@@ -20,6 +20,9 @@ package struct OperatorScript {
         return names.contains("bash") ? .bash : names.contains { ["sh", "ash", "dash"].contains($0) } ? .posix : nil
     }
 
+    /// The first `${a.b}` that the shell would try to expand.
+    package var dottedName: Substring? { Self.code(of: text).firstMatch(of: /\$\{[A-Za-z_]\w*\.[^}\n]*\}/)?.output }
+
     package init(_ text: String) {
         self.text = text
         let firstLine = text.drop(while: \.isWhitespace).prefix { !$0.isNewline }
@@ -47,19 +50,24 @@ package struct OperatorScript {
         RemoteCommand(Script.runOperatorScript, commandLine(arguments), as: privilege)
     }
 
-    private static func hasBashSyntax(_ text: String) -> Bool {
-        // Plans ask this for each host, and few scripts have any of these.
-        let hints = [
-            "[[", "((", "==", "&>", "<<<", "<(", "source ", "pipefail", "$'", "..", "UID", "HOSTNAME", "SECONDS",
-            "RANDOM",
-        ]
-        guard hints.contains(where: { text.contains($0) }) else { return false }
+    /// The text without its comments, and without quoted texts that the shell takes literally.
+    private static func code(of text: String) -> String {
         let commentsAndQuotes = #/(?m)(?:^|\s)\#.*$|\\.|'[^']*'|"(?:[^"\\]|\\.)*"/#
-        let code = text.replacing(commentsAndQuotes) { match -> Substring in
+        return text.replacing(commentsAndQuotes) { match -> Substring in
             // The shell still reads what follows a dollar sign between double quotes.
             if match.output.hasPrefix("\""), match.output.contains("$") { return match.output }
             return match.output.hasPrefix("'") ? "''" : match.output.contains("\n") ? "\n" : "x"
         }
+    }
+
+    private static func hasBashSyntax(_ text: String) -> Bool {
+        // Plans ask this for each host, and few scripts have any of these.
+        let hints = [
+            "[[", "((", "==", "&>", "<<<", "<(", "source ", "pipefail", "$'", "..", "UID", "HOSTNAME", "SECONDS",
+            "RANDOM", "${",
+        ]
+        guard hints.contains(where: { text.contains($0) }) else { return false }
+        let code = code(of: text)
         let signs = [
             #/(?:^|[\s;&|(!])\[\[\s/#,
             #/(?:^|[\s;&|!])\(\(.*\)\)/#,
@@ -67,6 +75,7 @@ package struct OperatorScript {
             #/(?m)(?:^|[;&|])\s*source\s/#,
             #/&>|<<<|\s<\(|o\s+pipefail|\$'|\{\d+\.\.\d+\}/#,
             #/\$\{?(?:E?UID|HOSTNAME|SECONDS|RANDOM)(?!\w)/#,
+            #/\$\{\w+(?:[\/^,]|:\d)/#,
         ]
         return signs.contains { code.contains($0) }
     }

@@ -20,6 +20,14 @@ enum ScriptSyntax {
         if let complaint = try await complaint(of: bash, ["-O", "extglob"], about: text) {
             return Diagnostic(.error, at: location, "\(subject) has a syntax error: \(complaint)")
         }
+        if let name = OperatorScript(text).dottedName {
+            return Diagnostic(
+                .warning,
+                at: location,
+                "\(subject) has \(name), which Rollbook does not replace in a script, and no shell accepts",
+                suggestion: "use an argument or a variable of the shell"
+            )
+        }
         // It is a warning, because /bin/sh is bash on some hosts.
         guard dialect == .posix, let complaint = try await complaint(of: "/bin/sh", [], about: text) else { return nil }
         return Diagnostic(
@@ -39,10 +47,10 @@ enum ScriptSyntax {
             output: .discarded,
             error: .string(limit: 1 << 20)
         )
-        // bash reports a wrong `[[ … ]]`, but ends with 0.
+        // bash reports a wrong `[[ … ]]`, but ends with 0. It only warns of a here-document that swallows the rest of the script.
         let lines = (result.standardError as String? ?? "").split(separator: "\n")
         let first =
-            lines.first { !$0.contains("warning:") }
+            lines.first { !$0.contains("warning:") || $0.contains("delimited by end-of-file") }
             ?? (result.terminationStatus.isSuccess ? nil : "it cannot be parsed")
         return first.map { String($0.trimmingPrefix("\(shell): ").prefix(300)) }
     }

@@ -156,16 +156,18 @@ struct RunDetails {
     private var isAbandoning: Bool { state.steps.keys.contains { $0.text.hasPrefix("undo.") } }
 
     private var next: String? {
-        switch state.status {
-        case .open, .held:
-            unresolved.map {
-                "rollbook resume \(recorded.folder.run), or if it stays unknown: rollbook resolve \(recorded.folder.run) "
-                    + "\($0) --as done|not-done --why TEXT"
-            } ?? failed.map {
-                "after fixing the cause: rollbook resume \(recorded.folder.run) --retry \($0), "
-                    + "or roll it back: rollbook abandon \(recorded.folder.run)"
-            } ?? (isAbandoning ? "rollbook abandon" : "rollbook resume") + " \(recorded.folder.run)"
-        case .notBegun, .done, .partial, .abandoned: nil
+        guard state.status == .open || state.status == .held else { return nil }
+        let run = recorded.folder.run
+        let (resume, abandon) = ("rollbook resume \(run)", "rollbook abandon \(run)")
+        if let unresolved {
+            return
+                "\(resume), or if it stays unknown: rollbook resolve \(run) \(unresolved) --as done|not-done --why TEXT"
         }
+        // A process that died has stored no command, and neither has an earlier release.
+        let stored = state.status == .held ? state.end?.summary["next"]?.stringValue : nil
+        if isAbandoning || stored == abandon { return abandon }
+        guard let failed else { return stored ?? resume }
+        let retry = stored.flatMap { $0 == resume ? nil : $0 } ?? "\(resume) --retry \(failed)"
+        return "after fixing the cause: \(retry), or roll it back: \(abandon)"
     }
 }

@@ -183,16 +183,18 @@ package struct Executor: Sendable {
     func finish(_ result: RunEnd.Result, _ code: ExitCode, _ problems: [OperatorMessage]) async throws -> Ending {
         if let fence, result != .held || !holdsHosts { await fence.release() }
         let advised = problems.map { advising($0, after: result) }
-        let summary = try JSONValue(encoding: advised)
+        let next = result == .held ? nextCommand(after: problems) : nil
+        var summary = ["problems": try JSONValue(encoding: advised)]
+        summary["next"] = next.map(JSONValue.string)
         try journal.append(
-            .runEnd(RunEnd(result: result, exitCode: code, summary: .object(["problems": summary])))
+            .runEnd(RunEnd(result: result, exitCode: code, summary: .object(summary)))
         )
         return Ending(
             result: result,
             exitCode: code,
             problems: advised,
             isUntouched: !holdsHosts,
-            nextCommand: result == .held ? nextCommand(after: problems) : nil
+            nextCommand: next
         )
     }
 }

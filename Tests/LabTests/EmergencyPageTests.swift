@@ -18,8 +18,13 @@ extension LabSuite {
                 let newest = try #require(try await controller.backups().backups.first).id
                 let command = line.replacing("KEY_FILE", with: key.file).replacing(/\b(NEW_)?ID\b/, with: newest)
                     .replacing("--confirm prod", with: "--confirm lab").replacing(" shop", with: " sample")
+                let mirror = " --package-repository http://packages.lab/core:/stable:/v\(Lab.minor())/deb/"
+                let more = command.contains("rebuild") ? mirror : ""
                 let yes = command.hasPrefix("run ") ? " --yes" : ""
-                let answer = try await controller.bash(#""$ROLLBOOK" \#(command)\#(yes)"#, deadline: .seconds(1200))
+                let answer = try await controller.bash(
+                    #""$ROLLBOOK" \#(command)\#(more)\#(yes)"#,
+                    deadline: .seconds(1200)
+                )
                 try #require(answer.code == 0, "\(command): \(answer)")
                 output += answer.output
             }

@@ -117,7 +117,8 @@ extension LabSuite {
                 """
                 cd /etc/kubernetes/pki; name=apiserver-etcd-client
                 echo '\(key)' >/run/ca.key
-                openssl x509 -in $name.crt -CA etcd/ca.crt -CAkey /run/ca.key -days 10 -out /run/due.crt
+                openssl req -new -key $name.key -subj /CN=kube-$name -addext extendedKeyUsage=clientAuth |
+                    openssl x509 -req -CA etcd/ca.crt -CAkey /run/ca.key -days 10 -copy_extensions copy -out /run/due.crt
                 cat /run/due.crt >$name.crt; rm /run/ca.key /run/due.crt
                 """
             )

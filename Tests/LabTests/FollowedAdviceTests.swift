@@ -38,6 +38,8 @@ extension LabSuite {
             print(failed)
             for worker in ["worker1", "worker2"] { try await lab.shell(worker, "touch \(cause)") }
             if isHeld {
+                let shown = try await controller.rollbook("show")
+                #expect(shown.lines.last?.ranges(of: "--retry").count == 2, "\(shown)")
                 try await controller.followLastLine(of: failed)
             } else {
                 #expect(!"\(failed)".contains("resume"))
@@ -119,6 +121,13 @@ extension LabSuite {
             // The lab has containerd in the same repository as Kubernetes.
             let list = "/etc/apt/sources.list.d/other.list"
             try await lab.shell("worker1", "cp /root/kubernetes.list \(list); apt-get update 2>&1 | grep EXPKEYSIG")
+            try await lab.shell(
+                "worker1",
+                """
+                mkdir /srv/kubernetes; ln -s /srv/mirror/core:/stable:/v\(Lab.minor(1))/deb /srv/kubernetes/v\(Lab.minor(1))
+                echo 'deb [signed-by=/etc/apt/keyrings/mirror.gpg] file:///srv/kubernetes/v\(Lab.minor(1))/ /' >>\(list)
+                """
+            )
             try await controller.run(["host-maintenance", "--on=worker1"])
             #expect(try await lab.shell("worker1", "dpkg-query -W lab-kernel") == "lab-kernel\t2\n")
             let next = String(try #require(try await lab.run("containerd").split(separator: "\n").first))
@@ -163,17 +172,22 @@ extension LabSuite {
             #expect(followed.code == 0, "\(followed)")
         }
 
-        @Test("a worker that joined after the backup can be upgraded after a rebuild")
+        @Test(
+            "a rebuild goes on once its hosts know the mirror, and a worker that joined after the backup can then be upgraded"
+        )
         func rebuild() async throws {
             let controller = try await EtcdDrill().controller
             try await lab.apply("network.yaml")
             try await lab.kubectl("delete node worker2")
             try await controller.backup()
             try await lab.run("reinstall", "master1", "master2", "master3")
-            try await controller.run(
-                ["control-plane-rebuild", "--backup", "latest", "--confirm", "lab"],
-                saying: "no Node of worker2"
-            )
+            let rebuild = ["control-plane-rebuild", "--backup", "latest", "--confirm", "lab"]
+            let held = try await controller.run(rebuild, code: 5, saying: "add that to the host's repositories")
+            let entry = try await lab.shell("worker1", "cat /etc/apt/sources.list.d/kubernetes.list")
+            for master in UpgradeDrill.masters {
+                try await lab.shell(master, "echo '\(entry)' >/etc/apt/sources.list.d/kubernetes.list")
+            }
+            try await controller.followLastLine(of: held)
             #expect(
                 try await lab.kubectl("get node worker2 -o jsonpath={..annotations}").contains(
                     #"cri-socket":"unix:///"#

@@ -67,7 +67,7 @@ extension LabSuite {
             try controller.write(found.components(separatedBy: "backup:\n")[0] + section, to: "found.yaml")
             let units = try await controller.process(schedule).run()
             try #require(units.code == 0 && !units.errors.contains("Next: write"), "\(units)")
-            #expect(units.output.contains(/OnCalendar=.* \*:\d\d/), "\(units)")
+            #expect(units.output.contains("OnCalendar=*-*-* 00/1:"), "\(units)")
 
             let job = try #require(units.output.firstMatch(of: /ExecStart=(.*)/)).1
             for _ in 0..<3 {

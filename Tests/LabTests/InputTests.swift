@@ -93,7 +93,7 @@ extension LabSuite {
             Case(line: "schedule health", code: 2, says: ["Next: rollbook schedule health --every 1m"]),
             Case(line: "schedule health --every 7m", code: 2, says: ["is not one of 1m to 5m"]),
             Case(line: "schedule health --every 1m --output /no/such.txt", code: 2, says: ["end with '.prom'"]),
-            Case(line: "schedule nightly-backup --every 1m", code: 2, says: ["is for health alone"]),
+            Case(line: "schedule nightly-backup --every 1m", code: 2, says: ["is not one of 15m, 20m"]),
             Case(line: "health --output a.prom", code: 2, says: ["--output needs --format prometheus"]),
             Case(line: "bundle --since yesterday", code: 2, says: ["write 30m, 2h or 1d"]),
             Case(line: "bundle --output a.zip", code: 2, says: ["ends with .tar.gz"]),

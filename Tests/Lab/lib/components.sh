@@ -1,9 +1,13 @@
 # shellcheck shell=bash
 # What has versions of its own beside Kubernetes: where the lab finds it, and the tag under which the cluster runs it.
 #
-# A component is a directory NAME-vX.Y.Z/ in the folder of the releases. If that has none, the lab fetches one.
+# A component is a directory NAME-vX.Y.Z/ in the folder of the releases. If that has none, the lab fetches one, unless it is optional.
 
-declare -rA COMPONENT_PROGRAMS=([etcd]="etcd etcdctl etcdutl" [coredns]=coredns)
+declare -rA COMPONENT_PROGRAMS=(
+    [etcd]="etcd etcdctl etcdutl" [coredns]=coredns
+    [kube-vip]=kube-vip [flannel]="flanneld flannel" [containerd]="containerd containerd-shim-runc-v2 ctr"
+)
+readonly REQUIRED_COMPONENTS=(etcd coredns) OPTIONAL_COMPONENTS=(kube-vip flannel containerd)
 
 component_versions_in() { # FOLDER NAME
     local programs
@@ -22,6 +26,13 @@ component_folder() { # NAME
 component_versions() { component_versions_in "$(component_folder "$1")" "$1"; } # NAME: the oldest first
 
 component_path() { printf '%s/%s-v%s\n' "$(component_folder "$1")" "$1" "$2"; } # NAME VERSION
+
+newest_path() { component_path "$1" "$(component_versions "$1" | tail -n1)"; } # NAME
+
+expect_component() { # NAME
+    [[ -n $(component_versions "$1") ]] || fail "the folder of the releases has no $1" "$LAB_KUBERNETES/$1-vX.Y.Z/" \
+        "put its programs there (${COMPONENT_PROGRAMS[$1]}), as Tests/Lab/README.md says"
+}
 
 component_tag() { # NAME VERSION: as registry.k8s.io spells it
     if [[ $1 == etcd ]]; then printf '%s-0\n' "$2"; else printf 'v%s\n' "$2"; fi
@@ -109,7 +120,7 @@ fetch_coredns() { # DIRECTORY
 
 ensure_components() {
     local name tag
-    for name in "${!COMPONENT_PROGRAMS[@]}"; do
+    for name in "${REQUIRED_COMPONENTS[@]}"; do
         ensure_component "$name"
         tag=$(pinned_tag "$name")
         [[ -z $tag ]] || { [[ $name == etcd ]] && wants_old_etcd; } ||
@@ -120,12 +131,12 @@ ensure_components() {
 # A controller proves backups with an etcd that is no older than the cluster's.
 export_newest_etcd() {
     mkdir -p "$LAB_CACHE/bin"
-    ln -sf "$(component_path etcd "$(component_versions etcd | tail -n1)")"/{etcd,etcdctl,etcdutl} "$LAB_CACHE/bin/"
+    ln -sf "$(newest_path etcd)"/{etcd,etcdctl,etcdutl} "$LAB_CACHE/bin/"
 }
 
 component_exports() { # for `lab env`: a test that makes a cluster has to name these tags
     local name
-    for name in "${!COMPONENT_PROGRAMS[@]}"; do
+    for name in "${REQUIRED_COMPONENTS[@]}"; do
         printf 'export ROLLBOOK_LAB_%s_TAG=%q\n' "${name^^}" "$(newest_tag "$name")"
     done
     printf 'export ROLLBOOK_LAB_ETCD_VERSIONS=%q\n' "$(component_versions etcd | xargs)"

@@ -34,7 +34,7 @@ prepare_host() { # NAME
     loadbalancer)
         install_tree loadbalancer "$name" "$root"
         ((${#LAB_MASTERS[@]} > 1)) || sed -i '/server master[23] /d' "$root/etc/haproxy/conf.d/10-kubernetes-api.cfg"
-        enable_units "$root" haproxy keepalived
+        has_kube_vip || enable_units "$root" haproxy keepalived
         if [[ $name == "$LAB_REPOSITORY" ]]; then
             enable_units "$root" packages
             ln -sf "$LAB_PACKAGES/mime.types" "$root/etc/mime.types"
@@ -47,6 +47,7 @@ prepare_host() { # NAME
 prepare_node() { # NAME ROOT: what masters and workers have in common
     local name=$1 root=$2
     install_tree kubernetes "$name" "$root"
+    ! has_flannel || remove_bridge_network "$root"
     describe_kernel "$root"
     : >"$root/etc/resolv.conf" # nobody answers: fail at once
     enable_units "$root" lab-containers containerd kubelet

@@ -98,7 +98,7 @@ command_env() {
         "$LAB_STATE/inventory.yaml" "$LAB_HOME/lab" "$LAB_STATE" "$LAB_CACHE"
     printf 'export ROLLBOOK_LAB_KUBERNETES=%q\nexport ROLLBOOK_LAB_TOPOLOGY=%q\nexport ROLLBOOK_LAB_VERSIONS=%q\n' \
         "$LAB_KUBERNETES" "$LAB_TOPOLOGY" "${KUBERNETES_VERSIONS[*]}"
-    printf 'export ROLLBOOK_LAB_LAYOUT=%q\n' "$LAB_LAYOUT"
+    printf 'export ROLLBOOK_LAB_LAYOUT=%q\nexport ROLLBOOK_LAB_POD_NETWORK=%q\n' "$LAB_LAYOUT" "$LAB_POD_NETWORK"
     component_exports
     # shellcheck disable=SC2016 # the reader's PATH is meant
     printf 'export PATH=%q:"$PATH"\n' "$LAB_CACHE/bin"

@@ -10,6 +10,8 @@ build_images() { # ROOT
     pause_images
     for version in $(component_versions etcd); do etcd_image "$version"; done
     for version in $(component_versions coredns); do coredns_image "$version"; done
+    for version in $(component_versions kube-vip); do kube_vip_image "$version"; done
+    for version in $(component_versions flannel); do flannel_image "$version"; done
     for version in "${KUBERNETES_VERSIONS[@]}"; do
         for name in kube-apiserver kube-controller-manager kube-scheduler; do kubernetes_image "$name" "$version"; done
         proxy_image "$version"
@@ -54,12 +56,29 @@ coredns_image() { # VERSION
     publish_image coredns/coredns "$(component_tag coredns "$1")" '"/usr/local/bin/coredns"'
 }
 
+kube_vip_image() { # VERSION
+    add_programs "$(component_path kube-vip "$1")/kube-vip"
+    publish_image kube-vip/kube-vip "v$1" '"/usr/local/bin/kube-vip"'
+}
+
+flannel_image() { # VERSION
+    add_busybox
+    add_iptables
+    add_programs "$(component_path flannel "$1")"/{flanneld,flannel}
+    publish_image flannel-io/flannel "v$1"
+}
+
 kubernetes_image() { # NAME VERSION
     add_programs "$LAB_KUBERNETES/v$2/$1"
     publish_image "$1" "v$2"
 }
 
 proxy_image() { # VERSION
+    add_iptables
+    kubernetes_image kube-proxy "$1"
+}
+
+add_iptables() {
     local name extensions
     extensions=$(chroot "$root" find /usr/lib -path '*/xtables/*.so')
     # shellcheck disable=SC2086 # one word per file
@@ -68,7 +87,6 @@ proxy_image() { # VERSION
     add_files $extensions /etc/protocols
     install -D -m 0755 -t "$tree/usr/bin" "$root"/usr/sbin/{xtables-nft-multi,nft,conntrack}
     for name in {iptables,ip6tables}{,-save,-restore}; do ln -s xtables-nft-multi "$tree/usr/bin/$name"; done
-    kubernetes_image kube-proxy "$1"
 }
 
 add_programs() { # FILE…: of this machine

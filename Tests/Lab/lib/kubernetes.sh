@@ -9,7 +9,9 @@ form_cluster() {
     if [[ $LAB_TOPOLOGY == external ]] || is_kubespray; then phase "external etcd has three healthy members" wait_for_etcd; fi
     cluster_configuration "${LAB_MASTERS[0]}" "v$KUBERNETES_INSTALLED" |
         enter_host "${LAB_MASTERS[0]}" tee /run/kubeadm.yaml >/dev/null
+    add_kube_vip "${LAB_MASTERS[0]}"
     phase "kubeadm init on ${LAB_MASTERS[0]}" run_kubeadm "${LAB_MASTERS[0]}" init --config=/run/kubeadm.yaml
+    ! has_flannel || wait_until "flannel is installed" apply_flannel
     joining=$(enter_host "${LAB_MASTERS[0]}" kubeadm token create --print-join-command 2>/dev/null)
     phase "kubeadm join on the others" join_nodes "${joining#kubeadm }"
     on_hosts favour_runtime "${LAB_MASTERS[@]}"
@@ -30,6 +32,7 @@ start_over() { # NAME
     enter_host "$1" kubeadm reset --force || true
     lab_kubectl delete node "$1" --ignore-not-found || true
     [[ ${LAB_ROLE[$1]} != master ]] || master_keys "$(host_dir "$1")/root"
+    [[ $1 != "${LAB_MASTERS[0]}" ]] || add_kube_vip "$1"
 }
 
 join_nodes() { # ARGUMENTS: masters one after another, as etcd takes them; then all workers
@@ -38,6 +41,7 @@ join_nodes() { # ARGUMENTS: masters one after another, as etcd takes them; then 
     ! is_patient || patches=(--patches="$KUBEADM_PATCHES")
     for name in "${LAB_MASTERS[@]:1}"; do
         run_kubeadm "$name" "${words[@]}" "${patches[@]}" --control-plane --apiserver-advertise-address="${LAB_ADDRESS[$name]}"
+        add_kube_vip "$name"
     done
     on_hosts join_worker "${LAB_WORKERS[@]}"
 }

@@ -7,7 +7,7 @@ is_kubespray() { [[ $LAB_LAYOUT == kubespray ]]; }
 
 has_plain_binaries() { is_kubespray || [[ $LAB_LAYOUT == binaries ]]; }
 
-# The other layouts keep the lab's load balancers for the tests' clients, but Rollbook does not know them.
+# With kube-vip, the load balancers do not run. The other layouts keep them for the tests' clients, but Rollbook does not know them.
 lists_balancers() { [[ $LAB_LAYOUT == standard || $LAB_LAYOUT == binaries ]]; }
 
 control_plane_endpoint() {

@@ -10,6 +10,7 @@ make_cluster_keys() {
     printf '%s\n' "$LAB_KUBERNETES" >"$LAB_STATE/kubernetes"
     printf '%s\n' "$LAB_TOPOLOGY" >"$LAB_STATE/topology"
     printf '%s\n' "$LAB_LAYOUT" >"$LAB_STATE/layout"
+    printf '%s\n' "$LAB_POD_NETWORK" >"$LAB_STATE/pod-network"
     printf '%s\n' "$LAB_MASTER_COUNT" >"$LAB_STATE/masters"
     root_path >"$LAB_STATE/lower"
     rm -rf "$pki"

@@ -22,20 +22,22 @@ readonly LAB_RUNTIME=$LAB_STATE/hosts
 readonly LAB_FAULTS=$LAB_STATE/faults
 # The folder of Kubernetes' releases when none is given: the lab fills it itself.
 readonly LAB_RELEASES=$LAB_CACHE/releases
-# What `lab up` was asked for stays until `lab down`: the folder of the releases, where etcd runs, the layout, and how many masters.
+# What `lab up` was asked for stays until `lab down`: the folder of the releases, where etcd runs, the layout, the pod network, and how many masters.
 if [[ -d $LAB_STATE ]]; then
     LAB_KUBERNETES=$(cat "$LAB_STATE/kubernetes" 2>/dev/null || true)
     LAB_TOPOLOGY=$(cat "$LAB_STATE/topology" 2>/dev/null || true)
     LAB_LAYOUT=$(cat "$LAB_STATE/layout" 2>/dev/null || echo standard)
+    LAB_POD_NETWORK=$(cat "$LAB_STATE/pod-network" 2>/dev/null || echo bridge)
     LAB_MASTER_COUNT=$(cat "$LAB_STATE/masters" 2>/dev/null || echo 3)
 else
     LAB_KUBERNETES=${ROLLBOOK_LAB_KUBERNETES:-$LAB_RELEASES}
     LAB_TOPOLOGY=${ROLLBOOK_LAB_TOPOLOGY:-stacked}
     LAB_LAYOUT=${ROLLBOOK_LAB_LAYOUT:-standard}
+    LAB_POD_NETWORK=${ROLLBOOK_LAB_POD_NETWORK:-bridge}
     LAB_MASTER_COUNT=${ROLLBOOK_LAB_MASTERS:-3}
 fi
-readonly LAB_KUBERNETES LAB_TOPOLOGY LAB_LAYOUT LAB_MASTER_COUNT
-readonly LAB_LAYOUTS=(standard kubespray binaries named-endpoint)
+readonly LAB_KUBERNETES LAB_TOPOLOGY LAB_LAYOUT LAB_POD_NETWORK LAB_MASTER_COUNT
+readonly LAB_LAYOUTS=(standard kubespray binaries named-endpoint kube-vip)
 # What is being downloaded, until it is whole.
 readonly LAB_DOWNLOAD=$LAB_CACHE/download.building
 # How many of the newest minor versions the lab uses; it starts on the oldest of them. Set it for every command.

@@ -85,7 +85,7 @@ host_detail() { # NAME
 
 status_vip() {
     local name holders=() answer
-    for name in "${LAB_BALANCERS[@]}"; do
+    for name in $(vip_hosts); do
         [[ -n $(leader_pid "$name") ]] || continue
         if enter_host "$name" ip -o -4 addr show | grep -q " $LAB_VIP/"; then holders+=("$name"); fi
     done

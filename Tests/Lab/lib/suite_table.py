@@ -32,6 +32,7 @@ class Layout:
     up: list[str]
     refused: list[str]
     left_out: dict[str, list[str]]
+    needs: list[str] = field(default_factory=list)
 
     @property
     def excused(self) -> set[str]:
@@ -70,6 +71,7 @@ def tour_of(layout: Layout) -> Iterator[Suite]:
             runbooks,
             target,
             up=layout.up + (["--old-etcd"] if "etcd-upgrade" in runbooks else []),
+            needs=layout.needs,
             follows=earlier.copy(),
             refused=layout.refused,
         )

@@ -117,14 +117,19 @@ stages:
       - uses: upgrade.remember
       - { uses: upgrade.fetch, with: { version: "${inputs.version}", then: "${inputs.then}", ignorePreflightErrors: "${inputs.ignorePreflightErrors}" } }
 
-  # The new programs are on the hosts now, so they can judge the flags themselves.
+  # They are on the hosts now. Unlike the plan's rules, they are never out of date.
+  - name: The new binaries check the settings
+    on: controller
+    purpose: preparation
+    deferred: true
+    require:
+      - { uses: upgrade.compatible, with: { downloaded: true, version: "${inputs.version}", then: "${inputs.then}", etcdPatch: "${inputs.etcdPatch}", ignore: "${inputs.ignore}", ignorePreflightErrors: "${inputs.ignorePreflightErrors}" } }
+
   - name: Rehearsal
     on: controller
     when: "${inputs.rehearse}"
     purpose: preparation
     deferred: true
-    require:
-      - { uses: upgrade.compatible, with: { version: "${inputs.version}", then: "${inputs.then}", etcdPatch: "${inputs.etcdPatch}", ignore: "${inputs.ignore}", ignorePreflightErrors: "${inputs.ignorePreflightErrors}" } }
     steps:
       - { uses: upgrade.rehearse, with: { version: "${inputs.version}" } }
 

@@ -17,8 +17,8 @@ instead:
   - if: you only want security patches
     run: host-maintenance
 examples:
-  - purpose: Upgrade to the newest patch of containerd 2.1.
-    flags: "--version 2.1"
+  - purpose: Upgrade to the newest patch of containerd 2.3.
+    flags: "--version 2.3"
 failures:
   - code: 4
     cause: The repositories lack a release on the way.
@@ -44,7 +44,7 @@ inputs:
   version:
     type: string
     required: true
-    summary: The version of containerd. A release, such as 2.1, means its newest patch.
+    summary: The version of containerd. A release, such as 2.3, means its newest patch.
   skipReleases:
     type: boolean
     default: false

@@ -26,9 +26,15 @@ package struct EtcdRelease: Sendable, Hashable, CustomStringConvertible {
 
     package static func of(minor: Int) -> EtcdRelease { known.first { $0.minor == minor } ?? EtcdRelease(minor: minor) }
 
+    /// The newest minor version of Kubernetes whose etcd is in this table.
+    private static let lastKnownKubernetes = 37
+
     /// The release that an upgrade to this Kubernetes version installs: the pinned tag's, or else kubeadm's own choice.
-    package static func brought(by kubernetes: KubernetesVersion, pinned: ProgramVersion? = nil) -> EtcdRelease {
+    ///
+    /// Nil if only that kubeadm knows. A run asks it in any case, as soon as it has been downloaded.
+    package static func brought(by kubernetes: KubernetesVersion, pinned: ProgramVersion? = nil) -> EtcdRelease? {
         if let pinned { return of(minor: pinned.minor) }
+        guard kubernetes.minor <= lastKnownKubernetes else { return nil }
         return known.last { $0.isBrought(by: kubernetes) } ?? of(minor: 4)
     }
 

@@ -10,6 +10,8 @@ package struct KubernetesRelease: Sendable, CustomStringConvertible {
     package var removedKubeadmGates: [String] = []
     /// As `GROUP/VERSION`.
     package var removedAPIs: [String] = []
+    /// What to check by hand, by component and the flag that shows that it matters.
+    package var warningsByFlag: [String: [String: String]] = [:]
     /// False while upstream's notes on it are a draft.
     package var isComplete = true
 
@@ -27,6 +29,14 @@ package struct KubernetesRelease: Sendable, CustomStringConvertible {
     package static let firstWarningOfContainerd = 35
     /// From this minor on, kubeadm refuses containerd 1.x (#139122).
     package static let firstRefusingContainerd = 38
+    /// From this minor on, kube-proxy's mode `ipvs` is deprecated (KEP 5495).
+    package static let firstDeprecatingIPVS = 35
+    /// From this minor on, kubeadm writes kube-proxy's mode, because the default is to become nftables (#139777).
+    package static let firstNamingProxyMode = 37
+    /// From this minor on, `SELinuxMount` is on, and pods with different labels cannot share a volume.
+    package static let firstWithSELinuxMount = 37
+    /// From this release on, the kubelet does not start if its subordinate ids reach the largest one (#141345).
+    package static let firstRefusingLargestID = ProgramVersion(1, 37, 3)
     /// kubeadm takes this flag out of its own `kubeadm-flags.env` when the kubelet loses it.
     package static let kubeletFlagThatKubeadmRemoves = "pod-infra-container-image"
 
@@ -80,7 +90,7 @@ package struct KubernetesRelease: Sendable, CustomStringConvertible {
                 "StrictCostEnforcementForVAP", "StrictCostEnforcementForWebhooks", "UserNamespacesPodSecurityStandards",
             ],
             removedKubeadmGates: ["WaitForAllControlPlaneComponents"],
-            removedAPIs: ["storagemigration.k8s.io/v1alpha1"]
+            removedAPIs: ["storage.k8s.io/v1alpha1", "storagemigration.k8s.io/v1alpha1"]
         ),
         KubernetesRelease(
             minor: 36,
@@ -90,7 +100,19 @@ package struct KubernetesRelease: Sendable, CustomStringConvertible {
                 "StructuredAuthorizationConfiguration", "TopologyAwareHints", "WatchFromStorageWithoutResourceVersion",
             ],
             removedKubeadmGates: ["ControlPlaneKubeletLocalMode"],
-            removedAPIs: ["scheduling.k8s.io/v1alpha1"]
+            removedAPIs: ["scheduling.k8s.io/v1alpha1"],
+            warningsByFlag: [
+                // #137379
+                "kube-apiserver": [
+                    "admission-control-config-file":
+                        "does not start with a webhook configuration of apiserver.config.k8s.io/v1alpha1: give that file v1"
+                ],
+                // #136423
+                "kube-controller-manager": [
+                    "flex-volume-plugin-dir":
+                        "gets no mount for FlexVolume from kubeadm: if you use such drivers, add it with control-plane-settings"
+                ],
+            ]
         ),
         KubernetesRelease(
             minor: 37,
@@ -114,16 +136,20 @@ package struct KubernetesRelease: Sendable, CustomStringConvertible {
                 "WorkloadAwarePreemption",
             ],
             removedKubeadmGates: ["NodeLocalCRISocket", "PublicKeysECDSA"],
-            removedAPIs: ["scheduling.k8s.io/v1alpha2"],
-            isComplete: false
+            removedAPIs: [
+                "certificates.k8s.io/v1alpha1", "networking.k8s.io/v1beta1", "scheduling.k8s.io/v1alpha2",
+                "storage.k8s.io/v1beta1",
+            ]
         ),
         KubernetesRelease(
             minor: 38,
-            removedFlags: ["kubelet": ["cgroup-driver"]],
             removedGates: [
                 "AggregatedDiscoveryRemoveBetaType", "CRDValidationRatcheting", "CustomResourceFieldSelectors",
-                "DynamicResourceAllocation", "KubeletTracing", "PodSchedulingReadiness",
-                "SeparateTaintEvictionController",
+                "DynamicResourceAllocation", "KubeletTracing", "MatchLabelKeysInPodAffinity", "PodSchedulingReadiness",
+                "SeparateTaintEvictionController", "ServiceAccountTokenPodNodeInfo", "WindowsHostNetwork",
+            ],
+            removedAPIs: [
+                "admissionregistration.k8s.io/v1alpha1", "coordination.k8s.io/v1alpha2", "resource.k8s.io/v1beta1",
             ],
             isComplete: false
         ),

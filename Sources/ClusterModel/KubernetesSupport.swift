@@ -21,6 +21,14 @@ package struct KubernetesSupport: Sendable, Hashable {
         self.end = end
     }
 
+    /// For a release after the last known one: there are three in a year.
+    package static func estimatedEnd(of version: KubernetesVersion) -> UTCMoment? {
+        guard let last = lastDays.max(by: { $0.key < $1.key }), version.minor > last.key,
+            let end = UTCMoment(last.value + "T23:59:59Z")
+        else { return nil }
+        return UTCMoment(seconds: end.seconds + Int64(version.minor - last.key) * 122 * 86400)
+    }
+
     package func text(at now: UTCMoment) -> String {
         now > end ? "support ended on \(end.date)" : "supported until \(end.date)"
     }

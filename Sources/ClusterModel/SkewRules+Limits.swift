@@ -20,6 +20,12 @@ extension SkewRules {
     package static let leastContainerd = ProgramVersion(1, 6, 0)
     /// What `KubernetesRelease.firstRefusingContainerd` needs.
     package static let nextContainerd = ProgramVersion(2, 0, 0)
-    package static let wayToNextContainerd =
-        "rollbook plan runtime-upgrade --version \(nextContainerd.release), or a later release"
+    /// The long-term release, supported until April 2028, which 1.7 reaches in one step. Source: containerd's RELEASES.md.
+    package static let recommendedContainerd = ProgramVersion(2, 3, 0)
+    package static let wayToNextContainerd = "rollbook plan runtime-upgrade --version \(recommendedContainerd.release)"
+
+    /// The oldest release that containerd itself lists for a version of Kubernetes; nil if 1.7 will do.
+    package static func leastListedContainerd(for kubernetes: KubernetesVersion) -> ProgramVersion? {
+        kubernetes.minor >= 36 ? ProgramVersion(2, 2, 0) : nil
+    }
 }

@@ -114,7 +114,7 @@ package struct SkewRules: Sendable, Hashable {
         pinned: ProgramVersion? = nil,
         patched: Set<String> = []
     ) -> (why: String, first: String)? {
-        let next = EtcdRelease.brought(by: target, pinned: pinned)
+        guard let next = EtcdRelease.brought(by: target, pinned: pinned) else { return nil }
         func members(where isMeant: (String, ProgramVersion?) -> Bool) -> String? {
             let found = etcd.filter { isMeant($0.name, ProgramVersion($0.version)) }
             let words = found.map { "\($0.name) has \($0.version.isEmpty ? "an unknown version" : $0.version)" }

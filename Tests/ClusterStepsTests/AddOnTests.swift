@@ -50,6 +50,27 @@ struct AddOnTests {
         #expect(proxy.lossByOldKubeadm == nil && dns.lossByOldKubeadm == nil)
     }
 
+    @Test(
+        "an empty mode of kube-proxy becomes iptables once kubeadm writes that, and no other mode changes",
+        arguments: [("", "iptables", "iptables"), ("", "nftables", ""), ("", "", ""), ("ipvs", "iptables", "ipvs")]
+    )
+    func mode(own: String, ofKubeadm: String, result: String) throws {
+        func with(_ mode: String, _ object: JSONValue) -> JSONValue {
+            guard let text = object["data", "config.conf"]?.stringValue else { return object }
+            var edited = object
+            edited["data", "config.conf"] = .string(text.replacing(/\nmode: .*/, with: "\nmode: \"\(mode)\""))
+            return edited
+        }
+        var found = try Self.answer(of: "1.34")
+        found.live = found.live.map { with(own, $0) }
+        found.plain = found.plain.mapValues { $0.map { with(ofKubeadm, $0) } }
+        let proxy = try AddOn(.kubeProxy, found, before: nil, configuration: .null)
+        let objects = proxy.updates.map(\.new) + found.live
+        let texts = objects.compactMap { $0["data", "config.conf"]?.stringValue }
+        let text = try #require(texts.first)
+        #expect(BlockYAML(text)["mode"] ?? "" == result)
+    }
+
     @Test("a repeated upgrade writes nothing", arguments: AddOn.Name.allCases)
     func repeated(name: AddOn.Name) throws {
         let first = try addOn(name)

@@ -142,6 +142,11 @@ struct NewClusterTests {
     func endpoints() throws {
         let text = "etcd:\n  external:\n    caFile: /ca\n    endpoints:\n    - https://a\n    - https://b\nkind: K\n"
         #expect(try PointAtEtcd.listing(["https://b", "https://a"], in: text) == text)
+        for (second, isCopy) in [("https://b", true), ("https://own", false)] {
+            let lists = "etcd:\n  external:\n    endpoints:\n    - https://b\n    httpEndpoints:\n    - \(second)\n"
+            let edited = try PointAtEtcd.listing(["https://c"], in: lists)
+            #expect(edited.ranges(of: "https://c").count == (isCopy ? 2 : 1), "\(edited)")
+        }
         #expect(try PointAtEtcd.listing(["https://a", "https://c"], in: text) == text.replacing("//b", with: "//c"))
     }
 

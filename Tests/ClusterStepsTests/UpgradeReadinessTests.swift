@@ -256,6 +256,59 @@ struct UpgradeReadinessTests {
         )
     }
 
+    private func setEtcd(_ tag: String, broughtBy kubeadm: String, as brought: String?) throws {
+        let manifest = "spec: { containers: [{ image: \"k/etcd:\(tag)\", command: [etcd] }] }"
+        answer(Script.nodeSettings, FileTexts.packed(["/etc/kubernetes/manifests/etcd.yaml": manifest]))
+        let list = "[images]\n\(brought.map { "k/etcd:\($0)\n" } ?? "")[end]\n"
+        let program = FetchedPrograms.path(of: "kubeadm", try #require(KubernetesVersion(kubeadm)))
+        answer(Script.kubeadmImageList, list, when: program)
+    }
+
+    @Test(
+        "the downloaded kubeadm says which etcd it brings, and a minor version that the plan has not prepared stops the run",
+        arguments: [
+            ("3.7.1-0", "1.39.0", "3.7.4-0", nil), ("3.7.1-0", "1.39.0", "3.8.0-0", "etcd-release"),
+            ("3.6.14-0", "1.39.0", "3.8.0-0", "etcd-skips-minor"), ("3.6.14-0", "1.37.0", "3.7.0-0", nil),
+            ("3.6.14-0", "1.36.9", "3.7.0-0", "etcd-release"), ("3.7.1-0", "1.36.3", "3.6.8-0", nil),
+        ] as [(String, String, String, String?)]
+    )
+    func etcdOfKubeadm(members: String, kubeadm: String, brought: String, finding: String?) async throws {
+        try setEtcd(members, broughtBy: kubeadm, as: brought)
+        let names = try await judged(to: kubeadm).findings.compactMap {
+            $0.firstMatch(of: /\[(etcd-[a-z-]+)\]/).map { String($0.1) }
+        }
+        #expect(names == [finding].compactMap(\.self))
+    }
+
+    @Test("before the download, an unknown version is not taken for the last known one")
+    func unknownEtcd() async throws {
+        try setEtcd("3.7.1-0", broughtBy: "1.39.0", as: nil)
+        #expect(try await judged(to: "1.39.0").remarks.contains("does not know the etcd of 1.39"))
+        #expect(EtcdRelease.brought(by: KubernetesVersion(1, 38, 0)) == nil)
+        let afterwards = try await judged(to: "1.39.0", with: ["downloaded": .bool(true)]).findings.asText
+        #expect(afterwards.contains("if it names etcd 3.7, add --ignore etcd-release"))
+    }
+
+    @Test("what a release asks operators to check is said only to those whom it concerns")
+    func warnings() async throws {
+        let plain = try await judged(to: "1.36.3").remarks
+        #expect(plain.contains("mode ipvs is deprecated") && plain.contains("runtime-upgrade --version 2.3"))
+        #expect(!plain.contains("v1alpha1"))
+        setFlags(["--admission-control-config-file=/etc/admission.yaml"])
+        #expect(try await judged(to: "1.36.3").remarks.contains("apiserver.config.k8s.io/v1alpha1"))
+        #expect(try await !judged(to: "1.34.3").remarks.contains(/v1alpha1|ipvs|runtime-upgrade/))
+    }
+
+    @Test(
+        "a range of ids that the kubelet refuses counts from 1.37.3 on",
+        arguments: [("1.37.2", false), ("1.37.3", true)]
+    )
+    func largestID(version: String, isRefused: Bool) async throws {
+        let flags = Fixtures.answer(KubeletFlags.name, "debian-12-worker").text
+        answer(Script.kubeletFlags, flags.replacing("[end]", with: "[largest-id]\n/etc/subgid\n[end]"), on: "worker2")
+        #expect(try await judged(to: version).findings.asText.contains("/etc/subgid") == isRefused)
+    }
+
     @Test("the patch that etcd needs before 1.34 is looked for in the first plan")
     func etcdPatch() async throws {
         let manifest = "spec: { containers: [{ image: \"k/etcd:3.5.16-0\", command: [etcd] }] }"

@@ -10,7 +10,7 @@ struct AddOnObjects: ChangingFact {
     struct Value: Codable, Sendable, Hashable {
         /// What kubeadm would write without patches, by the name of the add-on.
         var plain: [String: [JSONValue]] = [:]
-        /// The same with patches, for the add-ons that can have any.
+        /// The same with patches; empty without a folder of patches.
         var patched: [String: [JSONValue]] = [:]
         /// Those of the objects that exist.
         var live: [JSONValue] = []

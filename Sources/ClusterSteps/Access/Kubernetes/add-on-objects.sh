@@ -34,8 +34,11 @@ rows() {
 
 rows plain kube-proxy "$1"
 rows plain coredns "$1"
-# kubeadm has no patches for kube-proxy.
-[ -z "$2" ] || rows patched coredns "$2"
+# Only kubeadm knows which of them its patches can target.
+if [ -n "$2" ]; then
+    rows patched kube-proxy "$2"
+    rows patched coredns "$2"
+fi
 K get -f "$work/plain-kube-proxy.yaml" -f "$work/plain-coredns.yaml" --ignore-not-found \
     -o 'jsonpath={range .items[*]}live{"\t"}{@}{"\n"}{end}' || exit
 echo end

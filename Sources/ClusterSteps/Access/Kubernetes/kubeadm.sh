@@ -1,4 +1,4 @@
-# Defines `run_kubeadm SECONDS ARGUMENT…`, which passes on kubeadm's input, output and exit code.
+# Defines `run_kubeadm SECONDS ARGUMENT…`, which passes on kubeadm's input, output and exit code, and `kubeadm_format`.
 #
 # If kubeadm fails, standard error gets one line: `kubeadm COMMAND: ERROR`. A script can set `kubeadm` to another binary than the
 # installed one, and `kubeadm_log` to a file that gets both outputs as they come.
@@ -32,3 +32,5 @@ run_kubeadm() (
     printf '%s\n' "kubeadm ${words%% --*}: ${error:-it ended with $code}${kubeadm_log:+ (the whole output is in $kubeadm_log)}" >&2
     exit "$code"
 )
+# Prints the `apiVersion` that this kubeadm writes itself.
+kubeadm_format() { run_kubeadm 9 config print join-defaults | sed -n '/^apiVersion: *kubeadm/{s/^apiVersion: *//p;q;}' | grep .; }

@@ -4,6 +4,7 @@
 # admin.conf; without that file it uses super-admin.conf, or the API server's client certificate for kubelets. For an address that the
 # serving certificate lacks, set `named` to a name that the certificate has.
 . Access/Kubernetes/manifest-flags.sh
+. Access/Kubernetes/kubelet-client-rights.sh
 set_up_kubectl() {
     kubernetes=$1; address=$2; port=$3; limit=$4
     unset http_proxy https_proxy all_proxy no_proxy HTTP_PROXY HTTPS_PROXY ALL_PROXY NO_PROXY
@@ -17,7 +18,7 @@ set_up_kubectl() {
     conf=$kubernetes/admin.conf; own=
     if [ ! -r "$conf" ]; then
         if [ -r "$kubernetes/super-admin.conf" ]; then conf=$kubernetes/super-admin.conf
-        elif [ -r "$kubernetes/pki/apiserver-kubelet-client.key" ]; then conf=/dev/null; own=$kubernetes/pki; fi
+        elif can_stand_in_for_admin "$kubernetes/pki"; then conf=/dev/null; own=$kubernetes/pki; fi
     fi
 }
 K() {

@@ -17,10 +17,10 @@ check_purpose() {
 check_with_go() {
     command -v kubeadm >/dev/null || return 0 # the plan says so
     version=$(kubeadm version -o short) || fail "kubeadm cannot be run to check $1.crt"
-    case $version in v1.2?.* | v1.30.*) format=v1beta3 ;; *) format=v1beta4 ;; esac
-    configuration=$(printf '%s\n' "apiVersion: kubeadm.k8s.io/$format" 'kind: InitConfiguration' \
+    format=$(kubeadm_format) || fail "kubeadm does not print the format of its configuration, so it cannot check $1.crt"
+    configuration=$(printf '%s\n' "apiVersion: $format" 'kind: InitConfiguration' \
         'localAPIEndpoint: { advertiseAddress: 192.0.2.1 }' 'nodeRegistration: { name: node, criSocket: "unix:///run/none.sock" }' \
-        --- "apiVersion: kubeadm.k8s.io/$format" 'kind: ClusterConfiguration' "kubernetesVersion: $version")
+        --- "apiVersion: $format" 'kind: ClusterConfiguration' "kubernetesVersion: $version")
     bundle=$pki/$(leaf_authority "$1").crt
     for place in $(seq "$(grep -c 'BEGIN CERTIFICATE' "$bundle")"); do
         clear_apart

@@ -167,9 +167,11 @@ struct DesignAdvice {
         }
         let upgrade = "rollbook plan rolling-upgrade --version 1.\(oldest.minor + 1).PATCH"
         guard let support = KubernetesSupport(of: oldest) else {
+            let estimate = KubernetesSupport.estimatedEnd(of: oldest)
             return Self.outcome(
-                "\(oldest), whose support dates this build does not know",
-                isMet: oldest.minor > 30,
+                "\(oldest), whose support dates this build does not know"
+                    + (estimate.map { "; it should end around \($0.date)" } ?? ""),
+                isMet: estimate.map { ($0.seconds - facts.now.seconds) / 86400 >= 60 } ?? false,
                 next: upgrade
             )
         }

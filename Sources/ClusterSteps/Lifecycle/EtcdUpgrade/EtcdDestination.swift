@@ -7,6 +7,7 @@ struct EtcdDestination {
 
     /// Returns nil if the Kubernetes upgrade leaves etcd alone, because etcd is external.
     ///
+    /// Also nil if only the new kubeadm knows its etcd: `EtcdRules` then stops the run if that is another minor version.
     /// Without `asksForPin`, no API server is needed.
     init?(etcd: String, kubernetes: KubernetesVersion?, asksForPin: Bool = true, _ facts: any FactReader) async throws {
         guard let kubernetes else {
@@ -14,7 +15,9 @@ struct EtcdDestination {
             return
         }
         guard facts.cluster.topology == .stacked else { return nil }
-        release = .brought(by: kubernetes, pinned: asksForPin ? try await facts.kubeadmConfiguration().pinnedEtcd : nil)
+        let pinned = asksForPin ? try await facts.kubeadmConfiguration().pinnedEtcd : nil
+        guard let brought = EtcdRelease.brought(by: kubernetes, pinned: pinned) else { return nil }
+        release = brought
     }
 
     /// Whether this release is the next minor version for a member of that version.

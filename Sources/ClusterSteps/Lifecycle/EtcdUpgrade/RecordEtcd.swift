@@ -36,12 +36,13 @@ struct RecordEtcd: RepeatableStep {
         let fitted = try Self.withFlags(for: next.release, renames: renames, in: text)
         guard kubernetes == nil else { return fitted }
         let tag = try EtcdTag(etcd)
+        let own = try await Self.etcd(ofKubeadm: known, facts)
         guard pin == "set" || (pin == "keep" && !known.etcd.tag.isEmpty) else {
-            try Self.requireJoinable(tag.version, by: known.version)
+            try Self.requireJoinable(tag.version, by: known.version, with: own)
             return try Self.pinned(to: nil, in: fitted)
         }
         // From 3.7 on, etcd does not start with the flags that an older kubeadm writes.
-        if next.release.minor > EtcdRelease.brought(by: known.version).minor + 1 {
+        if next.release.minor > own.minor + 1 {
             throw OperatorMessage.refusal(
                 "kubeadm \(known.version.release) cannot start etcd \(next.release)",
                 next: "upgrade Kubernetes first: rollbook run rolling-upgrade"
@@ -53,8 +54,31 @@ struct RecordEtcd: RepeatableStep {
         return try Self.pinned(to: tag.spelt(like: used ?? known.etcd.tag), in: fitted)
     }
 
-    private static func requireJoinable(_ version: ProgramVersion, by kubernetes: KubernetesVersion) throws {
-        let own = EtcdRelease.brought(by: kubernetes)
+    /// The etcd that the cluster's kubeadm starts without a pin; the table serves only if a master's kubeadm cannot answer.
+    private static func etcd(ofKubeadm known: KubeadmImages, _ facts: any FactReader) async throws -> EtcdRelease {
+        let master = try await KubernetesAPI.chosen(UnboundFacts(facts)).master
+        let question = KubeadmImageList(
+            KubeadmImages(version: known.version, registry: "registry.k8s.io", etcdTag: "", dnsTag: ""),
+            asking: .installed
+        )
+        if case .seen(let images) = await facts.look(at: question, on: master.name), let version = images.versionOfEtcd
+        {
+            return .of(minor: version.minor)
+        }
+        guard let listed = EtcdRelease.brought(by: known.version) else {
+            throw OperatorMessage.refusal(
+                "kubeadm \(known.version) does not say which etcd it starts",
+                next: "on \(master.name): kubeadm config images list"
+            )
+        }
+        return listed
+    }
+
+    private static func requireJoinable(
+        _ version: ProgramVersion,
+        by kubernetes: KubernetesVersion,
+        with own: EtcdRelease
+    ) throws {
         guard version.minor > own.minor else { return }
         throw OperatorMessage.refusal(
             "kubeadm \(kubernetes.release) would give a new master etcd \(own), which cannot join members of \(version.release)",

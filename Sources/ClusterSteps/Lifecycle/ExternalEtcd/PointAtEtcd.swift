@@ -32,11 +32,16 @@ struct PointAtEtcd: RepeatableStep {
     }
 
     static func listing(_ urls: [String], in configuration: String) throws -> String {
-        let path = ["etcd", "external", "endpoints"]
-        let listed = try JSONValue(yaml: configuration).value(at: path)?.arrayValue?.compactMap(\.stringValue)
-        guard let listed, Set(listed) != Set(urls) else { return configuration }
+        let external = try JSONValue(yaml: configuration)["etcd", "external"]
+        func listed(_ key: String) -> Set<String>? {
+            external?[key]?.arrayValue.map { Set($0.compactMap(\.stringValue)) }
+        }
+        guard let old = listed("endpoints"), old != Set(urls) else { return configuration }
         var edited = BlockYAML(configuration)
-        try edited.edit(path) { $0 = urls.map { ["- \($0)"] } }
+        // From 1.35 on, kubeadm copies the first list into the second. One that differs is the operator's.
+        for key in ["endpoints", "httpEndpoints"] where listed(key) == old {
+            try edited.edit(["etcd", "external", key]) { $0 = urls.map { ["- \($0)"] } }
+        }
         return edited.text
     }
 

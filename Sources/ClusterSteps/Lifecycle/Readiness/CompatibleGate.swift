@@ -13,6 +13,8 @@ struct CompatibleGate: Gate {
     @Parameter("the names of findings that do not close the gate") var ignore: [String] = []
     @Parameter("the value that kubeadm.upgrade will get") var ignorePreflightErrors: [String] = []
     @Parameter("the value that etcd.patch will get as patch") var etcdPatch = ""
+    @Parameter("true: upgrade.fetch has run, so a kubeadm that is still missing will not be asked") var downloaded =
+        false
 
     func facts(in cluster: Cluster) -> [FactRequest] {
         let destination = then.last.flatMap { KubernetesVersion($0) } ?? version
@@ -58,6 +60,7 @@ struct CompatibleGate: Gate {
         let isCheckedByBinaries = await settings.check(on: masters, facts, &readiness)
         if let present {
             await APIRules(present: present).check(api, masters, facts, &readiness)
+            settings.checkProxyMode(since: present, &readiness)
             warnOfUnknownReleases(after: present, &readiness)
         }
         if hops.count > 1 {
@@ -73,11 +76,17 @@ struct CompatibleGate: Gate {
         await supply.checkImages(of: behind, facts, &readiness)
         if let master = behind.first(where: { $0.has(.master) }) {
             try await supply.checkEtcdPatch(on: master.name, facts, &readiness)
+            await EtcdRules(hops: hops, images: images, configuration: settings.configuration, isDownloaded: downloaded)
+                .check(
+                    on: master,
+                    facts,
+                    &readiness
+                )
         }
         let judge = isCheckedByBinaries ? "the rules and the binaries of \(readiness.destination)" : "the rules"
         if !isCheckedByBinaries, present != nil {
             readiness.remark(
-                "no binary of \(readiness.destination) has checked the control plane's flags yet; a run's rehearsal does that before "
+                "no binary of \(readiness.destination) has checked the control plane's flags yet; the run does that before "
                     + "any change, and so does: rollbook run upgrade-rehearsal --version \(readiness.destination)"
             )
         }

@@ -34,6 +34,8 @@ struct KubeletFlags: ChangingFact {
         var gates: [String: Gate]?
         /// The paths of a kubeadm or a kubelet that runs in place of the package's; nil if there is none.
         var unpackaged: [String]?
+        /// Those of /etc/subuid and /etc/subgid in which the kubelet's range reaches the largest id; nil if there is none.
+        var filesWithLargestID: [String]?
     }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {
@@ -41,12 +43,14 @@ struct KubeletFlags: ChangingFact {
         let flags = try output.lines("flags").compactMap { $0.wholeMatch(of: /([^ =]+)(?:=(\S*))? (.+)/) }
         let gates = Self.gates(in: (try? output.lines("configurations")) ?? [])
         let unpackaged = (try? output.lines("unpackaged")) ?? []
+        let withLargestID = (try? output.lines("largest-id")) ?? []
         return Value(
             flags: flags.map { Flag(name: String($0.1), value: String($0.2 ?? ""), file: String($0.3)) }.uniqued,
             unknown: try output.lines("unknown"),
             dependentPods: try output.lines("dependent"),
             gates: gates.isEmpty ? nil : gates,
-            unpackaged: unpackaged.isEmpty ? nil : unpackaged
+            unpackaged: unpackaged.isEmpty ? nil : unpackaged,
+            filesWithLargestID: withLargestID.isEmpty ? nil : withLargestID
         )
     }
 

@@ -22,6 +22,14 @@ struct NodeRules {
         if let runtime = await readiness.look(at: ContainerRuntime(), on: name, for: "the runtime", facts) {
             check(runtime, on: name, &readiness)
         }
+        if readiness.reaches(KubernetesRelease.firstWithSELinuxMount, from: kubelet),
+            await readiness.look(at: HostSecurity(of: host), on: name, for: "SELinux", facts)?.hasSELinux == true
+        {
+            readiness.remark(
+                "from 1.\(KubernetesRelease.firstWithSELinuxMount) on, pods with different SELinux labels cannot share a volume, "
+                    + "unless they have seLinuxChangePolicy: Recursive"
+            )
+        }
         var gates: [UsedGate] = []
         let question = KubeletFlags(facts.cluster.paths, checkedBy: readiness.destination)
         if let found = await readiness.look(at: question, on: name, for: "the kubelet's flags", facts) {
@@ -81,7 +89,13 @@ struct NodeRules {
                     + "install CRI-O \(release) on its nodes after the upgrade"
             )
         }
-        guard used == .containerd, version < SkewRules.nextContainerd else { return }
+        guard used == .containerd else { return }
+        if let least = SkewRules.leastListedContainerd(for: readiness.destination), version < least {
+            readiness.remark(
+                "containerd \(version.release) is not tested with Kubernetes \(readiness.destination.release): \(SkewRules.wayToNextContainerd)"
+            )
+        }
+        guard version < SkewRules.nextContainerd else { return }
         let text = "Kubernetes 1.\(KubernetesRelease.firstRefusingContainerd) refuses containerd \(version.release)"
         if readiness.destination.minor >= KubernetesRelease.firstRefusingContainerd {
             readiness.refuse(
@@ -121,6 +135,16 @@ struct NodeRules {
                 on: host,
                 "the node runs \(path), but the upgrade replaces only the package's binary in /usr/bin",
                 next: "replace \(path) with a link to the binary in /usr/bin"
+            )
+        }
+        let idRule = KubernetesRelease.firstRefusingLargestID
+        let destination = ProgramVersion(1, readiness.destination.minor, readiness.destination.patch)
+        for file in found.filesWithLargestID ?? [] where destination >= idRule {
+            readiness.refuse(
+                "subordinate-ids",
+                on: host,
+                "the kubelet of \(idRule) does not start, because its range in \(file) reaches 4294967295",
+                next: "make the range of the user kubelet in \(file) 65536 shorter"
             )
         }
         let podRule = KubernetesRelease.firstWithSelfContainedStaticPods

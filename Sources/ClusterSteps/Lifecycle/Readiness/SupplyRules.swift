@@ -111,7 +111,8 @@ struct SupplyRules: Sendable {
             let etcd = live[.etcd], var member = ProgramVersion(etcd.imageTag)
         else { return }
         for hop in hops {
-            let release = EtcdRelease.brought(by: hop, pinned: ProgramVersion(images.settings(for: hop).etcd.tag))
+            let pinned = ProgramVersion(images.settings(for: hop).etcd.tag)
+            guard let release = EtcdRelease.brought(by: hop, pinned: pinned) else { return }
             if release.needsPatch(of: member), let least = release.leastBefore,
                 let lack = try await lack(ofEtcd: least, like: etcd, on: master, facts)
             {

@@ -67,6 +67,7 @@ struct UsedSettings {
         for (master, live, version) in behind {
             checkKubeadmGates(since: version, &readiness)
             let written = await written(by: readiness.destination, for: live, on: master, facts, &readiness)
+            if let written { warnOfLostMounts(from: live, to: written, &readiness) }
             for component in Self.components {
                 for (name, values) in ((written ?? live)[component]?.flags ?? [:]).sorted(by: { $0.key < $1.key }) {
                     for value in values where name == "feature-gates" {
@@ -81,6 +82,38 @@ struct UsedSettings {
         for flag in flags { flag.check(objections, &readiness) }
         for gate in gates { check(gate, objections, &readiness) }
         return objections != nil
+    }
+
+    /// `kubeadm.keeps-settings` asks the old kubeadm, so it does not see a default that the new one no longer has.
+    private func warnOfLostMounts(
+        from live: NodeSettings.Value,
+        to written: NodeSettings.Value,
+        _ readiness: inout Readiness
+    ) {
+        for component in Self.components {
+            guard let kept = written[component]?.volumes.map(\.mountPath) else { continue }
+            for volume in live[component]?.volumes ?? [] where !kept.contains(volume.mountPath) {
+                readiness.remark(
+                    "kubeadm \(readiness.destination) does not mount \(volume.hostPath) into \(component.program); "
+                        + "if you need that, add it with control-plane-settings"
+                )
+            }
+        }
+    }
+
+    func checkProxyMode(since version: KubernetesVersion, _ readiness: inout Readiness) {
+        guard let proxy else { return }
+        let mode = proxy.fields["mode"] ?? ""
+        if mode == "ipvs", readiness.destination.minor >= KubernetesRelease.firstDeprecatingIPVS {
+            readiness.remark(
+                "kube-proxy's mode ipvs is deprecated; control-plane-settings can change it to nftables or iptables"
+            )
+        }
+        if mode.isEmpty, readiness.reaches(KubernetesRelease.firstNamingProxyMode, from: version) {
+            readiness.remark(
+                "kube-proxy has no mode, and its default is to change; the upgrade writes mode: iptables, as kubeadm does"
+            )
+        }
     }
 
     /// A kubelet that waits for a later minor version still gets the shared configuration, and must start with it after a reboot.
@@ -201,6 +234,11 @@ private struct UsedFlag {
                 "\(program) of \(readiness.destination) does not start with --\(name): \(reason)",
                 next: unset
             )
+        }
+        for release in releases {
+            if let warning = release.warningsByFlag[program]?[name] {
+                readiness.remark("\(program) of \(release) \(warning)")
+            }
         }
         guard name == "runtime-config" else { return }
         let keys = values.joined(separator: ",").split(separator: ",").map { String($0).replacing(/=.*/, with: "") }

@@ -55,4 +55,8 @@ report_unpackaged() {
 ! find_program kubeadm || report_unpackaged kubeadm "$program_file"
 find_kubelet_program
 report_unpackaged kubelet "$kubelet_program"
+echo '[largest-id]'
+for file in "/etc/subuid" "/etc/subgid"; do
+    [ ! -s "$file" ] || awk -F: '$1 == "kubelet" && $2 + $3 > 4294967295 { print FILENAME; exit }' "$file"
+done
 echo '[end]'

@@ -48,6 +48,7 @@ struct FetchUpgrade: RepeatableStep {
         let arguments = [
             FetchedPrograms.folder, versions.map(\.description).joined(separator: " "),
             images.settings(for: version).configuration, images.toPull(on: host).joined(separator: "|"),
+            await runningVersion(on: host, facts)?.description ?? "",
         ]
         let ofMaster = tested.flatMap(images.ofControlPlane) + images.ofUnusedProxy(version)
         let named = images.ofEveryNode(version) + (isMaster ? ofMaster : [])
@@ -71,6 +72,13 @@ struct FetchUpgrade: RepeatableStep {
             )
         }
         return note(about: unfetched + ((try? output.lines("packages")) ?? []) + unpulled, on: host)
+    }
+
+    private func runningVersion(on host: Host, _ facts: any FactReader) async -> KubernetesVersion? {
+        guard host.has(.master),
+            case .seen(let live) = await facts.look(at: NodeSettings(facts.cluster.paths), on: host.name)
+        else { return nil }
+        return live[.apiServer].flatMap { KubernetesVersion($0.imageTag) }
     }
 
     /// Fetches what the script takes out of packages on other nodes, and returns what could not be fetched.

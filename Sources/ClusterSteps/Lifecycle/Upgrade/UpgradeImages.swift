@@ -1,21 +1,6 @@
 import ClusterModel
 import RunEngine
 
-/// The images that kubeadm of a version names; none if that kubeadm has not been fetched.
-struct KubeadmImageList: ChangingFact {
-    static let name = "kubeadm.images"
-    let command: RemoteCommand
-
-    init(_ images: KubeadmImages) {
-        let kubeadm = FetchedPrograms.path(of: "kubeadm", images.version)
-        command = RemoteCommand(Script.kubeadmImageList, [kubeadm, images.configuration])
-    }
-
-    func parse(_ answer: ProbeBatch.Answer) throws -> [String] {
-        try SectionedOutput(succeeded: answer).lines("images")
-    }
-}
-
 /// The images that the nodes of a cluster need for an upgrade.
 struct UpgradeImages: Sendable {
     static let controlPlane = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"]

@@ -1,5 +1,5 @@
 # $1 the folder for binaries, $2 versions (this run's version first), $3 a ClusterConfiguration, $4 which of its images, as
-# `pause|etcd` or empty, then more images.
+# `pause|etcd` or empty, $5 the version of a master's control plane, or empty, then more images.
 #
 # Prints a line for each item that could not be downloaded, below `[packages]` or `[images]`.
 # The host's own repository entry is not changed.
@@ -9,8 +9,9 @@
 . Access/Packages/package-manager.sh
 . Access/Packages/use-minor.sh
 . Access/Kubernetes/runtime-client.sh
+. Basics/file-reading.sh
 
-folder=$1; versions=$2; configuration=$3; wanted=$4; shift 4
+folder=$1; versions=$2; configuration=$3; wanted=$4; running=$5; shift 5
 this=${versions%% *}
 last=${versions##* }
 echo '[packages]'
@@ -18,13 +19,25 @@ echo '[packages]'
 work=$(mktemp -d "$folder/fetching.XXXXXX") || exit 1
 trap 'rm -rf "$work"' EXIT
 for earlier in "$folder"/*; do
-    case " $versions ${work##*/} " in *" ${earlier##*/} "*) ;; *) rm -rf -- "$earlier" ;; esac
+    case " $versions $running ${work##*/} " in *" ${earlier##*/} "*) ;; *) rm -rf -- "$earlier" ;; esac
 done
 # The kubelet begins to evict pods when less than 15 % of a disk is free. All of this takes about 1.5 GiB.
 for disk in "$folder" "/var/cache" "/var/lib/containerd" "/var/lib/containers"; do
     [ ! -d "$disk" ] || df -Pk "$disk" | awk 'NR == 2 { exit ($4 - 1572864) * 100 < $2 * 15 }' ||
         { echo "anything (too little is free in $disk)"; exit 0; }
 done
+
+# If the upgrade fails after its kubeadm is installed, only the old one can tell its own defaults from the operator's settings.
+keep_running_kubeadm() {
+    local program
+    for program in "$(command -v kubeadm)" "/usr/bin/kubeadm"; do
+        # A copy of a wrapper script would start the new kubeadm.
+        is_elf "$program" && [ "$("$program" version -o short)" = "v$running" ] || continue
+        cp -L "$program" "$work/kubeadm" && mkdir -p "$running" && mv -f "$work/kubeadm" "$running/kubeadm"
+        return
+    done
+}
+if [ -n "$running" ] && [ ! -x "$running/kubeadm" ]; then keep_running_kubeadm; fi
 
 # NAME VERSION. apt has checked the file against the signed list, and checks it again when it installs from its cache.
 fetch_deb() {

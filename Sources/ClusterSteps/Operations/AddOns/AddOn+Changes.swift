@@ -15,11 +15,26 @@ extension AddOn {
         let others = objects.filter { $0.kind != name.workloadKind && $0.manager == nil }.compactMap { object in
             ObjectEdits.upgraded(object).map { new in
                 // An object without a live version is new in this kubeadm.
-                Update(object: object, new: object.live == nil ? object.written : new)
+                Update(
+                    object: object,
+                    new: object.live == nil ? object.written : Self.withMode(new, like: object.written)
+                )
             }
         }
         let own = ObjectEdits.upgraded(workload).map { [Update(object: workload, new: withNewImage($0))] } ?? []
         return (others + own).filter { $0.new != $0.object.live }
+    }
+
+    /// An empty mode of kube-proxy gets `iptables` once kubeadm writes that, so that a later default does not change the backend.
+    private static func withMode(_ object: JSONValue, like written: JSONValue) -> JSONValue {
+        guard let own = object["data", "config.conf"]?.stringValue, (BlockYAML(own)["mode"] ?? "").isEmpty,
+            let theirs = written["data", "config.conf"]?.stringValue, BlockYAML(theirs)["mode"] == "iptables"
+        else { return object }
+        var configuration = BlockYAML(own)
+        configuration.set("mode", to: "iptables")
+        var result = object
+        result["data", "config.conf"] = .string(configuration.text)
+        return result
     }
 
     private func withNewImage(_ workload: JSONValue) -> JSONValue {

@@ -18,7 +18,7 @@ extension ArchivedAPIServer {
         // A plugin must not be enabled and disabled at once.
         let plugins = (flags["enable-admission-plugins"] ?? []).flatMap { $0.split(separator: ",") }.map(String.init)
         let usable = plugins.filter {
-            !OfflineAPIServer.disabledPlugins.contains($0) && !Self.pluginsWithFiles.contains($0)
+            !OfflineAPIServer.disabledPlugins(of: version).contains($0) && !Self.pluginsWithFiles.contains($0)
         }
         flags["enable-admission-plugins"] = usable.isEmpty ? nil : [usable.joined(separator: ",")]
         var server = self

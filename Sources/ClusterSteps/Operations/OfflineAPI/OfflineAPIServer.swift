@@ -65,7 +65,8 @@ package struct OfflineAPIServer {
         // In a file, since every user of this machine can read command lines.
         try await room.put("Authorization: Bearer \(token)\n", as: "header")
         try await room.put(Self.signingKey(), as: "accounts.key")
-        var flags = Self.isolationFlags + settings.flags
+        let disabled = Self.disabledPlugins(of: settings.version).joined(separator: ",")
+        var flags = Self.isolationFlags + ["--disable-admission-plugins=\(disabled)"] + settings.flags
         if let encryption = settings.encryption {
             try await room.put(encryption.text, as: "encryption.yaml")
             flags.append("--encryption-provider-config=encryption.yaml")
@@ -75,9 +76,11 @@ package struct OfflineAPIServer {
     }
 
     /// The API server writes its default roles at startup, and exits if a webhook that fails closed is asked about them.
-    static let disabledPlugins = [
-        "MutatingAdmissionWebhook", "ValidatingAdmissionWebhook", "ValidatingAdmissionPolicy",
-    ]
+    static func disabledPlugins(of version: ProgramVersion) -> [String] {
+        // An API server refuses the name of a plugin that it lacks.
+        ["MutatingAdmissionWebhook", "ValidatingAdmissionWebhook", "ValidatingAdmissionPolicy"]
+            + (version.minor >= 32 ? ["MutatingAdmissionPolicy"] : [])
+    }
 
     private static let isolationFlags = [
         "--etcd-servers=\(ScratchEtcd.endpoint)", "--etcd-compaction-interval=0",
@@ -89,7 +92,6 @@ package struct OfflineAPIServer {
         // Not RBAC: the backup's own bindings would count, and it cannot say "all but Secrets" either.
         "--anonymous-auth=false", "--token-auth-file=tokens.csv",
         "--authorization-mode=ABAC", "--authorization-policy-file=policy.jsonl",
-        "--disable-admission-plugins=\(disabledPlugins.joined(separator: ","))",
         // Every answer comes from etcd, and no cache holds a second copy of it.
         "--watch-cache=false", "--enable-priority-and-fairness=false", "--profiling=false", "--request-timeout=10m",
     ]

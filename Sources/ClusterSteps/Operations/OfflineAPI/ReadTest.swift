@@ -65,7 +65,12 @@ package struct ReadTest: Sendable, Hashable {
         test.check(listings)
         // After the lists, so that what the server itself changed meanwhile has a later revision.
         let keys = try await backup.etcd.keys(in: settings.root).filter { $0.revision <= backup.revision }
-        test.compare(listings, with: keys, below: settings.root)
+        let leased = try await leasedKeys(
+            among: unlisted(keys, by: listings, below: settings.root),
+            below: settings.root,
+            in: backup.etcd
+        )
+        test.compare(listings, with: keys.filter { !leased.contains($0.name) }, below: settings.root)
         if !served.aggregated.isEmpty { test.unchecked.append("\(served.aggregated.listed): served by other servers") }
         return test
     }
@@ -142,7 +147,6 @@ extension ReadTest {
             findings.append("etcd has no objects of Kubernetes below \(root)")
             return
         }
-        let listed = Set(listings.values.flatMap { $0.revisions ?? [] })
         var owners: [String: Listing] = [:]
         for (resource, listing) in listings {
             for folder in RegistryLayout.folders(of: resource.fullName) {
@@ -150,10 +154,7 @@ extension ReadTest {
                 owners[folder] = listing
             }
         }
-        let unlisted = keys.filter { !$0.hasLease && !listed.contains($0.revision) }
-        let byFolder = Dictionary(grouping: unlisted.map(\.name)) { Self.folder(of: $0.dropFirst(root.count)) }
-        for (folder, names) in byFolder.sorted(by: { $0.key < $1.key })
-        where !RegistryLayout.internalFolders.contains(folder) {
+        for (folder, names) in Self.unlisted(keys, by: listings, below: root).sorted(by: { $0.key < $1.key }) {
             let count = counted(names.count, "key")
             switch owners[folder] {
             case .listed: findings.append("\(count) in \(root)\(folder) not listed, such as \(names[0])")
@@ -161,6 +162,33 @@ extension ReadTest {
             case nil: unchecked.append("\(count) in \(root)\(folder): no API of this cluster serves them")
             }
         }
+    }
+
+    /// The names of the keys without a lease that belong to no listed object, by folder.
+    fileprivate static func unlisted(
+        _ keys: [ScratchEtcd.Key],
+        by listings: [ServedResource: Listing],
+        below root: String
+    ) -> [String: [String]] {
+        let listed = Set(listings.values.flatMap { $0.revisions ?? [] })
+        let names = keys.filter { !$0.hasLease && !listed.contains($0.revision) }.map(\.name)
+        return Dictionary(grouping: names) { folder(of: $0.dropFirst(root.count)) }
+            .filter { !RegistryLayout.internalFolders.contains($0.key) }
+    }
+
+    /// etcd 3.7.0 and 3.7.1 name the lease of a key only together with its value (etcd-io/etcd#22209).
+    fileprivate static func leasedKeys(
+        among unlisted: [String: [String]],
+        below root: String,
+        in etcd: ScratchEtcd
+    ) async throws -> Set<String> {
+        var leased: Set<String> = []
+        for folder in unlisted.keys {
+            leased.formUnion(
+                try await etcd.keys(in: "\(root)\(folder)/", withValues: true).filter(\.hasLease).map(\.name)
+            )
+        }
+        return leased
     }
 
     /// `pods` of `pods/shop/web`; two names for groups, and for `services/specs` and `services/endpoints`.

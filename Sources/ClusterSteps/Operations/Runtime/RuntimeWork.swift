@@ -9,7 +9,7 @@ enum RuntimeWork {
     case unfinished
     case route(ContainerdRoute, ContainerdPackage.Value)
 
-    static let help = "the version of containerd; a release, such as 2.1, stands for its newest patch"
+    static let help = "the version of containerd; a release, such as 2.3, stands for its newest patch"
 
     static func wanted(_ text: String) throws -> ContainerdRoute.Wanted {
         guard let wanted = ContainerdRoute.Wanted(text) else {
@@ -17,7 +17,7 @@ enum RuntimeWork {
                 .usage,
                 at: "version",
                 "'\(text)' is not a version of containerd",
-                next: "give a release, such as 2.1, or a patch, such as 2.1.9"
+                next: "give a release, such as 2.3, or a patch, such as 2.3.4"
             )
         }
         return wanted

@@ -39,6 +39,10 @@ struct HandMadeSettings {
             gains.removeAll { $0.component == nil && !recorded.contains($0) }
         }
 
+        mutating func excuseFormerDefaults() {
+            losses.removeAll { $0.setting.isFormerDefault && $0.replacement == nil }
+        }
+
         private mutating func compare(
             _ component: ControlPlaneSettings.Component?,
             _ live: ComponentSettings,
@@ -97,19 +101,23 @@ struct HandMadeSettings {
 
         @Sendable func compare(_ host: Host) async throws -> Comparison {
             let live = try await facts.read(NodeSettings(facts.cluster.paths), on: host.name)
+            let author = await facts.author(of: live, on: host.name)
             let outlook = KubeadmOutlook(
                 for: live,
                 on: host,
                 in: facts.cluster,
                 configuration: configuration,
-                kubelet: kubelet
+                kubelet: kubelet,
+                fetched: author.keptVersion
             )
-            return try Comparison(
+            var comparison = try Comparison(
                 on: host,
                 live: live,
                 written: try await facts.read(outlook, on: host.name),
                 kubelet: recorded
             )
+            if author == .gone { comparison.excuseFormerDefaults() }
+            return comparison
         }
         let outcomes = await hosts.concurrentMap(limit: Self.parallel) { host -> Result<Comparison, any Error> in
             do { return .success(try await compare(host)) } catch { return .failure(error) }

@@ -33,7 +33,7 @@ struct KubeadmOutlook: ChangingFact {
 extension KubeadmOutlook {
     /// Asks for those files that the node has; `kubelet` is empty to leave its configuration out.
     ///
-    /// With `fetched`, the fact runs the kubeadm of that version, which `upgrade.fetch` has downloaded.
+    /// With `fetched`, the fact runs the kubeadm of that version, which `upgrade.fetch` has left on the node.
     init(
         for live: NodeSettings.Value,
         on host: Host,
@@ -86,7 +86,28 @@ extension MissingPrograms {
     }
 }
 
+/// Where the kubeadm is that has written a master's manifests; only it knows which settings are its own defaults.
+enum ManifestAuthor: Equatable {
+    case installed
+    /// A newer kubeadm is installed, as after an upgrade that has failed, and `upgrade.fetch` has kept this one.
+    case kept(KubernetesVersion)
+    /// Somebody has replaced it by hand.
+    case gone
+
+    var keptVersion: KubernetesVersion? { if case .kept(let version) = self { version } else { nil } }
+}
+
 extension FactReader {
+    func author(of live: NodeSettings.Value, on host: HostName) async -> ManifestAuthor {
+        guard let version = live[.apiServer].flatMap({ KubernetesVersion($0.imageTag) }) else { return .installed }
+        guard case .seen(let packages) = await UnboundFacts(self).look(at: KubernetesPackages(), on: host) else {
+            return .gone
+        }
+        guard packages.version(of: "kubeadm") != version else { return .installed }
+        guard case .seen([]) = await look(at: MissingPrograms.fetchedKubeadm(version), on: host) else { return .gone }
+        return .kept(version)
+    }
+
     /// The manifests that the kubeadm of a later version would write on a master; nil unless `upgrade.fetch` has left it there.
     func manifests(
         of version: KubernetesVersion,

@@ -47,12 +47,19 @@ struct Setting: Hashable, Sendable {
         "kubelet.containerRuntimeEndpoint",
     ]
 
-    /// Defaults that only some versions of kubeadm write; a newer one may be installed already.
-    private static let passingDefaults: Set = [
+    /// kubeadm chooses between these by the tag of etcd, which `etcd-upgrade` may have passed.
+    private static let defaultsOfEtcd: Set = [
         "--experimental-initial-corrupt-check=true", "--experimental-watch-progress-notify-interval=5s",
         "--feature-gates=InitialCorruptCheck=true", "--watch-progress-notify-interval=5s",
-        "the mount /etc/pki:/etc/pki:ro",
     ]
 
-    private var isKubeadms: Bool { Self.namesOfNoEffect.contains(name) || Self.passingDefaults.contains(text) }
+    /// Defaults that newer versions of kubeadm have dropped; they matter only if the kubeadm that wrote a manifest cannot be asked.
+    private static let formerDefaults: Set = [
+        "apiServer.mount./etc/pki", "controllerManager.mount./etc/pki",
+        "controllerManager.mount./usr/libexec/kubernetes/kubelet-plugins/volume/exec",
+    ]
+
+    var isFormerDefault: Bool { Self.formerDefaults.contains(name) }
+
+    private var isKubeadms: Bool { Self.namesOfNoEffect.contains(name) || Self.defaultsOfEtcd.contains(text) }
 }

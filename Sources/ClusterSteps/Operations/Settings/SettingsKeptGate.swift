@@ -83,7 +83,9 @@ struct SettingsKeptGate: Gate {
     private func bringsNewFlagNames(_ configuration: String) -> Bool {
         guard let version else { return false }
         let pinned = BlockYAML(configuration)["etcd", "local", "imageTag"].flatMap { ProgramVersion($0) }
-        return EtcdFlags.areRenamed(for: .brought(by: version, pinned: pinned), beside: version)
+        // Every etcd that is too new for the table has the new names.
+        return EtcdRelease.brought(by: version, pinned: pinned).map { EtcdFlags.areRenamed(for: $0, beside: version) }
+            ?? true
     }
 
     /// For an upgrade, the nodes that are not at its version.

@@ -191,6 +191,11 @@ stages:
     on: masters:workers
     gate: [node.ready, controlplane.ready, etcd.healthy]
 
+  - name: kube-vip
+    on: masters
+    steps:
+      - { uses: kubevip.install, with: { joining: true } }
+
   - name: First backup
     deferred: true
     include: nightly-backup

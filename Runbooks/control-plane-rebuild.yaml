@@ -141,6 +141,10 @@ stages:
     steps:
       - uses: loadBalancer.open
 
+  - name: kube-vip has the VIP
+    on: controller
+    gate: [kubevip.serves]
+
   - name: The masters' Nodes
     on: controller
     steps:
@@ -165,6 +169,12 @@ stages:
   - name: Everything is ready
     on: masters:workers
     gate: [node.ready, controlplane.ready, etcd.healthy]
+
+  - name: kube-vip
+    on: masters
+    deferred: true
+    steps:
+      - { uses: kubevip.install, with: { rebuilt: true } }
 
   - name: Addresses of pods
     on: controller

@@ -159,6 +159,10 @@ stages:
     steps:
       - uses: loadBalancer.open
 
+  - name: kube-vip has the VIP
+    on: controller
+    gate: [kubevip.serves]
+
   # They run pods created after the backup, and have seen revisions that no longer exist. Restarting a kubelet stops no
   # container. A node that cannot be reached does not hold up the restore: its kubelet starts afresh when the node boots.
   - name: Restart the kubelets

@@ -57,7 +57,7 @@ stages:
       - { uses: drill.fault, with: { fault: keepalived, only: "${inputs.faults}", duration: "${inputs.duration}" } }
 
   - name: The VIP's holder is cut off
-    on: loadBalancers
+    on: loadBalancers:masters
     serial: 1
     steps:
       - { uses: drill.fault, with: { fault: holder, only: "${inputs.faults}", duration: "${inputs.duration}" } }

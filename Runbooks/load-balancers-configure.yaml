@@ -57,6 +57,11 @@ stages:
     steps:
       - uses: loadBalancer.review
 
+  - name: kube-vip
+    on: masters
+    steps:
+      - uses: kubevip.install
+
   - name: Programs
     on: loadBalancers
     steps:

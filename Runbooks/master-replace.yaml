@@ -86,6 +86,11 @@ stages:
     on: masters
     gate: [node.ready, controlplane.ready, etcd.healthy]
 
+  - name: kube-vip
+    on: masters
+    steps:
+      - { uses: kubevip.install, with: { joining: true } }
+
   - name: Load balancers
     on: loadBalancers
     serial: 1

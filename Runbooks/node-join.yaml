@@ -87,6 +87,11 @@ stages:
     on: masters:workers
     gate: [node.ready, controlplane.ready]
 
+  - name: kube-vip
+    on: masters
+    steps:
+      - { uses: kubevip.install, with: { joining: true } }
+
   # Before the ingress sends clients to a new worker.
   - name: Pod network of the new nodes
     on: masters:workers

@@ -162,6 +162,10 @@ stages:
     steps:
       - uses: loadBalancer.open
 
+  - name: kube-vip has the VIP
+    on: controller
+    gate: [kubevip.serves]
+
   # Last, so that the API is back soon, however many there are.
   - name: Old packages and kubelets on the workers
     on: workers

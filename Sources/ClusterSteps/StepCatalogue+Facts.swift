@@ -60,7 +60,7 @@ extension StepCatalogue {
             InstalledVersions(paths),
             IssuingMaster(paths),
             KernelModules(),
-            KubeVIP(api: api),
+            KubeVIP(on: api.master, in: cluster),
             KubeadmImageList(
                 KubeadmImages(version: KubernetesVersion(1, 34, 3), registry: "m.example", etcdTag: "", dnsTag: "")
             ),

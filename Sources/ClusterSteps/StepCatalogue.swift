@@ -46,6 +46,7 @@ package enum StepCatalogue {
         InstallEtcd.self,
         InstallKubeletCertificate.self,
         JoinEtcd.self,
+        InstallKubeVIP.self,
         JoinNode.self,
         CheckDrills.self,
         KeepPrograms.self,
@@ -157,6 +158,7 @@ package enum StepCatalogue {
         StoppedGate.self,
         StoredMembersGate.self,
         UpgradeReadyGate.self,
+        KubeVIPServesGate.self,
         VIPHeldGate.self,
         WorkloadsGate.self,
     ]

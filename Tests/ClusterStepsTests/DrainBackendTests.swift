@@ -298,7 +298,9 @@ struct DrainBackendTests {
         world.trial.hosts["lb1"].responder = silent
         let plan = try await world.plan(calls[0], calls[1])
         #expect(plan.obstacles == [])
-        for step in plan.steps {
+        // The API server is still proven before the master's turn ends.
+        #expect(plan.steps.last?.decision == .unknown(until: "it was taken out of service"))
+        for step in plan.steps.dropLast() {
             guard case .warning(let remark, _) = step.decision else {
                 Issue.record("\(step.decision)")
                 continue

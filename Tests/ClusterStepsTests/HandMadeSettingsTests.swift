@@ -33,9 +33,25 @@ struct HandMadeSettingsTests {
         ).losses.map(\.setting.name)
     }
 
-    @Test("what another version of kubeadm writes differently is no loss", arguments: ["1.29.4", "1.33.4"])
+    @Test("what another version of kubeadm writes differently is no loss", arguments: ["1.29.4", "1.33.4", "1.34.3"])
     func otherKubeadm(version: String) throws {
-        #expect(try losses(SimulatedSettings.files(of: version), written: SimulatedSettings.files(of: "1.34.3")) == [])
+        let written = try NodeSettings.Value(SimulatedSettings.files(of: "1.36.3"))
+        let live = try NodeSettings.Value(SimulatedSettings.files(of: version))
+        var comparison = try HandMadeSettings.Comparison(
+            on: cluster.hosts[0],
+            live: live,
+            written: written,
+            kubelet: written.kubelet
+        )
+        #expect(comparison.losses.contains { $0.setting.name.hasSuffix("/kubelet-plugins/volume/exec") })
+        comparison.excuseFormerDefaults()
+        #expect(comparison.losses.map(\.setting.name) == [])
+    }
+
+    @Test("a former default that the operator has added is a loss")
+    func formerDefault() throws {
+        let mount = Self.edited(Self.server, "mountPath: /etc/ssl/certs", "mountPath: /etc/pki")
+        #expect(try losses(mount) == ["apiServer.mount./etc/pki"])
     }
 
     @Test(
@@ -181,7 +197,8 @@ struct HandMadeSettingsTests {
     @Test("a new master is not joined without them, and other static pods are named")
     func join() async throws {
         var files = Self.withOIDC
-        files["/etc/kubernetes/manifests/kube-vip.yaml"] = "x"
+        files["/etc/kubernetes/manifests/kms.yaml"] = "x"
+        files["/etc/kubernetes/manifests/kube-vip.yaml"] = KubeVIPShellTests.manifest
         func gate(_ scene: String, _ parameters: [String: JSONValue] = [:]) async throws -> PlannedGate {
             try await plan(SettingsKeptGate.kind, parameters, scene: scene, live: onAll(files)).stages[0].require[0]
         }
@@ -190,7 +207,7 @@ struct HandMadeSettingsTests {
         )
         #expect(try await gate("node-join").closed == nil)
         let accepted = try await gate("master-replace", ["acceptLoss": .array([.string("apiServer.oidc-client-id")])])
-        #expect(accepted.remarks.contains { $0.contains("kube-vip.yaml") })
+        #expect(accepted.remarks.asText.contains("kms.yaml") && !accepted.remarks.asText.contains("kube-vip"))
     }
 
     @Test("only what all masters have is adopted")

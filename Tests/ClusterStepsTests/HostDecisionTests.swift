@@ -6,7 +6,7 @@ import Testing
 
 @testable import ClusterSteps
 
-@Suite("Clocks, groups, kube-vip and verdicts of drills")
+@Suite("Clocks, groups and verdicts of drills")
 struct HostDecisionTests {
     @Test(
         "a wrong clock is set, unless it is synchronised or a container's",
@@ -53,27 +53,6 @@ struct HostDecisionTests {
             batches.prefix(3).map { $0.map(\.text) } == [["worker1", "worker3"], ["worker2", "worker4"], ["worker5"]]
         )
         #expect(batches.joined().count == 10)
-    }
-
-    @Test("behind kube-vip, only the holder hands its lease over", arguments: ["master1", "master3"])
-    func kubeVIP(holder: String) async throws {
-        let sample = Cluster.sample(loadBalancers: 0)
-        let trial = EngineTrial(Cluster(id: sample.id, vip: "10.0.9.1", hosts: sample.hosts), registry: .shipped)
-        for master in sample.hosts(in: .master) {
-            trial.answerAsPlanned(master)
-            trial.hosts[master.name.text].responder = { host, script, arguments in
-                if script == Script.runKubectl.description || script == Script.kubeVipRelease.description {
-                    host.effects += arguments.suffix(1)
-                }
-                return CommandResult(text: "lease\tkube-system\tplndr-cp-lock\t\(holder)\t\(master.name)\nend\n")
-            }
-        }
-        let plan = try await trial.plan(.toy([.toy(on: "master1", [ShellTrial.call(DrainBackend.kind, [:])])]))
-        #expect(try await trial.execute(plan, on: trial.foldJournal(for: plan)).problems == [])
-        #expect(
-            trial.hosts["master2"].effects + trial.hosts["master1"].effects
-                == (holder == "master1" ? [#"{"spec":{"holderIdentity":"master2"}}"#, "10.0.9.1"] : [])
-        )
     }
 
     @Test(

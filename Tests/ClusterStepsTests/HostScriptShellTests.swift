@@ -6,7 +6,7 @@ import Testing
 
 @testable import ClusterSteps
 
-@Suite("Windows, signed certificates and kube-vip, in a real shell")
+@Suite("Windows and signed certificates, in a real shell")
 struct HostScriptShellTests {
     private func run(_ command: RemoteCommand, _ trial: ShellTrial) async throws -> CommandResult {
         try await trial.connection(to: Cluster.sample().hosts[0]).run(command)
@@ -58,23 +58,6 @@ struct HostScriptShellTests {
                 && (result.errorOutput.text + result.output.text).contains(problem ?? "apiserver"),
             "\(result.errorOutput.text)"
         )
-    }
-
-    @Test("kube-vip's lease is the one that its manifest names", arguments: [true, false])
-    func lease(elects: Bool) async throws {
-        let trial = try ShellTrial()
-        defer { trial.remove() }
-        let manifest = String(decoding: try #require(Fixtures.bytes("shell/kube-vip.yaml")), as: UTF8.self)
-        try trial.tree.write(
-            "/manifests/kube-vip.yaml",
-            elects ? manifest : manifest.replacing("vip_leaderelection", with: "bgp_enable")
-        )
-        try trial.tree.program(
-            "kubectl",
-            #"case $* in *'-n kube-system get lease plndr-cp-lock'*) printf master2 ;; *) exit 1 ;; esac"#
-        )
-        let result = try await run(RemoteCommand(Script.kubeVipLease, [trial.root, "10.0.1.1", "6443", "60"]), trial)
-        #expect(result.output.text.hasPrefix("lease\tkube-system\tplndr-cp-lock\t\(elects ? "master2" : "")\t"))
     }
 
     @Test("a zone that the host lacks is refused: date would take it for UTC")

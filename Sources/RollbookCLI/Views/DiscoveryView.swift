@@ -14,7 +14,7 @@ struct DiscoveryView {
 
     var text: String {
         let draft = found.draft
-        let vip = draft.vip.map { ", VIP \($0)" } ?? ""
+        let vip = draft.vip.map { ", VIP \($0)\(found.hasKubeVIP ? ", which kube-vip holds" : "")" } ?? ""
         let isOnMasters = draft.machines.contains { $0.roles.contains(.etcd) && $0.roles.contains(.master) }
         let place = draft.topology == .external && isOnMasters ? " to kubeadm but on the masters" : ""
         var table = Table(("HOST", .left), ("ROLES", .left), ("ADDRESS", .left), ("LOGIN", .left))

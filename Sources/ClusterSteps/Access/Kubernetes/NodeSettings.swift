@@ -26,7 +26,7 @@ struct NodeSettings: ChangingFact {
         /// The control plane's pods, by the name of their binary.
         var pods: [String: ComponentSettings] = [:]
         var kubelet: ComponentSettings?
-        /// The file names of its other static pods, such as kube-vip's.
+        /// The file names of its other static pods, which a new master does not get.
         var otherPods: [String] = []
 
         subscript(component: ControlPlaneSettings.Component) -> ComponentSettings? { pods[component.program] }
@@ -46,7 +46,7 @@ struct NodeSettings: ChangingFact {
                     if let program = programs.first(where: { name == "\($0).yaml" }) {
                         pods[program] = try ComponentSettings(manifest: text, program: program)
                     } else if path.hasSuffix("/manifests/\(name)") {
-                        otherPods.append(name)
+                        if KubeVIPManifest(text) == nil { otherPods.append(name) }
                     } else if name == "config.yaml" {
                         kubelet = try ComponentSettings(kubelet: text)
                     }

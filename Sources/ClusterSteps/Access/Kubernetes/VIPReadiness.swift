@@ -7,9 +7,10 @@ package struct VIPReadiness: Fact {
     private let api: KubernetesAPI
     private let through: String
 
-    package init(from master: Host, in cluster: Cluster) {
+    /// `front` is `HOST:PORT`, if it is not the cluster's.
+    package init(from master: Host, in cluster: Cluster, at front: String? = nil) {
         api = KubernetesAPI(on: master, in: cluster)
-        through = cluster.vipURL ?? ""
+        through = front.map { "https://\($0)" } ?? cluster.vipURL ?? ""
     }
 
     package struct Value: Codable, Sendable, Hashable {

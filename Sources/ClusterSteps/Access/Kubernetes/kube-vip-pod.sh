@@ -1,13 +1,19 @@
 # Read-only: sets `kube_vip` to the manifest of the static pod that holds the API's VIP, or to nothing.
 #
-# Defines `kube_vip_setting NAME DEFAULT`. A kube-vip without `cp_enable` announces only Services.
+# Defines `kube_vip_setting NAME DEFAULT`, `kube_vip_has SWITCH` and `kube_vip_address`. A kube-vip without `cp_enable` announces only Services.
 # shellcheck disable=SC2154 # the including script sets `kubernetes`
 . Basics/lines.sh
-kube_vip_setting() { sed -n "/name: *$1\$/{n;s/^ *value: *//p;}" "$kube_vip" | tr -d "\"'" | grep . || echo "$2"; }
+kube_vip_setting() { tr -d "\"'\r" <"$kube_vip" | sed -n "/name: *$1 *\$/{n;s/ #.*//;s/ *\$//;s/^ *value: *//p;}" | grep . || echo "$2"; }
+# Kubespray writes `True`.
+kube_vip_has() {
+    case $(kube_vip_setting "$1" false) in 1 | t | T | true | True | TRUE) return 0 ;; esac
+    return 1
+}
+kube_vip_address() { kube_vip_setting address "$(kube_vip_setting vip_address -)"; }
 # MANIFEST…
 find_kube_vip() {
     for kube_vip; do
-        [ "$(kube_vip_setting cp_enable false)" != true ] || return 0
+        ! kube_vip_has cp_enable || return 0
     done
     kube_vip=
 }

@@ -7,12 +7,20 @@ extension ClusterLayout {
         var cluster = inventory.withTopology(topology)
         if topology == .stacked, isEtcdShared { cluster.isEtcdShared = true }
         guard inventory.vip == nil, inventory.hosts(in: .loadBalancer).isEmpty else { return cluster }
-        if let kubeVIP, let address = IPAddress(kubeVIP.address), kubeVIP.port == inventory.loadBalancerPort {
+        if let kubeVIP, let address = IPAddress(kubeVIP.address) ?? addressOfEndpoint(named: kubeVIP.address),
+            kubeVIP.port == inventory.loadBalancerPort
+        {
             cluster.vip = address.description
         } else {
             cluster.endpoint = frontEndpoint
         }
         return cluster
+    }
+
+    /// kube-vip may have the endpoint's DNS name as its address.
+    private func addressOfEndpoint(named name: String) -> IPAddress? {
+        let addresses = masters.filter { $0.endpoint?.hostOfURL == name }.flatMap(\.endpointAddresses).uniqued
+        return addresses.count == 1 ? IPAddress(addresses[0]) : nil
     }
 
     /// To kubeadm, a unit is an external etcd; a static pod may be one too, so `external` is never corrected.

@@ -72,7 +72,7 @@ case $name in
 *) echo "$name" ;;
 esac
 echo '[kube-vip]'
-[ -z "$kube_vip" ] || echo "$(kube_vip_setting address "$(kube_vip_setting vip_address -)") $(kube_vip_setting port 6443)"
+[ -z "$kube_vip" ] || echo "$(kube_vip_address) $(kube_vip_setting port 6443)"
 
 # The container runtime uses the first of these files.
 echo '[network]'

@@ -40,30 +40,6 @@ struct Balancers: Sendable {
         hosts(target).map { FactRequest(HAProxyServers(target.cluster.paths), on: $0.name) }
     }
 
-    /// Why there is nothing to do for this master at all; nil when there is.
-    static func idle(_ target: StepTarget, isLeaving: Bool) -> Decision? {
-        let cluster = target.cluster
-        if let host = target.host, host.has(.etcd), host.role != .master {
-            return .noop("etcd runs there without an API server: the API servers keep serving while it is down")
-        }
-        guard let host = target.host, host.role == .master else {
-            return .blocked(OperatorMessage(.invalidInput, "this step is for masters: stage 'on: masters'"))
-        }
-        if cluster.hosts(in: .master).count == 1 {
-            return .noop("\(host.name) is the only master: its clients have nowhere else to go")
-        }
-        if cluster.hosts(in: .loadBalancer).isEmpty {
-            if let hook = cluster.hooks?.first(where: { $0.drainsAPI(of: host) }) {
-                return .noop("hook \(hook.name) takes it out of its load balancer")
-            }
-            guard isLeaving else { return .noop("the inventory has no load balancer") }
-            return .warning(
-                "the inventory has no load balancer: if its API server stops, its clients lose their connections"
-            )
-        }
-        return hosts(target).isEmpty ? .noop("every load balancer was left out") : nil
-    }
-
     /// Reads all load balancers, and skips those that cannot be drained.
     ///
     /// Without `areNeeded`, it also skips any other that answers but reports a problem, so that a repair
@@ -170,13 +146,6 @@ struct Balancers: Sendable {
     /// Whether enough others would serve on every load balancer if the servers that runs left drained were enabled again.
     func isShortOnlyOfWhatRunsLeft(_ needed: Int) -> Bool {
         members.allSatisfy { $0.others.count + $0.missing.count { $0.isAway && $0.heldBy != nil } >= needed }
-    }
-}
-
-extension HostHook {
-    /// A hook for every duty is about something else, such as storage or monitoring.
-    fileprivate func drainsAPI(of master: Host) -> Bool {
-        before != nil && hosts.contains(master.name) && duties.contains(.api) && !duties.contains(.pods)
     }
 }
 

@@ -1,14 +1,7 @@
 import ClusterModel
 import RunEngine
 
-/// `loadBalancer.drain-backend`: sends a master's API clients elsewhere, on every load balancer, before its API server stops.
-///
-/// A drained server gets no new connections, and its checks continue. Open connections stay (watches for hours), and would hang
-/// when the API server stops. So the step gives short requests some seconds, then ends the sessions, and clients reconnect elsewhere.
-/// A connection that is kept can lose one request then; without that, its client can hang for 5 s. A server that an operator took out of
-/// service stays out. The step records its own changes on the load balancer, because HAProxy does not. It also records what the other masters
-/// serve, as the baseline for letting clients come back. Source: HAProxy's management guide, `set server` and
-/// `shutdown sessions server`.
+/// `loadBalancer.drain-backend`: sends a master's API clients elsewhere before its API server stops, in the way of its `APIFront`.
 struct DrainBackend: ConsequentialStep {
     static let kind = "loadBalancer.drain-backend"
     static let summary = "Send a master's API clients elsewhere, on every load balancer"
@@ -24,211 +17,27 @@ struct DrainBackend: ConsequentialStep {
     @Parameter("how long requests have to finish before sessions are closed") var settle = Duration.seconds(5)
     @Parameter("false: a load balancer without a control socket is skipped, with a warning") var required = true
 
-    struct Output: Codable, Sendable {
-        let servers: [BalancerRecord]
-        let sessionsCut: Int
-        /// What the cluster's other API servers served before; nil if unknown.
-        var served: ServedCluster?
+    private func terms(in cluster: Cluster) -> DrainTerms {
+        let needed = others ?? max(1, min(2, cluster.hosts(in: .master).count - 1))
+        return DrainTerms(needed: max(0, needed), settle: settle, isRequired: required)
     }
 
-    func facts(on target: StepTarget) -> [FactRequest] { Balancers.facts(on: target) }
-
-    private func needed(in cluster: Cluster) -> Int {
-        max(0, others ?? max(1, min(2, cluster.hosts(in: .master).count - 1)))
-    }
+    func facts(on target: StepTarget) -> [FactRequest] { target.factsOfFront }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
-        switch await KubeVIP.lease(on: target.host, facts) {
-        case .seen(let lease?): return KubeVIP.drain(lease)
-        case .seen(nil): break
-        case .couldNotLook(let why) where required:
-            return .blocked(.refusal("kube-vip's lease cannot be read: \(why.event)", next: why.next))
-        case .couldNotLook(let why):
-            // The lease is read through the master's own API server, which a repair may find dead.
-            return .warning(
-                "whether kube-vip has the VIP here cannot be determined: \(why.event)",
-                next: why.next
-            )
-        }
-        if let idle = Balancers.idle(target, isLeaving: true) { return idle }
-        let found = try await Balancers(facts, for: target, areNeeded: required)
-        if let remark = found.remark { return remark }
-        let todo = found.members.filter { $0.own.contains { !$0.isAway || $0.heldBy != nil } }
-        let left = found.members.flatMap(\.own).contains { $0.isAway && $0.heldBy == nil }
-        guard !todo.isEmpty else {
-            return .noop("already in drain or maintenance on \(Self.list(found.members)); left unchanged")
-        }
-        let needed = needed(in: facts.cluster)
-        if let obstacle = found.obstacle(toLeaving: needed) {
-            guard found.isShortOnlyOfWhatRunsLeft(needed) else { return .blocked(obstacle) }
-            return .blockedUntil(kind: EnableBackend.kind, obstacle)
-        }
-        let older = todo.filter { $0.state.olderWorkers > 0 }.map(\.host.name.text)
-        let own = todo.flatMap { member in member.own.map { (balancer: member.host.name, path: $0.path) } }
-        let drain = PlannedChange(
-            "drain \(target.name) on \(Self.list(todo)) (\(todo.map(\.others.count).min() ?? 0) others in service), "
-                + "end its sessions after \(settle.brief)",
-            commands: own.map { "\($0.balancer): set server \($0.path) state drain" }
-                + own.map { "\($0.balancer): shutdown sessions server \($0.path)" }
-        )
-        var warnings: [String] = []
-        if left { warnings.append("servers that are already out of service stay out") }
-        if !older.isEmpty { warnings.append("connections from before a reload of \(older.listed) cannot be ended") }
-        if !found.passed.isEmpty { warnings.append(found.cutOff) }
-        return .change([drain] + warnings.map { PlannedChange($0) })
+        if let reason = target.reasonForNoFront { return reason }
+        return try await target.front(facts).decideLeaving(terms(in: target.cluster), facts, on: target)
     }
 
-    private static func list(_ members: [Balancers.Member]) -> String {
-        members.map(\.host.name.text).joined(separator: ", ")
+    func perform(_ context: StepContext) async throws -> DrainRecord {
+        try await context.target.front(context.facts).leave(terms(in: context.cluster), context)
     }
 
-    func perform(_ context: StepContext) async throws -> Output {
-        try await BalancerRelease.unlessItSucceeds(.api, context) { try await drain(context) }
+    func probe(_ context: StepContext) async throws -> Probe<DrainRecord> {
+        try await context.target.front(context.facts).hasLeft(terms(in: context.cluster), context)
     }
 
-    private func drain(_ context: StepContext) async throws -> Output {
-        let target = context.target
-        let configuration = context.target.cluster.paths.haproxy
-        guard let master = target.host else { throw StepFault("a step about a master's servers is on the master") }
-        try await KubeVIP.move(context)
-        var before = try await look(context)
-        let needed = needed(in: target.cluster)
-        try await waitForNextChecks(after: &before, context)
-        // A load balancer may be in the middle of a reload.
-        for _ in 1...2 where !before.passed.isEmpty || before.obstacle(toLeaving: needed) != nil {
-            try await context.time.sleep(for: .seconds(3))
-            before = try await look(context)
-        }
-        if let obstacle = before.obstacle(toLeaving: needed) { throw obstacle }
-        let served = try await context.served(besides: master)
-        var records: [BalancerRecord] = []
-        for member in before.members {
-            for server in member.own {
-                // A server that is out of service and has a note was drained by an earlier attempt of this step, or by an abandoned run.
-                let isOurs = !server.isAway || server.heldBy != nil
-                if isOurs {
-                    let hold = HAProxySocket.hold(server, as: .drain, run: context.run.text, configuration)
-                    try await context.tell(hold, on: member.host)
-                }
-                records.append(
-                    BalancerRecord(
-                        balancer: member.host.name,
-                        server: server.path,
-                        before: server.heldBy == nil ? server.admin : 0,
-                        isOurs: isOurs
-                    )
-                )
-            }
-        }
-        // Another admin machine may have drained another master at the same moment; then neither run continues.
-        var drained = try await lookWhetherAway(context)
-        try await waitForNextChecks(after: &drained, context)
-        if let obstacle = drained.obstacle(toLeaving: needed) { throw obstacle }
-        // An API server that is already dead has no sessions to wait for.
-        if drained.members.contains(where: { $0.own.contains { $0.sessions > 0 } }) {
-            context.progress("in drain; sessions end in \(settle.brief)")
-            try await context.time.sleep(for: settle)
-        }
-        let settled = try await lookWhetherAway(context)
-        for member in settled.members {
-            for server in member.own where server.sessions > 0 && Self.isOurs(server, member, records) {
-                try await context.tell(HAProxySocket.cutSessions(server, configuration), on: member.host)
-            }
-        }
-        _ = try await lookWhetherAway(context)
-        let cut = settled.members.flatMap { member in member.own.filter { Self.isOurs($0, member, records) } }
-        return Output(servers: records, sessionsCut: cut.reduce(0) { $0 + $1.sessions }, served: served)
-    }
-
-    /// Reads the load balancers again while the master may not leave only because a busy API server has failed a single check.
-    private func waitForNextChecks(after found: inout Balancers, _ context: StepContext) async throws {
-        let needed = needed(in: context.cluster)
-        guard found.isShortOnlyForNow(needed) else { return }
-        try await context.linger(upTo: .minutes(1)) {
-            let now = try await look(context)
-            return now.isShortOnlyForNow(needed) ? now.obstacle(toLeaving: needed)?.event : nil
-        }
-        found = try await look(context)
-    }
-
-    private static func isOurs(
-        _ server: HAProxyServers.Server,
-        _ member: Balancers.Member,
-        _ records: [BalancerRecord]
-    ) -> Bool {
-        records.contains { $0.isOurs && $0.balancer == member.host.name && $0.server == server.path }
-    }
-
-    private func look(_ context: StepContext) async throws -> Balancers {
-        try await Balancers(context.freshFacts(), for: context.target, areNeeded: required)
-    }
-
-    /// The states now.
-    ///
-    /// - Throws: if a server still gets connections: HAProxy's answers have no exit codes, and a reload discards the state.
-    private func lookWhetherAway(_ context: StepContext) async throws -> Balancers {
-        let now = try await look(context)
-        for member in now.members {
-            for server in member.own where !server.isAway {
-                throw OperatorMessage(
-                    .stepFailed,
-                    at: member.host.name.text,
-                    "HAProxy was asked to drain \(server.path), but shows it as \(server.displayName): was it reloaded?"
-                )
-            }
-        }
-        return now
-    }
-
-    func probe(_ context: StepContext) async throws -> Probe<Output> {
-        if let lease = try await KubeVIP.lease(on: context.target.host, context.facts).get(), lease.holder == lease.node
-        {
-            return .notDone(detail: "this master has kube-vip's lease")
-        }
-        let now = try await look(context)
-        var records: [BalancerRecord] = []
-        for member in now.members {
-            for server in member.own {
-                let isOurs = server.heldBy == context.run.text
-                guard server.isAway else {
-                    return .notDone(detail: "\(server.path) is in service on \(member.host.name)")
-                }
-                guard !isOurs || server.sessions == 0 else {
-                    return .notDone(detail: "\(server.path) of \(member.host.name) still has sessions")
-                }
-                let before = isOurs ? 0 : server.admin
-                records.append(
-                    BalancerRecord(balancer: member.host.name, server: server.path, before: before, isOurs: isOurs)
-                )
-            }
-        }
-        return .done(
-            output: Output(servers: records, sessionsCut: 0),
-            detail: "it is out of service on \(Self.list(now.members))"
-        )
-    }
-
-    /// Re-enables the master as soon as it serves; until then it stays drained, whatever else is rolled back.
-    func undo(_ output: Output, _ context: StepContext) async throws {
-        guard let master = context.target.host else {
-            throw StepFault("a step about a master's servers is on the master")
-        }
-        do {
-            let served = output.served ?? .unknown
-            try await context.proveAPIServer(of: master, by: served, within: .seconds(120))
-        } catch let problem as OperatorMessage where problem.code == .deadline {
-            throw OperatorMessage(
-                .partial,
-                "load balancers send no clients to this master: \(problem.event)",
-                state: "It stays drained; once it serves, the next run that drains a master enables it again",
-                next: problem.next
-            )
-        }
-        _ = try await BalancerRelease.release(
-            .api,
-            heldBy: context.run.text,
-            on: Set(output.servers.map(\.balancer)),
-            context
-        )
+    func undo(_ output: DrainRecord, _ context: StepContext) async throws {
+        try await context.target.front(context.facts).undoLeaving(output, context)
     }
 }

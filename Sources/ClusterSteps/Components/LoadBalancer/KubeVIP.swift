@@ -1,81 +1,102 @@
 import ClusterModel
 import RunEngine
 
-/// kube-vip as a static pod of a master, and who holds its lease; nil where there is none.
+/// The static pod of kube-vip that carries the API's VIP on a master, and its leases; nil where there is none.
 ///
-/// Source: kube-vip.io "Flags and Environment Variables".
+/// Source: kube-vip's `pkg/kubevip/config_envvar.go`, and `cmd/kube-vip.go` for the defaults.
 struct KubeVIP: ChangingFact {
     static let name = "kubevip.lease"
 
     let api: KubernetesAPI
 
+    init(on master: Host, in cluster: Cluster) { api = KubernetesAPI(on: master, in: cluster) }
+
     struct Lease: Codable, Sendable, Hashable {
         let namespace: String
         let name: String
-        /// A node's name; empty without leader election, as with BGP.
+        /// Empty if it is free, or cannot be read.
+        var holder = ""
+        /// False after a handover, until the new holder has taken it.
+        var isRenewed = false
+        /// Why this master's API server does not tell.
+        var problem: String?
+    }
+
+    struct Pod: Codable, Sendable, Hashable {
+        /// Of the VIP's lease; all three are empty without leader election, as with BGP.
+        let namespace: String
+        let name: String
         let holder: String
-        /// This master's node name.
+        /// The name under which this master takes a lease.
         let node: String
+        let manifest: String
+        let address: String
+        let port: Int
+        let isRunning: Bool
+        let hasAddress: Bool
+        /// The VIP's lease first; then that of the addresses of Services, if they have a common one of their own.
+        let leases: [Lease]
+        let carriesServices: Bool
+        /// `svc_election`: each Service has a lease.
+        let electsPerService: Bool
+        /// `lb_enable`: the holder spreads the API's connections over all masters.
+        let balances: Bool
+        /// In seconds.
+        let leaseDuration: Int
+        let renewDeadline: Int
+        let retryPeriod: Int
+
+        var hasLease: Bool { !leases.isEmpty }
+        var problemOfLeases: String? { leases.lazy.compactMap(\.problem).first }
+        /// Newer releases of kube-vip write a host name in lower case.
+        func holds(_ lease: Lease) -> Bool { lease.holder.lowercased() == node.lowercased() }
+        /// A standby asks for a lease at most this far apart: client-go adds up to 120 % to the retry period.
+        var longestRetry: Duration { .seconds(retryPeriod) * 2.2 }
+        /// How long the VIP can be away after its holder has failed.
+        var longestFailover: Duration { .seconds(leaseDuration) + longestRetry * 2 }
     }
 
     var command: RemoteCommand { api.command(Script.kubeVipLease, limit: .seconds(5)) }
 
-    func parse(_ answer: ProbeBatch.Answer) throws -> Lease? {
-        try KubernetesRows(answer).about("lease", columns: 4).first.map {
-            Lease(namespace: $0[0], name: $0[1], holder: $0[2], node: $0[3])
-        }
-    }
-
-    /// Only clusters with a VIP, several masters and no load balancers are asked.
-    static func lease(on master: Host?, _ facts: any FactReader) async -> Look<Lease?> {
-        let cluster = facts.cluster
-        guard let master, master.has(.master), cluster.vip != nil, cluster.hosts(in: .loadBalancer).isEmpty,
-            cluster.hosts(in: .master).count > 1
-        else { return .seen(nil) }
-        return await facts.look(at: Self(api: KubernetesAPI(on: master, in: cluster)), on: master.name)
-    }
-
-    static func drain(_ lease: Lease) -> Decision {
-        guard !lease.holder.isEmpty else {
-            return .warning(
-                "kube-vip announces the VIP without a lease, so clients of this API server cannot be sent elsewhere"
-            )
-        }
-        return .change([
-            PlannedChange(
-                "move kube-vip's lease (now on \(lease.holder)) if this master has it at its turn; open connections are reset, and lb_enable cannot be drained"
-            )
-        ])
-    }
-
-    /// Hands the lease to a master that serves, then stops this master's kube-vip, which would keep the address until a renewal fails.
-    static func move(_ context: StepContext) async throws {
-        let master = try context.target.requiredHost
-        guard let own = try await lease(on: master, context.facts).get() else { return }
-        // Newer releases of kube-vip write a host name in lower case.
-        guard own.holder.lowercased() == own.node.lowercased() else { return }
-        let api = try await KubernetesAPI.chosen(context.facts, avoiding: master.name)
-        guard let next = try await lease(on: api.master, context.facts).get() else {
-            throw OperatorMessage.refusal("\(api.master.name) has no kube-vip to take the VIP")
-        }
-        try await api.kubectl(
-            [
-                "-n", own.namespace, "patch", "lease", own.name, "--type=merge", "-p",
-                #"{"spec":{"holderIdentity":\#(BlockYAML.quoted(next.node))}}"#,
-            ],
-            in: context
+    func parse(_ answer: ProbeBatch.Answer) throws -> Pod? {
+        let rows = try KubernetesRows(answer)
+        guard let pod = try rows.about("pod", columns: 4).first else { return nil }
+        let settings = try rows.about("setting", columns: 2)
+        let switches = try rows.about("on", columns: 1).map { $0[0] }
+        func seconds(_ name: String) -> Int? { settings.first { $0[0] == name }.flatMap { Int($0[1]) } }
+        let leaseRows = try rows.about("lease", columns: 5)
+        var leases = leaseRows.map(Self.lease)
+        // Both may have the same name.
+        if leases.count == 2, leaseRows[0][1...2] == leaseRows[1][1...2] { leases.removeLast() }
+        return Pod(
+            namespace: leases.first?.namespace ?? "",
+            name: leases.first?.name ?? "",
+            holder: leases.first?.holder ?? "",
+            node: pod[1],
+            manifest: pod[0],
+            address: pod[2],
+            port: Int(pod[3]) ?? 6443,
+            isRunning: try !rows.about("process", columns: 1).isEmpty,
+            hasAddress: try !rows.about("address", columns: 1).isEmpty,
+            leases: leases,
+            carriesServices: leaseRows.contains { $0[0] == "services" },
+            electsPerService: switches.contains("svc_election"),
+            balances: switches.contains("lb_enable"),
+            leaseDuration: seconds("vip_leaseduration") ?? 15,
+            renewDeadline: seconds("vip_renewdeadline") ?? 10,
+            retryPeriod: seconds("vip_retryperiod") ?? 2
         )
-        try await context.output(of: RemoteCommand(Script.kubeVipRelease, [context.cluster.vip ?? ""]))
-        try await context.wait(
-            within: .seconds(30),
-            failure: "the API does not answer at the VIP",
-            next: Diagnosis.log(of: "kube-vip", on: api.master.name)
-        ) {
-            let fact = VIPReadiness(from: api.master, in: context.cluster)
-            return switch await context.freshFacts().look(at: fact, on: api.master.name) {
-            case .seen(let vip): vip.problem
-            case .couldNotLook(let why): why.event
-            }
+    }
+
+    private static func lease(_ row: [String]) -> Lease {
+        var lease = Lease(namespace: row[1], name: row[2])
+        guard row[3] == "ok" else {
+            lease.problem = row[4].isEmpty ? "kubectl timed out" : row[4]
+            return lease
         }
+        let parts = row[4].split(separator: " ", omittingEmptySubsequences: false)
+        lease.holder = String(parts.first ?? "")
+        lease.isRenewed = parts.count > 1 && !parts[1].isEmpty
+        return lease
     }
 }

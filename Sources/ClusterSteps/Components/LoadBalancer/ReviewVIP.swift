@@ -9,21 +9,16 @@ struct ReviewVIP: RepeatableStep {
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         guard facts.cluster.hosts(in: .loadBalancer).isEmpty else { return .noop("the inventory has load balancers") }
-        let look = await KubeVIP.lease(on: target.otherMasters.first, facts)
-        if case .couldNotLook(let why) = look {
-            return .warning(
-                "whether kube-vip carries the VIP cannot be determined: \(why.event)",
-                next: why.next
-            )
+        let masters = await KubeVIPMasters(facts, on: target)
+        if let holder = masters.pods.first?.pod.holder {
+            return .noop("kube-vip carries the VIP\(holder.isEmpty ? "" : ", now on \(holder)")")
         }
-        guard let lease = try look.get() else {
-            return .warning(
-                "the inventory has no load balancers, so there is nothing to configure",
-                next: "list hosts, or masters, under loadBalancers"
-            )
+        if let why = masters.unseen.first?.why {
+            return .warning("whether kube-vip carries the VIP cannot be determined: \(why.event)", next: why.next)
         }
         return .warning(
-            "kube-vip carries the VIP\(lease.holder.isEmpty ? "" : ", now on \(lease.holder)"); its manifest is not managed"
+            "the inventory has no load balancers, so there is nothing to configure",
+            next: "list hosts, or masters, under loadBalancers"
         )
     }
 

@@ -34,6 +34,8 @@ extension DiscoveredCluster {
         if let vip = draft.vip, machine(at: vip) != nil { draft.vip = nil }
 
         let count = draft.machines.count { $0.roles.contains(.loadBalancer) }
+        if count == 0, draft.vip != nil { hasKubeVIP = try await mastersHaveKubeVIP(hosts) }
+        guard !hasKubeVIP else { return }
         guard count == 0 || count == 1 && draft.vip != nil else { return }
         gaps.append(Self.gap(about: master, balancers: count, vip: draft.vip, isOfHost: isOfHost))
         let strangers = clients.filter { !asked.contains($0) }.prefix(8)
@@ -41,6 +43,16 @@ extension DiscoveredCluster {
         gaps.append(
             "these clients of the API servers have no known host key, and were not contacted: \(strangers.listed)"
         )
+    }
+
+    /// Its process counts, because kube-vip may also be a DaemonSet.
+    private func mastersHaveKubeVIP(_ hosts: any DraftHosts) async throws -> Bool {
+        let (cluster, cache) = try await hosts.open(draft)
+        let masters = cluster.hosts(in: .master).filter { problems[$0.name.text] == nil }
+        let vip = draft.vip.flatMap(IPAddress.init)
+        let found = await SharedReading(cache.reader(of: cluster), of: masters) { _ in HostAddresses(cluster.paths) }
+            .known
+        return found.contains { _, state in state.mover?.name == "kube-vip" && vip.map(state.places)?.isEmpty == false }
     }
 
     private static func gap(about master: FirstMaster, balancers: Int, vip: String?, isOfHost: Bool) -> String {

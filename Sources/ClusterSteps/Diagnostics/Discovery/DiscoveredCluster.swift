@@ -21,6 +21,8 @@ package struct DiscoveredCluster {
     package internal(set) var problems: [String: OperatorMessage] = [:]
     /// What could not be found out, or was left out.
     package internal(set) var gaps: [String] = []
+    /// Whether kube-vip on the masters holds the VIP, so that there are no load balancers to find.
+    package internal(set) var hasKubeVIP = false
     /// What should be changed before the first backup.
     package internal(set) var warnings: [String] = []
 

@@ -25,9 +25,12 @@ struct Drill {
 
     /// What the measurement cannot show; nil if it sees what a real client sees.
     static func blindSpot(of fault: Fault, on target: StepTarget) -> String? {
-        guard fault.movesVIP(on: target.host), let observer = observer(of: target), observer.has(.loadBalancer) else {
-            return nil
+        guard fault.movesVIP(on: target.host), let observer = observer(of: target) else { return nil }
+        if target.cluster.hosts(in: .loadBalancer).isEmpty {
+            return
+                "measured on \(observer.name); if it takes the VIP itself, that does not show that other hosts reach it"
         }
+        guard observer.has(.loadBalancer) else { return nil }
         return
             "measured on the load balancer \(observer.name), which does not show that other hosts reach the moved VIP"
     }

@@ -43,6 +43,10 @@ struct DrillFault: ConsequentialStep {
         let facts = UnboundFacts(reader)
         guard only.isEmpty || only.contains(fault.rawValue) else { return .noop("this fault was not requested") }
         if !fault.isOfVIP, try await chosen(facts) != target.name { return .noop("another host is drilled") }
+        let kubeVIP = await KubeVIPMasters(facts, on: target).pods.first?.pod
+        if fault.isOfVIP, try !target.requiredHost.has(.loadBalancer), fault != .holder || kubeVIP?.hasLease != true {
+            return .noop("it is no load balancer, and has no kube-vip with a lease")
+        }
         if let obstacle = await obstacle(facts, target) {
             throw OperatorMessage.refusal(obstacle, next: "rollbook health")
         }
@@ -60,9 +64,9 @@ struct DrillFault: ConsequentialStep {
             condition = "only if it holds the VIP by then: "
         }
         let summary =
-            "\(condition)\(fault.action); it heals itself after \(duration.brief). Clients notice: \(fault.effect)"
-        let warnings =
-            try await bystanders(on: host, facts) + [Drill.blindSpot(of: fault, on: target)].compactMap(\.self)
+            "\(condition)\(fault.action); it heals itself after \(duration.brief). Clients notice: \(fault.effect(behind: kubeVIP))"
+        let remarks = [Drill.blindSpot(of: fault, on: target), kubeVIP.flatMap { slowness(of: $0, in: facts.cluster) }]
+        let warnings = try await bystanders(on: host, facts) + remarks.compactMap(\.self)
         let recovery = ["afterwards, \(StaticPodRestart.endOfBlockingAPIServer)"] + StaticPodRestart.recoveryOfAPIServer
         let commands = fault == .etcd ? recovery : []
         return .change([PlannedChange(summary, commands: commands)] + warnings.map { PlannedChange($0) })
@@ -70,10 +74,19 @@ struct DrillFault: ConsequentialStep {
 
     private static let longestSilence = Duration.minutes(4)
 
+    private func slowness(of kubeVIP: KubeVIP.Pod, in cluster: Cluster) -> String? {
+        let budget = Duration.milliseconds((cluster.drills ?? DrillPolicy()).budget)
+        guard fault != .kubelet, kubeVIP.hasLease, .seconds(kubeVIP.leaseDuration) > budget else { return nil }
+        return
+            "warning: kube-vip's lease lasts \(kubeVIP.leaseDuration) s, so a fault of the VIP's holder can miss the budget of \(budget.brief); "
+            + "shorten vip_leaseduration, vip_renewdeadline and vip_retryperiod, or set drills: in the inventory"
+    }
+
     /// The other effects of the fault, which the drill's clients do not measure.
     private func bystanders(on host: Host, _ facts: any FactReader) async throws -> [String] {
         var found: [String] = []
-        if fault.movesVIP(on: host), let route = try await facts.balancer(on: host.name).route(of: facts.cluster)?.route
+        if fault.movesVIP(on: host), host.has(.loadBalancer),
+            let route = try await facts.balancer(on: host.name).route(of: facts.cluster)?.route
         {
             let sections = route.sections
             let others = sections.indices.filter { !sections[$0].binds.isEmpty && !route.reached.contains($0) }
@@ -105,7 +118,7 @@ struct DrillFault: ConsequentialStep {
         if let finding = (health.down + health.wrong).first(where: { $0.part != .failover }) {
             return "the cluster is not healthy: \(finding.host?.text ?? "cluster"): \(finding.what)"
         }
-        if fault.movesVIP(on: target.host), health.spareBalancers ?? 0 < 1 {
+        if fault.movesVIP(on: target.host), target.host?.has(.loadBalancer) == true, health.spareBalancers ?? 0 < 1 {
             return "the cluster cannot lose a load balancer"
         }
         let spare = fault == .etcd ? health.spareMembers : health.spareMasters

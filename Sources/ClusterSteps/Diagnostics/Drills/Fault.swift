@@ -28,7 +28,15 @@ enum Fault: String, ParameterValue, CaseIterable {
     }
 
     /// What clients notice if failover works as it should.
-    var effect: String {
+    func effect(behind kubeVIP: KubeVIP.Pod?) -> String {
+        guard let kubeVIP, kubeVIP.hasLease, self != .kubelet else { return effectBehindLoadBalancers }
+        let gap = "no answer for up to \(kubeVIP.longestFailover.brief), until another master has kube-vip's lease"
+        let services =
+            kubeVIP.carriesServices || kubeVIP.electsPerService ? "; the same for the addresses of Services" : ""
+        return (self == .holder ? "" : "if it has the VIP, ") + gap + services
+    }
+
+    private var effectBehindLoadBalancers: String {
         switch self {
         case .proxy: "connections are reset, and refused for about 3 s"
         case .keepalived: "connections are reset, and new ones wait about 1 s"

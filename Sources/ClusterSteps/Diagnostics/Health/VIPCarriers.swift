@@ -6,6 +6,7 @@ struct VIPCarriers {
     /// The masters on which a program moves the VIP, or the holder if there is none.
     private let able: [HostName]
     private let unable: [HostName]
+    private let hasKubeVIP: Bool
 
     /// Nil if load balancers or an external device carry the VIP, or if there is no other master to move it to.
     init?(_ cluster: Cluster, _ observations: [HostObservation]) {
@@ -21,21 +22,25 @@ struct VIPCarriers {
         guard !holders.isEmpty else { return nil }
         let movers = masters.filter(\.state.isMoved).map(\.name)
         self.vip = vip
+        hasKubeVIP = masters.contains { $0.state.mover?.name == "kube-vip" }
         able = movers.isEmpty ? holders.map(\.name) : movers
         unable = masters.map(\.name).filter { !movers.contains($0) }
     }
 
-    private static let remedy =
-        "run kube-vip or keepalived on every master; kube-vip's static pod is a file in /etc/kubernetes/manifests of each"
+    private var remedy: String {
+        hasKubeVIP
+            ? "rollbook run load-balancers-configure copies kube-vip's static pod to a master that lacks it, and names one that fails"
+            : "run kube-vip or keepalived on every master; kube-vip's static pod is a file in /etc/kubernetes/manifests of each"
+    }
 
     var reliance: Reliance {
-        Reliance(hosts: able, what: "no other master would take the VIP \(vip)", next: Self.remedy)
+        Reliance(hosts: able, what: "no other master would take the VIP \(vip)", next: remedy)
     }
 
     var findings: [HealthFinding] {
         unable.map { master in
             let what = "it runs nothing that moves the VIP \(vip)"
-            return HealthFinding(.wrong, .failover, on: master, what, next: Self.remedy)
+            return HealthFinding(.wrong, .failover, on: master, what, next: remedy)
                 .explained(by: .runtime, .kubelet, .apiServer)
         }
     }

@@ -39,12 +39,13 @@ struct VIPBeforeCreation: ChangingFact {
 
     /// The plan's warning if the masters carry the VIP and some of them could not take it.
     ///
-    /// This is no refusal, because kube-vip's manifest is often added to a master after it has joined.
+    /// This is no refusal, because keepalived may be added to a master after it has joined. `kubevip.install` adds kube-vip.
     static func warning(_ facts: any FactReader, on target: StepTarget) async throws -> PlannedChange? {
         let cluster = facts.cluster
         guard let vip = cluster.vip, cluster.hosts(in: .loadBalancer).isEmpty else { return nil }
         let fact = Self(vip, in: cluster)
         guard try await facts.read(fact, on: target.name).hasCarrier else { return nil }
+        guard await KubeVIPMasters(facts, on: target).pods.isEmpty else { return nil }
         var lacking: [String] = []
         for master in target.otherMasters where try await !facts.read(fact, on: master.name).hasCarrier {
             lacking.append(master.name.text)
@@ -58,13 +59,16 @@ struct VIPBeforeCreation: ChangingFact {
     /// Refuses a kube-vip that would wait for `kubeadm init`, which waits for the VIP; returns the warning if that is ignored.
     ///
     /// From 1.29, `admin.conf` has no rights until kubeadm has made a ClusterRoleBinding through the VIP (kube-vip issue 684).
+    /// From 1.35.5 and 1.36.1, kubeadm uses its own API server for that (kubernetes/kubernetes#138449).
     static func requireKubeVIPRights(
         for version: KubernetesVersion,
         _ facts: any FactReader,
         on target: StepTarget
     ) async throws -> PlannedChange? {
         let cluster = facts.cluster
-        guard version.minor >= 29, let vip = cluster.vip, cluster.hosts(in: .loadBalancer).isEmpty else { return nil }
+        let usesOwnServer = version.minor >= 37 || [35: 5, 36: 1][version.minor].map { version.patch >= $0 } == true
+        guard version.minor >= 29, !usesOwnServer, let vip = cluster.vip, cluster.hosts(in: .loadBalancer).isEmpty
+        else { return nil }
         let seen = try await facts.read(Self(vip, in: cluster), on: target.name)
         guard seen.answer == .free, let manifest = seen.manifestWithAdminConf else { return nil }
         let ignored = try facts.ignored.warning(

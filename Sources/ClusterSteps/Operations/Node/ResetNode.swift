@@ -20,11 +20,12 @@ struct ResetNode: RepeatableStep {
         let unit =
             try await hasMemberAsUnit(try target.requiredHost, unbound)
             ? "disable etcd.service (its certificates stay), " : ""
-        return .change([
-            PlannedChange(
-                "\(unit)stop its containers, and delete its certificates, kubeconfigs and network setup; etcd's data is renamed, and local volumes stay"
-            )
-        ])
+        let reset = PlannedChange(
+            "\(unit)stop its containers, and delete its certificates, kubeconfigs and network setup; etcd's data is renamed, and local volumes stay"
+        )
+        let manifest = await KubeVIPMasters(facts, on: target).pods.first { $0.master.name == target.name }?.pod
+            .manifest
+        return .change([reset] + (manifest.map { [PlannedChange("move \($0) out of its folder")] } ?? []))
     }
 
     /// Only the CA shows that a node belongs to this cluster, so a host without a CA must not be able to work as a node at all.

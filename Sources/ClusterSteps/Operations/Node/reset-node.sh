@@ -6,6 +6,8 @@
 . Components/Etcd/etcd-data-folder.sh
 . Operations/Node/node-files.sh
 . Access/Kubernetes/runtime-client.sh
+kubernetes=$2
+. Access/Kubernetes/kube-vip-pod.sh
 kubelet=$(readlink -m /var/lib/kubelet)
 
 # Prints what is mounted below the kubelet's folder, the deepest first.
@@ -41,6 +43,12 @@ delete_files() {
     node_files "$2" | while IFS= read -r file; do rm -f -- "$file" || exit 1; done || exit 1
     rm -rf --one-file-system -- "${kubelet:?}"/* || exit 1
     delete_certificates "$1"
+}
+# KUBERNETES SUFFIX: the manifest is the operator's, so it is kept. If the host became a worker, it would run a kube-vip that cannot work.
+move_kube_vip() {
+    [ -n "$kube_vip" ] || return 0
+    mv -- "$kube_vip" "$1/${kube_vip##*/}.removed-$2" || exit 1
+    echo "kube-vip's manifest is in $1/${kube_vip##*/}.removed-$2"
 }
 # nerdctl and Podman keep their networks beside those of Kubernetes, and share the leases and the chains `CNI-`.
 delete_cni_files() {
@@ -93,6 +101,7 @@ if [ "$is_unit" = yes ]; then systemctl disable -q --now etcd || exit 1; fi
 if [ -n "$data" ] && [ -e "$data/member" ]; then move_etcd_data "$data" "$data.removed-$4"; fi
 delete_files "$1" "$2"
 [ "$5" = all ] || exit 0
+move_kube_vip "$2" "$4"
 [ ! -e "$2/enc/encryption.yaml" ] || echo "the keys for Secrets stay in $2/enc: delete them before the host is given away"
 delete_cni_files
 rm -rf --one-file-system /var/lib/rollbook-host/node-claim /var/lib/rollbook-host/certificates

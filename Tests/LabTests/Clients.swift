@@ -15,6 +15,8 @@ struct Clients {
 
     private let requests: [Event]
     private let elections: [Event]
+    /// Of kube-vip's addresses, which resets the requests that are open.
+    private let moves: [Event]
 
     private init(_ lines: [Substring]) {
         let events = lines.compactMap { line -> Event? in
@@ -22,8 +24,11 @@ struct Clients {
             guard words.count == 4, let start = Double(words[0]), let end = Double(words[1]) else { return nil }
             return Event(span: start...max(start, end), kind: words[2], result: words[3])
         }
-        requests = events.filter { $0.kind != "leader" }.sorted { $0.span.upperBound < $1.span.upperBound }
+        requests = events.filter { !["leader", "move"].contains($0.kind) }.sorted {
+            $0.span.upperBound < $1.span.upperBound
+        }
         elections = events.filter { $0.kind == "leader" }
+        moves = events.filter { $0.kind == "move" }
     }
 
     /// Measures while `body` runs.
@@ -31,9 +36,12 @@ struct Clients {
         dense: Bool = false,
         busy: Bool = false,
         fromPod: Bool = false,
+        ofService: Bool = false,
         _ body: @Sendable @escaping () async throws -> Void
     ) async throws -> Self {
-        let modes = (dense ? ["dense"] : []) + (busy ? ["busy"] : []) + (fromPod ? ["pod"] : [])
+        let modes =
+            (dense ? ["dense"] : []) + (busy ? ["busy"] : []) + (fromPod ? ["pod"] : [])
+            + (ofService ? ["service"] : [])
         let clients = Lab.here.helper("clients", modes)
         let answer = try await clients.run { running in
             try await running.line(with: " write ")
@@ -44,16 +52,17 @@ struct Clients {
         return Self(answer.lines)
     }
 
-    /// Runs `body`, and expects no failed request except where etcd's leader changes.
+    /// Runs `body`, and expects no failed request except where etcd's leader changes, or kube-vip moves an address.
     ///
     /// `fromPod` adds a client that uses the Service `kubernetes` from worker2, which must stay up then.
     static func undisturbed(
         by title: String,
         busy: Bool = false,
         fromPod: Bool = false,
+        ofService: Bool = false,
         _ body: @Sendable @escaping () async throws -> Void
     ) async throws {
-        let seen = try await during(busy: busy, fromPod: fromPod, body)
+        let seen = try await during(busy: busy, fromPod: fromPod, ofService: ofService, body)
         print("clients, \(title): \(seen.summary)")
         Figure.note("gap outside leader changes, \(title)", seconds: seen.longestGapOutsideElections)
         #expect(seen.firstWrite != nil, "\(title): no write succeeded")
@@ -62,6 +71,8 @@ struct Clients {
             let text = "\(when) \(event.kind), \(tenths(event.seconds)): \(event.result)"
             if seen.isAtElection(event) {
                 print("  at a leader change: \(text)")
+            } else if event.kind != "pod", seen.moves.contains(where: { $0.span.overlaps(event.span) }) {
+                print("  at a move of the VIP: \(text)")
             } else {
                 Issue.record("\(title): \(text)")
             }
@@ -105,6 +116,8 @@ struct Clients {
         return "\(Int(seconds)) s, \(failures.count) of \(requests.count) requests failed"
             + (requests.contains { $0.kind == "pod" } ? " (from a pod: \(failed("pod"))), " : ", ")
             + "longest gap \(Self.tenths(longestGapOutsideElections)) outside \(elections.count) leader changes"
+            + (moves.isEmpty
+                ? "" : ", \(Self.tenths(gaps.map(\.seconds).max() ?? 0)) with them; \(moves.count) moves of addresses")
     }
 
     private static func tenths(_ seconds: Double) -> String { "\((seconds * 10).rounded() / 10) s" }

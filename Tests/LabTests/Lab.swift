@@ -13,6 +13,8 @@ struct Lab: Sendable {
     static let topology = EtcdDrill.Topology(rawValue: setting("ROLLBOOK_LAB_TOPOLOGY")) ?? .stacked
     /// What `lab up --layout` was given.
     static let layout = setting("ROLLBOOK_LAB_LAYOUT")
+    static let hasKubeVIP = layout == "kube-vip"
+    static let hasFlannel = setting("ROLLBOOK_LAB_POD_NETWORK") == "flannel"
     /// The versions that upgrades go through, one after another, from the installed one on.
     static let versions = setting("ROLLBOOK_LAB_VERSIONS").split(separator: " ").map(String.init)
     /// The folder with Kubernetes' programs, by version.

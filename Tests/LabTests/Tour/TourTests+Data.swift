@@ -119,7 +119,14 @@ extension LabSuite.TourTests {
         // An API server notices a dead etcd host within 40 s, by its keepalive.
         if !Lab.hasEtcdPods { try await Task.sleep(for: .seconds(45)) }
         guard UpgradeDrill.masters.contains(host) else { return }
-        try await UpgradeDrill.waitForMasters(outOfService: [host])
+        if Lab.hasKubeVIP {
+            try await lab.shell(
+                "master1",
+                "timeout 60 sh -c 'until curl -skf -m 1 https://10.77.0.100:6443/readyz; do sleep 1; done'"
+            )
+        } else {
+            try await UpgradeDrill.waitForMasters(outOfService: [host])
+        }
         let addresses =
             "kubectl --kubeconfig /etc/kubernetes/admin.conf get endpointslice kubernetes -o jsonpath={..addresses[0]}"
         try await lab.shell(

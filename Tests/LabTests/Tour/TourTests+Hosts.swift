@@ -94,6 +94,7 @@ extension LabSuite.TourTests {
     /// A reinstalled host gets its pod network from a DaemonSet.
     private func prepareForNewHosts() async throws {
         try await offerBinaries()
+        guard !Lab.hasFlannel else { return }
         try await lab.apply("network.yaml")
         try await lab.kubectl("--request-timeout 0 -n kube-system rollout status daemonset/lab-network --timeout 2m")
     }

@@ -38,7 +38,7 @@ extension LabSuite {
             return all
         }
 
-        /// Every API server is ready, every node is in service, and a new pod starts.
+        /// Every API server is ready, every node is in service, a new pod starts, and pods on different nodes reach each other.
         func expectWorkingCluster() async throws {
             for master in 11...13 {
                 #expect(try await lab.kubectl("--server https://10.77.0.\(master):6443 get --raw /readyz") == "ok")
@@ -46,6 +46,7 @@ extension LabSuite {
             #expect(try await lab.kubectl("get nodes").ranges(of: " Ready ").count == 5)
             try await lab.kubectl("-n demo rollout restart deployment/solo")
             try await lab.kubectl("--request-timeout 0 -n demo rollout status deployment/solo --timeout 2m")
+            try await lab.play("pods-reach-each-other.sh", on: ["master1"])
         }
 
         /// The age and the kind of the newest backup depend on the tests before.

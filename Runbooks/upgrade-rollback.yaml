@@ -162,7 +162,7 @@ stages:
     steps:
       - uses: loadBalancer.open
 
-  - name: kube-vip has the VIP
+  - name: If the masters have kube-vip, wait for the VIP
     on: controller
     gate: [kubevip.serves]
 

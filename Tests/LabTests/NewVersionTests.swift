@@ -46,7 +46,9 @@ extension LabSuite {
             _ = try await tour.outputs(of: "rm /var/lib/rollbook-host/upgrade/\(UpgradeDrill.old)/kubeadm")
             try await expectExecutablePlan()
 
-            try await tour.run(["upgrade-rollback", "confirm=lab"])
+            let run = try #require(try await controller.runs().first).run
+            try await controller.run(["upgrade-rollback", "confirm=lab"], code: 4, saying: "without an outage")
+            try await tour.run(["upgrade-rollback", "confirm=lab", "backup=\(run)"])
             #expect(Set(try await tour.outputs(of: "kubeadm version -o short")) == ["v\(UpgradeDrill.old)\n"])
             try await UpgradeDrill.expectNodes(at: UpgradeDrill.old)
             try await tour.expectWorkingCluster()

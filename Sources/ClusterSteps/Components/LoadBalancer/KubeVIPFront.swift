@@ -65,7 +65,7 @@ struct KubeVIPFront: APIFront {
         let master = try context.target.requiredHost
         var record = DrainRecord(served: try await context.served(besides: master))
         // A kube-vip that starts again may win a lease that happens to be free.
-        for _ in 1...3 {
+        for handovers in 0... {
             let (own, successors) = try await waitForSuccessors(terms, context)
             guard let own, let witness = successors.first else { return record }
             record.ranKubeVIP = record.ranKubeVIP ?? own.isRunning
@@ -74,6 +74,7 @@ struct KubeVIPFront: APIFront {
                 try await waitUntilServed(within: own.longestFailover + .seconds(30), context)
                 return record
             }
+            guard handovers < 3 else { break }
             try await KubeVIPHandover(from: own, leases: held, context: context).run(to: successors)
         }
         throw OperatorMessage(

@@ -31,7 +31,9 @@ enum UndrainedFront: APIFront, Equatable {
     }
 
     func leave(_ terms: DrainTerms, _ context: StepContext) async throws -> DrainRecord {
-        DrainRecord(served: try await context.served(besides: context.target.requiredHost))
+        // The plan has seen something to drain. A kube-vip that cannot be read now may still have the VIP.
+        _ = try await KubeVIPMasters(context.facts, on: context.target).pod(on: context.target.name)
+        return DrainRecord(served: try await context.served(besides: context.target.requiredHost))
     }
 
     func hasLeft(_ terms: DrainTerms, _ context: StepContext) async throws -> Probe<DrainRecord> {

@@ -42,7 +42,9 @@ package enum LastUpgrade {
             guard found.flatMap(\.manifests).contains(where: { $0.image != $0.presentImage }) else {
                 throw OperatorMessage.refusal(
                     "the last run of an upgrade, \(run), has changed no control plane",
-                    next: byID
+                    next:
+                        "if that run is held, rollbook abandon \(run) undoes it without an outage; only a new kubeadm stays installed. "
+                        + "To roll back in spite of that, \(byID)"
                 )
             }
             return run

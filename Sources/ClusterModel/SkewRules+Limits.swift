@@ -20,7 +20,9 @@ extension SkewRules {
     package static let leastContainerd = ProgramVersion(1, 6, 0)
     /// What `KubernetesRelease.firstRefusingContainerd` needs.
     package static let nextContainerd = ProgramVersion(2, 0, 0)
-    /// The long-term release, supported until April 2028, which 1.7 reaches in one step. Source: containerd's RELEASES.md.
+    /// The long-term release, supported until April 2028, which 1.7 reaches in one step.
+    ///
+    /// Source: containerd's RELEASES.md.
     package static let recommendedContainerd = ProgramVersion(2, 3, 0)
     package static let wayToNextContainerd = "rollbook plan runtime-upgrade --version \(recommendedContainerd.release)"
 

@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # On a master: a pod on worker2 pings a pod on each node. After a restart or a restore, the API may still name old addresses for a while.
 export KUBECONFIG=/etc/kubernetes/admin.conf
 reaches_all() {

@@ -1,6 +1,8 @@
 import ClusterModel
 
-/// The manifest of a static pod of kube-vip that carries the API's VIP. It may contain a password for BGP, so no plan shows it.
+/// The manifest of a static pod of kube-vip that carries the API's VIP.
+///
+/// It may contain a password for BGP, so no plan shows it.
 struct KubeVIPManifest {
     private(set) var text: String
     private var pod: JSONValue

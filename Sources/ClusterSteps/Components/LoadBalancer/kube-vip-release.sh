@@ -26,5 +26,4 @@ for _ in $(seq 100); do
 done
 within 20 has_ended || fail "kube-vip does not end, or does not release the VIP $vip"
 # This host's own clients have connected to it again meanwhile.
-reset_connections
-exit 0
+reset_connections || :

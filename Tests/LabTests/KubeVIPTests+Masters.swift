@@ -18,7 +18,8 @@ extension LabSuite.KubeVIPTests {
             saying: "kube-vip's manifest is in /etc/kubernetes/"
         )
         #expect(
-            try await lab.shell("master2", "ls -A /etc/kubernetes/manifests | grep yaml; pgrep -x kube-vip || :") == ""
+            try await lab.shell("master2", "ls -A /etc/kubernetes/manifests | grep yaml || :; pgrep -x kube-vip || :")
+                == ""
         )
         try await tour.runUnnoticed(["node-join", NewCluster.lenient], saying: "copy \(Self.manifest) from master1")
         try await tour.expectWorkingCluster()

@@ -40,6 +40,8 @@ struct PodFindings {
             let what = "\(pod.workload) was killed for lack of memory within the last hour"
             return HealthFinding(.wrong, .restarts, on: host, what, next: Self.describe(pod)).about(pod.workload)
         }
+        // Each drain and each new certificate ends it in this way. One that stays down is reported as not ready.
+        if pod.workload == "kube-vip", ending.exitCode == 0 { return nil }
         // The kubelet waits at most five minutes between two restarts.
         let isRecent = ending.secondsRun < 300 && ending.secondsAgo < 330
         let isInLoop = isRecent && ending.restarts >= (ending.exitCode == 0 ? 5 : 3)

@@ -117,21 +117,15 @@ stages:
       - uses: upgrade.remember
       - { uses: upgrade.fetch, with: { version: "${inputs.version}", then: "${inputs.then}", ignorePreflightErrors: "${inputs.ignorePreflightErrors}" } }
 
-  # They are on the hosts now. Unlike the plan's rules, they are never out of date.
-  - name: The new binaries check the settings
+  # The new binaries are on the hosts now, so the gate asks them, also without a rehearsal. Unlike the plan's rules, they are never out of date.
+  - name: Rehearsal
     on: controller
     purpose: preparation
     deferred: true
     require:
-      - { uses: upgrade.compatible, with: { downloaded: true, version: "${inputs.version}", then: "${inputs.then}", etcdPatch: "${inputs.etcdPatch}", ignore: "${inputs.ignore}", ignorePreflightErrors: "${inputs.ignorePreflightErrors}" } }
-
-  - name: Rehearsal
-    on: controller
-    when: "${inputs.rehearse}"
-    purpose: preparation
-    deferred: true
+      - { uses: upgrade.compatible, with: { version: "${inputs.version}", then: "${inputs.then}", etcdPatch: "${inputs.etcdPatch}", ignore: "${inputs.ignore}", ignorePreflightErrors: "${inputs.ignorePreflightErrors}" } }
     steps:
-      - { uses: upgrade.rehearse, with: { version: "${inputs.version}" } }
+      - { uses: upgrade.rehearse, with: { version: "${inputs.version}", enabled: "${inputs.rehearse}" } }
 
   # Every node must be able to get the packages before the first one changes.
   - name: Package repository

@@ -285,8 +285,17 @@ struct UpgradeReadinessTests {
         try setEtcd("3.7.1-0", broughtBy: "1.39.0", as: nil)
         #expect(try await judged(to: "1.39.0").remarks.contains("does not know the etcd of 1.39"))
         #expect(EtcdRelease.brought(by: KubernetesVersion(1, 38, 0)) == nil)
-        let afterwards = try await judged(to: "1.39.0", with: ["downloaded": .bool(true)]).findings.asText
-        #expect(afterwards.contains("if it names etcd 3.7, add --ignore etcd-release"))
+        var afterwards = Readiness(for: KubernetesVersion(1, 39, 0))
+        EtcdRules.noteUnknownEtcd(
+            of: afterwards.destination,
+            after: 7,
+            on: .controller,
+            isDownloaded: true,
+            &afterwards
+        )
+        #expect(
+            afterwards.findings.first?.finding.next.contains("if it names etcd 3.7, add --ignore etcd-release") == true
+        )
     }
 
     @Test("what a release asks operators to check is said only to those whom it concerns")

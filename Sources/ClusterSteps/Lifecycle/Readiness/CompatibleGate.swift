@@ -13,8 +13,6 @@ struct CompatibleGate: Gate {
     @Parameter("the names of findings that do not close the gate") var ignore: [String] = []
     @Parameter("the value that kubeadm.upgrade will get") var ignorePreflightErrors: [String] = []
     @Parameter("the value that etcd.patch will get as patch") var etcdPatch = ""
-    @Parameter("true: upgrade.fetch has run, so a kubeadm that is still missing will not be asked") var downloaded =
-        false
 
     func facts(in cluster: Cluster) -> [FactRequest] {
         let destination = then.last.flatMap { KubernetesVersion($0) } ?? version
@@ -76,12 +74,17 @@ struct CompatibleGate: Gate {
         await supply.checkImages(of: behind, facts, &readiness)
         if let master = behind.first(where: { $0.has(.master) }) {
             try await supply.checkEtcdPatch(on: master.name, facts, &readiness)
-            await EtcdRules(hops: hops, images: images, configuration: settings.configuration, isDownloaded: downloaded)
-                .check(
-                    on: master,
-                    facts,
-                    &readiness
-                )
+            await EtcdRules(
+                hops: hops,
+                images: images,
+                configuration: settings.configuration,
+                isDownloaded: try !occasion.results(of: FetchUpgrade.kind).isEmpty
+            )
+            .check(
+                on: master,
+                facts,
+                &readiness
+            )
         }
         let judge = isCheckedByBinaries ? "the rules and the binaries of \(readiness.destination)" : "the rules"
         if !isCheckedByBinaries, present != nil {

@@ -21,7 +21,15 @@ struct EtcdRules {
             let expected = EtcdRelease.brought(by: hop, pinned: ProgramVersion(images.settings(for: hop).etcd.tag))
             let image = await images.listed(for: hop, on: master.name, facts)["etcd"]
             guard let image, let brought = [image].versionOfEtcd else {
-                if expected == nil { noteUnknownEtcd(of: hop, after: member, on: master.name, &readiness) }
+                if expected == nil {
+                    Self.noteUnknownEtcd(
+                        of: hop,
+                        after: member,
+                        on: master.name,
+                        isDownloaded: isDownloaded,
+                        &readiness
+                    )
+                }
                 member = max(member, expected?.minor ?? member)
                 continue
             }
@@ -33,10 +41,11 @@ struct EtcdRules {
         }
     }
 
-    private func noteUnknownEtcd(
+    static func noteUnknownEtcd(
         of hop: KubernetesVersion,
         after member: Int,
         on master: HostName,
+        isDownloaded: Bool,
         _ readiness: inout Readiness
     ) {
         let unknown = "this Rollbook does not know the etcd of \(hop.release)"

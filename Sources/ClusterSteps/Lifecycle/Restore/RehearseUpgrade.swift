@@ -13,6 +13,7 @@ struct RehearseUpgrade: RepeatableStep {
 
     @Parameter("the version to upgrade to") var version: KubernetesVersion
     @Parameter("true: fail if this machine cannot rehearse; false: only add a note") var required = false
+    @Parameter("false: there is no rehearsal, and the gates of its stage are still checked") var enabled = true
 
     /// Why the rehearsal could not run, which is not a finding against the version.
     private struct NotRehearsed: Error {
@@ -21,6 +22,7 @@ struct RehearseUpgrade: RepeatableStep {
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
+        guard enabled else { return .noop("no rehearsal was asked for") }
         guard try await firstMasterBehind(target, UnboundFacts(facts)) != nil else {
             return .noop("no API server is older than \(version)")
         }

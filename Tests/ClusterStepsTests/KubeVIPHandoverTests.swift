@@ -18,7 +18,11 @@ struct KubeVIPHandoverTests {
         var deaf: Set<String> = []
         /// How often master1 wins the lease again after its restart, as kube-vip 1.2.3 did.
         var relapses = 0
+        /// These masters do not reach the VIP.
+        var cutOff: Set<String> = []
         var events: [String] = []
+        /// What is done for the clients after the last stop.
+        var clients: [String] = []
 
         mutating func answer(_ script: String, _ arguments: [String], on master: String) -> String? {
             switch script {
@@ -31,11 +35,15 @@ struct KubeVIPHandoverTests {
                 isRenewed = !deaf.contains(holder)
                 if isRenewed { withAddress.insert(holder) }
                 if arguments.contains("plndr-cp-lock") { events.append("lease to \(holder)") }
-            case "\(Script.kubeVipRelease)":
+            case "\(Script.kubeVipStop)":
                 events.append("stop on \(master)")
+                clients = []
                 withAddress.remove(master)
                 if relapses > 0 { (holder, withAddress, relapses) = (master, [master], relapses - 1) }
-            case "\(Script.announceVip)": break
+            case "\(Script.announceVip)": clients.append("announce on \(master)")
+            case "\(Script.kubeVipRelease)": clients.append("reset on \(master)")
+            case "\(Script.vipReadiness)":
+                return cutOff.contains(master) ? "vip\tno\tno route to host\nend\n" : "vip\tok\t\nend\n"
             default: return nil
             }
             return ""
@@ -48,6 +56,11 @@ struct KubeVIPHandoverTests {
     }
 
     private func drain(_ world: World) async throws -> (events: [String], problem: String) {
+        let (after, problem) = try await drained(world)
+        return (after.events, problem)
+    }
+
+    private func drained(_ world: World) async throws -> (after: World, problem: String) {
         let shared = Shared(world)
         let trial = EngineTrial(.sample(loadBalancers: 0), registry: .shipped)
         for master in trial.cluster.hosts(in: .master) {
@@ -55,19 +68,33 @@ struct KubeVIPHandoverTests {
             let name = master.name.text
             trial.hosts[name].answers = trial.hosts[name].answers.filter { $0.key.script != "\(Script.kubeVipLease)" }
             trial.hosts[name].responder = { _, script, arguments in
-                if script == "\(Script.vipReadiness)" { return CommandResult(text: "vip\tok\t\nend\n") }
-                return CommandResult(text: shared.world.withLock { $0.answer(script, arguments, on: name) } ?? "")
+                CommandResult(text: shared.world.withLock { $0.answer(script, arguments, on: name) } ?? "")
             }
         }
         let plan = try await trial.plan(.toy([.toy(on: "master1", [ShellTrial.call(DrainBackend.kind, [:])])]))
         let problems = try await trial.execute(plan, on: trial.foldJournal(for: plan)).problems
-        return (shared.world.withLock { $0.events }, problems.map { "\($0)" }.joined())
+        return (shared.world.withLock { $0 }, problems.map { "\($0)" }.joined())
     }
 
     @Test("the holder stops only after another master has taken the lease")
     func holder() async throws {
         let (events, problem) = try await drain(World())
         #expect(events == ["lease to master2", "stop on master1"] && problem == "", "\(problem)")
+    }
+
+    @Test("connections are reset only after the clients have heard of the new holder")
+    func clients() async throws {
+        let clients = try await drained(World()).after.clients
+        #expect(clients == ["announce on master2", "reset on master1", "announce on master2"])
+    }
+
+    @Test(
+        "a VIP that only its holder reaches is not served",
+        arguments: [(["master1"], false), (["master1", "master3"], true)]
+    )
+    func unreached(cutOff: [String], fails: Bool) async throws {
+        let problem = try await drain(World(cutOff: Set(cutOff))).problem
+        #expect(fails ? problem.contains("master1 gets: /readyz: no route to host") : problem == "", "\(problem)")
     }
 
     @Test("a standby is left alone")

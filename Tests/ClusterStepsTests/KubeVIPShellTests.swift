@@ -10,10 +10,12 @@ import Testing
 struct KubeVIPShellTests {
     static let manifest = String(decoding: Fixtures.bytes("shell/kube-vip.yaml") ?? [], as: UTF8.self)
 
-    private func pod(_ manifest: String) async throws -> KubeVIP.Pod? {
+    private func pod(_ manifest: String, running environment: [String] = []) async throws -> KubeVIP.Pod? {
         let tree = try HostTree(try #require(HostName("master1")))
         defer { tree.remove() }
         try tree.write("/k/manifests/kube-vip.yaml", manifest)
+        try tree.process(77, "kube-vip", ["/kube-vip", "manager"], environment: environment)
+        try tree.program("pgrep", "echo 77")
         try tree.program(
             "kubectl",
             """
@@ -48,6 +50,17 @@ struct KubeVIPShellTests {
         let found = try #require(try await pod(old.isEmpty ? Self.manifest : Self.manifest.replacing(old, with: new)))
         #expect(found.leases.map(\.holder) == holders && found.address == "10.77.0.100")
         #expect(found.leases.map(\.isRenewed) == holders.map { $0 == "master2" })
+    }
+
+    @Test(
+        "a process counts only if it carries the manifest's VIP for the API",
+        arguments: [
+            (["cp_enable=true", "address=10.77.0.100"], true), (["cp_enable=True", "vip_address=10.77.0.100"], true),
+            (["cp_enable=true", "address=10.77.0.200"], false), (["svc_enable=true", "address=10.77.0.100"], false),
+        ]
+    )
+    func process(environment: [String], counts: Bool) async throws {
+        #expect(try await pod(Self.manifest, running: environment)?.isRunning == counts)
     }
 
     @Test("a kube-vip for Services alone does not count")

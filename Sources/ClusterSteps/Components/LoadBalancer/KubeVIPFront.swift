@@ -29,7 +29,8 @@ struct KubeVIPFront: APIFront {
             "if \(target.name) has the VIP at its turn (now \(holder) has it), hand kube-vip's lease to "
                 + "\(able.map(\.master.name.text).joined(separator: " or ")); open connections are reset",
             commands: own.leases.map { "kubectl -n \($0.namespace) patch lease \($0.name)" } + [
-                "ss -K src \(own.address)", "kill the process of kube-vip",
+                "ip addr add \(own.address)/32 dev lo, until the open requests are answered",
+                "kill the process of kube-vip", "ss -K src \(own.address)",
                 "afterwards, if kube-vip stays in its back-off: systemctl try-restart kubelet",
             ]
         )

@@ -9,25 +9,32 @@ struct KubeVIPHandover {
     let leases: [KubeVIP.Lease]
     let context: StepContext
 
+    private struct NewHolder {
+        let master: Host?
+        /// Since when the leases no longer name the step's master.
+        let since: Duration
+    }
+
     func run(to successors: [KubeVIPMasters.Member]) async throws {
-        var next = (master: successors.first(where: \.pod.hasAddress)?.master, since: context.time.uptime)
+        var next = NewHolder(master: successors.first(where: \.pod.hasAddress)?.master, since: context.time.uptime)
         if !leases.isEmpty { next = try await offer(to: successors) }
         // From 1.0.1 on, a kube-vip that has not noticed the new holder empties the lease when it ends (client-go 0.34, `release`).
         let noticed = next.since + .seconds(from.retryPeriod) + .milliseconds(500)
         try await context.time.sleep(for: max(.zero, noticed - context.time.uptime))
 
-        // The old kube-vip announces the VIP until its end, and the clients that it resets should not come back to it.
-        let successor = next.master
-        async let announced: Void = announce(on: successor)
-        try await context.output(of: RemoteCommand(Script.kubeVipRelease, [from.address, String(from.port)]))
-        await announced
-        await announce(on: successor)
+        let endpoint = [from.address, String(from.port)]
+        try await context.output(of: RemoteCommand(Script.kubeVipStop, endpoint))
+        // The old kube-vip has announced the VIP until its end, and the clients that are reset should not come back to it.
+        await announce(on: next.master)
+        try await context.output(of: RemoteCommand(Script.kubeVipRelease, endpoint))
+        // Until the release, the old holder has answered ARP requests.
+        await announce(on: next.master)
     }
 
-    /// Returns the master that has taken the leases, and since when they no longer name the step's master.
+    /// Writes one successor after the other into the leases, until one takes them.
     ///
-    /// If none takes them, they go back. The VIP may have been away meanwhile, because the old holder gives up at its renew deadline.
-    private func offer(to successors: [KubeVIPMasters.Member]) async throws -> (master: Host?, since: Duration) {
+    /// If none does, they go back. The VIP may have been away meanwhile, because the old holder gives up at its renew deadline.
+    private func offer(to successors: [KubeVIPMasters.Member]) async throws -> NewHolder {
         var start: Duration?
         for (master, pod) in successors {
             for name in spellings(of: pod.node) {
@@ -35,13 +42,9 @@ struct KubeVIPHandover {
                 try await writeHolder(name, through: master)
                 let since = start ?? context.time.uptime
                 start = since
-                if let holder = try await newHolder(
-                    asking: master,
-                    among: successors,
-                    within: pod.longestRetry + .seconds(2)
-                ) {
-                    return (holder, since)
-                }
+                let timeout = pod.longestRetry + .seconds(2)
+                let holder = try await newHolder(asking: master, among: successors, within: timeout)
+                if let holder { return NewHolder(master: holder, since: since) }
             }
         }
         let tried = successors.map(\.master)
@@ -83,13 +86,14 @@ struct KubeVIPHandover {
     ) async throws -> Host? {
         let fact = KubeVIP(on: master, in: context.cluster)
         let names = leases.map(\.name)
-        let result: Awaited<Host?> = try await context.watch(within: timeout, every: .milliseconds(200)) {
+        let result: Awaited<Host> = try await context.watch(within: timeout, every: .milliseconds(200)) {
             guard case .seen(let pod?) = await context.freshFacts().look(at: fact, on: master.name) else {
                 return .notYet("\(master.name) does not answer", next: "")
             }
             let now = pod.leases.filter { names.contains($0.name) }
             let lacksAddress = now.contains { $0.name == from.name && pod.holds($0) } && !pod.hasAddress
-            guard let first = now.first, now.allSatisfy({ $0.isRenewed && !from.holds($0) }), !lacksAddress else {
+            let haveMoved = now.allSatisfy { $0.isRenewed && !from.holds($0) }
+            guard let first = now.first, haveMoved, !lacksAddress else {
                 return .notYet("\(master.name) has not taken the lease yet", next: "")
             }
             return .done(successors.first { $0.pod.holds(first) }?.master ?? master)

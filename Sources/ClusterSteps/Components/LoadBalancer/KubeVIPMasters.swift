@@ -88,12 +88,21 @@ struct KubeVIPMasters {
         if pod.hasLease, holders.count > 1 {
             return Obstacle("the VIP \(pod.address) is on \(holders.map(\.master.name.text).listed) at once", next: log)
         }
-        let fact = VIPReadiness(from: master, in: facts.cluster, at: pod.address.withPort(pod.port))
-        switch await facts.look(at: fact, on: master.name) {
-        case .couldNotLook(let why): return Obstacle(unseen: master.name, why)
-        case .seen(let answer):
-            let place = holders.isEmpty ? "no master that answered" : master.name.text
-            return answer.problem.map { Obstacle("the VIP \(pod.address) is on \(place): \($0)", next: log) }
+        // The holder reaches the address without the network. One answer is enough, because a master may be the one under repair.
+        let others = pods.filter { !$0.pod.hasAddress }.map(\.master)
+        let place = holders.isEmpty ? "no master that answered" : master.name.text
+        var obstacles: [Obstacle] = []
+        for client in others.isEmpty ? [master] : others {
+            let fact = VIPReadiness(from: client, in: facts.cluster, at: pod.address.withPort(pod.port))
+            switch await facts.look(at: fact, on: client.name) {
+            case .couldNotLook(let why): obstacles.append(Obstacle(unseen: client.name, why))
+            case .seen(let answer):
+                guard let problem = answer.problem else { return nil }
+                obstacles.append(
+                    Obstacle("the VIP \(pod.address) is on \(place), and \(client.name) gets: \(problem)", next: log)
+                )
+            }
         }
+        return obstacles.first
     }
 }

@@ -10,12 +10,6 @@ own_name() {
     if grep -q 'fieldPath: *.\{0,1\}spec\.nodeName' "$kube_vip"; then default=$(kubelet_node_name); else default=$(uname -n); fi
     kube_vip_setting vip_nodename "$default"
 }
-# Its setting may be a DNS name.
-vip_address() {
-    local given
-    given=$(kube_vip_address)
-    timeout 3 getent ahosts "$given" | awk '{ print $1; exit }' | grep . || echo "$given"
-}
 # With ARP, kube-vip always elects a holder, and with routing tables never.
 has_vip_lease() {
     if kube_vip_has bgp_enable; then kube_vip_has vip_leaderelection; else kube_vip_has vip_arp; fi
@@ -35,9 +29,9 @@ print_lease() {
 }
 
 if [ -n "$kube_vip" ]; then
-    vip=$(vip_address)
+    vip=$(resolved "$(kube_vip_address)")
     printf 'pod\t%s\t%s\t%s\t%s\n' "$kube_vip" "$(own_name)" "$vip" "$(kube_vip_setting port 6443)"
-    kube_vip_processes | sed 's/^/process\t/'
+    kube_vip_processes "$vip" | sed 's/^/process\t/'
     ! has_address "$vip" || printf 'address\t%s\n' "$vip"
     for name in vip_leaseduration vip_renewdeadline vip_retryperiod; do
         printf 'setting\t%s\t%s\n' "$name" "$(kube_vip_setting "$name" '')"

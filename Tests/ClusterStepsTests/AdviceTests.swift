@@ -15,13 +15,14 @@ struct AdviceTests {
     }
 
     private func facts(
-        apiFlags: [String] = ["--authorization-mode=Node,RBAC", "--audit-policy-file=/p", "--audit-log-path=-"]
+        apiFlags: [String] = ["--authorization-mode=Node,RBAC", "--audit-policy-file=/p", "--audit-log-path=-"],
+        version: String = "1.37.1"
     ) throws -> AdviceFacts {
         let (cluster, masters) = (Self.cluster, Self.cluster.hosts(in: .master))
         let api = KubernetesAPI(on: masters[0], in: cluster)
         func each<Value>(_ value: Value) -> AdviceFacts.OfHosts<Value> { masters.map { ($0, .success(value)) } }
         let manifest =
-            "spec: { containers: [{ image: 'k8s/kube-apiserver:v1.37.1', command: [\(apiFlags.map { "'\($0)'" }.listed)] }] }"
+            "spec: { containers: [{ image: 'k8s/kube-apiserver:v\(version)', command: [\(apiFlags.map { "'\($0)'" }.listed)] }] }"
         return AdviceFacts(
             cluster: cluster,
             now: try #require(UTCMoment("2026-12-27T00:00:00Z")),
@@ -67,6 +68,14 @@ struct AdviceTests {
                 .support: "1.37.1, supported until 2027-10-28",
             ]
         )
+    }
+
+    @Test("a release after the last known one gets an estimated end of support, and is not taken as supported for ever")
+    func unknownRelease() throws {
+        var facts = try facts(version: "1.99.0")
+        #expect(remarks(facts)[.support] == nil)
+        facts.now = try #require(UTCMoment("2060-01-01T00:00:00Z"))
+        #expect(remarks(facts)[.support]?.contains("it should end around 2048-") == true)
     }
 
     @Test("too much on a node, applications on a master, and policies without effect")

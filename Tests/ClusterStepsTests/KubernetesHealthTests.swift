@@ -184,6 +184,20 @@ struct KubernetesHealthTests {
         #expect(health.findings == [] && pod.workload == "coredns")
     }
 
+    @Test(
+        "kube-vip ends cleanly at each drain, which is no crash loop",
+        arguments: [("kube-vip", 0, false), ("kube-vip", 1, true), ("exporter", 0, true)]
+    )
+    func cleanEnds(workload: String, code: Int, isFinding: Bool) {
+        let pod = TroubledPods.Pod(["kube-system/\(workload)-master1", "master1", "Node/master1"])
+        let health = health {
+            $0.pods?.endings = [
+                .init(pod: pod, restarts: 7, wasOutOfMemory: false, exitCode: code, secondsAgo: 30, secondsRun: 90)
+            ]
+        }
+        #expect(health.findings.isEmpty != isFinding)
+    }
+
     @Test("a pod of the control plane may be reported late, but not for ever", arguments: [(90, false), (120, true)])
     func lateReport(seconds: Int64, isFinding: Bool) {
         let pod = TroubledPods.Pod(["kube-system/etcd-master1", "master1", "Node/master1"])

@@ -61,6 +61,23 @@ struct ReadTestTests {
         #expect(test.unchecked == ["1 key in /registry/old.io/things: no API of this cluster serves them"])
     }
 
+    @Test("a key whose lease etcd 3.7 names only with its value is not missed, and one without a lease still is")
+    func hiddenLease() async throws {
+        func key(_ name: String, _ revision: Int64, hasLease: Bool = false) -> ScratchEtcd.Key {
+            ScratchEtcd.Key(name: "/registry/" + name, revision: revision, hasLease: hasLease)
+        }
+        let (listed, event, secret) = (key("namespaces/shop", 1), key("events/shop/e", 2), key("secrets/shop/a", 3))
+        let withValues = [
+            "/registry/events/": [key("events/shop/e", 2, hasLease: true)], "/registry/secrets/": [secret],
+        ]
+        let left = try await ReadTest.withoutHiddenLeases(
+            [listed, event, secret],
+            [Self.namespaces: .listed([1])],
+            below: "/registry/"
+        ) { try #require(withValues[$0]) }
+        #expect(left == [listed, secret])
+    }
+
     @Test("a list that fails is one finding, unless it needs a KMS or a conversion webhook")
     func failed() throws {
         let listings: [ServedResource: Listing] = [

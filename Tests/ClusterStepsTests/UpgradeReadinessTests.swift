@@ -308,6 +308,15 @@ struct UpgradeReadinessTests {
         #expect(try await !judged(to: "1.34.3").remarks.contains(/v1alpha1|ipvs|runtime-upgrade/))
     }
 
+    @Test("only a cluster with SELinux hears about the labels of volumes, and only on its way to that release")
+    func volumeLabels() async throws {
+        let first = KubernetesRelease.firstWithSELinuxMount
+        #expect(try await !judged(to: "1.\(first).0").remarks.contains("seLinuxChangePolicy"))
+        answer(Script.hostSecurity, Fixtures.answer(HostSecurity.name, "selinux-bare").text, on: "worker2")
+        #expect(try await judged(to: "1.\(first).0").remarks.contains("seLinuxChangePolicy"))
+        #expect(try await !judged(to: "1.\(first - 1).0").remarks.contains("seLinuxChangePolicy"))
+    }
+
     @Test(
         "a range of ids that the kubelet refuses counts from 1.37.3 on",
         arguments: [("1.37.2", false), ("1.37.3", true)]

@@ -28,8 +28,12 @@ struct FetchUpgrade: RepeatableStep {
         }
         let more = destination == version ? "" : ", and the binaries of \(destination) to test them"
         let what = found.hasPlainBinaries ? "binaries" : "packages"
+        let keeping = "on a master: keep a copy of the present kubeadm in \(FetchedPrograms.folder)"
         return .change([
-            PlannedChange("download the \(what) and images of \(version)\(more), in place of earlier downloads")
+            PlannedChange(
+                "download the \(what) and images of \(version)\(more), in place of earlier downloads",
+                commands: [keeping]
+            )
         ])
     }
 

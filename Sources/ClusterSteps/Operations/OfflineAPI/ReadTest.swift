@@ -65,12 +65,10 @@ package struct ReadTest: Sendable, Hashable {
         test.check(listings)
         // After the lists, so that what the server itself changed meanwhile has a later revision.
         let keys = try await backup.etcd.keys(in: settings.root).filter { $0.revision <= backup.revision }
-        let leased = try await leasedKeys(
-            among: unlisted(keys, by: listings, below: settings.root),
-            below: settings.root,
-            in: backup.etcd
-        )
-        test.compare(listings, with: keys.filter { !leased.contains($0.name) }, below: settings.root)
+        let lasting = try await withoutHiddenLeases(keys, listings, below: settings.root) {
+            try await backup.etcd.keys(in: $0, withValues: true)
+        }
+        test.compare(listings, with: lasting, below: settings.root)
         if !served.aggregated.isEmpty { test.unchecked.append("\(served.aggregated.listed): served by other servers") }
         return test
     }
@@ -176,19 +174,20 @@ extension ReadTest {
             .filter { !RegistryLayout.internalFolders.contains($0.key) }
     }
 
+    /// Leaves out the unlisted keys that turn out to have a lease when their folder is read with its values.
+    ///
     /// etcd 3.7.0 and 3.7.1 name the lease of a key only together with its value (etcd-io/etcd#22209).
-    fileprivate static func leasedKeys(
-        among unlisted: [String: [String]],
+    static func withoutHiddenLeases(
+        _ keys: [ScratchEtcd.Key],
+        _ listings: [ServedResource: Listing],
         below root: String,
-        in etcd: ScratchEtcd
-    ) async throws -> Set<String> {
+        readingWithValues read: (_ folder: String) async throws -> [ScratchEtcd.Key]
+    ) async throws -> [ScratchEtcd.Key] {
         var leased: Set<String> = []
-        for folder in unlisted.keys {
-            leased.formUnion(
-                try await etcd.keys(in: "\(root)\(folder)/", withValues: true).filter(\.hasLease).map(\.name)
-            )
+        for folder in unlisted(keys, by: listings, below: root).keys {
+            leased.formUnion(try await read("\(root)\(folder)/").filter(\.hasLease).map(\.name))
         }
-        return leased
+        return keys.filter { !leased.contains($0.name) }
     }
 
     /// `pods` of `pods/shop/web`; two names for groups, and for `services/specs` and `services/endpoints`.

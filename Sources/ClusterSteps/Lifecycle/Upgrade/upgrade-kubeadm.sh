@@ -116,11 +116,15 @@ fi
 printf '%s\n' "$version" "$2 $version" | replace "$begun" || exit 1
 (umask 077; printf '%s kubeadm %s\n' "$(date -u +%FT%TZ)" "$*" >>"$log")
 [ ! -d "$ROLLBOOK_OPERATION" ] || ln -sfn -- "$log" "$ROLLBOOK_OPERATION/said"
+# COMPONENT
+has_new_image() { grep -Eq "image:.*[:]v${version}[\"']?(@.*)?\$" "$manifests/$1.yaml"; }
+# If an earlier attempt has replaced the API server, kubeadm may not restart it, and a drain would stop it for nothing.
+needs_drain=no
+if [ "$role" = master ] && ! has_new_image kube-apiserver; then needs_drain=yes; fi
 # This is the one call without `run_kubeadm`: a timeout could kill kubeadm between two moves of a manifest.
 KUBECONFIG=$conf kubeadm "$@" >>"$log" 2>&1 &
 kubeadm_process=$!
-# A second attempt may restart nothing, so it gets no drain.
-if [ "$role" = master ] && [ -z "$again" ]; then
+if [ "$needs_drain" = yes ]; then
     (umask 077 && drain_for_kubeadm >>"$logs/kubeadm-restarts-$run.log" 2>&1)
 fi
 wait "$kubeadm_process"
@@ -129,7 +133,7 @@ sync "$log"
 [ "$code" = 0 ] || { tail -n 60 "$log" >&2; exit 1; }
 if [ "$role" = master ]; then
     for c in kube-apiserver kube-controller-manager kube-scheduler; do
-        grep -Eq "image:.*[:]v${version}[\"']?(@.*)?\$" "$manifests/$c.yaml" ||
+        has_new_image "$c" ||
             fail "kubeadm ended with 0, but $c.yaml has$(sed -n 's/^ *image: */ /p' "$manifests/$c.yaml" | head -n 1)"
     done
 fi

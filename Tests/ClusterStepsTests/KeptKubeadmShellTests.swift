@@ -8,25 +8,27 @@ import Testing
 
 @Suite("The kubeadm that an upgrade keeps, in a real shell")
 struct KeptKubeadmShellTests {
-    /// `echo` is a binary that answers `version -o short` with `v` and this.
-    private static let running = "ersion -o short"
-
-    @Test("a binary is kept, and a wrapper, which would start the new kubeadm, is not", arguments: [true, false])
-    func kept(isBinary: Bool) async throws {
+    @Test(
+        "a binary of the old or the new version is kept, and a wrapper, which would start another kubeadm, is not",
+        arguments: [true, false],
+        [true, false]
+    )
+    func kept(isBinary: Bool, isNew: Bool) async throws {
         let tree = try HostTree(try #require(HostName("master1")))
         defer { tree.remove() }
         try tree.program("df", #"printf 'head\ndisk 100000000 0 100000000\n'"#)
-        try tree.program("kubeadm", #"echo "$@""#)
+        let version = isNew ? "1.36.3" : "1.35.6"
+        try tree.program(isBinary ? "version" : "kubeadm", "echo v\(version)")
         if isBinary {
-            try FileManager.default.removeItem(atPath: tree.root + "/bin/kubeadm")
+            // bash is a binary, and runs the program that its first argument names.
             try FileManager.default.createSymbolicLink(
                 atPath: tree.root + "/bin/kubeadm",
-                withDestinationPath: "/bin/echo"
+                withDestinationPath: "/bin/bash"
             )
         }
         let folder = tree.root + "/upgrade"
-        let answer = try await tree.run(RemoteCommand(Script.fetchUpgrade, [folder, "", "", "", Self.running]))
+        let answer = try await tree.run(RemoteCommand(Script.fetchUpgrade, [folder, "1.36.3", "", "", "1.35.6"]))
         #expect(answer.text == "[packages]\n[images]\n")
-        #expect(FileManager.default.isExecutableFile(atPath: "\(folder)/\(Self.running)/kubeadm") == isBinary)
+        #expect(try FileManager.default.contentsOfDirectory(atPath: folder) == (isBinary ? [version] : []))
     }
 }

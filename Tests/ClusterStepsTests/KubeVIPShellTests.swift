@@ -44,6 +44,7 @@ struct KubeVIPShellTests {
             ("vip_arp", "bgp_enable", ["master2"]),
             ("svc_enable", "other", ["master2"]), ("plndr-svcs-lock", "plndr-cp-lock", ["master2"]),
             ("plndr-cp-lock", "other/own", ["master1", "master3"]),
+            ("10.77.0.100", "10.77.0.100,fd00::100", ["master2", "master3"]),
         ]
     )
     func leases(old: String, new: String, holders: [String]) async throws {
@@ -56,6 +57,7 @@ struct KubeVIPShellTests {
         "a process counts only if it carries the manifest's VIP for the API",
         arguments: [
             (["cp_enable=true", "address=10.77.0.100"], true), (["cp_enable=True", "vip_address=10.77.0.100"], true),
+            (["cp_enable=true", "address=10.77.0.100, fd00::100"], true),
             (["cp_enable=true", "address=10.77.0.200"], false), (["svc_enable=true", "address=10.77.0.100"], false),
         ]
     )

@@ -280,6 +280,15 @@ struct UpgradeReadinessTests {
         #expect(names == [finding].compactMap(\.self))
     }
 
+    @Test("the --ignore that the refusal of an unknown etcd names lets the plan pass")
+    func ignoredEtcd() async throws {
+        try setEtcd("3.7.1-0", broughtBy: "1.39.0", as: "3.8.0-0")
+        let refusal = try await judged(to: "1.39.0").findings.asText
+        let name = try #require(refusal.firstMatch(of: /with etcd-upgrade, and add --ignore ([a-z-]+)/)).1
+        let findings = try await judged(to: "1.39.0", with: ["ignore": .array([.string(String(name))])]).findings
+        #expect(!findings.asText.contains("etcd 3.8"))
+    }
+
     @Test("before the download, an unknown version is not taken for the last known one")
     func unknownEtcd() async throws {
         try setEtcd("3.7.1-0", broughtBy: "1.39.0", as: nil)
@@ -294,7 +303,7 @@ struct UpgradeReadinessTests {
             &afterwards
         )
         #expect(
-            afterwards.findings.first?.finding.next.contains("if it names etcd 3.7, add --ignore etcd-release") == true
+            afterwards.findings.first?.finding.next.contains("if it names etcd 3.7, add --ignore etcd-of-1.39") == true
         )
     }
 

@@ -9,7 +9,8 @@ kube_vip_has() {
     case $(kube_vip_setting "$1" false) in 1 | t | T | true | True | TRUE) return 0 ;; esac
     return 1
 }
-kube_vip_address() { kube_vip_setting address "$(kube_vip_setting vip_address -)"; }
+# A dual-stack VIP is a list, whose addresses move together.
+kube_vip_address() { kube_vip_setting address "$(kube_vip_setting vip_address -)" | sed 's/ *,.*//'; }
 # MANIFEST…
 find_kube_vip() {
     for kube_vip; do

@@ -23,7 +23,7 @@ struct KubeVIPHandover {
         try await context.time.sleep(for: max(.zero, noticed - context.time.uptime))
 
         let endpoint = [from.address, String(from.port)]
-        try await context.output(of: RemoteCommand(Script.kubeVipStop, endpoint))
+        try await context.output(of: RemoteCommand(Script.kubeVipStop, endpoint + [String(from.hasAddress)]))
         // The old kube-vip has announced the VIP until its end, and the clients that are reset should not come back to it.
         await announce(on: next.master)
         try await context.output(of: RemoteCommand(Script.kubeVipRelease, endpoint))

@@ -92,7 +92,7 @@ struct KubeVIPMasters {
         let others = pods.filter { !$0.pod.hasAddress }.map(\.master)
         let place = holders.isEmpty ? "no master that answered" : master.name.text
         var obstacles: [Obstacle] = []
-        for client in others.isEmpty ? [master] : others {
+        for client in others.isEmpty ? holders.map(\.master) : others {
             let fact = VIPReadiness(from: client, in: facts.cluster, at: pod.address.withPort(pod.port))
             switch await facts.look(at: fact, on: client.name) {
             case .couldNotLook(let why): obstacles.append(Obstacle(unseen: client.name, why))

@@ -27,6 +27,8 @@ struct KubeVIPServesGate: Gate {
             return .open(detail: "no kube-vip carries the VIP", remarks: remarks)
         }
         if let obstacle = await masters.obstacleToServing(facts) { return .closed([obstacle].refusal()) }
-        return .open(detail: "the API answers at the VIP \(address)", remarks: [])
+        let untested = "each master has the VIP itself, as with BGP, so the route to it was not tested"
+        let isLocal = masters.pods.allSatisfy(\.pod.hasAddress)
+        return .open(detail: "the API answers at the VIP \(address)", remarks: isLocal ? [untested] : [])
     }
 }

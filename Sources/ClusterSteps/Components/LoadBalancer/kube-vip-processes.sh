@@ -7,6 +7,7 @@ kube_vip_processes() {
     for process in $(pgrep -x kube-vip); do
         setting_of_process "$process" cp_enable | grep -Eqix '1|t|true' || continue
         given=$(setting_of_process "$process" address || setting_of_process "$process" vip_address)
+        given=${given%%[, ]*}
         if [ "$(resolved "${given:--}")" = "$1" ]; then echo "$process"; fi
     done 2>/dev/null
 }

@@ -1,17 +1,19 @@
 # Stops this master's kube-vip, which has lost its leases and would announce its addresses until its renew deadline.
 #
-# $1 the VIP, $2 the API's port. The kubelet starts kube-vip again, as a standby.
+# $1 the VIP, $2 the API's port, $3 `true` if the master had the VIP before the handover; with a short lease, it may be gone by now.
+# The kubelet starts kube-vip again, as a standby.
 . Basics/shell-basics.sh
 . Components/LoadBalancer/kube-vip-processes.sh
 . Components/LoadBalancer/kube-vip-connections.sh
 vip=$1
 port=$2
+had_address=$3
 
 # Without the address, this host could neither answer an open request nor reset it, and the client would wait until its timeout.
 # The kernel deletes the copy by itself if the run is interrupted. Only IPv4 addresses have a label.
 keep_address() {
     case $vip in *:*) return 1 ;; esac
-    has_address "$vip" || return 1
+    [ "$had_address" = true ] || return 1
     ip addr add "$vip/32" dev lo label "$kept_label" scope host valid_lft 15 preferred_lft 15 2>/dev/null
 }
 has_ended() {

@@ -50,11 +50,13 @@ struct EtcdRules {
     ) {
         let unknown = "this Rollbook does not know the etcd of \(hop.release)"
         guard isDownloaded else { return readiness.remark("\(unknown); the run asks that kubeadm before any change") }
+        // What the operator has checked for one version says nothing about the next.
+        let name = "etcd-of-\(hop.release)"
         readiness.refuse(
-            "etcd-release",
+            name,
             "\(unknown), and \(master) could not download that kubeadm in advance",
             next:
-                "run kubeadm config images list with kubeadm \(hop) yourself; if it names etcd 3.\(member), add --ignore etcd-release"
+                "run kubeadm config images list with kubeadm \(hop) yourself; if it names etcd 3.\(member), add --ignore \(name)"
         )
     }
 

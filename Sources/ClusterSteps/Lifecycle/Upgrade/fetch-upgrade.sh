@@ -27,17 +27,23 @@ for disk in "$folder" "/var/cache" "/var/lib/containerd" "/var/lib/containers"; 
         { echo "anything (too little is free in $disk)"; exit 0; }
 done
 
-# If the upgrade fails after its kubeadm is installed, only the old one can tell its own defaults from the operator's settings.
-keep_running_kubeadm() {
+# VERSION: copies the installed kubeadm into that version's folder, if it has that version.
+keep_installed_kubeadm() {
     local program
+    [ ! -x "$1/kubeadm" ] || return 0
     for program in "$(command -v kubeadm)" "/usr/bin/kubeadm"; do
-        # A copy of a wrapper script would start the new kubeadm.
-        is_elf "$program" && [ "$("$program" version -o short)" = "v$running" ] || continue
-        cp -L "$program" "$work/kubeadm" && mkdir -p "$running" && mv -f "$work/kubeadm" "$running/kubeadm"
+        # A copy of a wrapper script would start whichever kubeadm is installed later.
+        is_elf "$program" && [ "$("$program" version -o short)" = "v$1" ] || continue
+        cp -L "$program" "$work/kubeadm" && mkdir -p "$1" && mv -f "$work/kubeadm" "$1/kubeadm"
         return
     done
 }
-if [ -n "$running" ] && [ ! -x "$running/kubeadm" ]; then keep_running_kubeadm; fi
+if [ -n "$running" ]; then
+    # If the upgrade fails after its kubeadm is installed, only the old one can tell its own defaults from the operator's settings.
+    keep_installed_kubeadm "$running"
+    # One that was installed by hand is not downloaded, and has to name its images too.
+    keep_installed_kubeadm "$this"
+fi
 
 # NAME VERSION. apt has checked the file against the signed list, and checks it again when it installs from its cache.
 fetch_deb() {

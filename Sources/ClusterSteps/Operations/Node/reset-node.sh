@@ -47,6 +47,10 @@ delete_files() {
 # KUBERNETES SUFFIX: the manifest is the operator's, so it is kept. If the host became a worker, it would run a kube-vip that cannot work.
 move_kube_vip() {
     [ -n "$kube_vip" ] || return 0
+    local vip
+    vip=$(kube_vip_address)
+    # With BGP and no election, kube-vip leaves its address behind. It is not deleted here, because the host may be reached through it.
+    ip -o addr show to "$vip" 2>/dev/null | awk '{ print "the host still has the VIP: reboot it, or run ip addr del " $4 " dev " $2 }'
     mv -- "$kube_vip" "$1/${kube_vip##*/}.removed-$2" || exit 1
     echo "kube-vip's manifest is in $1/${kube_vip##*/}.removed-$2"
 }

@@ -18,7 +18,7 @@ struct KeptKubeadmShellTests {
         defer { tree.remove() }
         try tree.program("df", #"printf 'head\ndisk 100000000 0 100000000\n'"#)
         let version = isNew ? "1.36.3" : "1.35.6"
-        try tree.program(isBinary ? "version" : "kubeadm", "echo v\(version)")
+        try tree.write(isBinary ? "/bin/version" : "/bin/kubeadm", "#!/bin/sh\necho v\(version)\n", mode: 0o755)
         if isBinary {
             // bash is a binary, and runs the program that its first argument names.
             try FileManager.default.createSymbolicLink(

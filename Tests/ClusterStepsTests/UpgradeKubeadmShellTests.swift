@@ -80,6 +80,21 @@ struct UpgradeKubeadmShellTests {
         #expect(try await host.situation(Self.version) == .done)
     }
 
+    @Test(
+        "a second attempt has a drain, unless the first one has replaced the API server",
+        arguments: [(1, true), (3, true), (4, false)]
+    )
+    func drainOfSecondAttempt(phase: Int, hasDrain: Bool) async throws {
+        let host = try await prepared()
+        defer { host.remove() }
+        try host.tree.write("/state/dies", "\(phase)\n")
+        await #expect(throws: (any Error).self) { try await host.do(host.upgrade("1.32.13")) }
+        let log = "\(host.root)/var/lib/rollbook-host/logs/kubeadm-restarts-\(UpgradeHostTree.run).log"
+        try FileManager.default.removeItem(atPath: log)
+        try await host.do(host.upgrade("1.32.13"))
+        #expect(FileManager.default.fileExists(atPath: log) == hasDrain)
+    }
+
     @Test("kubeadm dead at any point: the situation is seen, and the next run ends whole", arguments: 1...11)
     func dies(phase: Int) async throws {
         let host = try await prepared()

@@ -7,7 +7,7 @@ struct GlossaryTests {
     private let avoided: [String]
 
     init() throws {
-        let page = try String(contentsOf: SourceTree.root.appending(path: "Docs/Glossary.md"), encoding: .utf8)
+        let page = try String(contentsOf: SourceTree.root.appending(path: "Tests/Wording.md"), encoding: .utf8)
         avoided = page.split(separator: "\n").filter { $0.hasPrefix("| `") }.flatMap { $0.matches(of: /`([^`]+)`/) }.map
         { Self.words(of: $0.1) }
     }
@@ -49,7 +49,7 @@ struct GlossaryTests {
             includingPropertiesForKeys: nil
         )
         for file in files
-        where ["md", "yaml", "mustache"].contains(file.pathExtension) && file.lastPathComponent != "Glossary.md" {
+        where ["md", "yaml", "mustache"].contains(file.pathExtension) {
             let text = try String(contentsOf: file, encoding: .utf8)
             #expect(found(in: text) == [], "\(folder)/\(file.lastPathComponent)")
         }

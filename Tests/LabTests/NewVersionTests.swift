@@ -71,7 +71,7 @@ extension LabSuite {
             #expect(try await tour.drill.versions() == [version, version, version])
             #expect(try await tour.drill.memberIDs() == members)
             try await controller.backup()
-            let verified = try await controller.process(["backups", "verify", "latest", "--level", "4"]).run()
+            let verified = try await controller.process(["backups", "verify", "--level", "4"]).run()
             #expect(verified.code == 0, "\(verified)")
             try await tour.expectWorkingCluster()
         }

@@ -185,17 +185,17 @@ struct KubernetesHealthTests {
     }
 
     @Test(
-        "kube-vip ends cleanly at each drain, which is no crash loop",
-        arguments: [("kube-vip", 0, false), ("kube-vip", 1, true), ("exporter", 0, true)]
+        "kube-vip has ended cleanly in 17 drains, which is no crash loop",
+        arguments: [
+            ("kube-vip", "kube-vip", false), ("Completed\t0", "Error\t1", true), ("kube-vip", "exporter", true),
+        ]
     )
-    func cleanEnds(workload: String, code: Int, isFinding: Bool) {
-        let pod = TroubledPods.Pod(["kube-system/\(workload)-master1", "master1", "Node/master1"])
-        let health = health {
-            $0.pods?.endings = [
-                .init(pod: pod, restarts: 7, wasOutOfMemory: false, exitCode: code, secondsAgo: 30, secondsRun: 90)
-            ]
-        }
-        #expect(health.findings.isEmpty != isFinding)
+    func cleanEnds(old: String, new: String, isFinding: Bool) throws {
+        let cluster = Cluster.sample()
+        let fact = TroubledPods(KubernetesAPI(on: cluster.hosts[0], in: cluster))
+        let text = Fixtures.answer(TroubledPods.name, "kube-vip").text.replacing(old, with: new)
+        let endings = try fact.parse(ProbeBatch.Answer(exitCode: 0, output: Array(text.utf8), errorOutput: [])).endings
+        #expect(health { $0.pods?.endings = endings }.findings.isEmpty != isFinding)
     }
 
     @Test("a pod of the control plane may be reported late, but not for ever", arguments: [(90, false), (120, true)])

@@ -12,6 +12,8 @@ struct CheckOS: PreflightCheck {
     static let isLasting = true
     @Parameter("the version to check against (default: that of kubelet and kubeadm on the host)") var kubernetes:
         KubernetesVersion?
+    /// Set by `node.prepare` if the rules of a version depend on a kubelet's configuration that the host does not have yet.
+    var ignoresVersion: Bool?
 
     static let leastKernel = KernelVersion(major: 4, minor: 19)
     static let refusingOldKernels = KubernetesRelease.refusingOldKernels.map { "1.\($0)" }.joined(separator: " and ")
@@ -65,7 +67,8 @@ struct CheckOS: PreflightCheck {
         guard let kernel = KernelVersion(release: system.kernel) else {
             return .warn("the kernel's release \(system.kernel) contains no version")
         }
-        let minor = kubernetes?.minor ?? system.versions.compactMap(Self.minor(of:)).max()
+        let installed = system.versions.compactMap(Self.minor(of:)).max()
+        let minor = ignoresVersion == true ? nil : kubernetes?.minor ?? installed
         let version = minor.map { "Kubernetes 1.\($0)" } ?? "Kubernetes"
         var notes: [String] = []
         if kernel < Self.leastKernel {

@@ -35,6 +35,7 @@ struct PrepareRebuild: RepeatableStep {
         step.isRebuild = true
         step.rebuiltKubelet = old.kubelet.plainBinary(in: target.cluster)
         step.rebuiltDriver = Self.cgroupDriver(of: old)
+        step.rebuiltAllowsCgroupV1 = BlockYAML(Self.kubeletConfiguration(of: old))["failCgroupV1"] == "false"
         step.images = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"].compactMap { pod in
             let manifest = old.files.text(of: "\(target.cluster.paths.kubernetes)/manifests/\(pod).yaml") ?? ""
             return (try? JSONValue(yaml: manifest))?["spec", "containers"]?.arrayValue?.first?["image"]?

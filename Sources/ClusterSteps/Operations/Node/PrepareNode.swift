@@ -21,6 +21,8 @@ struct PrepareNode: RepeatableStep {
     var isRebuild: Bool?
     /// The cgroup driver of the rebuilt master's kubelet, for a containerd that has no configuration.
     var rebuiltDriver: String?
+    /// Whether that kubelet has `failCgroupV1: false`.
+    var rebuiltAllowsCgroupV1: Bool?
     /// The path of the rebuilt master's kubelet, if that is a plain binary.
     var rebuiltKubelet: String?
 
@@ -107,6 +109,13 @@ struct PrepareNode: RepeatableStep {
         )
     }
 
+    /// Whether a new node may have cgroup v1 or an old kernel is for `SystemRules` to say, in the step that makes it one.
+    private func checks(of host: Host) -> [any PreflightCheck] {
+        var system = CheckOS()
+        system.ignoresVersion = isRebuild == true ? rebuiltAllowsCgroupV1 : host.isNode
+        return Self.checks.map { $0 == CheckOS.self ? system : $0.init() }
+    }
+
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
         let host = try target.requiredHost
         if !host.isNode {
@@ -128,7 +137,7 @@ struct PrepareNode: RepeatableStep {
         try await requireOwnAddress(of: host, facts)
         try await facts.requireRuntimeClient(on: host.name)
         var changes: [PlannedChange] = []
-        for check in try Self.checks.map({ $0.init() })
+        for check in try checks(of: host)
             + Self.fixes.map({ try $0.init(parameters: ["fix": .bool(true)]) })
         {
             switch try await check.verdict(UnboundFacts(facts), on: target) {

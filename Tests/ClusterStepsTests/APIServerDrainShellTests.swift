@@ -132,6 +132,26 @@ struct APIServerDrainShellTests {
         )
     }
 
+    @Test("what an earlier attempt has announced does not count", arguments: [false, true])
+    func earlierAttempt(isAnnouncedAgain: Bool) async throws {
+        defer { tree.remove() }
+        let library = try #require("\(Script.upgradeKubeadm)".components(separatedBy: "version=$2; role=").first)
+        let script = """
+            \(library)
+            log=$2 kubeadm_process=$$
+            announcement etcd >"$log"
+            tail() { if [ "$1" = -c ]; then command tail "$@"; fi; }
+            follow_announcements() {
+                announcement \(isAnnouncedAgain ? "etcd" : "kube-apiserver") >>"$log"
+                if has_reached etcd; then echo reached; else echo ahead; fi
+            }
+            drain_for_kubeadm
+            """
+        let arguments = [try file(script), tree.root + "/etc/kubernetes", tree.root + "/kubeadm.log"]
+        let answer = try await tree.run(RemoteCommand(#"exec sh "$@""#, arguments))
+        #expect(answer.output.text == (isAnnouncedAgain ? "reached\n" : "ahead\n"), "\(answer)")
+    }
+
     @Test("kubeadm is paused for the drain, unless it has begun to move the manifest", arguments: [false, true])
     func besideKubeadm(isLate: Bool) async throws {
         defer { tree.remove() }

@@ -15,7 +15,8 @@ kubeadm_processes() {
 }
 # COMPONENT
 announcement() { echo "Preparing for \"$1\" upgrade"; }
-has_reached() { has_kubeadm_ended || grep -qF "$(announcement "$1")" "$log"; }
+# COMPONENT: the log begins with what earlier attempts of the run have announced.
+has_reached() { has_kubeadm_ended || tail -c "+$((earlier_bytes + 1))" "$log" | grep -qF "$(announcement "$1")"; }
 is_unmoved() {
     set -- "$kubernetes/manifests/$1.yaml" "$tmp"/kubeadm-upgraded-manifests*/"$1.yaml"
     [ -f "$1" ] && [ -f "$2" ]
@@ -98,6 +99,7 @@ follow_announcements() {
 }
 # It returns when kubeadm has ended, which has its own timeouts.
 drain_for_kubeadm() (
+    earlier_bytes=$(wc -c <"$log")
     set_up_kubectl "$kubernetes" 127.0.0.1 6443 2
     tail -n 0 -f -s 0.05 --pid "$kubeadm_process" "$log" | follow_announcements
 )

@@ -12,7 +12,7 @@ struct CheckOS: PreflightCheck {
     static let isLasting = true
     @Parameter("the version to check against (default: that of kubelet and kubeadm on the host)") var kubernetes:
         KubernetesVersion?
-    /// Set by `node.prepare` if the rules of a version depend on a kubelet's configuration that the host does not have yet.
+    /// Set by `node.prepare`: the rules of a version depend on a kubelet's configuration that its host does not have yet.
     var ignoresVersion: Bool?
 
     static let leastKernel = KernelVersion(major: 4, minor: 19)

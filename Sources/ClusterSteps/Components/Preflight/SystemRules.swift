@@ -34,6 +34,21 @@ struct SystemRules {
         )
     }
 
+    /// For a kubelet that gets a copy of a configuration without `failCgroupV1: false`; no kubeadm checks that host.
+    static func cgroupsOfCopiedKubelet(
+        on host: Host,
+        for version: KubernetesVersion,
+        _ facts: any FactReader
+    ) async throws -> Obstacle? {
+        guard version.minor >= KubernetesRelease.firstWithoutCgroupV1 else { return nil }
+        let system = try await UnboundFacts(facts).read(OperatingSystem(), on: host.name)
+        guard system.cgroup == 1 else { return nil }
+        return Obstacle(
+            "the kubelet of \(version.release) refuses cgroup v1, because its configuration lacks failCgroupV1: false",
+            next: system.wayToCgroupV2
+        )
+    }
+
     func require(of hosts: [Host], for version: KubernetesVersion, _ facts: any FactReader) async throws {
         var obstacles: [Obstacle] = []
         for host in hosts {

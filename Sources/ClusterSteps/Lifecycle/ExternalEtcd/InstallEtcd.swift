@@ -62,7 +62,26 @@ struct InstallEtcd: RepeatableStep {
                 next: "set \(target.name) up by hand, then: rollbook run etcd-member-replace --reason new-host"
             )
         }
-        return (peer, try Self.manifest(manifest, of: peer, for: target.requiredHost), kubelet)
+        let host = try target.requiredHost
+        return (peer, try Self.manifest(manifest, of: peer, for: host), try await fitted(kubelet, to: host, facts))
+    }
+
+    /// The new host gets the cluster's kubelet, but no upgrade or settings file has changed the peer's configuration.
+    private func fitted(_ kubelet: String, to host: Host, _ facts: any FactReader) async throws -> String {
+        var configuration = BlockYAML(kubelet)
+        let system = try await UnboundFacts(facts).read(OperatingSystem(), on: host.name)
+        guard system.cgroup == 1, configuration["failCgroupV1"] != "false" else { return kubelet }
+
+        let api = try await KubernetesAPI.chosen(facts)
+        let known = BlockYAML(try await ConfigMapText.kubeadm(api).read(facts))
+        let version = try KubeadmImages(known, registry: "").version
+        guard let obstacle = try await SystemRules.cgroupsOfCopiedKubelet(on: host, for: version, facts) else {
+            return kubelet
+        }
+        let ofNodes = BlockYAML(try await ConfigMapText.kubelet(api).read(facts))
+        guard ofNodes["failCgroupV1"] == "false" else { throw [obstacle].refusal() }
+        configuration.set("failCgroupV1", to: "false")
+        return configuration.text
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {

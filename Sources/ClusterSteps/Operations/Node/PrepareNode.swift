@@ -109,11 +109,11 @@ struct PrepareNode: RepeatableStep {
         )
     }
 
-    /// Whether a new node may have cgroup v1 or an old kernel is for `SystemRules` to say, in the step that makes it one.
-    private func checks(of host: Host) -> [any PreflightCheck] {
+    /// `SystemRules` says whether a host may have cgroup v1 or an old kernel, in the step that knows its kubelet's configuration.
+    private static var checksOfEmptyHost: [any PreflightCheck] {
         var system = CheckOS()
-        system.ignoresVersion = isRebuild == true ? rebuiltAllowsCgroupV1 : host.isNode
-        return Self.checks.map { $0 == CheckOS.self ? system : $0.init() }
+        system.ignoresVersion = true
+        return checks.map { $0 == CheckOS.self ? system : $0.init() }
     }
 
     func decide(_ facts: any FactReader, on target: StepTarget) async throws -> Decision {
@@ -136,8 +136,13 @@ struct PrepareNode: RepeatableStep {
         }
         try await requireOwnAddress(of: host, facts)
         try await facts.requireRuntimeClient(on: host.name)
+        if let version, rebuiltAllowsCgroupV1 == false,
+            let obstacle = try await SystemRules.cgroupsOfCopiedKubelet(on: host, for: version, facts)
+        {
+            return .blocked([obstacle].refusal())
+        }
         var changes: [PlannedChange] = []
-        for check in try checks(of: host)
+        for check in try Self.checksOfEmptyHost
             + Self.fixes.map({ try $0.init(parameters: ["fix": .bool(true)]) })
         {
             switch try await check.verdict(UnboundFacts(facts), on: target) {

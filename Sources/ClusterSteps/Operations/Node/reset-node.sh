@@ -6,6 +6,7 @@
 . Components/Etcd/etcd-data-folder.sh
 . Operations/Node/node-files.sh
 . Access/Kubernetes/runtime-client.sh
+. Components/LoadBalancer/kube-vip-processes.sh
 kubernetes=$2
 . Access/Kubernetes/kube-vip-pod.sh
 kubelet=$(readlink -m /var/lib/kubelet)
@@ -48,7 +49,7 @@ delete_files() {
 move_kube_vip() {
     [ -n "$kube_vip" ] || return 0
     local vip
-    vip=$(kube_vip_address)
+    vip=$(resolved "$(kube_vip_address)")
     # With BGP and no election, kube-vip leaves its address behind. It is not deleted here, because the host may be reached through it.
     ip -o addr show to "$vip" 2>/dev/null | awk '{ print "the host still has the VIP: reboot it, or run ip addr del " $4 " dev " $2 }'
     mv -- "$kube_vip" "$1/${kube_vip##*/}.removed-$2" || exit 1

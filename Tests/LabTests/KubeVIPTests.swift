@@ -39,6 +39,10 @@ extension LabSuite {
             // The old holder may have announced it last.
             try await Task.sleep(for: .seconds(4))
             #expect(try await lab.kubectl("get --raw /readyz") == "ok")
+            // The old holder ends, and after the earlier drains its kubelet would wait five minutes.
+            _ = try await tour.outputs(
+                of: "[ ! -e \(Self.manifest) ] || pgrep -x kube-vip || systemctl restart kubelet"
+            )
             try await tour.waitUntilHealthy()
         }
 

@@ -113,7 +113,7 @@ struct APIServerDrainShellTests {
     )
     func noSuccessor(isReplaced: Bool) async throws {
         defer { tree.remove() }
-        let library = try #require("\(Script.upgradeKubeadm)".components(separatedBy: "version=$2; role=").first)
+        let library = "\(Script.kubeadmRestarts)\nkubernetes=$1\n"
         let script = """
             \(library)
             within() { shift; "$@"; }
@@ -135,7 +135,7 @@ struct APIServerDrainShellTests {
     @Test("what an earlier attempt has announced does not count", arguments: [false, true])
     func earlierAttempt(isAnnouncedAgain: Bool) async throws {
         defer { tree.remove() }
-        let library = try #require("\(Script.upgradeKubeadm)".components(separatedBy: "version=$2; role=").first)
+        let library = "\(Script.kubeadmRestarts)\nkubernetes=$1\n"
         let script = """
             \(library)
             log=$2 kubeadm_process=$$
@@ -160,9 +160,10 @@ struct APIServerDrainShellTests {
         try tree.program("setsid", ":")
         try tree.program("kill", #"echo "$*" >>@/events; [ "$1" != -TERM ] || rm -r @/proc/100"#)
         try tree.program("tail", #"echo '[upgrade/staticpods] Preparing for "kube-apiserver" upgrade'"#)
-        let library = try #require("\(Script.upgradeKubeadm)".components(separatedBy: "version=$2; role=").first)
+        let library = "\(Script.kubeadmRestarts)\nkubernetes=$1\n"
         let script =
-            library.replacing("/proc/", with: tree.root + "/proc/") + "tmp=$2 kubeadm_process=50; drain_for_kubeadm"
+            library.replacing("/proc/", with: tree.root + "/proc/")
+            + "kubeadm_tmp=$2 kubeadm_process=50; drain_for_kubeadm"
         let answer = try await tree.run(
             RemoteCommand(#"exec sh "$@""#, [try file(script), tree.root + "/etc/kubernetes", tree.root + "/tmp"])
         )

@@ -91,7 +91,7 @@ struct CheckVIPTests {
                 if script == HostAddresses(ClusterPaths()).command.script {
                     return CommandResult(text: Self.text([], ["keepalived container"]))
                 }
-                guard script.contains("ask vip") else { return nil }
+                guard script.contains("print_api_answer vip") else { return nil }
                 return CommandResult(text: answers ? "vip\tok\t\nend\n" : "vip\tno\t(Timeout)\nend\n")
             }
         }

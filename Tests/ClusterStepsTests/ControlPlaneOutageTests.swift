@@ -19,7 +19,7 @@ struct ControlPlaneOutageTests {
             let name = host.name.text
             trial.hosts[name].values["pods"] = "running"
             trial.hosts[name].responder = { host, script, arguments in
-                if script.contains("ask readyz") || script.contains("rollbook-proof") {
+                if script.isOne(of: Script.apiServerReadiness) || script.contains("rollbook-proof") {
                     let isReady = host.values["pods"] == "running" && name != broken
                     kubernetes.master(name) { $0.isReady = isReady }
                     return kubernetes.answer(&host, name, script, arguments)

@@ -60,43 +60,21 @@ struct DiscoveryShellTests {
         #expect(printed.lines.contains(isRestarted ? "name new" : "name old"), "\(printed)")
     }
 
-    enum Gateway: CaseIterable {
-        case healthy, absent, withoutLeader, alarmed, withoutQuorum, brokenEtcdctl, otherNetwork
-    }
-
-    @Test("etcd's gateway answers only for a healthy member whose etcdctl works", arguments: Gateway.allCases)
-    func gateway(_ gateway: Gateway) async throws {
+    @Test("an etcdctl that cannot be started is no finding about etcd", arguments: [false, true])
+    func brokenEtcdctl(isBroken: Bool) async throws {
         defer { host.remove() }
-        let header = #"{"header":{"cluster_id":"1","member_id":"2"},"raftAppliedIndex":"3","version":"gateway""#
-        let status =
-            switch gateway {
-            case .withoutLeader: header + "}"
-            case .alarmed: header + #","leader":"2","errors":["alarm"]}"#
-            default: header + #","leader":"2"}"#
-            }
-        let members = gateway == .withoutQuorum ? "exit 28" : #"echo '{"members":[{"ID":"2"}]}'"#
-        let curl = """
-            case $* in */maintenance/status*) echo '\(status)' ;; esac
-            case $* in *linearizable*/member/list) \(members) ;; esac
-            """
-        try host.program("curl", gateway == .absent ? "exit 22" : curl)
-        let ofEtcdctl = #"[{"Endpoint":"","Status":{"header":{"cluster_id":1,"member_id":2},"version":"etcdctl"}}]"#
-        try host.program("etcdctl", gateway == .brokenEtcdctl ? "exit 126" : "echo '\(ofEtcdctl)'")
+        let status = #"[{"Endpoint":"","Status":{"header":{"cluster_id":1,"member_id":2},"version":"3.6.8"}}]"#
+        try host.program("etcdctl", isBroken ? "exit 126" : "echo '\(status)'")
         try host.program("systemctl", ":")
         try startEtcd(named: "one", at: 100)
-        try host.write("/proc/4711/ns/net", "")
-        if gateway != .otherNetwork {
-            try FileManager.default.createSymbolicLink(atPath: host.root + "/proc/self", withDestinationPath: "4711")
-        }
 
         let fact = EtcdStatus(pki: host.root + "/etc/kubernetes/pki")
         let batch = ProbeBatch([fact.command])
         let result = try await host.run(batch.command)
         let answer = try #require(batch.answers(output: result.output, errorOutput: result.errorOutput)[0])
         let value = try fact.parse(answer)
-        #expect(value.version == [.healthy: "gateway", .brokenEtcdctl: ""][gateway, default: "etcdctl"])
-        #expect(value.members.map(\.id) == (gateway == .healthy ? [2] : []))
-        #expect((value.couldNotLook == true) == (gateway == .brokenEtcdctl))
+        #expect(value.version == (isBroken ? "" : "3.6.8"))
+        #expect((value.couldNotLook == true) == isBroken)
     }
 
     private func flags(of pod: String) -> RemoteCommand {

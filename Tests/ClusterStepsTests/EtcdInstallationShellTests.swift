@@ -95,7 +95,7 @@ struct EtcdInstallationShellTests {
         )
         if readable == 0 { try host.tree.write("/read", "") }
         let command = RemoteCommand(
-            [Script.installedEtcd, "running && echo \"runs\"; echo \"$data\""],
+            [Script.etcdProcess, #"find_etcd_installation "$1"; is_etcd_running && echo runs; echo "$etcd_data""#],
             [host.root + "/etc/kubernetes"]
         )
         let answer = try await host.tree.run(command)

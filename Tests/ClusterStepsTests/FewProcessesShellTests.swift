@@ -44,8 +44,8 @@ struct FewProcessesShellTests {
         #expect(printed.output == Array(flags.asText.utf8))
     }
 
-    @Test("dpkg says the same about a package, alone or with others", arguments: ["", "tool tool-doc gone half two"])
-    func packages(readAtOnce: String) async throws {
+    @Test("dpkg's states say whether a package is installed, known and held")
+    func packages() async throws {
         defer { host.remove() }
         let packages = [
             ("tool", "hold ok installed", "all"), ("tool-doc", "install ok installed", "all"),
@@ -59,12 +59,12 @@ struct FewProcessesShellTests {
         try host.write("/dpkg/status", records.joined(separator: "\n"))
         try host.program("dpkg-query", #"exec /usr/bin/dpkg-query --admindir @/dpkg "$@""#)
         let script: StaticString = """
-            [ -z "$1" ] || read_packages $1
+            find_package_manager
             for name in tool tool-doc gone half two two:amd64 unknown; do
-                echo $name $(installed $name) $(! is_known $name || echo known) $(! is_held $name || echo held)
+                echo $name $(installed_version $name) $(! is_known $name || echo known) $(! is_held $name || echo held)
             done
             """
-        let printed = try await host.run(RemoteCommand([Script.packageQueries, script], [readAtOnce])).text
+        let printed = try await host.run(RemoteCommand([Script.packageQueries, script], [])).text
         let expected = [
             "tool 1:2.0-1 known held", "tool-doc 1:2.0-1 known", "gone", "half known", "two 1:2.0-1 known",
             "two:amd64 1:2.0-1 known", "unknown",

@@ -226,7 +226,7 @@ struct KubernetesListShellTests {
             #"{"items":[{"apiVersion":"v2","kind":"Cat","metadata":{\#(managed),"name":"managedFields"},"#
                 + #""spec":"a \"b\" \\"}],"metadata":{}}"#
         )
-        let script: StaticString = "copy /api/v1/pods v1 Pod \"$1\" && cat \"$1\""
+        let script: StaticString = #"set_up_api "$@"; copy_objects /api/v1/pods v1 Pod "$5" && cat "$5""#
         let answer = try await tree.run(
             RemoteCommand([Script.kubernetesList, script], api.command(script, with: [tree.root + "/copy"]).arguments)
         )

@@ -231,7 +231,7 @@ struct KubernetesScriptShellTests {
         let proxies: StaticString = "export https_proxy=http://10.0.0.9:3128 HTTPS_PROXY=http://10.0.0.9:3128\n"
         let arguments = [cluster.paths.kubernetes, "10.0.1.1", "6443", "5"]
         let asked = try await tree.run(
-            RemoteCommand([proxies, Script.kubectl, "K get --raw /readyz"], arguments)
+            RemoteCommand([proxies, Script.kubectl, #"set_up_kubectl "$@"; run_kubectl get --raw /readyz"#], arguments)
         )
         #expect(asked.text == "ok\n")
         #expect(try String(contentsOfFile: tree.root + "/proxies", encoding: .utf8) == "\n")

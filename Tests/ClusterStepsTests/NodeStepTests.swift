@@ -233,7 +233,8 @@ struct NodeStepTests {
         for number in 1...4 { trial.addPod("web\(number)") { $0.node = "worker\(number)" } }
         let delayed = Mutex(0)
         trial.engine.hosts.inject { call in
-            guard case .command(let script) = call.kind, script.contains("K drain"), call.host.text == "master1" else {
+            guard case .command(let script) = call.kind, script.isOne(of: Script.drainNode), call.host.text == "master1"
+            else {
                 return nil
             }
             return delayed.withLock { count in

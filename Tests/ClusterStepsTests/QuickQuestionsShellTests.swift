@@ -55,9 +55,9 @@ struct QuickQuestionsShellTests {
         try host.write("/kubernetes/admin.conf", embedded + rest)
         try host.program("curl", "cat; cat <&3; cat <&4")
         try host.program("kubectl", "echo kubectl")
-        let script: StaticString = "get_raw /readyz; echo $raw_answer"
+        let script: StaticString = #"set_up_api "$@"; get_raw /readyz; echo $api_answer"#
         let command = RemoteCommand(
-            [Script.quickRequest, script],
+            [Script.apiGet, script],
             [host.root + "/kubernetes", "127.0.0.1", "1", "30"]
         )
         #expect(try await host.run(command).text == (isPlain ? "ca cert key\n" : "kubectl\n"))
@@ -77,8 +77,8 @@ struct QuickQuestionsShellTests {
     func server(text: String, expected: String) async throws {
         defer { host.remove() }
         try host.write("/conf", text)
-        let script: StaticString = #"find_value "$1" server; find_endpoint_name "$1"; echo "$file_value|$named""#
-        let command = RemoteCommand([Script.fileReading, Script.apiEndpoint, script], [host.root + "/conf"])
+        let script: StaticString = #"find_endpoint_name "$1"; echo "$(server_of "$1")|$tls_name""#
+        let command = RemoteCommand([Script.apiEndpoint, script], [host.root + "/conf"])
         #expect(try await host.run(command).output == Array((expected + "\n").utf8))
     }
 
@@ -94,11 +94,11 @@ struct QuickQuestionsShellTests {
         #expect(answers == ["1 /a\n\(begin)\n>of a:1\n", "3 /c c\n\(begin)\n>of c:3\n"])
     }
 
-    @Test("the quick probe reports the name server's code, and nothing if one answer is missing", arguments: [1, 2])
-    func probe(answers: Int) async throws {
+    @Test("the probe reports the name server's code, or that it does not answer", arguments: [true, false])
+    func probe(answers: Bool) async throws {
         defer { host.remove() }
         let script: StaticString = #"""
-            timeout_factor=10
+            timeout_factor=$(($1 ? 10 : 1))
             perl -MIO::Socket::INET -e '
                 alarm 60; $| = 1;
                 my $server = IO::Socket::INET->new(LocalAddr => "127.0.0.1", Proto => "udp");
@@ -107,10 +107,9 @@ struct QuickQuestionsShellTests {
                     $server->recv(my $query, 512);
                     my $is_right = $query eq "RB\1\0\0\1\0\0\0\0\0\0\12kubernetes\3lab\0\0\1\0\1";
                     $server->send("RB\205" . ($is_right ? "\203" : "\201"));
-                }' "$1" | { read -r port; probe_quickly kubernetes.lab. "127.0.0.1/$port" '' '' "127.0.0.1/$port"; }
+                }' "$1" | { read -r port; make_query kubernetes.lab.; resolves "127.0.0.1/$port" dns; }
             """#
-        let printed = try await host.run(RemoteCommand([Script.serviceProbeQuick, script], ["\(answers)"]))
-        #expect(printed.text == (answers == 2 ? "dns-pod\t127.0.0.1\t3\ndns\t127.0.0.1\t3\n" : ""))
-        #expect((printed.exitCode == 0) == (answers == 2))
+        let printed = try await host.run(RemoteCommand([Script.serviceProbing, script], [answers ? "1" : "0"]))
+        #expect(printed.text == "dns\t127.0.0.1\t\(answers ? "3" : "none")\n")
     }
 }

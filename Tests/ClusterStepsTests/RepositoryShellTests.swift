@@ -120,7 +120,9 @@ struct RepositoryShellTests {
             echo "Error: Cache-only enabled but no cache for 'baseos'" >&2; exit 1
             """
         )
-        let found = try await tree.run(RemoteCommand([Script.packageManager, "pm=dnf; exact kubeadm 1.34.4\n"], []))
+        let found = try await tree.run(
+            RemoteCommand([Script.packageManager, "package_manager=dnf; exact_version kubeadm 1.34.4\n"], [])
+        )
         #expect(found.text == "1.34.4-1\n")
     }
 }

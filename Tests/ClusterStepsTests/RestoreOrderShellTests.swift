@@ -28,7 +28,7 @@ struct RestoreOrderShellTests {
         )
         try await host.do(
             RemoteCommand(
-                Script.startEtcdOrder,
+                [Script.startEtcdOrder, #"find_etcd_installation "$1"; await_earlier_members "$2""#],
                 [host.root + "/etc/kubernetes", "https://10.78.0.12:2380"]
             )
         )

@@ -22,6 +22,8 @@ struct SavedFilesShellTests {
 
     private func digest(_ text: String) -> String { Array(text.utf8).sha256 }
 
+    private static let opening: StaticString = "open_change \"$1\"; shift\n"
+
     private func run(_ scripts: [StaticString], _ arguments: [String]) async throws {
         let answer = try await tree.run(RemoteCommand(scripts, arguments))
         try #require(answer.exitCode == 0, "\(String(decoding: answer.errorOutput, as: UTF8.self))")
@@ -34,11 +36,11 @@ struct SavedFilesShellTests {
         try tree.write("/app/empty", "")
         let change: StaticString = #"for path; do echo new | stage "$path" 644 || exit 1; done; put_new"#
         let paths = ["old", "empty", "new", "edited"].map { "\(tree.root)/app/\($0)" }
-        try await run([Script.stagedFiles, change], ["change"] + paths)
+        try await run([Script.stagedFiles, Self.opening, change], ["change"] + paths)
         #expect(text("/app/old") == "new\n" && text("/app/empty") == "new\n" && text("/app/new") == "new\n")
         try tree.write("/app/edited", "mine\n")
 
-        try await run([Script.stagedFiles, "put_old"], ["change"])
+        try await run([Script.stagedFiles, Self.opening, "put_old"], ["change"])
         #expect(text("/app/old") == "old\n" && text("/app/empty") == "")
         #expect(try mode("/app/old") == 0o640)
         #expect(text("/app/new") == nil && text("/app/edited") == "mine\n")
@@ -56,7 +58,7 @@ struct SavedFilesShellTests {
                 ofItemAtPath: "\(tree.root)\(changes)/\(name)"
             )
         }
-        try await run([Script.stagedFiles, #"save_old "$1""#], ["own.2", tree.root + "/app/file"])
+        try await run([Script.stagedFiles, Self.opening, #"save_old "$1""#], ["own.2", tree.root + "/app/file"])
         let left = try FileManager.default.contentsOfDirectory(atPath: tree.root + changes).sorted()
         #expect(left == ["kubelet", "own.1", "own.2", "own.repository"])
     }
@@ -75,7 +77,10 @@ struct SavedFilesShellTests {
         var isKept: [Bool] = []
         for (number, command) in commands.enumerated() {
             _ = try await tree.run(command)
-            try await run([Script.stagedFiles, #"save_old "$1""#], ["own.\(number)", tree.root + "/app/file"])
+            try await run(
+                [Script.stagedFiles, Self.opening, #"save_old "$1""#],
+                ["own.\(number)", tree.root + "/app/file"]
+            )
             isKept.append(text(folder + "/old/file") != nil)
         }
         #expect(isKept == [true, true, true, false])
@@ -106,7 +111,7 @@ struct SavedFilesShellTests {
         try tree.write("\(change)/old\(tree.root)/app/old", "old\n", mode: 0o600)
         try tree.write("\(change)/empty\(tree.root)/app/empty", "empty\n", mode: 0o600)
 
-        try await run([Script.stagedFiles, "put_old"], ["change"])
+        try await run([Script.stagedFiles, Self.opening, "put_old"], ["change"])
         #expect(text("/app/old") == "old\n" && text("/app/empty") == "" && text("/app/new") == nil)
         #expect(try mode("/app/old") == 0o644)
     }
@@ -139,7 +144,10 @@ struct SavedFilesShellTests {
         }
         try tree.write(folder + "/files", "@/apt/list\n@/apt/key\n@/apt/edited\n")
 
-        try await run([Script.repositoryFiles, "restore_repository"], ["run"])
+        try await run(
+            [Script.repositoryFiles, "find_package_manager; open_repository_change run; restore_repository"],
+            []
+        )
         #expect(text("/apt/list") == "old\n" && text("/apt/key") == nil && text("/apt/edited") == "mine\n")
     }
 
@@ -151,7 +159,7 @@ struct SavedFilesShellTests {
         ] {
             try tree.write("\(Self.store)/kubelet-settings/\(name)", content)
         }
-        try await run([Script.kubeletConfiguration], [])
+        try await run([Script.kubeletConfiguration, "open_kubelet_change"], [])
         let saved = SavedFiles("kubelet")
         #expect(text(saved.old("/var/lib/kubelet/config.yaml")) == "maxPods: 110\n")
         #expect(text(saved.folder + "/written/var/lib/kubelet/config.yaml") == digest("maxPods: 250\n") + "\n")

@@ -102,7 +102,7 @@ enum ShippedHosts {
         _ kubernetes: SimulatedKubernetes,
         _ etcd: SimulatedEtcd
     ) -> CommandResult? {
-        guard script.has("ask readyz") || script.has("rollbook-proof") else { return nil }
+        guard script.isOne(of: Script.apiServerReadiness) || script.has("rollbook-proof") else { return nil }
         kubernetes.master(name) { $0.isReady = etcd.serves(name) }
         return kubernetes.answer(&host, name, script, arguments)
     }
@@ -139,7 +139,7 @@ enum ShippedHosts {
             }
             if sent { etcd.change { $0.incidents.append("clients were sent to \(name) as it was restarted") } }
             host.values["restarted last"] = arguments.last
-        } else if script.has("rm -f -- \"$own/unfinished\"") {
+        } else if script.isOne(of: Script.renewCertificatesEnd, Script.renewEtcdMember) {
             host.values["certificates"] = "renewed"
         } else {
             return nil
@@ -205,16 +205,16 @@ enum ShippedHosts {
     private static func responder(archive: [UInt8]) -> SimulatedHost.Responder {
         { host, script, arguments in
             switch script.utf8.count {
-            case _ where script.has("E snapshot save"): return CommandResult(bytes: snapshot)
+            case _ where script.isOne(of: Script.saveEtcdSnapshot): return CommandResult(bytes: snapshot)
             case _ where script.has("endpoint hashkv"): return CommandResult(bytes: hash)
-            case _ where script.has("tar $opts"): return CommandResult(bytes: archive)
-            case _ where script.has("K api-resources"):
+            case _ where script.isOne(of: Script.collectFilesArchive): return CommandResult(bytes: archive)
+            case _ where script.isOne(of: Script.collectResources):
                 return CommandResult(
                     exitCode: 0,
                     output: CapturedBytes(archive),
                     errorOutput: CapturedBytes(Array("missing widgets.example.com the webhook failed\n".utf8))
                 )
-            case _ where script.has("check haproxy haproxy -c"): return CommandResult(bytes: checks)
+            case _ where script.isOne(of: Script.collectFilesCheck): return CommandResult(bytes: checks)
             default: return nil
             }
         }

@@ -203,8 +203,8 @@ extension SimulatedEtcd.State {
         guard let index = sites.firstIndex(where: { $0.name == host }) else { return nil }
         defer { settle() }
         if script.has("printf 'via %s") { return status(sites[index]) }
-        if script.has("say form \"$form\"") { return installation(sites[index]) }
-        if script.has("E -w json get ''") {
+        if script.isOne(of: Script.etcdInstallation) { return installation(sites[index]) }
+        if script.isOne(of: Script.verifyRestored) {
             guard sites[index].isRunning, hasQuorum else { return CommandResult(exitCode: 44, text: "") }
             // The backup has 412, three of them API servers' own: their leases end 15 s after those do.
             return CommandResult(text: #"{"header":{"revision":\#(firstRevision)},"count":409}"#)
@@ -222,7 +222,7 @@ extension SimulatedEtcd.State {
         _ arguments: [String]
     ) -> CommandResult? {
         if let answer = onRestored(&site, script, arguments) { return answer }
-        if script.has("etcd still runs long after") {
+        if script.isOne(of: Script.parkEtcd, Script.switchEtcd) {
             let wasRunning = site.isRunning
             site.isParked = true
             return CommandResult(text: wasRunning ? "was running\n" : "")
@@ -236,7 +236,7 @@ extension SimulatedEtcd.State {
             site.data = site.aside.removeValue(forKey: run)
             return CommandResult(text: "")
         }
-        if script.has(".before-$1") {
+        if script.isOne(of: Script.setEtcdDataAside) {
             guard !site.isRunning else { return CommandResult(exitCode: 1, text: "", errorText: "etcd still runs") }
             if let data = site.data, site.aside[arguments[1]] == nil {
                 site.aside[arguments[1]] = data
@@ -244,7 +244,7 @@ extension SimulatedEtcd.State {
             }
             return CommandResult(text: "/var/lib/etcd.before-\(arguments[1])\n")
         }
-        if script.has("etcd was not started within") {
+        if script.isOne(of: Script.startEtcd, Script.startEtcdInOrder, Script.joinEtcd) {
             if script.has("etcd-joined-with") { site.initialCluster = arguments[2] }
             site.isParked = false
             return CommandResult(text: "")
@@ -307,11 +307,8 @@ extension SimulatedEtcd.State {
         _ script: String,
         _ arguments: [String]
     ) -> CommandResult? {
-        let isMoving = script.has("E move-leader")
-        guard isMoving || script.has("again member ") else { return nil }
-        guard isMoving || script.has("again() {") else {
-            return CommandResult(exitCode: 127, text: "", errorText: "again: not found\n")
-        }
+        let isMoving = script.isOne(of: Script.moveEtcdLeader, Script.defragmentEtcd)
+        guard isMoving || script.has("change_members() {") else { return nil }
         guard site.isRunning else { return CommandResult(exitCode: 44, text: "", errorText: "no etcd process\n") }
         func refused(_ text: String) -> CommandResult {
             CommandResult(exitCode: 1, text: "", errorText: "Error: etcdserver: \(text)\n")

@@ -131,10 +131,10 @@ final class SimulatedKubernetes: Sendable {
             let live = master.podsReady ? ["kube-apiserver", "kube-controller-manager", "kube-scheduler"] : []
             return text(live.map { "passes\t\($0)\n" }.joined() + "end\n")
         }
-        guard script.has("K() {") else { return nil }
-        if script.has("ask readyz") { return text(Self.server(master)) }
-        if script.has("ask livez") { return text(controlPlane(master)) }
-        if script.has("ask vip") { return text(Self.line("vip", master.vip) + "\nend\n") }
+        guard script.has("run_kubectl() {") else { return nil }
+        if script.isOne(of: Script.apiServerReadiness) { return text(Self.server(master)) }
+        if script.isOne(of: Script.controlPlaneState) { return text(controlPlane(master)) }
+        if script.isOne(of: Script.vipReadiness) { return text(Self.line("vip", master.vip) + "\nend\n") }
         guard master.isReady else {
             return CommandResult(exitCode: 1, text: "", errorText: "The connection to the server was refused\n")
         }
@@ -143,11 +143,11 @@ final class SimulatedKubernetes: Sendable {
                 ? CommandResult(exitCode: 1, text: "", errorText: "Error from server: \(Self.full)\n") : text("")
         }
         let values = Array(arguments.dropFirst(4))
-        if script.has("K drain") { return drain(&host, own, values) }
+        if script.isOne(of: Script.drainNode) { return drain(&host, own, values) }
         if script.has("-l tier=control-plane") { return text(staticPods()) }
-        if script.has("K patch") { return patch(script, values) }
-        if script.has("list /api/v1/nodes") { return text(nodes(named: values.dropFirst().first)) }
-        if script.has("list \"/api/v1/pods") {
+        if script.has("run_kubectl patch") { return patch(script, values) }
+        if script.has("list_objects /api/v1/nodes") { return text(nodes(named: values.dropFirst().first)) }
+        if script.has("list_objects \"/api/v1/pods") {
             if values.first == "metadata.namespace=demo" { return text(pods(nil)) }
             return text(pods(values.first?.split(separator: "=").last.map(String.init)))
         }

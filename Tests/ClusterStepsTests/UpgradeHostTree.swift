@@ -150,7 +150,7 @@ struct UpgradeHostTree {
             "systemctl",
             """
             case "$*" in
-            'show -p MainPID'*) cat @/state/pid ;;
+            'show -p MainPID'* | 'show --property=MainPID'*) cat @/state/pid ;;
             *NeedDaemonReload*) echo no ;;
             is-active*) [ "$2" = -q ] || echo active; exit 0 ;;
             'restart kubelet')

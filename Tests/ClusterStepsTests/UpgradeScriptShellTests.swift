@@ -145,7 +145,7 @@ struct UpgradePackagesShellTests {
         defer { tree.remove() }
         for name in ["zypper", "rpm"] { try tree.program(name, "echo \"$*\" >>@/calls") }
         try tree.write("/k.repo", "[kubernetes]\nbaseurl=\(url)\ngpgkey=file:///etc/pki/k.asc\n")
-        let refresh: StaticString = "pm=zypper; refresh \"$1\" kubernetes\n"
+        let refresh: StaticString = "package_manager=zypper; refresh_entry \"$1\" kubernetes\n"
         _ = try await tree.run(RemoteCommand([Script.repositoryEntries, refresh], [tree.root + "/k.repo"]))
         #expect(try String(contentsOfFile: tree.root + "/calls", encoding: .utf8) == calls)
     }
@@ -193,7 +193,7 @@ struct UpgradePackagesShellTests {
             RemoteCommand(
                 [
                     Script.repositoryEntries,
-                    "rewritten \"$1\" \"$2\" \"$(of_minor \"$2\" 32)\"",
+                    "with_changed_entry \"$1\" \"$2\" \"$(of_minor \"$2\" 32)\"",
                 ],
                 [host.root + "/etc/apt/sources.list.d/a.sources", "https://pkgs.k8s.io/core:/stable:/v1.31/deb/"]
             )

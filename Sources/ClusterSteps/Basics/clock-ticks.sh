@@ -1,3 +1,3 @@
 # Sets `ticks_per_second`, the unit of the times in /proc/PID/stat. Linux fixes it at 100 on every architecture that runs Kubernetes.
-# shellcheck disable=SC2034 # for the scripts that include this one
+# Sets: ticks_per_second
 ticks_per_second=100

@@ -1,3 +1,4 @@
 # Removes a staged change, with its copies of the old files.
 . Basics/staged-files.sh
-discard
+open_change "$1"
+discard_change

@@ -3,6 +3,7 @@
 # A started unit is watched until it has stayed up for 3 s, because a unit that fails at once does not count as started.
 property() { systemctl show -p "$1" -- "$unit" | sed 's/^[^=]*=//'; }
 fail() {
+    local last
     last=$(journalctl -u "$unit" -n 1 -o cat --no-pager 2>/dev/null)
     printf '%s%s\n' "$1" "${last:+; its last words: $last}" >&2; exit 1
 }
@@ -20,7 +21,7 @@ case $3.$was in running.stopped) act=start ;; stopped.running) act=stop ;; esac
 [ "$4.$was" != restart.running ] || act=restart
 [ -n "$act" ] || exit 0
 systemctl "$act" -- "$unit" || fail "systemctl $act ended with $?"
-i=0; good=0
+looks=0; good=0
 while :; do
     state=$(property ActiveState)
     if [ "$act" = stop ]; then case $state in inactive | failed) exit 0 ;; esac
@@ -31,6 +32,6 @@ while :; do
         *) good=0 ;;
         esac
     fi
-    i=$((i + 1)); [ "$i" -lt 120 ] || fail "$unit is still $state 2 minutes after $act"
+    looks=$((looks + 1)); [ "$looks" -lt 120 ] || fail "$unit is still $state 2 minutes after $act"
     sleep 1
 done

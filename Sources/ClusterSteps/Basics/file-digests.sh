@@ -1,5 +1,4 @@
 # Read-only: the fact `files.digests`, parsed by FileDigests. The arguments are the files.
-# shellcheck disable=SC2154 # lines.sh sets `eol`
 . Basics/lines.sh
 echo '[digests]'
 for file; do

@@ -1,6 +1,7 @@
 # $1 the change, $2 path, $3 digest of what the step put there.
 . Basics/replaced-file.sh
 . Basics/script-outcome.sh
+open_replaced_file "$1" "$2" "$3"
 rm -f -- "${path%/*}/.rollbook.$change".*
 is_saved "$path" || end_as unchanged
 old=$staged/old$path

@@ -5,8 +5,14 @@
 # staged, because it may be a secret, of which no second copy should stay.
 . Basics/login-environment.sh
 . Basics/replaced-file.sh
-wanted=$2; expected=$3; mode=$4; owner=$5; group=$6; mode_if_new=$7
-shift 7
+open_replaced_file "$1" "$2" "$3"
+wanted=$3
+expected=$4
+mode=$5
+owner=$6
+group=$7
+mode_if_new=$8
+shift 8
 now() { if [ -L "$1" ]; then echo link; elif [ -f "$1" ]; then digest_of "$1"; elif [ -e "$1" ]; then echo other
     else echo absent; fi; }
 dir=${path%/*}; dir=${dir:-/}

@@ -7,14 +7,16 @@
 #   with_picked TEXT PREFIX COMMAND…    runs COMMAND once, with these rests as further arguments
 #   prefixed PREFIX LINE…       prints each line behind PREFIX
 #   once_each LINE…             prints each line that is new
-#   with_input TEXT COMMAND…    pipes the text into the command. In `$(…)`, `exec` before the command saves a process
-#   unquote TEXT                sets `unquoted` to the text without quotes and control characters
-# shellcheck disable=SC2034 # sets variables for the scripts that include it
+#   with_input TEXT COMMAND…    gives the text to the command as its standard input
+#
+# COMMAND sees the local variables of `with_parts` and `with_input`, so these have names that no script uses.
+# Sets: eol lines_gathered picked tab
 eol='
 '
 tab='	'
 with_lines() { with_parts "$eol" "$@"; }
 with_parts() {
+    local lines_separators lines_options lines_text
     lines_separators=${IFS-" 	$eol"}
     lines_options=$-
     IFS=$1
@@ -29,19 +31,21 @@ with_parts() {
 }
 pick() { with_lines "$1" pick_among "$2"; }
 pick_among() {
+    local prefix line
     picked=
-    pick_prefix=$1
+    prefix=$1
     shift
-    for pick_line; do
-        case $pick_line in "$pick_prefix"*) picked=${pick_line#"$pick_prefix"} ;; esac
+    for line; do
+        case $line in "$prefix"*) picked=${line#"$prefix"} ;; esac
     done
 }
 print_lines() { with_lines "$1" print_among "$2"; }
 print_among() {
-    pick_prefix=$1
+    local prefix line
+    prefix=$1
     shift
-    for pick_line; do
-        case $pick_line in "$pick_prefix"*) printf '%s\n' "${pick_line#"$pick_prefix"}" ;; esac
+    for line; do
+        case $line in "$prefix"*) printf '%s\n' "${line#"$prefix"}" ;; esac
     done
 }
 with_picked() {
@@ -50,28 +54,32 @@ with_picked() {
     with_lines "$lines_gathered" "$@"
 }
 gather_among() {
+    local prefix line
     lines_gathered=
-    pick_prefix=$1
+    prefix=$1
     shift
-    for pick_line; do
-        case $pick_line in "$pick_prefix"*) lines_gathered=$lines_gathered${pick_line#"$pick_prefix"}$eol ;; esac
+    for line; do
+        case $line in "$prefix"*) lines_gathered=$lines_gathered${line#"$prefix"}$eol ;; esac
     done
 }
 prefixed() {
-    pick_prefix=$1
+    local prefix line
+    prefix=$1
     shift
-    for pick_line; do printf '%s%s\n' "$pick_prefix" "$pick_line"; done
+    for line; do printf '%s%s\n' "$prefix" "$line"; done
 }
 once_each() {
-    lines_printed=$eol
-    for pick_line; do
-        case $lines_printed in *"$eol$pick_line$eol"*) continue ;; esac
-        lines_printed=$lines_printed$pick_line$eol
-        printf '%s\n' "$pick_line"
+    local printed line
+    printed=$eol
+    for line; do
+        case $printed in *"$eol$line$eol"*) continue ;; esac
+        printed=$printed$line$eol
+        printf '%s\n' "$line"
     done
 }
 # In dash a here-document is a pipe that costs no process; in bash it may be a file.
 with_input() {
+    local input_text
     input_text=$1
     shift
     if [ -n "${BASH_VERSION-}" ]; then
@@ -81,11 +89,4 @@ with_input() {
 $input_text
 TEXT
     fi
-}
-unquote() {
-    unquoted=$1
-    while :; do
-        case $unquoted in *[\"\'[:cntrl:]]*) ;; *) return 0 ;; esac
-        unquoted=${unquoted%%[\"\'[:cntrl:]]*}${unquoted#*[\"\'[:cntrl:]]}
-    done
 }

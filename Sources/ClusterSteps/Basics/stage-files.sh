@@ -1,5 +1,7 @@
 # Stages the files of standard input: `MODE BASE64 PATH`. $1 is the change; with `replace` as $2, also those that are staged already.
 . Basics/staged-files.sh
+open_change "$1"
+shift
 (umask 077; mkdir -p "$staged") || exit 1
 while read -r mode content path; do
     if [ -e "$staged/new$path" ]; then

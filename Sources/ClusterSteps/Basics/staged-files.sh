@@ -1,20 +1,26 @@
-# Saves, changes and rolls back plain files. $1 names the change, and is taken off the arguments. RemoteShell/Format.md has the layout.
+# Saves, changes and rolls back plain files. RemoteShell/Format.md has the layout.
 #
+#   open_change NAME          comes first
 #   save_old PATH             saves the file as it is now, once for each change
 #   note_written PATH FILE    comes before the change gives PATH the content of FILE
 #   stage PATH MODE           saves the old file, and keeps standard input as the new one, without touching PATH
 #   put_staged PATH           puts a staged file in place
 #   put_back PATH             restores the old file. If there was none, it removes the new one, unless that was edited since
-#   discard                   forgets the change, with its copies
+#   discard_change            forgets the change, with its copies
 #   is_edited PATH            whether the file is neither the old one nor one that the change wrote
 #
-# `paths` prints the staged files. `put_new` and `put_old` are `put_staged` and `put_back` for all of them.
+# `staged_paths` prints the staged files. `put_new` and `put_old` are `put_staged` and `put_back` for all of them.
+# Sets: changes staged
 # shellcheck disable=SC2094 # the copy is read, and the original is written
 . Basics/file-writing.sh
 . Basics/unfinished-runs.sh
 changes=/var/lib/rollbook-host/changes
-staged=$changes/$1
-shift
+open_change() {
+    staged=$changes/$1
+    staged_paths | while IFS= read -r path; do
+        is_saved "$path" || convert_format_1 "$path"
+    done || fail "$staged cannot be converted to the present format"
+}
 digest_of() { sha256sum <"$1" | cut -d' ' -f1; }
 is_saved() { [ -e "$staged/written$1" ]; }
 is_as_written() { [ -f "$1" ] && grep -qsxF "$(digest_of "$1")" "$staged/written$1"; }
@@ -38,18 +44,18 @@ record_old() (
     printf '%s\n' "${3:-saved}" | replace "$staged/written$1"
 )
 # Removes the changes of finished runs after 90 days. The kubelet's change belongs to no run, so it never expires, and removes nothing.
-expire() (
+expire_changes() (
     name=${staged##*/}
     case $name in *.*) ;; *) exit 0 ;; esac
     find "$1" -mindepth 1 -maxdepth 1 -mtime +90 ! -name "${name%%.*}*" ! -name kubelet 2>/dev/null | remove_if_finished
 )
 save_old() (
     ! is_saved "$1" || exit 0
-    expire "$changes"
+    expire_changes "$changes"
     record_old "$1" "$1"
 )
 # The folder is renamed first: half of it would read as a change whose old files did not exist.
-discard() {
+discard_change() {
     rm -rf -- "$staged.discarded" || return 1
     [ ! -e "$staged" ] || { mv -T -- "$staged" "$staged.discarded" && sync "$changes" && rm -rf -- "$staged.discarded"; }
 }
@@ -67,15 +73,15 @@ put_back() {
     fi
 }
 
-paths() { find "$staged/new" -type f ! -name '*.rollbook-new*' -printf '/%P\n' 2>/dev/null | sort; }
-put_new() { paths | while IFS= read -r path; do put_staged "$path" || exit 1; done; }
-put_old() { paths | while IFS= read -r path; do put_back "$path" || exit 1; done; }
+staged_paths() { find "$staged/new" -type f ! -name '*.rollbook-new*' -printf '/%P\n' 2>/dev/null | sort; }
+put_new() { staged_paths | while IFS= read -r path; do put_staged "$path" || exit 1; done; }
+put_old() { staged_paths | while IFS= read -r path; do put_back "$path" || exit 1; done; }
 
-# Converts a change of format 1, whose copies have no owner or mode of their own.
-paths | while IFS= read -r path; do
-    ! is_saved "$path" || continue
-    old=$staged/old$path
-    if [ -e "$staged/empty$path" ]; then mkdir -p "${old%/*}" && : >"$old" || exit 1; fi
-    if [ -e "$old" ] && [ -e "$path" ]; then cp --attributes-only --preserve=all -- "$path" "$old" || exit 1; fi
-    digest_of "$staged/new$path" | replace "$staged/written$path" || exit 1
-done || fail "$staged cannot be converted to the present format"
+# PATH: in format 1, the copies have no owner or mode of their own.
+convert_format_1() {
+    local old
+    old=$staged/old$1
+    if [ -e "$staged/empty$1" ]; then mkdir -p "${old%/*}" && : >"$old" || exit 1; fi
+    if [ -e "$old" ] && [ -e "$1" ]; then cp --attributes-only --preserve=all -- "$1" "$old" || exit 1; fi
+    digest_of "$staged/new$1" | replace "$staged/written$1" || exit 1
+}

@@ -1,8 +1,10 @@
 # Defines `limited SECONDS PROGRAM…`, for a program that answers at once on a healthy host.
-# `capture` takes the same values, and sets `captured` to the program's output, with one process less than `$(limited …)`.
+# `capture` takes the same values, and sets `captured` to the program's output, without its standard error.
 #
 # A program that is killed prints nothing, which reads like "not installed" or "no such unit". So the timeout is reported on the
 # script's standard error, also where the caller discards the program's, and the fact counts as not read (RemoteShell/Format.md).
+# Reads: timeout_factor
+# Sets: captured
 exec 7>&2
 # A Go program would start threads for every core, and collect garbage several times before it prints its one answer.
 limited() {
@@ -10,7 +12,6 @@ limited() {
     report_timeout "$?" "$@"
 }
 capture() {
-    # shellcheck disable=SC2034 # for the including script
     captured=$(GOMAXPROCS=1 GOGC=400 timeout "$@" 2>/dev/null 7>&-)
     report_timeout "$?" "$@"
 }

@@ -3,18 +3,19 @@
 #   print_unit_states NAME…    prints `NAME ACTIVE ENABLED` for each, as `UnitState` reads it
 #   next_unit NAME             takes the first unit off `shown_units`, the output of `systemctl show -p "$state_properties"`. Sets
 #                              `unit_state` to its line, and fails if there is no such unit
-# shellcheck disable=SC2154 # lines.sh sets `eol` and `picked`
+# Sets: picked shown_unit shown_units state_properties unit_state
 . Basics/file-reading.sh
 . Basics/lines.sh
 state_properties=LoadState,ActiveState,UnitFileState
 
 # STATE NAME: whether the links agree with that state. systemd caches it until a reload, and has none for a SysV init script.
 is_on_disk() {
+    local folder
     case $1 in
     enabled) any_exists /etc/systemd/system/*.wants/"$2.service" ;;
     disabled)
-        for unit_folder in /etc/systemd/system/ /etc/systemd/system/* /run/systemd/system/ /run/systemd/system/*; do
-            [ ! -L "$unit_folder/$2.service" ] || return 1
+        for folder in /etc/systemd/system/ /etc/systemd/system/* /run/systemd/system/ /run/systemd/system/*; do
+            [ ! -L "$folder/$2.service" ] || return 1
         done ;;
     *) return 1 ;;
     esac
@@ -33,9 +34,10 @@ next_unit() {
     unit_state="$unit_state ${picked:-none}"
 }
 print_unit_states() {
+    local shown_units name
     shown_units=$(systemctl show -p "$state_properties" "$@" 2>/dev/null)
-    for unit_name; do
-        next_unit "$unit_name" || :
+    for name; do
+        next_unit "$name" || :
         printf '%s\n' "$unit_state"
     done
 }

@@ -3,6 +3,8 @@
 # $1 kubeadm's configuration without patches; $2 the same with patches, or nothing. kubeadm asks no API server here.
 . Access/Kubernetes/kubectl.sh
 . Access/Kubernetes/kubeadm.sh
+set_up_kubectl "$1" "$2" "$3" "$4"
+shift 4
 [ -n "$1" ] || { echo end; exit; }
 work=$(mktemp -d) || exit 1
 trap 'rm -rf "$work"' EXIT
@@ -29,7 +31,7 @@ objects_of() {
 rows() {
     printf '%s\n' "$3" >"$work/given.yaml"
     objects_of "$2" >"$work/$1-$2.yaml" || exit 1
-    K patch --local --type=merge -p '{}' -f "$work/$1-$2.yaml" -o "jsonpath=$1{\"\\t\"}$2{\"\\t\"}{@}{\"\\n\"}" || exit
+    run_kubectl patch --local --type=merge -p '{}' -f "$work/$1-$2.yaml" -o "jsonpath=$1{\"\\t\"}$2{\"\\t\"}{@}{\"\\n\"}" || exit
 }
 
 rows plain kube-proxy "$1"
@@ -39,6 +41,6 @@ if [ -n "$2" ]; then
     rows patched kube-proxy "$2"
     rows patched coredns "$2"
 fi
-K get -f "$work/plain-kube-proxy.yaml" -f "$work/plain-coredns.yaml" --ignore-not-found \
+run_kubectl get -f "$work/plain-kube-proxy.yaml" -f "$work/plain-coredns.yaml" --ignore-not-found \
     -o 'jsonpath={range .items[*]}live{"\t"}{@}{"\n"}{end}' || exit
 echo end

@@ -1,9 +1,10 @@
-# Defines `drain_api_server`, which comes before a change of the API server's manifest. It reads `kubernetes`, and sets nothing.
+# Defines `drain_api_server`, which comes before a change of the API server's manifest.
 #
 # After a first SIGTERM, an API server finishes its requests, and then waits for watches that never end. After a second, it exits at
 # once. The drain sends the first, so that the kubelet's is the second and saves its 30 s. If no change follows, the API server exits
 # within its request timeout, and the kubelet starts it again.
-. Access/Kubernetes/kubectl-function.sh
+# Reads: kubernetes
+. Access/Kubernetes/kubectl.sh
 . Access/Kubernetes/static-pod.sh
 . Basics/shell-basics.sh
 
@@ -19,7 +20,7 @@ refuses_connections() {
 }
 
 service_addresses() {
-    K -n default get endpointslice kubernetes -o 'jsonpath={range .endpoints[*]}{.addresses[0]}{"\n"}{end}'
+    run_kubectl -n default get endpointslice kubernetes -o 'jsonpath={range .endpoints[*]}{.addresses[0]}{"\n"}{end}'
 }
 # ADDRESS ADDRESSES: prints its index, and fails if it is not among them.
 index_among() { printf '%s\n' "$2" | awk -v own="$1" '$0 == own { print NR - 1; found = 1 } END { exit !found }'; }
@@ -35,7 +36,7 @@ leave_service() {
     index=$(index_among "$1" "$addresses") || return 1
     for _ in 1 2 3 4 5 6 7 8; do
         [ "$addresses" != "$1" ] || return 1
-        K -n default patch endpointslice kubernetes --type json --patch "[
+        run_kubectl -n default patch endpointslice kubernetes --type json --patch "[
             {\"op\": \"test\", \"path\": \"/endpoints/$index/addresses/0\", \"value\": \"$1\"},
             {\"op\": \"remove\", \"path\": \"/endpoints/$index\"}]"
         # By default, kube-proxy writes its rules at most once a second.

@@ -1,4 +1,4 @@
-# What a stop of this host's etcd means for an API server that has no other. It reads `kubernetes`, and sets nothing.
+# What a stop of this host's etcd means for an API server that has no other.
 #
 #   drain_api_server_of URL       before etcd stops; URL is that of etcd's clients
 #   end_drained_api_server URL    just before etcd's pod is stopped
@@ -8,9 +8,11 @@
 #
 # Without etcd, such an API server cannot leave the Service `kubernetes`, and holds each request for 34 s. From 1.33 on, that includes
 # those of its master's kubelet, which updates a static pod's mirror before it starts the pod. A closed port refuses at once.
+# Reads: etcd_servers kubernetes
 . Access/Kubernetes/api-server-drain.sh
 . Access/Kubernetes/pod-replacement.sh
 . Access/Kubernetes/stuck-kubelet.sh
+. Access/Kubernetes/yaml-values.sh
 
 etcd_client_url() (
     pick_flag "$kubernetes/manifests/etcd.yaml" advertise-client-urls
@@ -30,8 +32,8 @@ is_used_by_kubelet() {
     local own port used
     pick_api_server_flag advertise-address; own=$picked
     pick_api_server_flag secure-port; port=$picked
-    used=$(sed -n 's|^ *server: *https://||p' "$kubernetes/kubelet.conf" 2>/dev/null | tr -d '[]')
-    case $used in
+    used=$(server_of "$kubernetes/kubelet.conf" | tr -d '[]')
+    case ${used#https://} in
     "$own:$port" | "127.0.0.1:$port" | "localhost:$port" | "::1:$port") return 0 ;;
     *) return 1 ;;
     esac

@@ -1,20 +1,22 @@
 # Read-only: the fact `apiserver.ready`, parsed by APIServerReadiness.
-# shellcheck disable=SC2034 # quick-request.sh reads `client_key`
 . Access/Kubernetes/api-request.sh
 . Access/Kubernetes/aggregated-apis.sh
+set_up_api "$1" "$2" "$3" "$4"
+require_kubectl
 
 behind() {
-    get /apis/apiregistration.k8s.io/v1/apiservices || { printf 'apis\tno\t%s\n' "$said"; return; }
+    local api
+    get_or_explain /apis/apiregistration.k8s.io/v1/apiservices || { printf 'apis\tno\t%s\n' "$api_answer"; return; }
     printf 'apis\tok\t\n'
-    case $said in *'"service":{'*) ;; *) return ;; esac
-    for api in $(printf '%s\n' "$said" | aggregated); do ask "$(printf 'api\t%s' "$api")" "/apis/$api" & done
+    case $api_answer in *'"service":{'*) ;; *) return ;; esac
+    for api in $(printf '%s\n' "$api_answer" | aggregated); do print_api_answer "$(printf 'api\t%s' "$api")" "/apis/$api" & done
     wait
 }
 [ ! -f "$kubernetes/manifests/kube-apiserver.yaml" ] || echo manifest
-ask readyz /readyz &
+print_api_answer readyz /readyz &
 # This request uses kubectl: steps rely on kubectl, and like all Go clients it accepts fewer certificates than curl.
 # The answer is small, so kubectl need not collect garbage.
-(client_key=; export GOGC=400; ask cluster /api/v1/namespaces/kube-system uid) &
+(has_curl_credentials=no; export GOGC=400; print_api_answer cluster /api/v1/namespaces/kube-system uid) &
 behind
 wait
 echo end

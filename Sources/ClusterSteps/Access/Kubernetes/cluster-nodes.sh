@@ -1,9 +1,11 @@
 # Read-only: the fact `kubernetes.nodes`, parsed by ClusterNodes. $1, if given, is the seconds to wait first; $2 the only node to read.
 . Access/Kubernetes/kubernetes-list.sh
+set_up_api "$1" "$2" "$3" "$4"
+shift 4
 
 [ -z "$1" ] || sleep "$1"
 only=${2:+?fieldSelector=metadata.name=$2}
-list /api/v1/nodes"$only" 'metadata.annotations spec.taints status.nodeInfo status.conditions status.addresses' '
+list_objects /api/v1/nodes"$only" 'metadata.annotations spec.taints status.nodeInfo status.conditions status.addresses' '
     function ended(at) {
         if (at == "status.conditions" && seen[at ".type"] == "Ready") {
             ready = seen[at ".status"] " " seen[at ".reason"]
@@ -20,7 +22,7 @@ list /api/v1/nodes"$only" 'metadata.annotations spec.taints status.nodeInfo stat
             taints, addresses, conditions, seen["status.nodeInfo.bootID"]
         ready = taints = addresses = conditions = ""
     }' || exit
-list /apis/coordination.k8s.io/v1/leases"$only" 'metadata spec' '
+list_objects /apis/coordination.k8s.io/v1/leases"$only" 'metadata spec' '
     function ended(at) {
         if (at == "") print "lease", seen["metadata.namespace"], seen["metadata.name"], seen["spec.renewTime"], seen["spec.holderIdentity"]
     }' || exit

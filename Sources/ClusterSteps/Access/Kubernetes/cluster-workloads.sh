@@ -1,9 +1,11 @@
 # Read-only: the fact `kubernetes.workloads`, parsed by ClusterWorkloads. The values are namespaces; without any, it reads all.
 . Access/Kubernetes/kubernetes-list.sh
+set_up_api "$1" "$2" "$3" "$4"
+shift 4
 
 # Skip workloads without replicas. Most ReplicaSets are of that kind, kept as the history of Deployments.
 workloads() {
-    list "$1" 'metadata.ownerReferences spec status' '
+    list_objects "$1" 'metadata.ownerReferences spec status' '
         function ended(at) {
             if (at == "metadata.ownerReferences" && seen[at ".controller"] == "true") owner = seen[at ".kind"] "/" seen[at ".name"]
             if (at != "") return
@@ -13,8 +15,9 @@ workloads() {
         }'
 }
 read_namespace() {
+    local within
     within=${1:+/namespaces/$1}
-    list /apis/policy/v1"$within"/poddisruptionbudgets \
+    list_objects /apis/policy/v1"$within"/poddisruptionbudgets \
         'metadata.ownerReferences spec.selector.matchLabels= spec.selector.matchExpressions.values status' '
         function ended(at) {
             if (at == "spec.selector.matchExpressions")
@@ -26,7 +29,7 @@ read_namespace() {
                 (seen["spec.selector"] == "" ? "" : "selects"), seen["spec.selector.matchLabels"], rules, owners
             rules = owners = ""
         }' || return
-    list /apis/apps/v1"$within"/daemonsets 'metadata status' '
+    list_objects /apis/apps/v1"$within"/daemonsets 'metadata status' '
         function ended(at) {
             if (at == "") print "daemons", seen["metadata.namespace"], seen["metadata.name"],
                 seen["status.desiredNumberScheduled"], seen["status.numberReady"], seen["metadata.generation"]

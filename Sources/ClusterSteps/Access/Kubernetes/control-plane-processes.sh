@@ -5,6 +5,7 @@
 #
 # Defines `is_component DIR`: whether the process of that /proc folder is a control plane component; `component` is set to its name. If not,
 # `is_etcd_of DATA DIR` checks whether it is the etcd with that data directory, and not an application's etcd.
+# Sets: component
 is_component() {
     { read -r component <"$1/comm"; } 2>/dev/null || return 1
     case $component in kube-apiserver | kube-scheduler | kube-controller) ;; *) return 1 ;; esac

@@ -2,7 +2,6 @@
 #
 # A version holds for as long as its binary has the same inode and change time. A script or a link can start another binary without
 # any change of its own, so it is asked each time.
-# shellcheck disable=SC2154 # lines.sh sets `picked`
 . Access/Kubernetes/program-version.sh
 . Basics/file-reading.sh
 earlier=$found_versions

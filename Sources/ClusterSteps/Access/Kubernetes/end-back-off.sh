@@ -4,6 +4,7 @@
 #   unpark PARKED MANIFEST            puts a manifest back, as a new pod
 #   end_back_off MANIFEST COMMAND…    for one that is in place: relabels it unless the command succeeds within 5 s of
 #                                     the first call
+# Reads: date held_until
 . Access/Kubernetes/manifest-editing.sh
 # Relabel first, so that the kubelet sees only one pod. A kubelet that has not reached an API server would run the first of two pods, and
 # stop it as soon as the API is back.
@@ -15,6 +16,7 @@ unpark() {
     rm -f -- "$(draft_of "$1")" "$1" || exit 1
 }
 end_back_off() {
+    local held
     held=$1
     shift
     : "${held_until:=$(($(date +%s) + 5))}"

@@ -1,11 +1,12 @@
 # Read-only: the fact `kubernetes.services`, parsed by EssentialServices.
-# shellcheck disable=SC2154 # lines.sh sets `tab`
+# Sets: names wanted
 . Access/Kubernetes/webhook-list.sh
+set_up_api "$1" "$2" "$3" "$4"
 
 # WORD PATH SELECTOR: a line for each slice, with `+NODE` for a ready endpoint and `-NODE` for any other. With the word `dns`, also
 # a line for each ready pod.
 slices() {
-    list "/apis/discovery.k8s.io/v1/$2?resourceVersion=0&labelSelector=$3" \
+    list_objects "/apis/discovery.k8s.io/v1/$2?resourceVersion=0&labelSelector=$3" \
         'metadata.labels endpoints.addresses endpoints.conditions endpoints.targetRef ports' '
         function ended(at,   isReady) {
             if (at == "endpoints") {
@@ -22,14 +23,14 @@ slices() {
 }
 # NAMESPACE NAME
 service() {
-    list "/api/v1/namespaces/$1/services?fieldSelector=metadata.name=$2" 'metadata spec.ports' '
+    list_objects "/api/v1/namespaces/$1/services?fieldSelector=metadata.name=$2" 'metadata spec.ports' '
         function ended(at) {
             if (at == "spec.ports" && port == "") port = seen[at ".port"]
             if (at == "") print "service", seen["metadata.namespace"], seen["metadata.name"], seen["spec.type"], seen["spec.clusterIP"], port
         }'
 }
 aggregated_apis() {
-    list /apis/apiregistration.k8s.io/v1/apiservices 'metadata spec.service' '
+    list_objects /apis/apiregistration.k8s.io/v1/apiservices 'metadata spec.service' '
         function ended(at) {
             if (at == "" && seen["spec.service"] != "")
                 print "api", seen["spec.group"], seen["spec.version"], seen["spec.service.namespace"], seen["spec.service.name"]
@@ -42,6 +43,7 @@ users=$(list_webhooks && aggregated_apis) || exit
 printf '%s\n' "$users"
 # ROW…: sets `wanted` to the Services of webhooks and APIs, as NAMESPACE/NAME, and `names` to their names, each behind a comma.
 note_services() {
+    local row name one
     wanted=; names=
     for row; do
         case $row in "webhook$tab"* | "api$tab"*) row=${row#*"$tab"*"$tab"*"$tab"} ;; *) continue ;; esac

@@ -1,4 +1,4 @@
-# Lets an old etcd that other hosts use stop without a failed request. It reads `kubernetes`, sets nothing, and stops nothing.
+# Lets an old etcd that other hosts use stop without a failed request. It stops nothing.
 #
 #   drain_etcd URL VERSION    just before etcd is stopped; URL is that of its clients
 #   drain_etcd_pod            the same, for the static pod
@@ -6,6 +6,7 @@
 # Before 3.5.18, etcd cuts its open requests at SIGTERM, and an API server does not repeat a write that may have been applied. But etcd
 # also tells each client which request was the last to arrive (HTTP/2's GOAWAY), and gRPC sends all later ones to another member. So the
 # drain keeps new requests from arriving, and lets the open ones finish.
+# Reads: kubernetes
 . Access/Kubernetes/api-server-of-etcd.sh
 
 # VERSION, such as 3.5.16 or v3.6.4-0. A version that is not known counts as an old one.
@@ -68,8 +69,7 @@ drain_etcd() (
 )
 drain_etcd_pod() (
     [ -f "$kubernetes/manifests/etcd.yaml" ] || exit 0
-    read_images "$kubernetes/manifests/etcd.yaml"
-    image_of "$kubernetes/manifests/etcd.yaml"
-    image=${unquoted%%@*}
+    image=$(image_of "$kubernetes/manifests/etcd.yaml")
+    image=${image%%@*}
     drain_etcd "$(etcd_client_url)" "${image##*:}"
 )

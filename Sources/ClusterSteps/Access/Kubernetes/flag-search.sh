@@ -1,8 +1,8 @@
-# Defines `list_flags MANIFEST…`, which prints `MANIFEST<tab>--NAME=VALUE` for each flag, and replaces its subshell.
+# Defines `list_flags MANIFEST…`, which prints `MANIFEST<tab>--NAME=VALUE` for each flag.
 #
 # dash reads a file with one system call for each byte. From 1 KB on, that costs more than a process.
 list_flags() {
-    exec awk '
+    awk '
         FNR == 1 { before = "" }
         /^ *#/ { next }
         !/^ *- +[^ ]/ { before = ""; next }

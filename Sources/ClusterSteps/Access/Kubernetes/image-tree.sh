@@ -1,5 +1,6 @@
 # Finds binaries in the file system `tree`, which is the content of `image` unless the including script has set `tree`.
-# shellcheck disable=SC2031,SC2154 # the including script sets `image` and `folders`
+# Reads: folders image
+# Sets: tree
 . Access/Kubernetes/runtime-client.sh
 tree=
 
@@ -16,6 +17,7 @@ open_tree() {
 
 # Prints the first of these folders of the tree that has the file $1. A link out of its folder could lead to a file of the host.
 folder_of() {
+    local wanted folder
     wanted=$1
     shift
     for folder; do

@@ -2,6 +2,7 @@
 #
 # If kubeadm fails, standard error gets one line: `kubeadm COMMAND: ERROR`. A script can set `kubeadm` to another binary than the
 # installed one, and `kubeadm_log` to a file that gets both outputs as they come.
+# Sets: kubeadm kubeadm_log
 kubeadm=kubeadm
 kubeadm_log=
 

@@ -1,4 +1,4 @@
-# Defines `can_stand_in_for_admin PKI`, and sets nothing.
+# Defines `can_stand_in_for_admin PKI`.
 #
 # The API server's certificate for kubelets has an administrator's rights only through its group, which newer versions of kubeadm leave out.
 can_stand_in_for_admin() {

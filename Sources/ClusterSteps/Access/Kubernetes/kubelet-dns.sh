@@ -1,5 +1,4 @@
 # Read-only: defines `kubelet_dns FILE…`, which prints the first name server in the kubelet's files, a blank, and the cluster's domain.
-# shellcheck disable=SC2016 # for awk
 kubelet_dns() {
     # The last file wins, and in each file the first value.
     awk '

@@ -1,5 +1,6 @@
-# Read-only: what the kubelet reads at its next start, as it is when this file is included.
+# Read-only: what the kubelet reads at its next start.
 #
+#   read_kubelet                    comes first; the others say what it has seen
 #   kubelet_node_name               the name under which it registers, unless a cloud provider chooses another
 #   kubelet_sources                 the files of its unit and of its environment, in the order in which their flags count
 #   kubelet_lines FILE…             the lines of such files that can give it a flag
@@ -7,13 +8,18 @@
 #   kubelet_flag NAME [PREFIX]      the value of a flag; prints nothing and fails if it has none
 #   kubelet_setting KEY [PREFIX]    the value of a top-level key in its configuration, without quotes
 #   find_static_pods                sets `static_pods` to the folder of its static pods
-# shellcheck disable=SC2154,SC2034 # the libraries set `picked` and `flag_value`, and read the words
+# Reads: flag_value
+# Sets: found_kubelet static_pods words_of_process words_of_unit
 . Access/Kubernetes/kubelet-unit.sh
 . Access/Kubernetes/kubelet-search.sh
 
-[ -n "${found_kubelet-}" ] || found_kubelet=$(describe_kubelet) || :
-pick "$found_kubelet" 'unit '; words_of_unit=$picked
-pick "$found_kubelet" 'process '; words_of_process=$picked
+read_kubelet() {
+    [ -n "${found_kubelet-}" ] || found_kubelet=$(describe_kubelet) || :
+    pick "$found_kubelet" 'unit '
+    words_of_unit=$picked
+    pick "$found_kubelet" 'process '
+    words_of_process=$picked
+}
 
 # COMMAND…: runs it with the kubelet's sources, or with its files, as further arguments.
 with_kubelet_sources() { with_picked "$found_kubelet" 'source ' "$@"; }

@@ -1,17 +1,19 @@
 # Read-only: defines `describe_kubelet`, which finds what the kubelet reads at its next start. kubelet-files.sh reads its lines.
-# shellcheck disable=SC2086,SC2295 # lists are split into words, and `flag_spelled` is a pattern, on purpose
-# shellcheck disable=SC2154 # the libraries set `eol`, `picked` and `captured`
+# Reads: captured names_files
+# Sets: files_of_kubelet flag_value kubelet_properties sources_of_kubelet unit_of_kubelet words_of_process words_of_unit
+# shellcheck disable=SC2086,SC2295 # lists are split into words, and `spelled` is a pattern, on purpose
 . Basics/lines.sh
 . Basics/time-limit.sh
 
 # FILE…: adds those to `sources_of_kubelet` that exist and are new. systemd says behind an environment file whether it is optional.
 add_kubelet_sources() {
-    for kubelet_source; do
-        kubelet_source=${kubelet_source#EnvironmentFiles=}
-        kubelet_source=${kubelet_source% (ignore_errors=*}
-        case $kubelet_source in /*) [ -f "$kubelet_source" ] || continue ;; *) continue ;; esac
-        case $eol$sources_of_kubelet in *"$eol$kubelet_source$eol"*) continue ;; esac
-        sources_of_kubelet=$sources_of_kubelet$kubelet_source$eol
+    local file
+    for file; do
+        file=${file#EnvironmentFiles=}
+        file=${file% (ignore_errors=*}
+        case $file in /*) [ -f "$file" ] || continue ;; *) continue ;; esac
+        case $eol$sources_of_kubelet in *"$eol$file$eol"*) continue ;; esac
+        sources_of_kubelet=$sources_of_kubelet$file$eol
     done
 }
 find_kubelet_sources() {
@@ -32,10 +34,10 @@ find_kubelet_sources() {
     add_kubelet_sources /var/lib/kubelet/kubeadm-flags.env /etc/default/kubelet /etc/sysconfig/kubelet
 }
 
-# In a unit, ExecStartPre and similar lines have the flags of other commands. The function replaces its subshell.
+# In a unit, ExecStartPre and similar lines have the flags of other commands.
 # If `names_files` is set, the name of each file comes first, behind `#`.
 kubelet_lines() {
-    exec awk -v names="${names_files-}" '
+    awk -v names="${names_files-}" '
         FNR == 1 && names { print "#" FILENAME }
         FNR == 1 { isUnit = FILENAME ~ /[.]service($|[.]d\/)/; isGoingOn = 0 }
         /^[ \t]*[#;]/ { next }
@@ -44,32 +46,34 @@ kubelet_lines() {
 
 # NAME WORD…: sets `flag_value` to the last value of that flag. The kubelet treats an underscore in a flag as a dash.
 last_flag() {
-    flag_spelled=
-    flag_rest=$1
+    local spelled rest previous word given
+    spelled=
+    rest=$1
     shift
-    while [ "$flag_rest" != "${flag_rest#*-}" ]; do
-        flag_spelled="$flag_spelled${flag_rest%%-*}[-_]"
-        flag_rest=${flag_rest#*-}
+    while [ "$rest" != "${rest#*-}" ]; do
+        spelled="$spelled${rest%%-*}[-_]"
+        rest=${rest#*-}
     done
-    flag_spelled=$flag_spelled$flag_rest
+    spelled=$spelled$rest
     flag_value=
-    flag_previous=
-    for flag_word; do
-        case $flag_previous in *--$flag_spelled) flag_given=$flag_word ;; *) flag_given= ;; esac
-        case $flag_word in *--$flag_spelled=*) flag_given=${flag_word##*--$flag_spelled=} ;; esac
-        flag_given=${flag_given#[\"\']}
-        flag_given=${flag_given%%[[:space:]\"\'\\]*}
-        flag_value=${flag_given:-$flag_value}
-        flag_previous=$flag_word
+    previous=
+    for word; do
+        case $previous in *--$spelled) given=$word ;; *) given= ;; esac
+        case $word in *--$spelled=*) given=${word##*--$spelled=} ;; esac
+        given=${given#[\"\']}
+        given=${given%%[[:space:]\"\'\\]*}
+        flag_value=${given:-$flag_value}
+        previous=$word
     done
 }
 # NAME: sets `flag_value`. Only the running process shows a value that comes from a variable, or from a script that starts the kubelet.
 find_kubelet_flag() {
-    flag_options=$-
+    local options
+    options=$-
     set -f
     last_flag "$1" $words_of_unit
     case $flag_value in '' | *'$'* | *%*) last_flag "$1" $words_of_process ;; esac
-    case $flag_options in *f*) ;; *) set +f ;; esac
+    case $options in *f*) ;; *) set +f ;; esac
 }
 
 # FILE…: prints `setting KEY=VALUE` for the top-level keys of YAML, and for the keys of JSON.
@@ -87,8 +91,9 @@ print_kubelet_settings() {
 }
 
 kubelet_properties='-p FragmentPath -p DropInPaths -p EnvironmentFiles -p MainPID -p ExecStart'
-# TEXT, what systemd shows of these properties: sets `files` to the configuration and its drop-ins.
+# TEXT, what systemd shows of these properties: sets `files_of_kubelet` to the configuration and its drop-ins.
 find_kubelet_files() {
+    local main
     unit_of_kubelet=$1
     find_kubelet_sources
     words_of_unit=
@@ -97,23 +102,24 @@ find_kubelet_files() {
     words_of_process=
     [ "${picked:-0}" = 0 ] || words_of_process=$(tr '\0\n' '  ' 2>/dev/null <"/proc/$picked/cmdline")
 
-    files=
+    files_of_kubelet=
     find_kubelet_flag config
     for main in "$flag_value" /var/lib/kubelet/config.yaml; do
-        [ ! -f "$main" ] || { files=$main; break; }
+        [ ! -f "$main" ] || { files_of_kubelet=$main; break; }
     done
     find_kubelet_flag config-dir
-    [ ! -d "$flag_value" ] || files=$files$eol$(find -L "$flag_value" -type f -name '*.conf' | LC_ALL=C sort)
+    [ ! -d "$flag_value" ] || files_of_kubelet=$files_of_kubelet$eol$(find -L "$flag_value" -type f -name '*.conf' | LC_ALL=C sort)
 }
 
 # Fails if systemd did not answer in time.
 describe_kubelet() {
+    local systemd_code
     systemd_code=0
     capture 10 systemctl show kubelet $kubelet_properties || systemd_code=$?
     find_kubelet_files "$captured"
     with_lines "$sources_of_kubelet" prefixed 'source '
-    with_lines "$files" prefixed 'file '
-    with_lines "$files" print_kubelet_settings
+    with_lines "$files_of_kubelet" prefixed 'file '
+    with_lines "$files_of_kubelet" print_kubelet_settings
     pick "$unit_of_kubelet" 'ExecStart={ path='
     printf 'program %s\n' "${picked%% *}"
     printf 'process %s\nunit ' "$words_of_process"

@@ -1,5 +1,6 @@
 # Read-only: defines `find_kubelet_program`, which sets `kubelet_program` to the binary that the kubelet's unit starts.
-# shellcheck disable=SC2034,SC2154 # it shares its variables with the libraries and the including script
+# Reads: captured found_kubelet
+# Sets: kubelet_program
 . Basics/lines.sh
 . Basics/time-limit.sh
 find_kubelet_program() {

@@ -4,8 +4,7 @@
 # page in memory, only a line for each object leaves it, and the time is that of reading: `kubectl get` with a template needs gigabytes
 # and eight times as long for 20,000 pods.
 #
-#
-# `list PATH OBJECTS PROGRAM` prints what an awk program makes of each object. OBJECTS are the paths of the JSON objects that it
+# `list_objects PATH OBJECTS PROGRAM` prints what an awk program makes of each object. OBJECTS are the paths of the JSON objects that it
 # looks into, `status.conditions` for instance, also where they are in an array; all others are passed over. The program defines
 # `ended(at)`, which is called at the end of each: `seen["status.phase"]` then has the text, number or word of that place, an array of
 # such with a blank before each, and `seen["metadata.labels"]` all labels as `key=value,` if OBJECTS has `metadata.labels=`. `at` is
@@ -13,12 +12,14 @@
 #
 # Each list begins with a line that names it, also after a restart of the list; `KubernetesRows` then drops the earlier rows.
 #
-# `copy PATH VERSION KIND FILE` writes the objects to a file as a `List`, without their `managedFields`.
-. Access/Kubernetes/quick-request.sh
+# `copy_objects PATH VERSION KIND FILE` writes the objects to a file as a `List`, without their `managedFields`.
+# Reads: kubectl_timeout
+# Sets: json_common json_copier json_objects json_reader page_report request_timeout
+. Access/Kubernetes/api-get.sh
 
 # Records end at quotes, so that structure and texts take turns; a quote behind an odd number of backslashes is part of its text.
 # `left` is the depth at which a skipped value begins. The change of depth is cached for each piece of structure, since most repeat.
-common='
+json_common='
     function measure(text,   i, c, sum, least) {
         for (i = 1; i <= length(text); i++) {
             c = substr(text, i, 1)
@@ -27,7 +28,7 @@ common='
         change[text] = sum + 0; lowest[text] = least + 0
     }
     function finish(token) { print (isWhole ? "next " token : NR ? "part" : "empty") >"/dev/stderr" }'
-reader='
+json_reader='
     function within(key) { return path[depth] == "" ? key : path[depth] "." key }
     function note(text,   name) {
         name = path[depth]
@@ -54,7 +55,7 @@ reader='
     BEGIN {
         # Set count to 0 explicitly, because the awk of busybox treats a copy of an unset variable as a string.
         count = 0; RS = "\""; kept["list.metadata"]; kept["list"]; kept[""]
-        for (n = split(ENVIRON["objects"], o, " "); n; n--) {
+        for (n = split(ENVIRON["json_objects"], o, " "); n; n--) {
             if (sub(/=$/, "", o[n])) maps[o[n]]
             do kept[o[n]]; while (sub(/\.[^.]*$/, "", o[n]))
         }
@@ -84,7 +85,7 @@ reader='
         }
     }
     END { finish(seen["list.metadata.continue"]) }'
-copier='
+json_copier='
     BEGIN { RS = "\""; before = page ? "," : "" }
     isText {
         isCut = /\\$/ && match($0, /\\+$/) && RLENGTH % 2
@@ -123,56 +124,74 @@ copier='
         }
     }
     END { finish(token) }'
-# CLIENT AWK-ARGUMENT…: sets `told` to what the client and awk have said on standard error.
-read_page_with() {
-    page_client=$1
-    shift
-    { told=$eol$({ "$page_client" "$page_path" 2>&3 | LC_ALL=C awk -v OFS='\t' -v page="$page" "$@" 2>&3 >&4; } 3>&1); } 4>&1
-}
-get_with_kubectl() {
-    K get --raw "$1"
-    echo "code $?" >&2
-}
-# Only kubectl explains a failure, so it repeats the request if awk has got nothing from curl, and so has printed nothing.
+
+# CLIENT PATH AWK-ARGUMENT…: sets `page_report` to what the client and awk have said on standard error, and to the client's exit code.
+# It fails only for a timeout, or if awk has got nothing, and so has printed nothing.
 read_page() {
-    can_get_quickly || { read_page_with get_with_kubectl "$@"; return; }
-    read_page_with quick_get "$@"
-    # A pipeline loses curl's exit code, but its message begins with that code.
-    case $told in
-    *'curl: (28)'*) told="$told${eol}code 124" ;;
-    *"${eol}empty"*) read_page_with get_with_kubectl "$@" ;;
-    *) told="$told${eol}code 0" ;;
+    local client path
+    client=$1
+    path=$2
+    shift 2
+    { page_report=$eol$({ { "$client" "$path"; echo "code $?" >&2; } | LC_ALL=C awk -v OFS='\t' "$@" >&4; } 2>&1); } 4>&1
+    case $page_report in
+    *"${eol}code 124"*) return 124 ;;
+    *"${eol}empty"*) return 1 ;;
     esac
 }
-# All pages belong to one revision. If that revision has expired, or a page is too large for the timeout, the list restarts.
-pages() {
-    query=$1; case $1 in *\?*) query="$1&" ;; *) query="$1?" ;; esac
-    shift; size=500; tries=0; request_timeout=$limit
+# QUERY SIZE FILE AWK-ARGUMENT…: reads the whole list once. FILE is empty for `list_objects`.
+read_pages() {
+    local query size file token page
+    query=$1
+    size=$2
+    file=$3
+    shift 3
+    if [ -n "$file" ]; then printf '{"apiVersion":"v1","kind":"List","items":[' >"$file"; else printf 'list\t%s\n' "$query"; fi
+    token=
+    page=0
     while :; do
-        token=; page=0; if [ -n "$file" ]; then printf '{"apiVersion":"v1","kind":"List","items":[' >"$file"; else printf 'list\t%s\n' "$query"; fi
-        while :; do
-            page_path="${query}limit=$size${token:+&continue=$token}"
-            read_page "$@"
-            case $told in *"${eol}next "*) ;; *) break ;; esac
-            token=${told##*"${eol}next "}; token=${token%%"$eol"*}; page=$((page + 1))
-            [ -n "$token" ] || return 0
-            # Print an empty line, so that a reader that waits for output sees progress.
-            [ -n "$file" ] || echo
-        done
-        tries=$((tries + 1))
-        case $told in
-        *'(Expired)'* | *'(Gone)'*) ;;
-        *"${eol}part"*) size=$((size / 10 + 1)) ;;
-        *) tries=5 ;;
-        esac
-        [ "$tries" -ge 5 ] || continue
-        code=${told##*"${eol}code "}; code=${code%%"$eol"*}
-        printf '%s\n' "$told" | grep -Ev '^(code [0-9]*|part|empty)?$' >&2
-        [ "$code" != 0 ] || { echo "the API server's answer ended early" >&2; code=1; }
-        return "$code"
+        api_get read_page "${query}limit=$size${token:+&continue=$token}" -v page="$page" "$@"
+        case $page_report in *"${eol}next "*) ;; *) return 1 ;; esac
+        pick "$page_report" 'next '
+        token=$picked
+        [ -n "$token" ] || return 0
+        page=$((page + 1))
+        # Print an empty line, so that a reader that waits for output sees progress.
+        [ -n "$file" ] || echo
     done
 }
-list() { file=; objects=$2; export objects; pages "$1" "$common$reader$3"; }
-copy() {
-    file=$4; pages "$1" -v type="\"apiVersion\":\"$2\",\"kind\":\"$3\"," "$common$copier" >>"$file" && echo ']}' >>"$file"
+# PATH FILE AWK-ARGUMENT…: all pages belong to one revision. If that has expired, or a page is too large for the timeout, the list restarts.
+read_list() {
+    local query size
+    case $1 in *\?*) query="$1&" ;; *) query="$1?" ;; esac
+    shift
+    size=500
+    request_timeout=$kubectl_timeout
+    for _ in 1 2 3 4 5; do
+        ! read_pages "$query" "$size" "$@" || return 0
+        case $page_report in
+        *'(Expired)'* | *'(Gone)'*) ;;
+        *"${eol}part"*) size=$((size / 10 + 1)) ;;
+        *) break ;;
+        esac
+    done
+    explain_failed_list
+}
+# Prints the reason on standard error, and fails with the client's exit code.
+explain_failed_list() {
+    local reason
+    pick "$page_report" 'code '
+    reason=$(printf '%s\n' "$page_report" | grep -Ev '^(code [0-9]*|part|empty)?$')
+    [ -z "$reason" ] || printf '%s\n' "$reason" >&2
+    case ${picked:-0}:$reason in
+    0:* | 1:) echo "the API server's answer ended early" >&2; return 1 ;;
+    *) return "$picked" ;;
+    esac
+}
+list_objects() {
+    export json_objects="$2"
+    read_list "$1" '' "$json_common$json_reader$3"
+}
+copy_objects() {
+    # shellcheck disable=SC2094 # each attempt empties the file, and awk appends to it
+    read_list "$1" "$4" -v type="\"apiVersion\":\"$2\",\"kind\":\"$3\"," "$json_common$json_copier" >>"$4" && echo ']}' >>"$4"
 }

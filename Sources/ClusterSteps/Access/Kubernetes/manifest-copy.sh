@@ -2,10 +2,11 @@
 #
 # For etcd, PROGRAM includes the data directory, so that a separate etcd for events does not count as a copy.
 manifests() {
-    manifest_folder=$1
+    local folder file
+    folder=$1
     set --
-    for f in "$manifest_folder"/*; do
-        if [ -f "$f" ] && [ -r "$f" ]; then set -- "$@" "$f"; fi
+    for file in "$folder"/*; do
+        if [ -f "$file" ] && [ -r "$file" ]; then set -- "$@" "$file"; fi
     done
     [ $# = 0 ] || awk '
         function finish() {

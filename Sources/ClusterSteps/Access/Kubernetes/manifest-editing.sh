@@ -20,10 +20,12 @@ with_new_label() {
         END { exit !is_labelled }' "$1" || fail "$1 has no labels to note the restart in"
 }
 relabel() {
+    local edited
     edited=$(with_new_label "$1") || exit 1
     printf '%s\n' "$edited" | replace "$1" || exit 1
 }
 set_flags() {
+    local edited
     edited=$(FLAGS=$(shift; printf '%s\n' "$@") awk '
         function name_of(flag) { sub(/^["\047]/, "", flag); sub(/[= "\047\r].*/, "", flag); return flag }
         BEGIN {

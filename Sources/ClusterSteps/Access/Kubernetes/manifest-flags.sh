@@ -4,10 +4,10 @@
 #   pick_flag MANIFEST NAME        sets `picked` to the value that counts: the last one
 #   pick_api_server_flag NAME      the same, of this master's API server
 #   find_etcd_servers              sets `etcd_servers` to those of the API server, each with a comma behind it
-#   read_images MANIFEST…          lets `image_of MANIFEST` set `unquoted` to the first image of one of them, or to nothing
 #
 # A manifest that could not be read must not count as one without flags, so that ends the script. `$(…)` would hide this end.
-# shellcheck disable=SC2034,SC2154 # it shares its variables with lines.sh and the including script
+# Reads: found_flags kubernetes lines_gathered
+# Sets: etcd_servers flags_of_pod listed_flags
 . Basics/lines.sh
 . Access/Kubernetes/flag-search.sh
 # MANIFEST: sets `listed_flags`. Fails if there is no such file.
@@ -23,11 +23,12 @@ recall_or_list_flags() {
     exit 9
 }
 read_flags() {
+    local manifest
     flags_of_pod=
     [ -r "$1" ] || return 1
-    for flags_file; do
-        recall_or_list_flags "$flags_file" || continue
-        with_lines "$listed_flags" gather_among "$flags_file$tab"
+    for manifest; do
+        recall_or_list_flags "$manifest" || continue
+        with_lines "$listed_flags" gather_among "$manifest$tab"
         flags_of_pod=$flags_of_pod$lines_gathered
     done
     flags_of_pod=${flags_of_pod%"$eol"}
@@ -36,13 +37,6 @@ pick_flag() {
     read_flags "$1" || :
     pick "$flags_of_pod" "--$2="
 }
-read_images() { images_of_pods=$(grep -asH -m 1 '^ *-* *image:' "$@"); }
-image_of() {
-    pick "$images_of_pods" "$1:"
-    unquote "${picked#*image:}"
-    unquoted=${unquoted#"${unquoted%%[! ]*}"}
-    unquoted=${unquoted%% *}
-}
 pick_api_server_flag() { pick_flag "$kubernetes/manifests/kube-apiserver.yaml" "$1"; }
 # This flag is a list, which grows each time that it is given.
 find_etcd_servers() {
@@ -50,4 +44,7 @@ find_etcd_servers() {
     read_flags "$kubernetes/manifests/kube-apiserver.yaml" || :
     with_picked "$flags_of_pod" --etcd-servers= add_etcd_servers
 }
-add_etcd_servers() { for etcd_server; do etcd_servers=$etcd_servers$etcd_server,; done; }
+add_etcd_servers() {
+    local server
+    for server; do etcd_servers=$etcd_servers$server,; done
+}

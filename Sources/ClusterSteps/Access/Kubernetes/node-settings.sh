@@ -1,3 +1,3 @@
 # Read-only: the fact `node.settings`, parsed by NodeSettings. $1 kubeadm's folder.
-set -- "$1"/manifests/*.yaml "$1"/manifests/*.yml "$1"/manifests/*.json "/var/lib/kubelet/config.yaml"
-. Basics/pack-files.sh
+. Basics/file-packing.sh
+pack_files "$1"/manifests/*.yaml "$1"/manifests/*.yml "$1"/manifests/*.json "/var/lib/kubelet/config.yaml"

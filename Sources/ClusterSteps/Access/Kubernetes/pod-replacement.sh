@@ -1,7 +1,8 @@
-# Defines `replace_pod COMPONENT`, which makes the kubelet start a static pod anew. It reads `kubernetes`, and sets nothing.
+# Defines `replace_pod COMPONENT`, which makes the kubelet start a static pod anew.
 #
 # A new pod must wait for the end of the old one, and the kubelet tries it again only after 10 to 15 s (`allowPodStart` in its source).
 # A second change of the manifest after that end starts a pod at once.
+# Reads: kubernetes
 . Access/Kubernetes/static-pod.sh
 . Basics/shell-basics.sh
 

@@ -1,5 +1,5 @@
 # Defines `program_version NAME`, which prints what the kubelet, kubeadm or containerd in PATH says about its version.
-# shellcheck disable=SC2154 # lines.sh sets `picked`
+# Reads: found_versions
 . Basics/lines.sh
 . Basics/time-limit.sh
 program_version() {

@@ -2,7 +2,7 @@
 #
 # kubeadm's packages no longer bring crictl. CRI-O and cri-dockerd have no other client, so plans refuse them without it.
 # Defines `runtime_answers`, `list_images`, `pull_image IMAGE`, `mount_image IMAGE FOLDER`, `unmount_image FOLDER` and `stop_pods`.
-# shellcheck disable=SC2154 # lines.sh sets `unquoted`
+# Sets: config_file of_daemon snapshotter
 . Basics/lines.sh
 has_crictl() { command -v crictl >/dev/null 2>&1; }
 pods_ctr() { ctr --namespace k8s.io "$@"; }
@@ -33,8 +33,9 @@ pull_image() {
     fi
 }
 
-# Prints the name, and sets `full_name` to it. ctr knows no default registry and no default tag.
+# ctr knows no default registry and no default tag.
 full_image_name() {
+    local full_name
     full_name=$1
     case ${full_name%%/*} in
     "$full_name") full_name=docker.io/library/$full_name ;;
@@ -51,31 +52,33 @@ read_daemon() {
     of_daemon=$(systemctl show --property=MainPID --value containerd 2>/dev/null) || :
     of_daemon=$(tr '\0' '\n' 2>/dev/null <"/proc/${of_daemon:-0}/$1") || :
 }
-# WORD…: sets `file` to the value of the last `--config`.
+# WORD…: sets `config_file` to the value of the last `--config`.
 find_config_flag() {
-    file=
+    config_file=
     while [ $# != 0 ]; do
         case $1 in
-        -c | -config | --config) file=${2-} ;;
-        -c=* | -config=* | --config=*) file=${1#*=} ;;
+        -c | -config | --config) config_file=${2-} ;;
+        -c=* | -config=* | --config=*) config_file=${1#*=} ;;
         esac
         shift
     done
 }
-# The unit may name another file than the default one. The function replaces its subshell.
+# The unit may name another file than the default one.
 containerd_configuration() {
     read_daemon cmdline
     with_lines "$of_daemon" find_config_flag
-    exec containerd ${file:+"--config=$file"} config dump 2>/dev/null
+    containerd ${config_file:+"--config=$config_file"} config dump 2>/dev/null
 }
 # LINE…: prints the first folder of the `config_path` of CRI's registries; fails if it has none.
 print_config_path() {
+    local is_of_registries line folder
     is_of_registries=
-    for setting_line; do
-        case $setting_line in *cri*.registry\]*) is_of_registries=yes; continue ;; esac
-        case $is_of_registries:$setting_line in yes:*config_path*) is_of_registries= ;; *) continue ;; esac
-        unquote "${setting_line#*config_path = }"
-        [ -z "${unquoted%%:*}" ] || { printf '%s\n' "${unquoted%%:*}"; return 0; }
+    for line; do
+        case $line in *cri*.registry\]*) is_of_registries=yes; continue ;; esac
+        case $is_of_registries:$line in yes:*config_path*) is_of_registries= ;; *) continue ;; esac
+        folder=${line#*config_path = [\"\']}
+        folder=${folder%%[:\"\']*}
+        [ -z "$folder" ] || { printf '%s\n' "$folder"; return 0; }
     done
     return 1
 }
@@ -93,6 +96,7 @@ use_proxy_of_daemon() {
     with_lines "$of_daemon" export_proxies
 }
 export_proxies() {
+    local variable
     for variable; do
         case ${variable%%=*} in
         [Hh][Tt][Tt][Pp]_[Pp][Rr][Oo][Xx][Yy] | [Hh][Tt][Tt][Pp][Ss]_[Pp][Rr][Oo][Xx][Yy] | [Nn][Oo]_[Pp][Rr][Oo][Xx][Yy])
@@ -110,8 +114,8 @@ unmount_image() { pods_ctr images unmount --rm ${snapshotter:+"--snapshotter=$sn
 
 # ctr does not read what is configured for CRI, so it is given the same snapshotter and the same folder of registries.
 pull_with_ctr() (
-    image=$1
-    ! list_images | grep -qxF -- "$image" || exit 0
+    wanted=$1
+    ! list_images | grep -qxF -- "$wanted" || exit 0
     configured=$(containerd_configuration) || { echo 'containerd does not show its configuration' >&2; exit 1; }
     # Mirrors and credentials in that file itself cannot be passed on; the kubelet will pull through them.
     ! has_inline_registries || exit 0
@@ -121,11 +125,12 @@ pull_with_ctr() (
     use_proxy_of_daemon
     # From 2.0 on, ctr leaves the pull to the daemon unless it gets --local.
     ! ctr images pull --help | grep -q -- --local || set -- "$@" --local
-    pods_ctr images pull "$@" "$image" >/dev/null
+    pods_ctr images pull "$@" "$wanted" >/dev/null
 )
 
 # Succeeds when no container of Kubernetes runs any more. After ctr, a later kubelet removes their records, as after a reboot.
 stop_pods() {
+    local left task
     if has_crictl; then
         timeout 120 crictl -t 60s rmp -fa >/dev/null 2>&1
         left=$(crictl pods -q --state ready) || return 1

@@ -1,5 +1,5 @@
 # Defines `processes COMPONENT`, which prints each id between spaces, and `is_restarted COMPONENT OLD_PROCESSES`.
-# shellcheck disable=SC2154 # the including script sets `kubernetes`
+# Reads: component kubernetes
 . Access/Kubernetes/control-plane-processes.sh
 . Access/Kubernetes/manifest-flags.sh
 . Access/Kubernetes/manifest-editing.sh
@@ -13,6 +13,7 @@ processes() (
 )
 # PROCESSES OTHERS: whether one of the first is among the second.
 have_one_in_common() {
+    local id
     for id in $1; do
         case $2 in *" $id "*) return 0 ;; esac
     done
@@ -29,6 +30,7 @@ still_running() (
     done
 )
 is_restarted() {
+    local now
     now=$(processes "$1")
     [ -n "$now" ] && ! have_one_in_common "$2" "$now"
 }

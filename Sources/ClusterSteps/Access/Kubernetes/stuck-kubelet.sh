@@ -8,12 +8,12 @@
 #   restart_kubelet            ends the script unless the new one stays up
 #   stop_by_signal COMMAND…    restarts the kubelet, then ends the processes that the command prints
 #   await_end SECONDS COMMAND… waits for the end of processes that were asked to stop, and kills an API server after 3 s
+# Reads: component kubernetes
 # shellcheck disable=SC2086 # lists are split into words on purpose
 . Access/Kubernetes/control-plane-processes.sh
 . Basics/shell-basics.sh
 # Nearly every pod from the API, such as kube-proxy, has a token mounted until it is deleted or the host boots. A static pod has none.
 # A kubelet without a kubeconfig, as on an etcd host, waits for no API server.
-# shellcheck disable=SC2154 # the including script sets `kubernetes`
 is_cut_off_since_boot() {
     grep -qs '/volumes/kubernetes.io~projected/' /proc/self/mounts
     [ "$?" = 1 ] && [ -e "$kubernetes/kubelet.conf" ] && systemctl is-active kubelet >/dev/null
@@ -21,6 +21,7 @@ is_cut_off_since_boot() {
 kubelet_process() { systemctl show --property=MainPID --value kubelet; }
 replace_kubelet() { systemctl restart kubelet || fail 'the kubelet cannot be restarted: see journalctl -u kubelet'; }
 restart_kubelet() {
+    local new_kubelet
     replace_kubelet
     new_kubelet=$(kubelet_process)
     sleep 5
@@ -29,6 +30,7 @@ restart_kubelet() {
 }
 # SIGNAL COMMAND…: succeeds once no process is left.
 signal_processes() {
+    local left
     left=$(shift && "$@")
     [ -n "$left" ] || return 0
     env kill -s "$1" $left 2>/dev/null

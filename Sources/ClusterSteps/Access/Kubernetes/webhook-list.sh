@@ -2,8 +2,9 @@
 . Access/Kubernetes/kubernetes-list.sh
 
 list_webhooks() {
+    local sort
     for sort in validating mutating; do
-        list "/apis/admissionregistration.k8s.io/v1/${sort}webhookconfigurations" \
+        list_objects "/apis/admissionregistration.k8s.io/v1/${sort}webhookconfigurations" \
             'metadata webhooks.clientConfig.service webhooks.rules.resources webhooks.rules.operations webhooks.rules.apiGroups
                 webhooks.namespaceSelector.matchExpressions webhooks.objectSelector.matchExpressions webhooks.matchConditions' '
             function ended(at) {

@@ -1,17 +1,24 @@
 # Read-only: the fact `node.layout`, parsed by NodeLayout. $1 kubeadm's folder, $2 the folder of certificates.
-# shellcheck disable=SC2154 # the libraries set `picked`, `captured` and `file_value`
+# Sets: manifest
 . Basics/file-reading.sh
 . Basics/time-limit.sh
-kubernetes=$1
-pki=$2
+. Access/Kubernetes/yaml-values.sh
 . Access/Kubernetes/kubelet-files.sh
 . Access/Kubernetes/kube-vip-pod.sh
 . Access/Kubernetes/manifest-flags.sh
 . Access/Packages/package-queries.sh
-read_packages kubelet containerd containerd.io
 . Access/Packages/plain-binaries.sh
+kubernetes=$1
+pki=$2
+read_kubelet
+find_kube_vip
+find_package_manager
+find_plain_kubelet
 
-existing() { for path; do [ ! -e "$path" ] || echo "$path"; done; }
+existing() {
+    local path
+    for path; do [ ! -e "$path" ] || echo "$path"; done
+}
 # NAME: sets `manifest`. A run that has stopped a static pod keeps its manifest in another folder.
 find_manifest() {
     for manifest in "$kubernetes/manifests/$1.yaml" "/var/lib/rollbook-host/parked/$1.yaml"; do
@@ -21,6 +28,7 @@ find_manifest() {
 }
 # FLAG…
 print_storage_flags() {
+    local flag
     for flag; do
         case $flag in --etcd-servers=* | --etcd-servers-overrides=* | --encryption-provider-config=*) printf '%s\n' "$flag" ;; esac
     done
@@ -55,13 +63,11 @@ kubelet_sources
 echo '[kubelet-configuration]'
 kubelet_files
 echo '[kubelet-server]'
-find_value "$kubernetes/kubelet.conf" server
-echo "$file_value"
+server_of "$kubernetes/kubelet.conf"
 echo '[packages]'
 for package in kubelet containerd containerd.io; do ! is_known "$package" || echo "$package"; done
 
-find_value "$kubernetes/admin.conf" server
-endpoint=$file_value
+endpoint=$(server_of "$kubernetes/admin.conf")
 echo '[endpoint]'
 echo "$endpoint"
 echo '[endpoint-addresses]'

@@ -4,24 +4,26 @@
 # is killed, the next script restores the hold from that file.
 # shellcheck disable=SC2086,SC2116 # lists are split into words on purpose
 . Access/Packages/package-manager.sh
+set_up_packages
 
 name=$1; version=$2
-is_noted() { grep -qxF -- "$name" "$store/held" 2>/dev/null; }
-forget() {
+is_noted() { grep -qxF -- "$name" "$package_store/held" 2>/dev/null; }
+forget_hold() {
+    local others
     is_noted || return 0
-    others=$(grep -vxF -- "$name" "$store/held")
-    if [ -n "$others" ]; then printf '%s\n' "$others" | replace "$store/held"; else rm -f "$store/held"; fi
+    others=$(grep -vxF -- "$name" "$package_store/held")
+    if [ -n "$others" ]; then printf '%s\n' "$others" | replace "$package_store/held"; else rm -f "$package_store/held"; fi
 }
-is_wanted() { if [ -n "$version" ]; then is_at "$name" "$version"; else [ -n "$(installed "$name")" ]; fi; }
+is_wanted() { if [ -n "$version" ]; then is_at "$name" "$version"; else [ -n "$(installed_version "$name")" ]; fi; }
 was=free; if is_held "$name" || is_noted; then was=held; fi
-echo "was $was $(installed "$name")"; trap restore EXIT
+echo "was $was $(installed_version "$name")"; trap restore_holds EXIT
 need=no
-case $3 in present) is_wanted || need=install ;; absent) [ -z "$(installed "$name")" ] || need=remove ;; esac
+case $3 in present) is_wanted || need=install ;; absent) [ -z "$(installed_version "$name")" ] || need=remove ;; esac
 if [ "$need" != no ]; then
-    release "$name"
+    release_holds "$name"
     item=$name
     if [ -n "$version" ] && [ "$need" = install ]; then
-        case $pm in
+        case $package_manager in
         apt-get) exact=$(apt-cache madison -- "$name" | awk -F'|' -v v="$version" '{ gsub(/[ \t]/, "", $2) }
                 $2 == v || index($2, v "-") == 1 { print $2; exit }')
             [ -n "$exact" ] || fail "$name $version is not available"; item=$name=$exact ;;
@@ -29,7 +31,7 @@ if [ "$need" != no ]; then
         zypper) item="$name=$version" ;;
         esac
     fi
-    case $pm.$need in
+    case $package_manager.$need in
     apt-get.install) apt-get -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confold -o APT::Install-Recommends=0 \
         -y -q --no-remove --allow-downgrades install "$item" ;;
     apt-get.remove)
@@ -39,14 +41,14 @@ if [ "$need" != no ]; then
     dnf.install) dnf -y install "$item" ;;
     zypper.install) zypper -n install --no-recommends --oldpackage "$item" ;;
     *.remove) rpm -e -- "$name" ;;
-    esac || fail "$pm ended with $?"
+    esac || fail "$package_manager ended with $?"
     case $need in
-    install) is_wanted || fail "$pm ended with 0, but $name is $(installed "$name")" ;;
-    remove) [ -z "$(installed "$name")" ] || fail "$pm ended with 0, but $name is still there" ;;
+    install) is_wanted || fail "$package_manager ended with 0, but $name is $(installed_version "$name")" ;;
+    remove) [ -z "$(installed_version "$name")" ] || fail "$package_manager ended with 0, but $name is still there" ;;
     esac
 fi
 case $4 in
-hold) forget; is_held "$name" || hold "$name" || fail "cannot hold $name" ;;
-free) forget; ! is_held "$name" || unhold "$name" || fail "cannot take the hold off $name" ;;
+hold) forget_hold; is_held "$name" || hold_packages "$name" || fail "cannot hold $name" ;;
+free) forget_hold; ! is_held "$name" || unhold_packages "$name" || fail "cannot take the hold off $name" ;;
 esac
-trap - EXIT; restore || fail "cannot hold $name again"
+trap - EXIT; restore_holds || fail "cannot hold $name again"

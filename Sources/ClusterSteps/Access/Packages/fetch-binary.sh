@@ -6,6 +6,8 @@
 . Access/Packages/binary-store.sh
 . Access/Packages/download.sh
 . Basics/file-writing.sh
+find_package_manager
+find_plain_kubelet
 
 version=$1; name=$2; sum=$3; url=$4
 file=$fetched/$version/$name

@@ -1,22 +1,4 @@
-# Installs the given binaries if they are missing, from the host's own repositories.
-# shellcheck disable=SC2086 # lists are split into words on purpose
-. Access/Packages/package-manager.sh
-missing=
-for program; do
-    command -v "$program" >/dev/null || case $pm:$program in
-    apt-get:ping) missing="$missing iputils-ping" ;;
-    *:ping) missing="$missing iputils" ;;
-    dnf:containerd) missing="$missing containerd.io" ;;
-    *) missing="$missing $program" ;;
-    esac
-done
-[ -n "$missing" ] || exit 0
-case $pm in
-apt-get)
-    apt-get -q update
-    apt-get -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confold -yq \
-        --no-remove --no-install-recommends install $missing
-    ;;
-dnf) dnf -y install $missing ;;
-zypper) zypper -n install --no-recommends $missing ;;
-esac
+# Installs the given binaries if they are missing.
+. Access/Packages/program-installation.sh
+set_up_packages
+install_programs "$@"

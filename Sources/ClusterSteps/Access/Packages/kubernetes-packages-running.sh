@@ -2,8 +2,10 @@
 #
 # The binary is run through `/proc`, because the file on disk may be newer. If an interpreter or a wrapper runs the kubelet, the file is run
 # instead, unless it was replaced after the process started.
+# Reads: date
 . Basics/time-limit.sh
 running_version() {
+    local said file age
     said=$(limited 10 "/proc/$1/exe" --version 2>/dev/null)
     case $said in 'Kubernetes v'*) echo "$said"; return ;; esac
     file=$(tr '\0' '\n' <"/proc/$1/cmdline" 2>/dev/null | grep -m1 '/kubelet$') || { echo "$said"; return; }

@@ -1,20 +1,20 @@
 # Read-only: the fact `kubernetes.packages`, parsed by KubernetesPackages.
-# shellcheck disable=SC2154 # time-limit.sh sets `captured`
 . Basics/time-limit.sh
 . Access/Kubernetes/program-version.sh
 . Basics/file-reading.sh
 . Access/Packages/package-manager.sh
-read_packages "$@"
 . Access/Packages/plain-binaries.sh
 . Access/Packages/kubernetes-packages-running.sh
+set_up_packages
+find_plain_kubelet
 
-echo '[manager]'; echo "$pm"
-echo '[packages]'; for n in "$@"; do
-    find_installed "$n"
-    v=$installed_version
-    [ -n "$v" ] || continue
-    if is_held "$n"; then hold=held; else hold=free; fi
-    echo "$n $v $hold ${plain_kubelet:+$(binary_path "$n")}"
+echo '[manager]'; echo "$package_manager"
+echo '[packages]'
+for name; do
+    version=$(version_on_node "$name")
+    [ -n "$version" ] || continue
+    if is_held "$name"; then hold=held; else hold=free; fi
+    echo "$name $version $hold ${plain_kubelet:+$(binary_path "$name")}"
 done
 echo '[kubeadm]'; program_version kubeadm
 echo '[kubelet]'
@@ -28,5 +28,5 @@ elif [ "${pid:-0}" != 0 ]; then
     running_version "$pid"
 fi
 echo '[current]'; [ "${pid:-0}" = 0 ] || case $(readlink "$exe") in *' (deleted)' | '') ;; *) echo yes ;; esac
-echo '[released]'; print_file "$store/held"
+echo '[released]'; print_file "$package_store/held"
 echo '[end]'

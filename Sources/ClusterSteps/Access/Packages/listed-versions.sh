@@ -1,10 +1,11 @@
 # Read-only: defines `listed_kubeadm_versions`, which prints the versions in the host's present package lists, without their epochs.
-# shellcheck disable=SC2154 # the libraries set `captured`, `pm`, `all` and `lenient`
+# Reads: captured dnf_skip_unavailable dnf_without_excludes package_manager
 . Basics/time-limit.sh
 . Access/Packages/package-queries.sh
 
 # LINE…, each a version between blanks, or the same as the second column of a table.
 print_versions() {
+    local version
     for version; do
         version=${version#*|}
         version=${version#"${version%%[![:space:]]*}"}
@@ -13,9 +14,10 @@ print_versions() {
     done
 }
 listed_kubeadm_versions() {
-    case $pm in
+    local table
+    case $package_manager in
     apt-get) capture 20 apt-cache madison kubeadm; table=$captured ;;
-    dnf) table=$(limited 20 dnf -q --cacheonly "$lenient" "$all" list --showduplicates kubeadm 2>/dev/null |
+    dnf) table=$(limited 20 dnf -q --cacheonly "$dnf_skip_unavailable" "$dnf_without_excludes" list --showduplicates kubeadm 2>/dev/null |
         awk '$1 ~ /^kubeadm\./ { print $2 }') ;;
     zypper) table=$(limited 20 zypper --non-interactive --no-refresh se -s --match-exact kubeadm 2>/dev/null |
         awk -F'|' '$2 ~ /kubeadm/ && $3 ~ /package/ { print $4 }') ;;

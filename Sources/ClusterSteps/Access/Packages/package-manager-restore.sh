@@ -1,4 +1,5 @@
 # Holds the packages again that an interrupted script released.
 . Access/Packages/package-manager.sh
+set_up_packages
 
-restore
+restore_holds

@@ -1,17 +1,21 @@
 # Read-only: finds kubeadm, the kubelet and kubectl on a node that has them as plain files, and not from packages.
 #
-# Include it after package-queries.sh. On such a node, `binary_path NAME` prints the file, and `installed NAME` its version.
-# shellcheck disable=SC2154 # package-queries.sh sets `pm`
-# shellcheck disable=SC2317 # the including script calls `installed`
+#   find_plain_kubelet      follows `find_package_manager`, and sets `plain_kubelet`; to nothing on a node with packages
+#   binary_path NAME        prints the file on such a node
+#   version_on_node NAME    prints the version of that file, or else that of the package
+# Reads: kubelet_program package_manager
+# Sets: plain_kubelet
 . Basics/time-limit.sh
 . Basics/file-reading.sh
 . Access/Kubernetes/kubelet-unit.sh
+. Access/Packages/package-queries.sh
 
 is_owned() {
+    local spelling
     # dpkg knows a file by the path in its package, which can be below /bin instead of /usr/bin.
     for spelling in "$1" "$(readlink -f -- "$1")" "${1#/usr}"; do
         [ "$spelling" -ef "$1" ] || continue
-        case $pm in apt-get) dpkg-query -S "$spelling" ;; *) rpm -qf "$spelling" ;; esac >/dev/null 2>&1 && return 0
+        case $package_manager in apt-get) dpkg-query -S "$spelling" ;; *) rpm -qf "$spelling" ;; esac >/dev/null 2>&1 && return 0
     done
     return 1
 }
@@ -26,9 +30,11 @@ version_of_binary() {
     esac 2>/dev/null | grep -Eo '[0-9]+\.[0-9]+\.[0-9]+' | head -n 1
 }
 
-plain_kubelet=
-is_known kubelet || { find_kubelet_program; plain_kubelet=$kubelet_program; }
-[ "${plain_kubelet##*/}" = kubelet ] && is_plain_binary "$plain_kubelet" || plain_kubelet=
+find_plain_kubelet() {
+    plain_kubelet=
+    is_known kubelet || { find_kubelet_program; plain_kubelet=$kubelet_program; }
+    [ "${plain_kubelet##*/}" = kubelet ] && is_plain_binary "$plain_kubelet" || plain_kubelet=
+}
 binary_path() (
     [ -n "$plain_kubelet" ] || exit 1
     case $1 in
@@ -37,7 +43,11 @@ binary_path() (
     *) exit 1 ;;
     esac
 )
-if [ -n "$plain_kubelet" ]; then
-    # shellcheck disable=SC2034 # as in package-queries.sh
-    find_installed() { installed_version=$(file=$(binary_path "$1") && version_of_binary "$1" "$file"); }
-fi
+version_on_node() {
+    local file
+    if [ -z "$plain_kubelet" ]; then
+        installed_version "$1"
+    else
+        file=$(binary_path "$1") && version_of_binary "$1" "$file"
+    fi
+}

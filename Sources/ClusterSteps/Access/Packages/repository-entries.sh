@@ -2,15 +2,16 @@
 #
 # Formats: sources.list(5) in both styles, `.repo` files of dnf.conf(5) and zypper.
 #
-# Defines `entries`, which prints `FILE URL MINOR KEY ID SUITE` for every enabled entry of Kubernetes (`-` for what there is not),
-# `rewritten FILE URL NEW [SUITE NEW]`, which prints the file with that entry changed, and `alone`, which prints only that entry.
+# Defines `repository_entries`, which prints `FILE URL MINOR KEY ID SUITE` for every enabled entry of Kubernetes (`-` for what there is not),
+# `with_changed_entry FILE URL NEW [SUITE NEW]`, which prints the file with that entry changed, and `changed_entry_alone`, which prints only that entry.
 # SUITE is the suite or component of apt that names the minor version.
 #
 # An entry counts if its address or file name mentions Kubernetes, or else if the package manager has kubeadm from it. A mirror's
 # address is kept; only the `1.31` in its path changes. Add-on repositories are ignored (CRI-O's has the same host and its own
 # `v1.31`), and so are the repositories that were frozen in 2023.
+# Reads: dnf_without_excludes package_manager
+# Sets: entry_awk entry_kind minor_awk time_limit
 # shellcheck disable=SC2013,SC2086 # lists are split into words on purpose
-# shellcheck disable=SC2154 # uses variables of the script that includes it
 . Basics/time-limit.sh
 . Access/Packages/package-queries.sh
 
@@ -87,28 +88,32 @@ entry_awk=$minor_awk'
     }
     END { flush() }
 '
-entry_kind() { case $1 in *.repo) kind=repo ;; *.sources) kind=sources ;; *) kind=list ;; esac; }
+# FILE: sets `entry_kind`.
+find_entry_kind() { case $1 in *.repo) entry_kind=repo ;; *.sources) entry_kind=sources ;; *) entry_kind=list ;; esac; }
 # SOURCES: the addresses or ids that count, whatever they are called; empty to choose by name.
 entries_among() {
+    local sources file
     sources=$1
-    case $pm in
+    case $package_manager in
     apt-get) set -- "/etc/apt/sources.list" "/etc/apt/sources.list.d/"*.list "/etc/apt/sources.list.d/"*.sources ;;
     dnf) set -- "/etc/yum.repos.d/"*.repo ;;
     *) set -- "/etc/zypp/repos.d/"*.repo ;;
     esac
-    for f in "$@"; do
-        [ -r "$f" ] || continue; entry_kind "$f"
-        awk -v f="$f" -v kind="$kind" -v mode=tell -v sources="$sources" "$entry_awk" "$f"
+    for file; do
+        [ -r "$file" ] || continue
+        find_entry_kind "$file"
+        awk -v f="$file" -v kind="$entry_kind" -v mode=tell -v sources="$sources" "$entry_awk" "$file"
     done
 }
 sources_of_kubeadm() {
-    case $pm in
+    case $package_manager in
     apt-get) limited 20 apt-cache madison kubeadm | awk -F'|' '{ split($3, word, " "); print word[1] }' ;;
-    dnf) limited 20 dnf -q --cacheonly "$all" repoquery --installed --qf '%{from_repo}\n' kubeadm ;;
+    dnf) limited 20 dnf -q --cacheonly "$dnf_without_excludes" repoquery --installed --qf '%{from_repo}\n' kubeadm ;;
     esac 2>/dev/null | sort -u | tr '\n' ' '
 }
 # Of two entries for one minor version, callers use the first.
-entries() {
+repository_entries() {
+    local named_entries
     named_entries=$(entries_among '')
     if [ -n "$named_entries" ] && with_lines "$named_entries" have_distinct_minors; then
         printf '%s\n' "$named_entries"
@@ -118,24 +123,26 @@ entries() {
 }
 # ENTRY…
 have_distinct_minors() {
-    entry_minors=' '
-    for entry_rest; do
-        entry_rest=${entry_rest#* * }
-        case $entry_minors in *" ${entry_rest%% *} "*) return 1 ;; esac
-        entry_minors="$entry_minors${entry_rest%% *} "
+    local minors rest
+    minors=' '
+    for rest; do
+        rest=${rest#* * }
+        case $minors in *" ${rest%% *} "*) return 1 ;; esac
+        minors="$minors${rest%% *} "
     done
 }
 edited_entry() {
-    entry_kind "$2"
-    awk -v kind="$kind" -v mode="$1" -v old="$3" -v new="$4" -v old_suite="${5:--}" -v new_suite="${6:--}" "$entry_awk" "$2"
+    find_entry_kind "$2"
+    awk -v kind="$entry_kind" -v mode="$1" -v old="$3" -v new="$4" -v old_suite="${5:--}" -v new_suite="${6:--}" "$entry_awk" "$2"
 }
-rewritten() { edited_entry rewrite "$@"; }
-alone() { edited_entry alone "$@"; }
-# TEXT MINOR. The function replaces its subshell.
-of_minor() { with_input "$1" exec awk -v to="$2" "$minor_awk"'{ print moved($0, to) }'; }
+with_changed_entry() { edited_entry rewrite "$@"; }
+changed_entry_alone() { edited_entry alone "$@"; }
+# TEXT MINOR
+of_minor() { with_input "$1" awk -v to="$2" "$minor_awk"'{ print moved($0, to) }'; }
 # FILE ID OPTIONS
-refresh() {
-    case $pm in
+refresh_entry() {
+    local key
+    case $package_manager in
     apt-get) $time_limit apt-get $3 -q update -o Dir::Etc::sourcelist="$1" -o Dir::Etc::sourceparts=- -o APT::Get::List-Cleanup=0 \
         -o APT::Update::Error-Mode=any -o DPkg::Lock::Timeout=120 ;;
     dnf) $time_limit dnf -y $3 --disablerepo='*' --enablerepo="$2" '--setopt=*.skip_if_unavailable=false' makecache --refresh ;;
@@ -144,14 +151,14 @@ refresh() {
         case $3 in *--no-gpg-checks*) $time_limit zypper -n $3 refresh "$2"; return ;; esac
         # Over plain HTTP, an attacker on the network could supply the key, so only a key from a file on the host is imported.
         if grep -Eq '^[ \t]*baseurl[ \t]*=[ \t]*http:' "$1"; then
-            for k in $(sed -n 's#^[ \t]*gpgkey[ \t]*=[ \t]*file://##p' "$1"); do rpm --import "$k"; done
+            for key in $(sed -n 's#^[ \t]*gpgkey[ \t]*=[ \t]*file://##p' "$1"); do rpm --import "$key"; done
             zypper -n $3 refresh "$2"
         else zypper -n $3 --gpg-auto-import-keys refresh "$2"; fi ;;
     esac
 }
-# MINOR: prints the entry that is nearest to it. The function replaces its subshell.
-choose() {
-    with_input "$(entries)" exec awk -v m="$1" '!NF { next }
+# MINOR: prints the entry that is nearest to it.
+nearest_entry() {
+    with_input "$(repository_entries)" awk -v m="$1" '!NF { next }
         $3 == "-" { if (plain == "") plain = $0; next }
         $3 + 0 <= m + 0 { if (low == "" || $3 + 0 > l) { low = $0; l = $3 + 0 }; next }
         { if (high == "" || $3 + 0 < h) { high = $0; h = $3 + 0 } }

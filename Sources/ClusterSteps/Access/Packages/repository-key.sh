@@ -1,13 +1,15 @@
 # Defines `add_key KEYRING ADDRESS`, which puts the key of an apt repository before the keys that the keyring had at the start.
-# If it cannot, it sets `why`, and fails. The caller has `put`, and a folder `work` for temporary files.
+# If it cannot, it sets `why`, and fails. The caller has `put_repository_file`, and a folder `work` for temporary files.
 #
 # The old keys stay, since other repositories may use them. gpgv takes the first copy of a key, so the new one comes first.
-# shellcheck disable=SC2034,SC2154 # shares variables with the script that includes it
+# Reads: file id package_manager source_options work
+# Sets: https_proxy is_read said why
 . Access/Packages/download.sh
 
 # URL FILE. With plain HTTP, an attacker on the network could choose who signs the packages of all nodes. So a key is never fetched over
 # HTTP, not even after a redirect.
 fetch_key() {
+    local proxy log
     case $1 in https:* | file:*) ;; *) echo 'plain HTTP is not trusted with a key'; return 1 ;; esac
     proxy=$(apt-config dump --format '%v%n' Acquire::https::Proxy 2>/dev/null | head -n 1)
     case $proxy in http*) https_proxy=${https_proxy:-$proxy}; export https_proxy ;; esac
@@ -28,12 +30,13 @@ unpack_key() {
 }
 
 add_key() {
+    local from answer
     from=${2%/}/Release.key
     [ -e "$work/before" ] || cat -- "$1" >"$work/before" 2>/dev/null
     if ! answer=$(fetch_key "$from" "$work/key" 2>&1); then
         why="the key $from cannot be fetched: $(printf '%s\n' "$answer" | tail -n 1)"
     elif unpack_key "$1"; then
-        cat "$work/before" >>"$work/ring" && put "$1" <"$work/ring"
+        cat "$work/before" >>"$work/ring" && put_repository_file "$1" <"$work/ring"
         return
     elif command -v gpg >/dev/null 2>&1; then
         why="$from is not a key"
@@ -44,17 +47,18 @@ add_key() {
 }
 
 # Refreshes the lists of the entry in `$file`. Leaves the package manager's output in `said`.
-read_lists() { is_read=; said=$(refresh "$file" "$id" "$source" 2>&1) && is_read=yes; }
+read_lists() { is_read=; said=$(refresh_entry "$file" "$id" "$source_options" 2>&1) && is_read=yes; }
 why_unread() {
     printf '%s\n' "$said" | grep -m 1 -E '^E:|^Error:|Status code|Curl error|metadata not found' ||
         printf '%s\n' "$said" | grep -m 1 -E '[Ee]rror|^Failed'
 }
 
-is_key_refused() { [ "$pm" = apt-get ] && [ "$1" != - ] && printf '%s\n' "$said" | grep -Eqi 'KEYSIG|PUBKEY|signature|signed'; }
+is_key_refused() { [ "$package_manager" = apt-get ] && [ "$1" != - ] && printf '%s\n' "$said" | grep -Eqi 'KEYSIG|PUBKEY|signature|signed'; }
 
 # KEYRING ADDRESS MINOR. Only for a keyring that apt has refused: pkgs.k8s.io signs all minors with one key, and its old minors
 # serve copies that have expired. For the same reason, the later minors are tried after this one.
 renew_key() {
+    local candidate later
     candidate=$2
     for later in 1 2 3 4 5 6 7 8 9; do
         add_key "$1" "$candidate" || return 1

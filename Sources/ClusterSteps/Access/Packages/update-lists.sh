@@ -1,6 +1,8 @@
 # Defines `update_lists [OPTION…]` for apt. A repository that cannot be read is an error: old lists would hide what is new.
 #
 # Kubernetes' own repository is the exception. No caller installs from it, and the hosts' copy of its key expires every two years.
+# Reads: minor_awk
+# Sets: of_kubernetes
 . Access/Packages/repository-entries.sh
 . Basics/shell-basics.sh
 of_kubernetes='core:?/(stable|prerelease):?/v1[.]|apt[.]kubernetes[.]io|packages[.]cloud[.]google[.]com/apt.*kubernetes'
@@ -12,7 +14,9 @@ mirrors_of_kubernetes() {
 about_others() {
     grep -Ev "$of_kubernetes" | if [ -n "$mirrors" ]; then grep -Fv -e "$mirrors"; else cat; fi
 }
+# shellcheck disable=SC2120 # most callers have no options
 update_lists() {
+    local said errors mirrors error cause
     said=$(LC_ALL=C apt-get "$@" -q -o APT::Update::Error-Mode=any update 2>&1) && return 0
     # After one unsigned repository, apt names the others that have failed only in its progress lines, which begin with `Err:`.
     errors=$(

@@ -18,6 +18,7 @@ write() {
 }
 
 repeat() {
+    local now end answer succeeded result
     now=$(milliseconds)
     while read -r end <"$folder/until" && [ "$now" -lt "$end" ]; do
         case $1 in

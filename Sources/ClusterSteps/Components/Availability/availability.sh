@@ -15,7 +15,7 @@ loop=$5
 folder=$6/$2
 seconds=$7
 find_endpoint_name "$kubeconfig"
-server=https://${named:-${vip%:*}}:$port
+server=https://${tls_name:-${vip%:*}}:$port
 umask 077
 
 ask() { curl -q -sS --max-time 5 -K "$folder/curl" "$@"; }
@@ -28,11 +28,12 @@ write_credentials() {
     {
         printf 'cacert = "%s"\ncert = "%s"\nkey = "%s"\n' "$folder/ca.crt" "$folder/client.crt" "$folder/client.key"
         printf 'noproxy = "*"\nuser-agent = "rollbook"\n'
-        [ -z "$named" ] || [ "$named" = "${vip%:*}" ] || printf 'resolve = "%s:%s:%s"\n' "$named" "$port" "${vip%:*}"
+        [ -z "$tls_name" ] || [ "$tls_name" = "${vip%:*}" ] || printf 'resolve = "%s:%s:%s"\n' "$tls_name" "$port" "${vip%:*}"
     } >"$folder/curl"
 }
 
 start() {
+    local services behind api
     # The steps of all hosts in a batch run this at the same time.
     mkdir -p "$folder" && exec 9<"$folder" && flock -w 50 9 || exit 1
     echo $(($(milliseconds) + seconds * 1000)) | replace "$folder/until" || exit 1
@@ -81,6 +82,7 @@ count() {
 
 # Keep the count, in case the admin machine did not receive the answer.
 keep_count() {
+    local counted
     systemctl stop "$unit" 2>/dev/null
     if [ -f "$folder/log" ]; then
         counted=$(count) && printf '%s\n' "$counted" | replace "$folder.count" || exit 1

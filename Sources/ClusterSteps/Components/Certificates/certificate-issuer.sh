@@ -1,7 +1,10 @@
 # Read-only: the fact `certificates.issuer`, parsed by IssuingMaster.
 . Components/Certificates/leaves.sh
+set_up_certificates "$1" "$2"
+read_kubelet
 # CERTIFICATE: prints its key's algorithm and size, and its first and last second.
 terms_of() {
+    local text
     text=$(x509 "$1" -noout -text) || return 1
     printf '%s\n' "$text" | sed -n 's/^ *Public Key Algorithm: *//p; s/^.*Public-Key: (\([0-9]*\) bit)/\1/p' | tr '\n' ' '
     validity_of "$1"

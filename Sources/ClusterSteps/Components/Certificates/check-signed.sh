@@ -1,12 +1,14 @@
 # Defines `check_signed NAME CERTIFICATE…`, which prints the names of those that are not in use yet.
 #
 # It ends the script at the first certificate that the node could not work with.
+# Reads: apart kubelet_outdated pki
 . Components/Certificates/leaves.sh
 . Components/Certificates/kubeadm-apart.sh
 # Signers may add parts to a subject, and reorder it. Kubernetes reads only these parts.
 identity_in() { printf '%s\n' "$1" | tr /+ '\n' | grep -E '^(CN|O)=' | sort; }
 # NAME CERTIFICATE server|client
 check_purpose() {
+    local authority said reason
     authority=$(leaf_authority "$1")
     said=$(verify "$2" "$pki/$authority.crt" -purpose "ssl$3") && return 0
     reason=$(printf '%s\n' "$said" | sed -n 's/.*lookup: *//p' | head -n 1)
@@ -15,6 +17,7 @@ check_purpose() {
 # NAME CERTIFICATE: Go, and so all of Kubernetes, accepts less than openssl: no SHA-1, for example. kubeadm is written in
 # Go, and checks an existing apiserver.crt against the first CA of ca.crt, if there is a ca.key.
 check_with_go() {
+    local version format configuration bundle place said
     command -v kubeadm >/dev/null || return 0 # the plan says so
     version=$(kubeadm version -o short) || fail "kubeadm cannot be run to check $1.crt"
     format=$(kubeadm_format) || fail "kubeadm does not print the format of its configuration, so it cannot check $1.crt"
@@ -35,6 +38,7 @@ check_with_go() {
 }
 # NAME CERTIFICATE
 check_one() {
+    local found wanted lacking
     is_used "$1" || fail "$1.crt is not among the certificates that Rollbook installs on this host"
     x509 "$2" -noout || fail "$1.crt is not a certificate in PEM form"
     fits "$2" "$(leaf_key "$1")" || fail "$1.crt does not fit the key on this host"
@@ -50,6 +54,7 @@ check_one() {
     check_with_go "$1" "$2"
 }
 check_signed() {
+    local unfinished
     while [ $# -gt 0 ]; do
         check_one "$1" "$2"
         unfinished=/var/lib/rollbook-host/certificates/unfinished

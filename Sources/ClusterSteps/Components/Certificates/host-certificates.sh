@@ -1,6 +1,6 @@
 # Read-only: the fact `host.certificates`, parsed by HostCertificates.
+# Sets: listed settings
 # shellcheck disable=SC2086,SC3013 # lists are split into words on purpose; dash has -ef
-# shellcheck disable=SC2154 # the libraries set `eol`, `tab`, `picked` and `public_blocks`
 . Access/Kubernetes/manifest-flags.sh
 . Basics/clock-ticks.sh
 . Basics/file-reading.sh
@@ -21,6 +21,7 @@ now=$(date +%s)
 
 # SETTING…: adds the certificates that they name to `named`, and those that a process shows to its peers also to `presented`.
 add_named() {
+    local setting
     for setting; do
         case ${setting%%=*} in
         --cert-file | --tls-cert-file | --peer-cert-file | --proxy-client-cert-file | --etcd-certfile | --kubelet-client-certificate | \
@@ -53,12 +54,14 @@ is_leaf_of_kubeadm() {
     return 1
 }
 is_presented() {
+    local other
     [ "$1" != "$current" ] || return 0
     for other in $presented; do [ ! "$1" -ef "$other" ] || return 0; done
     is_leaf_of_kubeadm "$1"
 }
 # Of the listed files, those that only say whom a process trusts.
 list_bundles() {
+    local file
     for file in $listed; do is_presented "$file" || echo "$file"; done
 }
 # FILE: whether kubeadm makes it, or a configuration names it.
@@ -69,6 +72,7 @@ is_in_use() {
     grep -rqsF --exclude-dir=tmp -- "/${1##*/}" "$etc/" /var/lib/kubelet/config.yaml
 }
 is_listed() {
+    local other
     for other in $listed; do [ ! "$1" -ef "$other" ] || return 0; done
     return 1
 }
@@ -78,6 +82,7 @@ list_file() {
     [ ! -f "$2" ] || printf 'read %s\n' "$2"
 }
 list_files() {
+    local file
     listed=
     for file in "$pki"/*.crt "$pki"/etcd/*.crt "$current"; do
         [ -e "$file" ] || continue
@@ -89,6 +94,7 @@ list_files() {
     done
 }
 list_files_of_proxies() {
+    local naming lines
     [ -d /etc/haproxy ] || [ -d /etc/nginx ] || return 0
     naming='(^|[[:space:]])(crt|ssl_certificate)[[:space:]]+/[^[:space:];]+'
     lines=$(grep -RhsE "$naming" /etc/haproxy /etc/nginx --include='*.cfg' --include='*.conf')
@@ -99,6 +105,7 @@ list_files_of_proxies() {
 }
 # Sets `settings` to a line `KEY FILE<tab>VALUE` for the first client certificate of each kubeconfig, embedded or named.
 read_kubeconfigs() {
+    local name
     settings=
     set --
     for name in admin super-admin controller-manager scheduler kubelet; do
@@ -109,13 +116,15 @@ read_kubeconfigs() {
 }
 # SETTING…
 list_embedded() {
+    local setting
     for setting; do
         case $setting in 'client-certificate-data: '*) setting=${setting#* } ;; *) continue ;; esac
         printf 'kubeconfig %s\n' "${setting%%"$tab"*}"
-        with_lines "$(with_input "${setting#*"$tab"}" exec base64 -d 2>/dev/null)" prefixed '>'
+        with_lines "$(with_input "${setting#*"$tab"}" base64 -d 2>/dev/null)" prefixed '>'
     done
 }
 list_missing() {
+    local setting file
     for setting; do
         case $setting in 'client-certificate: '*) setting=${setting#* } ;; *) continue ;; esac
         [ -e "${setting#*"$tab"}" ] || echo "${setting#*"$tab"} ${setting%%"$tab"*}"
@@ -124,6 +133,7 @@ list_missing() {
     for file in $server $peer; do [ -e "$file" ] || echo "$file $etc/manifests/etcd.yaml"; done
 }
 list_clients() {
+    local written folder name file stat
     written=
     for folder in /proc/[0-9]*; do
         { read -r name <"$folder/comm"; } 2>/dev/null || continue
@@ -138,6 +148,7 @@ list_clients() {
     done
 }
 list_served() {
+    local kubelet file
     [ -n "$address" ] && command -v openssl >/dev/null && command -v timeout >/dev/null || return 0
     kubelet=/var/lib/kubelet/pki/kubelet-server-current.pem
     [ -e "$kubelet" ] || kubelet=/var/lib/kubelet/pki/kubelet.crt
@@ -157,6 +168,7 @@ list_served() {
     [ $# = 0 ] || print_served_certificates "$@"
 }
 report() {
+    local key file
     echo '[openssl]'; command -v openssl
     echo '[now]'; echo "$now"
     read_kubeconfigs

@@ -1,6 +1,7 @@
 # Read-only: files of a node with a certificate of the old CA. At this point the new one is the first in ca.crt.
 . Components/Certificates/x509.sh
 . Components/Certificates/kubeconfig.sh
+set_up_certificates "$1" "$2"
 new=$(openssl x509 -in "$pki/ca.crt" -noout -subject_hash)
 signature=$(openssl x509 -in "$pki/ca.crt" | tail -n 3 | head -n 1)
 # KIND FILE CERTIFICATE: a certificate of another cluster does not count.

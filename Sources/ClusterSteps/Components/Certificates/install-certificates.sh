@@ -2,6 +2,11 @@
 . Components/Certificates/check-signed.sh
 . Components/Certificates/leaf-writing.sh
 . Components/Certificates/renewal-folder.sh
+set_up_certificates "$1" "$2"
+read_kubelet
+make_apart
+open_renewal "$3"
+shift 3
 check_signed "$@"
 save_certificates
 note_unfinished

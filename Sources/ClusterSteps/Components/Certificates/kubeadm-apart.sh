@@ -1,15 +1,19 @@
 # Runs kubeadm on a folder of its own, `$apart`: there it asks no API server, and overwrites nothing.
 #
+#   make_apart                             comes first; the folder is removed when the script ends
 #   clear_apart                            empties it
 #   sign_apart_with AUTHORITY FOLDER       empties it, and links AUTHORITY.crt and .key of that folder into it
 #   kubeadm_apart CONFIGURATION ARGUMENT…  ends the script with kubeadm's error if it fails
 #
 # The configuration ends with a ClusterConfiguration that has no `certificatesDir`.
+# Sets: apart
 . Access/Kubernetes/kubeadm.sh
 . Basics/shell-basics.sh
-apart=$(mktemp -d) || exit 1
-trap 'rm -rf "$apart"' EXIT
-trap 'exit 1' HUP INT TERM
+make_apart() {
+    apart=$(mktemp -d) || exit 1
+    trap 'rm -rf "$apart"' EXIT
+    trap 'exit 1' HUP INT TERM
+}
 
 clear_apart() { rm -rf "$apart/pki" "$apart"/*.conf && mkdir -p "$apart/pki/etcd" || exit 1; }
 sign_apart_with() {

@@ -1,13 +1,19 @@
-# Has kubeadm issue a master's certificates, each with a new key. $1 is its configuration, and is taken off the arguments.
+# Has kubeadm issue a master's certificates, each with a new key.
 #
+#   set_up_issuing TEXT        comes first, with kubeadm's configuration
 #   renew_leaf NAME [FOLDER]   with the subject and the names that it has
 #   create_leaf NAME           with those that kubeadm gives it
 #
 # FOLDER has the CA that signs. Both end the script when they fail.
+# Reads: apart kubernetes pki rotation
+# Sets: configuration
 . Components/Certificates/leaf-writing.sh
 . Components/Certificates/kubeadm-apart.sh
-configuration=$1
-shift
+
+set_up_issuing() {
+    configuration=$1
+    make_apart
+}
 
 # Until a rotation's phase `serve`, clients of the API server may trust only the old CA.
 signing_folder() {
@@ -18,8 +24,12 @@ signing_folder() {
     esac
     echo "$pki"
 }
-apart_file() { file=$(leaf_file "$1") && echo "$apart/pki${file#"$pki"}"; }
+apart_file() {
+    local file
+    file=$(leaf_file "$1") && echo "$apart/pki${file#"$pki"}"
+}
 store_issued() {
+    local issued key
     issued=$(cat "$(apart_file "$1")") && key=$(cat "$(apart_file "$1" | sed 's/crt$/key/')") || exit 1
     # kubeadm exits with 0 even if it issued nothing.
     fits "$issued" "$key" || fail "kubeadm did not issue $1"

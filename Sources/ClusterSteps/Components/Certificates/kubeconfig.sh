@@ -13,6 +13,7 @@ is_hand_made() {
     [ "${1##*/}" != kubelet.conf ] && grep -qs '^ *client-certificate:' "$1"
 }
 has_several_entries() {
+    local field count
     for field in server client-certificate-data; do
         count=$(grep -cs "^ *$field:" "$1")
         [ "${count:-0}" -le 1 ] || return 0
@@ -21,6 +22,7 @@ has_several_entries() {
 }
 # A full disk or a power failure can truncate a file anywhere.
 is_complete() {
+    local field
     for field in server current-context 'client-certificate(-data)?' 'client-key(-data)?'; do
         grep -Eqs "^ *$field: *[^ ]" "$1" || return 1
     done

@@ -2,6 +2,9 @@
 #
 # Standard input is empty, a kubeconfig of kubeadm with its new certificate and key, or a certificate for the key in use.
 . Components/Certificates/leaves.sh
+set_up_certificates "$1" "$2"
+read_kubelet
+shift 2
 kubeconfig=$kubernetes/kubelet.conf
 given=$(cat)
 authority=$(cat "$pki/ca.crt") || exit 1

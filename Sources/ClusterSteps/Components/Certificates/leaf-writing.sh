@@ -1,8 +1,10 @@
 # Writes the leaf certificates and kubeconfigs of a master. Each function ends the script when it fails.
+# Reads: kubernetes pki
 . Components/Certificates/leaves.sh
 
 # COMMAND…: runs a command that may change admin.conf. If root has a copy of admin.conf, the copy is updated too.
 with_own_copy() {
+    local copy
     copy=/root/.kube/config
     cmp -s "$kubernetes/admin.conf" "$copy" || copy=
     "$@" || exit 1
@@ -21,6 +23,7 @@ store_leaf() {
 }
 # Makes the master's kubeconfigs trust what ca.crt holds.
 embed_authority() {
+    local trusted kubeconfig
     trusted=$(cat "$pki/ca.crt") || exit 1
     for kubeconfig in admin.conf super-admin.conf controller-manager.conf scheduler.conf; do
         [ -s "$kubernetes/$kubeconfig" ] || continue

@@ -1,11 +1,13 @@
 # Where the leaf certificates of a node are. Source: kubernetes.io "PKI certificates and requirements".
 #
 # Each function takes the name that kubeadm has for a leaf, or `kubelet`. None changes anything.
-# shellcheck disable=SC2034 # sets variables for the scripts that include it
+# Reads: authorities kubelet_pem kubernetes pki
+# Sets: leaves
 . Components/Certificates/x509.sh
 . Components/Certificates/kubeconfig.sh
 . Access/Kubernetes/kubelet-files.sh
 . Access/Kubernetes/manifest-flags.sh
+. Access/Kubernetes/yaml-values.sh
 leaves='apiserver apiserver-kubelet-client apiserver-etcd-client front-proxy-client
     etcd-server etcd-peer etcd-healthcheck-client
     admin.conf super-admin.conf controller-manager.conf scheduler.conf'
@@ -40,6 +42,7 @@ is_used() {
 }
 # FIELD: what kubelet.conf embeds, or the file that it names. If it has lost both, the file that the kubelet rotates.
 kubelet_credential() {
+    local named
     embedded "$kubernetes/kubelet.conf" "$1" | grep . && return 0
     named=$(field_of "$kubernetes/kubelet.conf" "$1")
     cat "${named:-$kubelet_pem}" 2>/dev/null
@@ -66,7 +69,8 @@ node_name() {
 }
 # ADDRESS:PORT of the cluster's API, as a master's administrators reach it.
 api_endpoint() {
+    local kubeconfig
     for kubeconfig in admin.conf super-admin.conf; do
-        field_of "$kubernetes/$kubeconfig" server | sed -n 's#^https://\([^/]*\).*#\1#p' | grep . && return 0
+        server_of "$kubernetes/$kubeconfig" | sed -n 's#^https://\([^/]*\).*#\1#p' | grep . && return 0
     done
 }

@@ -1,12 +1,16 @@
 # Read-only: the fact `certificates.state`, parsed by PKIState. Dates are not checked here: the host's clock may be wrong.
 . Components/Certificates/leaves.sh
+set_up_certificates "$1" "$2"
+read_kubelet
 # A kubeconfig that names a file instead reads ca.crt itself.
 trusts_authority() {
+    local trusted
     trusted=$(embedded "$1" certificate-authority)
     [ -z "$trusted" ] || [ "$trusted" = "$(cat "$pki/ca.crt")" ]
 }
 # NAME FILE AUTHORITY CERTIFICATE KEY
 row() {
+    local times state
     times=$(validity_of "$4")
     if [ "${2##*.}" = conf ] && is_hand_made "$2"; then
         state=hand-made

@@ -3,7 +3,7 @@
 # The same file may have a private key, which must stay on its host. A block ends at any line that is not base64, so a certificate
 # that has lost its last line does not take the key along. Set `isInside` to 0 before each text. Like OpenSSL, it accepts a
 # byte order mark, but no indented first line.
-# shellcheck disable=SC2034 # for the scripts that include this one
+# Sets: public_blocks
 public_blocks='
     function is_public(line,   wasInside) {
         if (line ~ /^(\357\273\277)?-----BEGIN (X509 |TRUSTED )?CERTIFICATE-----[ \t\r]*$/) return isInside = 1

@@ -2,6 +2,9 @@
 . Basics/earlier-attempt.sh
 . Components/Certificates/x509.sh
 . Components/Certificates/renewal-folder.sh
+set_up_certificates "$1" "$2"
+open_renewal "$3"
+shift 3
 await_earlier_attempt certificates 60
 save_certificates
 restart_later kube-apiserver kube-controller-manager kube-scheduler

@@ -3,6 +3,11 @@
 . Components/Certificates/leaves.sh
 . Components/Certificates/renewal-folder.sh
 . Components/Certificates/kubeadm-issuing.sh
+set_up_certificates "$1" "$2"
+read_kubelet
+open_renewal "$3"
+set_up_issuing "$4"
+shift 4
 await_earlier_attempt certificates 60
 save_certificates
 while [ $# -gt 0 ]; do

@@ -3,6 +3,8 @@
 # kubeadm exits with 0 even if it renewed nothing because a CA's key or the file is missing.
 . Access/Kubernetes/kubeadm.sh
 . Components/Certificates/renewal-folder.sh
+open_renewal "$1"
+shift
 
 pki=$1 kubernetes=$2; shift 2
 save_certificates
@@ -17,6 +19,6 @@ for name in "$@"; do
     case $said in *' renewed'*) ;; *) fail "kubeadm certs renew $name renewed nothing: $(printf '%s\n' "$said" | tail -n 1)" ;; esac
 done
 copy=/root/.kube/config
-if [ -f "$copy" ] && [ ! -L "$copy" ] && cmp -s "$saved/admin.conf" "$copy"; then
+if [ -f "$copy" ] && [ ! -L "$copy" ] && cmp -s "$saved_certificates/admin.conf" "$copy"; then
     replace "$copy" <"$kubernetes/admin.conf"
 fi

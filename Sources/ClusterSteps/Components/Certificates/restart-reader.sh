@@ -21,6 +21,7 @@ container_processes() {
 }
 old_ones() { container_processes | grep -xF -- "$old"; }
 stays_up() {
+    local first
     first=$(container_processes)
     [ -n "$first" ] && sleep 5 && container_processes | grep -qxF -- "$first"
 }

@@ -1,15 +1,19 @@
 # Changes a master's files for a phase of a CA rotation. $1 kubeadm's configuration, $2 the phase.
 #
 # Each phase can be repeated after an interruption at any point.
-# shellcheck disable=SC2154 # the library sets `old` and `new`
 . Components/Certificates/authority-pairs.sh
 . Access/Kubernetes/manifest-editing.sh
+set_up_certificates "$1" "$2"
+read_kubelet
+set_up_issuing "$3"
+shift 3
 
 signing_flags='cluster-signing-cert-file cluster-signing-kubelet-serving-cert-file cluster-signing-kubelet-client-cert-file
     cluster-signing-kube-apiserver-client-cert-file cluster-signing-legacy-unknown-cert-file'
 
 # FROM TO, both below `pki`: changes the certificate that the controller manager signs with, unless the operator gave it another one.
 sign_with() {
+    local manifest signing_flag mounted_pki
     manifest=$kubernetes/manifests/kube-controller-manager.yaml
     for signing_flag in $signing_flags; do
         pick_flag "$manifest" "$signing_flag"
@@ -37,14 +41,14 @@ create)
     replace "$pki/retired/$digest.pem" 644 <"$pki/ca.crt"
     ;;
 accept)
-    for authority in $authorities; do trust "$authority" "$old/$authority.crt" "$new/$authority.crt"; done
+    for authority in $authorities; do trust "$authority" "$rotation/old/$authority.crt" "$rotation/new/$authority.crt"; done
     embed_authority
     sign_with_first_of_bundle
     ;;
 issue)
     for authority in $authorities; do
-        replace "$pki/$authority.key" <"$new/$authority.key" || exit 1
-        trust "$authority" "$new/$authority.crt" "$old/$authority.crt"
+        replace "$pki/$authority.key" <"$rotation/new/$authority.key" || exit 1
+        trust "$authority" "$rotation/new/$authority.crt" "$rotation/old/$authority.crt"
     done
     embed_authority
     sign_with_first_of_bundle
@@ -58,7 +62,7 @@ serve)
     renew_leaf apiserver "$pki"
     ;;
 drop)
-    for authority in $authorities; do trust "$authority" "$new/$authority.crt"; done
+    for authority in $authorities; do trust "$authority" "$rotation/new/$authority.crt"; done
     embed_authority
     sign_with rotation/signing.crt ca.crt
     ;;

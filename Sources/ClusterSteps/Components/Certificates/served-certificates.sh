@@ -1,13 +1,14 @@
 # Defines `print_served_certificates ADDRESS:PORT FILE…`. For each server that shows a certificate, it prints `served PORT FILE`,
 # and then openssl's lines, each behind `>`.
-# shellcheck disable=SC2016 # for the inner shell
+# Sets: servers_said
 . Basics/lines.sh
 
-# SECONDS ADDRESS:PORT FILE…: asks one after another, and sets `said`. Fails at the timeout.
+# SECONDS ADDRESS:PORT FILE…: asks one after another, and sets `servers_said`. Fails at the timeout.
 ask_servers() {
+    local seconds
     seconds=$1
     shift
-    said=$(timeout "$seconds" sh -c '
+    servers_said=$(timeout "$seconds" sh -c '
         while [ $# != 0 ]; do
             printf "\nserved %s %s\n" "${1##*:}" "$2"
             openssl s_client -connect "$1"
@@ -16,6 +17,7 @@ ask_servers() {
 }
 # LINE…
 print_answers() {
+    local heading line
     heading=
     for line; do
         case $line in
@@ -31,10 +33,10 @@ ask_all_at_once() {
     { shift 2; ask_all_at_once "$@"; } | {
         ask_servers 4 "$1" "$2"
         cat
-        with_lines "$said" print_answers
+        with_lines "$servers_said" print_answers
     }
 }
 # Healthy servers answer in milliseconds, and then one timeout for all of them needs half the processes.
 print_served_certificates() {
-    if ask_servers 1 "$@"; then with_lines "$said" print_answers; else ask_all_at_once "$@"; fi
+    if ask_servers 1 "$@"; then with_lines "$servers_said" print_answers; else ask_all_at_once "$@"; fi
 }

@@ -1,5 +1,8 @@
 # Read-only: waits until the API server serves apiserver.crt. It may take a minute to notice a new file.
+# Sets: served
 . Components/Certificates/leaves.sh
+set_up_certificates "$1" "$2"
+read_kubelet
 pick_api_server_flag bind-address
 address=$picked
 case $address in

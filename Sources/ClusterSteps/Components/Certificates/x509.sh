@@ -1,21 +1,22 @@
 # Reads certificates with openssl. Issuing them is left to kubeadm: see kubeadm-issuing.sh.
 #
-# $1 is the folder of certificates and $2 that of kubernetes; both are taken off the arguments. Certificates and keys are
-# PEM texts, and reach openssl through pipes only.
-# shellcheck disable=SC2034 # sets variables for the scripts that include it
+# `set_up_certificates PKI KUBERNETES` comes first. Certificates and keys are PEM texts, and reach openssl through pipes only.
+# Sets: SSL_CERT_FILE authorities kubelet_outdated kubelet_pem kubernetes pki rotation
 . Basics/file-writing.sh
-pki=$1
-kubernetes=$2
-shift 2
-export SSL_CERT_FILE=/dev/null # the system's authorities are never trusted here
-rotation=$pki/rotation
 kubelet_pem=/var/lib/kubelet/pki/kubelet-client-current.pem
 # This marker exists from a change of the kubelet's files until the kubelet has been restarted.
 kubelet_outdated=/var/lib/rollbook-host/kubelet-outdated
-command -v openssl >/dev/null || fail 'openssl is not installed'
-authorities=ca
-[ ! -e "$kubernetes/manifests/kube-apiserver.yaml" ] || authorities="$authorities front-proxy-ca"
-[ ! -e "$kubernetes/manifests/etcd.yaml" ] || authorities="$authorities etcd/ca"
+
+set_up_certificates() {
+    pki=$1
+    kubernetes=$2
+    export SSL_CERT_FILE=/dev/null # the system's authorities are never trusted here
+    rotation=$pki/rotation
+    command -v openssl >/dev/null || fail 'openssl is not installed'
+    authorities=ca
+    [ ! -e "$kubernetes/manifests/kube-apiserver.yaml" ] || authorities="$authorities front-proxy-ca"
+    [ ! -e "$kubernetes/manifests/etcd.yaml" ] || authorities="$authorities etcd/ca"
+}
 
 # CERTIFICATE OPTION…
 x509() { printf '%s\n' "$1" | { shift && openssl x509 "$@" 2>/dev/null; }; }
@@ -25,7 +26,10 @@ names_of() { x509 "$1" -noout -ext subjectAltName | sed '1d; s/IP Address/IP/g; 
 validity_of() { x509 "$1" -noout -dates | cut -d= -f2 | date -f - +%s | tr '\n' ' '; }
 public_key() { printf '%s\n' "$1" | openssl pkey -pubout 2>/dev/null; }
 # CERTIFICATE KEY
-fits() { public=$(public_key "$2") && [ "$public" = "$(x509 "$1" -noout -pubkey)" ]; }
+fits() {
+    local public
+    public=$(public_key "$2") && [ "$public" = "$(x509 "$1" -noout -pubkey)" ]
+}
 # CERTIFICATE|'PRIVATE KEY': prints the blocks of that kind on standard input.
 blocks_of() { sed -n "/^-----BEGIN .*$1-----/,/^-----END .*$1-----/p"; }
 
@@ -37,6 +41,7 @@ encoded_names() {
 }
 # CERTIFICATE AUTHORITY_FILE: Go, and so all of Kubernetes, compares names byte by byte. openssl ignores their encoding.
 finds_issuer() {
+    local issuers
     issuers=$(printf '%s\n' "$1" | encoded_names issuer)
     [ -n "$issuers" ] && encoded_names subject <"$2" | grep -qxF -- "$issuers"
 }

@@ -1,8 +1,13 @@
 # Applies a staged change of the control plane, and rolls it back if a component does not serve afterwards.
 #
-# $1 the staged change, $2 seconds for a component to serve once the old one has stopped, then `COMPONENT=URL` of the liveness probes.
+# $1 seconds for a component to serve once the old one has stopped, then `COMPONENT=URL` of the liveness probes.
+# Sets: is_serving url
 . Access/Kubernetes/http-probe.sh
 . Components/ControlPlane/control-plane-rollback.sh
+set_up_kubectl "$1" "$2" "$3" "$4"
+open_change "$5"
+find_changed_components
+shift 5
 allowed=$1
 shift
 probes=$(printf '%s\n' "$@")
@@ -15,10 +20,11 @@ passes_probe() {
     answers_probe "$url"
 }
 serves() {
+    local running
     running=$(processes "$1")
     [ -n "$running" ] || return 1
     case $1 in
-    etcd | kube-apiserver) K get --raw /readyz && K get --raw /api/v1/namespaces/kube-system ;;
+    etcd | kube-apiserver) run_kubectl get --raw /readyz && run_kubectl get --raw /api/v1/namespaces/kube-system ;;
     *) sleep 5 && [ "$(processes "$1")" = "$running" ] ;;
     esac >/dev/null 2>&1 || return 1
     passes_probe "$1"
@@ -26,6 +32,7 @@ serves() {
 # The kubelet numbers a container's logs from 0. One restart is allowed: the container may have met its predecessor's
 # port, or an etcd that was starting.
 has_crashed() {
+    local running
     logs "$1" | grep -q '/[2-9][.]log$' && return 0
     running=$(processes "$1") || return 1
     [ -z "$running" ] && logs "$1" | grep -q '/1[.]log$'
@@ -36,6 +43,7 @@ serves_or_has_crashed() {
 }
 has_etcd_started() { has_new_etcd "$old_processes" || has_crashed etcd; }
 comes_up() {
+    local is_serving seconds
     is_serving=no
     within 120 is_stopped "$1" "$old_processes" || return 1
     if [ "$1" = etcd ]; then

@@ -1,5 +1,6 @@
 # Read-only: the fact `controlplane.elections`, parsed by LeaderElections. $1 kubeadm's folder.
 . Access/Kubernetes/manifest-flags.sh
+. Access/Kubernetes/yaml-values.sh
 
 echo '[leases]'
 for program in kube-controller-manager kube-scheduler; do
@@ -13,5 +14,6 @@ echo '[address]'
 pick_flag "$1/manifests/kube-apiserver.yaml" advertise-address
 echo "$picked"
 echo '[servers]'
-grep -hs '^ *server:' "$1/controller-manager.conf" "$1/scheduler.conf"
+servers_of "$1/controller-manager.conf"
+servers_of "$1/scheduler.conf"
 echo '[end]'

@@ -3,9 +3,8 @@
 #
 # A paused process is killed, never continued: a leader would go on working until it noticed that the lease is gone. The kubelet starts
 # it again. If no `restart` comes, a timer does the same.
-# shellcheck disable=SC2016 # expanded by the inner shell
-kubernetes=$1
 . Access/Kubernetes/static-pod.sh
+kubernetes=$1
 kill_paused='for id; do if grep -Eqs "^$id [(]kube-(controller|scheduler)[)] T " "/proc/$id/stat"; then kill -KILL "$id"; fi; done'
 running=$(for program in $2; do processes "$program"; done)
 [ -n "$running" ] || exit 0

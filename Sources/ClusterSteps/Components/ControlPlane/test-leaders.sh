@@ -1,8 +1,13 @@
 # Waits until this master's controller manager or scheduler leads. If one fails as leader, a staged change is rolled back.
 #
-# $1 the step's change, which may have no files. $2 seconds to take the leases. $3 is `must` if all others are paused meanwhile; with
-# `may` another master may keep a lease, and the outcome is then `untested`. $4 the components.
+# The step's change may have no files. $1 seconds to take the leases. $2 is `must` if all others are paused meanwhile; with
+# `may` another master may keep a lease, and the outcome is then `untested`. $3 the components.
+# Sets: configuration elects ended lease namespace
 . Components/ControlPlane/control-plane-rollback.sh
+set_up_kubectl "$1" "$2" "$3" "$4"
+open_change "$5"
+find_changed_components
+shift 5
 leases_due=$((start + $1))
 duty=$2
 programs=$3
@@ -21,7 +26,8 @@ has_one_ended() {
 }
 # The lease names only the host. Its last holder may be the previous process, so wait until the lease is renewed.
 leads() {
-    now=$(K -n "$namespace" get lease "$lease" -o 'jsonpath={.spec.holderIdentity} {.spec.renewTime}' 2>/dev/null) || return 1
+    local now before
+    now=$(run_kubectl -n "$namespace" get lease "$lease" -o 'jsonpath={.spec.holderIdentity} {.spec.renewTime}' 2>/dev/null) || return 1
     case $now in "$(uname -n)_"*) ;; *) return 1 ;; esac
     before=$seen
     seen=$now
@@ -33,6 +39,7 @@ leads_or_one_has_ended() {
 }
 # COMPONENT: sets `elects`, `lease` and `namespace`. A scheduler may have them in its configuration file.
 read_election() {
+    local manifest
     manifest=$kubernetes/manifests/$1.yaml
     pick_flag "$manifest" config
     configuration=${picked:-/dev/null}

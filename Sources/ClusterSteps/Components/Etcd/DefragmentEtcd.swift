@@ -110,9 +110,9 @@ package struct DefragmentEtcd: Step {
             let after = try lines["after"].flatMap({ try EndpointStatusJSON.list($0).first?.Status })
         else { throw OperatorMessage(.stepFailed, "its etcd does not report its size: \(outcome.text.prefix(200))") }
         return Output(
-            bytesBefore: before.dbSize?.value ?? 0,
-            bytesAfter: after.dbSize?.value ?? 0,
-            inUseAfter: after.dbSizeInUse?.value ?? 0,
+            bytesBefore: before.dbSize ?? 0,
+            bytesAfter: after.dbSize ?? 0,
+            inUseAfter: after.dbSizeInUse ?? 0,
             handedOver: lines["handed"] != nil
         )
     }

@@ -5,8 +5,7 @@ package import RunEngine
 /// What the etcd member on a host reports about itself, its peers and its alarms.
 ///
 /// Sources: `etcdctl -w json endpoint status`, `member list`, `alarm list`. The latter two need quorum and are asked only
-/// when the member knows a leader, because without a leader they only time out. A healthy member gives the same answers through its JSON
-/// gateway, which costs its host less.
+/// when the member knows a leader, because without a leader they only time out.
 package struct EtcdStatus: Fact {
     package static let name = "etcd.status"
     package let pki: String
@@ -90,15 +89,15 @@ package struct EtcdStatus: Fact {
             value.problem = reason ?? "etcd does not answer"
             return value
         }
-        value.clusterID = status.header.cluster_id.value
-        value.memberID = status.header.member_id.value
-        value.revision = status.header.revision?.value ?? 0
-        value.leader = status.leader?.value ?? 0
-        value.raftTerm = status.raftTerm?.value ?? 0
-        value.raftIndex = status.raftIndex?.value ?? 0
-        value.raftAppliedIndex = status.raftAppliedIndex?.value ?? 0
-        value.databaseBytes = status.dbSize?.value ?? 0
-        value.databaseInUseBytes = status.dbSizeInUse?.value ?? value.databaseBytes
+        value.clusterID = status.header.cluster_id
+        value.memberID = status.header.member_id
+        value.revision = status.header.revision ?? 0
+        value.leader = status.leader ?? 0
+        value.raftTerm = status.raftTerm ?? 0
+        value.raftIndex = status.raftIndex ?? 0
+        value.raftAppliedIndex = status.raftAppliedIndex ?? 0
+        value.databaseBytes = status.dbSize ?? 0
+        value.databaseInUseBytes = status.dbSizeInUse ?? value.databaseBytes
         value.version = status.version ?? ""
         value.isLearner = status.isLearner ?? false
         value.errors = (status.errors ?? []).filter { AlarmListJSON.alarm(inError: $0) == nil }

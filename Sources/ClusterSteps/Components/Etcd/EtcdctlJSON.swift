@@ -3,33 +3,23 @@ import FoundationEssentials
 // JSON of etcdctl 3.4 to 3.6 (`-w json`): false and 0 are omitted, ids are unsigned 64-bit decimals beyond 2^63, names
 // are etcd's own. Sources: etcdctl's printer_json.go and recorded outputs (Fixtures/facts).
 
-/// A number, which etcd's JSON gateway puts in quotes.
-struct EtcdNumber<Value: FixedWidthInteger & Decodable>: Decodable {
-    let value: Value
-
-    init(from decoder: any Decoder) throws {
-        let container = try decoder.singleValueContainer()
-        value = try (try? container.decode(String.self)).flatMap { Value($0) } ?? container.decode(Value.self)
-    }
-}
-
 /// `endpoint status`: endpoints that failed are missing, and 3.6 prints `null` when all did.
 struct EndpointStatusJSON: Decodable {
     struct Header: Decodable {
-        let cluster_id: EtcdNumber<UInt64>
-        let member_id: EtcdNumber<UInt64>
-        let revision: EtcdNumber<Int64>?
+        let cluster_id: UInt64
+        let member_id: UInt64
+        let revision: Int64?
     }
     struct Body: Decodable {
         let header: Header
         let version: String?
-        let dbSize: EtcdNumber<UInt64>?
+        let dbSize: UInt64?
         /// Since etcd 3.4.
-        let dbSizeInUse: EtcdNumber<UInt64>?
-        let leader: EtcdNumber<UInt64>?
-        let raftIndex: EtcdNumber<UInt64>?
-        let raftTerm: EtcdNumber<UInt64>?
-        let raftAppliedIndex: EtcdNumber<UInt64>?
+        let dbSizeInUse: UInt64?
+        let leader: UInt64?
+        let raftIndex: UInt64?
+        let raftTerm: UInt64?
+        let raftAppliedIndex: UInt64?
         let isLearner: Bool?
         let errors: [String]?
     }
@@ -44,7 +34,7 @@ struct EndpointStatusJSON: Decodable {
 /// `member list`.
 struct MemberListJSON: Decodable {
     struct Member: Decodable {
-        let ID: EtcdNumber<UInt64>
+        let ID: UInt64
         let name: String?
         let peerURLs: [String]?
         let clientURLs: [String]?
@@ -56,7 +46,7 @@ struct MemberListJSON: Decodable {
         let list = try JSONDecoder().decode(MemberListJSON.self, from: Data(text.utf8)).members ?? []
         return list.map {
             EtcdMemberEntry(
-                id: $0.ID.value,
+                id: $0.ID,
                 name: $0.name ?? "",
                 peerURLs: $0.peerURLs ?? [],
                 clientURLs: $0.clientURLs ?? [],

@@ -122,7 +122,7 @@ struct ParkEtcd: Step {
 
 /// Scripts that act on the etcd installation of the step's host.
 enum EtcdScript {
-    /// Runs a script that includes installed-etcd.sh; its values begin at `$1`.
+    /// Runs a script that takes kubeadm's folder, and then these values.
     static func run(
         _ script: StaticString,
         with arguments: [String] = [],

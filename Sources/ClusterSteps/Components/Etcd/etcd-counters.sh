@@ -1,4 +1,5 @@
-# Defines `counters`, which prints a sample of etcd's counters and its time. $1 is empty, and $2 the folder of kubernetes.
+# Defines `counters`, which prints a sample of etcd's counters and its time.
+# Sets: ticks
 . Components/Etcd/etcd-metrics.sh
 
 # Sets `ticks` to the uptime in hundredths of a second.

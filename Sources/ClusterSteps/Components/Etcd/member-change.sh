@@ -1,18 +1,24 @@
-# `again ARGS…`: etcdctl, repeated for up to a minute while etcd waits for contact with all members.
+# Defines `print_members`, and `change_members SECONDS ARGUMENT…`: etcdctl, repeated while etcd waits for contact with all members.
 #
 # After a start or promotion etcd refuses changes for about 5 s (its HealthInterval). Source: etcd's `server.go`,
 # `strictReconfigCheck`, and recordings.
-. Components/Etcd/etcd-access.sh
+# Sets: etcdctl_said
+. Components/Etcd/etcd-client.sh
 
-again() {
-    i=0
-    until said=$(E "$@" 2>&1); do
-        case $said in
-        *'unhealthy cluster'* | *'not enough started members'* | *'in sync with leader'* | *'leader changed'*) ;;
-        *) printf '%s\n' "$said" >&2; return 1 ;;
+change_members() {
+    local tries
+    tries=$(($1 / 2))
+    shift
+    until etcdctl_said=$(run_etcdctl "$@" 2>&1); do
+        case $etcdctl_said in
+        *'unhealthy cluster'* | *'not enough started members'* | *'in sync with leader'* | *'leader changed'*) tries=$((tries - 1)) ;;
+        *) tries=0 ;;
         esac
-        i=$((i + 1)); [ "$i" -lt "${PATIENCE:-30}" ] || { printf '%s\n' "$said" >&2; return 1; }
+        if [ "$tries" -le 0 ]; then
+            printf '%s\n' "$etcdctl_said" >&2
+            return 1
+        fi
         sleep 2
     done
 }
-members() { E -w json member list | tr -d '\n'; }
+print_members() { run_etcdctl -w json member list | tr -d '\n'; }

@@ -1,4 +1,6 @@
 # $1 the next leader, in hex.
-. Components/Etcd/etcd-access.sh
+. Components/Etcd/etcd-client.sh
+set_up_etcdctl "$1"
+shift
 
-E move-leader "$1" >&2
+run_etcdctl move-leader "$1" >&2

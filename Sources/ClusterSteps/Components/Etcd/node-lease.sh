@@ -17,7 +17,7 @@ seconds=$4
 [ -f "$kubernetes/manifests/etcd.yaml" ] && [ -f "$kubernetes/manifests/kube-apiserver.yaml" ] || exit 0
 has_only_this_etcd "$(etcd_client_url)" && is_used_by_kubelet || exit 0
 set_up_kubectl "$kubernetes" 127.0.0.1 6443 10
-K get --raw /readyz >/dev/null 2>&1
+run_kubectl get --raw /readyz >/dev/null 2>&1
 case $? in
 0) ;;
 124) fail 'its API server did not answer /readyz within 10 s' ;;
@@ -26,7 +26,7 @@ case $? in
 esac
 
 addresses=$(service_addresses) || exit 1
-port=$(K -n default get endpointslice kubernetes -o 'jsonpath={.ports[0].port}') || exit 1
+port=$(run_kubectl -n default get endpointslice kubernetes -o 'jsonpath={.ports[0].port}') || exit 1
 pick_api_server_flag advertise-address
 set --
 for other in $addresses; do
@@ -36,14 +36,14 @@ for other in $addresses; do
 done
 [ "$#" != 0 ] || fail 'the Service kubernetes has no other API server'
 
-conf=$kubernetes/kubelet.conf
-own=
-user=$(K auth whoami -o 'jsonpath={.status.userInfo.username}') || exit 1
+api_kubeconfig=$kubernetes/kubelet.conf
+stand_in_pki=
+user=$(run_kubectl auth whoami -o 'jsonpath={.status.userInfo.username}') || exit 1
 node=${user#system:node:}
-[ "$node" != "$user" ] || fail "the user of $conf is $user, which is not a Node"
+[ "$node" != "$user" ] || fail "the user of $api_kubeconfig is $user, which is not a Node"
 
 # This comes last, because a resume during the outage must keep the unit of its first attempt.
 stop_unit
 umask 077
 printf %s "$loop" >"/run/$unit.sh" || exit 1
-systemd-run -q --collect --unit="$unit" -p "RuntimeMaxSec=$seconds" --setenv="PATH=$PATH" /bin/sh "/run/$unit.sh" "$conf" "$node" "$@"
+systemd-run -q --collect --unit="$unit" -p "RuntimeMaxSec=$seconds" --setenv="PATH=$PATH" /bin/sh "/run/$unit.sh" "$api_kubeconfig" "$node" "$@"

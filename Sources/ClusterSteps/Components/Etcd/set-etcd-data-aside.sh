@@ -1,26 +1,41 @@
-# $1 is the run; repeating it changes nothing: what is aside already stays the only old data.
+# Renames etcd's data, and prints where it is. $1 kubeadm's folder, $2 the run.
+#
+# Repeating it changes nothing: what is aside already stays the only old data.
 # shellcheck disable=SC2174 # only the last folder can be missing
-. Components/Etcd/installed-etcd.sh
+. Components/Etcd/restored-data.sh
+require_etcd_data "$1"
+run=$2
 
-[ -n "$data" ] || { echo 'it is not known where its etcd keeps its data' >&2; exit 1; }
-! running || { echo 'etcd still runs' >&2; exit 1; }
-renew() {
-    [ -d "$1" ] || mkdir -p -m 0700 -- "$1" || return 1
-    [ ! -e "$2" ] || chown --reference="$2" -- "$1"
+# FROM TO
+move_once() {
+    if [ -d "$1" ] && [ ! -e "$2" ]; then mv -T -- "$1" "$2" || exit 1; fi
 }
-if [ -d "$data" ] && [ "$(stat -c %d "$data")" != "$(stat -c %d "$data/..")" ]; then
-    aside=$data/.before-$1; moved=$data/member; mkdir -p -m 0700 "$aside" || exit 1
-    if [ -d "$data/member" ] && [ ! -e "$aside/member" ]; then mv -T -- "$data/member" "$aside/member" || exit 1; fi
+# FOLDER OLD_FOLDER: makes an empty one with the same owner.
+make_again() {
+    [ -d "$1" ] || mkdir -p -m 0700 -- "$1" || exit 1
+    [ ! -e "$2" ] || chown --reference="$2" -- "$1" || exit 1
+}
+
+! is_etcd_running || fail 'etcd still runs'
+if is_mount_point "$etcd_data"; then
+    moved=$etcd_data/member
+    aside=$etcd_data/.before-$run
+    mkdir -p -m 0700 "$aside" || exit 1
+    move_once "$moved" "$aside/member"
 else
-    aside=$data.before-$1; moved=$data
-    if [ -d "$data" ] && [ ! -e "$aside" ]; then mv -T -- "$data" "$aside" || exit 1; fi
-    renew "$data" "$aside" || exit 1
+    moved=$etcd_data
+    aside=$etcd_data.before-$run
+    move_once "$moved" "$aside"
+    make_again "$etcd_data" "$aside"
 fi
-if [ -n "$wal" ] && [ "${wal#"$moved"/}" = "$wal" ]; then
-    [ ! -d "$wal" ] || [ "$(stat -c %d "$wal")" = "$(stat -c %d "$wal/..")" ] \
-        || { echo "$wal is a mount point, and cannot be renamed" >&2; exit 1; }
-    if [ -d "$wal" ] && [ ! -e "$wal.before-$1" ]; then mv -T -- "$wal" "$wal.before-$1" || exit 1; fi
-    renew "$wal" "$wal.before-$1" || exit 1
-fi
-! command -v restorecon >/dev/null || restorecon -R "$data" 2>/dev/null
-sync -f "$data/.."; [ ! -e "$aside" ] || printf '%s\n' "$aside"
+case $etcd_wal in
+'' | "$moved"/*) ;;
+*)
+    ! is_mount_point "$etcd_wal" || fail "$etcd_wal is a mount point, and cannot be renamed"
+    move_once "$etcd_wal" "$etcd_wal.before-$run"
+    make_again "$etcd_wal" "$etcd_wal.before-$run"
+    ;;
+esac
+! command -v restorecon >/dev/null || restorecon -R "$etcd_data" 2>/dev/null
+sync -f "$etcd_data/.."
+[ ! -e "$aside" ] || printf '%s\n' "$aside"

@@ -25,6 +25,7 @@ all_rules() {
         { for (i = 2; i <= NF; i++) print name, $1, $i }'
 }
 iptables_rules() {
+    local program
     for program in iptables-save ip6tables-save; do
         if command -v "$program" >/dev/null; then "$program" || return 1; fi
     done

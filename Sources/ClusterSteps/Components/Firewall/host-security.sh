@@ -19,6 +19,7 @@ echo '[policies]'
 echo '[services]'
 asked=' '
 services() {
+    local service told
     for service; do
         case $asked in *" $service "*) continue ;; esac
         asked="$asked$service "

@@ -10,7 +10,10 @@ shift 2
 bound=/run/rollbook-firewalld-bindings
 has_reloaded=no
 
-quietly() { said=$("$@" 2>&1) || fail "$1: $(printf '%s\n' "$said" | tail -n 1)"; }
+quietly() {
+    local said
+    said=$("$@" 2>&1) || fail "$1: $(printf '%s\n' "$said" | tail -n 1)"
+}
 # Prints `INTERFACE ZONE`. A reload keeps only what is permanent, and what NetworkManager has bound.
 bindings() {
     firewall-cmd --get-active-zones | awk '/^[^ ]/ { zone = $1 } $1 == "interfaces:" { for (i = 2; i <= NF; i++) print $i, zone }'

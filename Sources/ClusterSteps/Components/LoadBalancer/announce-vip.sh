@@ -1,7 +1,6 @@
 # If this host holds the IPv4 address $1, announces it with gratuitous ARP (RFC 5227, section 3).
 #
 # keepalived does that only when it becomes master. Debian always has perl, and Red Hat's systems have arping.
-# shellcheck disable=SC2016 # perl's variables
 link=$(ip -o -4 addr show to "$1" 2>/dev/null | awk '{ print $2; exit }')
 [ -n "$link" ] || exit 0
 with_perl() {

@@ -1,10 +1,12 @@
 # Checks whether a load balancer is worse off than it was at `note_state`. `is_harmed` leaves the reason in `harm`.
-# shellcheck disable=SC2154 # the including script sets `program`, `vip`, `own`, `shared`, `before` and `start`
+# Reads: before own program shared staged start vip
+# Sets: answered harm held_vip joins_holder was_active
 . Components/LoadBalancer/balancer-loading.sh
 
 yes_if() { if "$@"; then echo yes; else echo no; fi; }
 holds_vip() { [ -n "$vip" ] && ip -o addr show to "$vip" | grep -q .; }
 answers() {
+    local target
     target=$own
     if holds_vip; then target=$shared; fi
     curl -q -gsk --noproxy '*' -m 2 -o /dev/null -w '%{http_code}' "https://$target/version" | grep -qE '^(200|40[13])'
@@ -37,6 +39,7 @@ has_vip_moved() {
     [ "$(yes_if holds_vip)" != "$held_vip" ]
 }
 is_harmed() {
+    local lost
     harm=
     if ! systemctl is-active -q "$program"; then
         harm="$program has stopped"

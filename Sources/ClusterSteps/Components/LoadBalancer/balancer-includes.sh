@@ -4,8 +4,8 @@
 # each file that an `include` in FROM leads to. Links are resolved. `find_files LAYOUT` sets `files_of_layout` to its
 # files, one a line.
 # Sources: keepalived.conf(5), "include"; nginx's `include`, which starts in the folder of the main file; haproxy(1), `-f`.
+# Sets: files_of_layout resolved_path
 # shellcheck disable=SC2086 # patterns are expanded on purpose
-# shellcheck disable=SC2154 # the libraries set `eol`, `tab` and `resolved_path`
 . Basics/lines.sh
 . Basics/file-reading.sh
 
@@ -18,6 +18,7 @@ patterns() {
 }
 # PROGRAM MAIN FILE CALLERS: CALLERS are the files on the way here, so that an include loop ends. Call it in a subshell.
 follow() {
+    local real
     case $4 in *"|$3|"*) exit 0 ;; esac
     grep -q include "$3" || exit 0
     resolve_path "$3"
@@ -33,6 +34,7 @@ follow() {
     done
 }
 layout() {
+    local of_program lines_of_layout place start
     of_program=$1
     shift
     lines_of_layout=
@@ -53,6 +55,7 @@ find_files() {
     with_lines "$1" add_files
 }
 add_files() {
+    local line_of_layout
     for line_of_layout; do
         case $eol$files_of_layout in *"$eol${line_of_layout##*"$tab"}$eol"*) continue ;; esac
         files_of_layout=$files_of_layout${line_of_layout##*"$tab"}$eol

@@ -1,5 +1,7 @@
 # Sends one command and prints the answer; exits with 1 when there is none.
 . Components/LoadBalancer/haproxy-socket.sh
+find_haproxy "$1"
+shift
 
-[ -z "$problem" ] || { echo "HAProxy cannot be asked: $problem" >&2; exit 1; }
-ask "$1"
+[ -z "$haproxy_problem" ] || { echo "HAProxy cannot be asked: $haproxy_problem" >&2; exit 1; }
+ask_haproxy "$1"

@@ -4,6 +4,7 @@
 
 # LINE…, each as `2: eth0    inet 10.1.1.5/24 …`
 print_addresses() {
+    local line rest link address
     for line; do
         rest=${line#* }
         link=${rest%% *}

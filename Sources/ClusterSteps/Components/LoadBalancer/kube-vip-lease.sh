@@ -3,6 +3,9 @@
 . Access/Kubernetes/kube-vip-pod.sh
 . Access/Kubernetes/kubelet-files.sh
 . Components/LoadBalancer/kube-vip-processes.sh
+set_up_kubectl "$1" "$2" "$3" "$4"
+find_kube_vip
+read_kubelet
 
 # The name under which this kube-vip takes a lease. Its own manifest generator gives it the name of the Node.
 own_name() {
@@ -20,7 +23,7 @@ print_lease() {
     local namespace answer
     case $2 in */*) namespace=${2%%/*} ;; *) namespace=$(kube_vip_setting cp_namespace kube-system) ;; esac
     printf 'lease\t%s\t%s\t%s\t' "$1" "$namespace" "${2#*/}"
-    if answer=$(K -n "$namespace" get lease "${2#*/}" --ignore-not-found -o 'jsonpath={.spec.holderIdentity} {.spec.renewTime}' 2>&1); then
+    if answer=$(run_kubectl -n "$namespace" get lease "${2#*/}" --ignore-not-found -o 'jsonpath={.spec.holderIdentity} {.spec.renewTime}' 2>&1); then
         printf 'ok\t'
     else
         printf 'no\t'

@@ -1,7 +1,6 @@
 # Read-only: the fact `host.load-balancer`, parsed by LoadBalancerState.
 # shellcheck disable=SC2086 # lists are split into words on purpose
 # shellcheck disable=SC2020 # several characters become the same one
-# shellcheck disable=SC2154 # the libraries set `eol` and `files_of_layout`
 . Basics/unit-states.sh
 . Components/LoadBalancer/balancing-process.sh
 . Components/LoadBalancer/balancer-includes.sh
@@ -11,6 +10,7 @@ export LC_ALL=C
 { read -r me </proc/sys/kernel/hostname; } 2>/dev/null || me=$(uname -n)
 me=${me%%.*}
 say() {
+    local said
     echo "[$1]"
     said=$(timeout "$2" "$1" $3 2>&1 </dev/null)
     echo "$?"
@@ -22,6 +22,7 @@ print_last_lines() {
 }
 # LINE…: prints them without passwords; VRRP's is replaced with a digest.
 without_passwords() {
+    local line rest password braces digest
     for line; do
         case $line in
         *auth_pass[[:space:]]*)
@@ -41,12 +42,14 @@ without_passwords() {
     done
 }
 print_vrrp() {
+    local file
     for file; do
         echo "#file $file"
         with_lines "$(sed 's/\r//g; s/[#!].*//; s/^[[:space:]]*//; s/[[:space:]]*$//' "$file")" without_passwords
     done
 }
 print_nginx() {
+    local file
     for file; do
         echo "#file $file"
         nginx_routing "$file"

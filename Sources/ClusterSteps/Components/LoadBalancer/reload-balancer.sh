@@ -2,10 +2,12 @@
 #
 # $1 `new`, or `old` for an undo; $2 the VIP; $3 the API servers' port; $4 and $5 this host and the VIP as ADDRESS:PORT;
 # $6 the service; then its files.
-# shellcheck disable=SC2034,SC2154 # shares variables with its libraries
 . Basics/packaged-file.sh
 . Basics/script-outcome.sh
 . Components/LoadBalancer/balancer-harm.sh
+find_haproxy "$1"
+open_change "$2"
+shift 2
 version=$1
 vip=$2
 port=$3
@@ -19,7 +21,7 @@ switch_off() { systemctl disable -q --now "$program"; }
 is_configured() { [ -s "$1" ] && { [ "$program" != keepalived ] || ! is_packaged_file "$1" keepalived; }; }
 # MAIN_FILE
 undo() {
-    paths | while read -r path; do
+    staged_paths | while read -r path; do
         ! is_edited "$path" || fail "$path was changed since"
     done || exit 1
     put_old || exit 1
@@ -33,7 +35,7 @@ roll_back() {
     else
         switch_off || fail "$1; $program cannot be switched off again"
     fi
-    discard
+    discard_change
     end_as rolledBack "with the new configuration $1; rolled back after $(($(date +%s) - start)) s"
 }
 # A keepalived that hears no holder waits for its check and its startup delay, and then for up to four advertisements.
@@ -54,18 +56,18 @@ seconds_to_watch() {
 # A connection may have reached a drained API server in the moment after the reload. Short requests are over by now.
 close_sessions_of_drained() {
     servers | while read -r address name _ hold; do
-        if is_api_server "$address" && [ "$hold" != ready ]; then ask "shutdown sessions server $name" >/dev/null; fi
+        if is_api_server "$address" && [ "$hold" != ready ]; then ask_haproxy "shutdown sessions server $name" >/dev/null; fi
     done
 }
 
-[ -n "$(paths)" ] || exit 0
+[ -n "$(staged_paths)" ] || exit 0
 before=$(servers)
 if [ "$version" = old ]; then
     undo "$1"
     exit
 fi
 if ! accepts_staged "$@"; then
-    discard
+    discard_change
     end_as unchanged "$program refuses the new configuration, and was not touched: $(printf '%s\n' "$said" | head -n 1)"
 fi
 note_state

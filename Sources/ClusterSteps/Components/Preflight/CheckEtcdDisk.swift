@@ -127,7 +127,7 @@ struct EtcdDiskLatency: Fact {
 
     let paths: ClusterPaths
 
-    var command: RemoteCommand { RemoteCommand(Script.etcdDiskLatency, ["", paths.kubernetes]) }
+    var command: RemoteCommand { RemoteCommand(Script.etcdDiskLatency, [paths.kubernetes]) }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         let output = try SectionedOutput(complete: answer)

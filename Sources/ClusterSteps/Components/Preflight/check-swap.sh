@@ -4,6 +4,7 @@
 # swap partitions that it finds by their GPT type alone; their units exist only once it has read fstab again.
 . Basics/file-writing.sh
 off() {
+    local file
     systemctl stop "$1" 2>/dev/null
     file=/etc/systemd/system/$1
     [ -e "$file" ] || { systemctl mask "$1"; return; }

@@ -1,37 +1,37 @@
 # Read-only: the fact `host.runtime`, parsed by ContainerRuntime.
 # shellcheck disable=SC2086 # lists are split into words on purpose
-# shellcheck disable=SC2154 # time-limit.sh sets `captured`
 . Basics/time-limit.sh
 . Access/Kubernetes/kubelet-files.sh
 . Access/Kubernetes/program-version.sh
+read_kubelet
 echo '[kubelet]'; command -v kubelet >/dev/null && { echo installed; program_version kubelet; }
 echo '[configuration]'; [ -e /var/lib/kubelet/config.yaml ] && echo present
 for key in containerRuntimeEndpoint cgroupDriver; do kubelet_setting "$key" "$key: "; done
 echo '[flags]'
 for flag in container-runtime-endpoint cgroup-driver; do kubelet_flag "$flag" "--$flag="; done
 sockets=
-for s in /run/containerd/containerd.sock /run/crio/crio.sock /run/cri-dockerd.sock; do
-    [ -S "$s" ] && sockets="$sockets $s"
+for socket in /run/containerd/containerd.sock /run/crio/crio.sock /run/cri-dockerd.sock; do
+    [ -S "$socket" ] && sockets="$sockets $socket"
 done
-echo '[sockets]'; for s in $sockets; do echo "$s"; done
+echo '[sockets]'; for socket in $sockets; do echo "$socket"; done
 echo '[crictl]'
 set -- $sockets
-[ $# -le 2 ] && command -v crictl >/dev/null && for s in $sockets; do
-    if said=$(limited 10 crictl --runtime-endpoint "unix://$s" --timeout $((2 * ${timeout_factor:-1}))s version 2>&1); then
-        echo "$s answers $(echo "$said" | sed -n 's/^RuntimeVersion:[[:space:]]*//p')"
+[ $# -le 2 ] && command -v crictl >/dev/null && for socket in $sockets; do
+    if said=$(limited 10 crictl --runtime-endpoint "unix://$socket" --timeout $((2 * ${timeout_factor:-1}))s version 2>&1); then
+        echo "$socket answers $(echo "$said" | sed -n 's/^RuntimeVersion:[[:space:]]*//p')"
     else
-        echo "$s silent $(echo "$said" | tail -n 1)"
+        echo "$socket silent $(echo "$said" | tail -n 1)"
     fi
 done
 # Without crictl, containerd's own client tells whether its CRI plugin has loaded.
-s=/run/containerd/containerd.sock
-if ! command -v crictl >/dev/null && [ -S "$s" ] && command -v ctr >/dev/null; then
-    if ! said=$(GOMAXPROCS=1 timeout 10 ctr --address "$s" --connect-timeout $((2 * ${timeout_factor:-1}))s plugins list 2>&1); then
-        echo "$s silent $(echo "$said" | tail -n 1)"
+socket=/run/containerd/containerd.sock
+if ! command -v crictl >/dev/null && [ -S "$socket" ] && command -v ctr >/dev/null; then
+    if ! said=$(GOMAXPROCS=1 timeout 10 ctr --address "$socket" --connect-timeout $((2 * ${timeout_factor:-1}))s plugins list 2>&1); then
+        echo "$socket silent $(echo "$said" | tail -n 1)"
     elif with_input "$said" grep -Eq '^io\.containerd\.grpc\.v1 +cri .* ok *$'; then
-        echo "$s answers"
+        echo "$socket answers"
     else
-        echo "$s without-cri"
+        echo "$socket without-cri"
     fi
 fi
 echo '[units]'
@@ -40,6 +40,7 @@ capture 10 systemctl show kubelet.service containerd.service crio.service cri-do
 echo '[containerd]'
 # LINE…
 print_cgroup_settings() {
+    local line
     for line; do
         case $line in
         *runtimes.*.*.options\]*) ;;

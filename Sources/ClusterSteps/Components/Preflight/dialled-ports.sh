@@ -7,6 +7,7 @@ done
 echo '[dialled]'
 export LC_ALL=C
 dial() {
+    local said code
     said=$(timeout 3 bash --norc -c 'exec 3<>"/dev/tcp/$0/$1"' "$1" "$2" 2>&1)
     code=$?
     said=${said##*"$eol"}

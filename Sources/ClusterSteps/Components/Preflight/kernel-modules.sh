@@ -1,6 +1,4 @@
 # Read-only: the fact `host.kernel-modules`, parsed by KernelModules.
-# shellcheck disable=SC2154 # drop-ins.sh sets `drop_ins`
-# shellcheck disable=SC2016 # for awk
 . Basics/drop-ins.sh
 . Basics/file-reading.sh
 release=$(uname -r)

@@ -1,7 +1,9 @@
 # Read-only: the fact `host.machine`, parsed by MachineIdentity.
 . Access/Kubernetes/kubelet-files.sh
 . Basics/file-reading.sh
+read_kubelet
 print_first_word() {
+    local word
     while read -r word || [ -n "$word" ]; do
         word=${word%%[[:space:]#]*}
         [ -z "$word" ] || { printf '%s\n' "$word"; return; }

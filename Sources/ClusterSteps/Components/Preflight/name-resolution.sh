@@ -1,12 +1,15 @@
 # Read-only: the fact `host.resolution`, parsed by NameResolution.
-# shellcheck disable=SC2154 # lines.sh sets `picked`
+# Sets: answer
 . Access/Kubernetes/kubelet-files.sh
 . Basics/file-reading.sh
+. Access/Kubernetes/yaml-values.sh
+read_kubelet
 etc=$1
 own=$(uname -n)
 echo '[hostname]'; echo "$own"
 # LINE…, each as `2: eth0    inet 10.1.1.5/24 …`
 print_addresses() {
+    local line rest address
     for line; do
         rest=${line#* }
         address=${rest#* inet* }
@@ -16,11 +19,10 @@ print_addresses() {
 echo '[addresses]'; with_lines "$(ip -o addr show scope global 2>/dev/null)" print_addresses
 echo '[servers]'
 servers=
-urls=$(grep -asH -m 1 '^ *server: *https\{0,1\}://' "$etc"/*.conf)
 for file in admin kubelet controller-manager scheduler; do
     file=$etc/$file.conf
-    pick "$urls" "$file:"
-    server=${picked#*://}
+    server=$(server_of "$file")
+    server=${server#*://}
     server=${server%%/*}
     case $server in '['*) continue ;; esac
     server=${server%:*}
@@ -35,8 +37,12 @@ if [ -z "$file" ]; then
 fi
 echo "$file"; print_file "$file"
 echo '[lookups]'
-add_addresses() { for line; do answer="$answer ${line%% *}"; done; }
+add_addresses() {
+    local line
+    for line; do answer="$answer ${line%% *}"; done
+}
 ask() {
+    local said answer
     said=$(timeout 5 getent ahosts "$1" 2>/dev/null)
     answer="$1 $?"
     with_lines "$said" add_addresses

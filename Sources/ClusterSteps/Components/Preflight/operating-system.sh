@@ -2,6 +2,7 @@
 . Access/Kubernetes/kubelet-files.sh
 . Access/Kubernetes/program-version.sh
 . Basics/file-reading.sh
+read_kubelet
 echo '[release]'; print_file /etc/os-release || print_file /usr/lib/os-release
 kernel=$(uname -rm)
 echo '[kernel]'; echo "${kernel% *}"

@@ -1,29 +1,31 @@
 # Read-only: the fact `host.repository`, parsed by PackageSources.
+# Sets: current frozen url
 # shellcheck disable=SC2013,SC2044,SC2086 # lists are split into words on purpose
 # shellcheck disable=SC3012 # dash, bash and busybox compare texts
-# shellcheck disable=SC2154 # lines.sh sets `eol`
 . Basics/time-limit.sh
 . Access/Packages/listed-versions.sh
+find_package_manager
 
-echo '[manager]'; echo "$pm"
+echo '[manager]'; echo "$package_manager"
 files=
-for f in /etc/apt/sources.list /etc/apt/sources.list.d/*.list /etc/apt/sources.list.d/*.sources \
+for file in /etc/apt/sources.list /etc/apt/sources.list.d/*.list /etc/apt/sources.list.d/*.sources \
     /etc/yum.repos.d/*.repo /etc/zypp/repos.d/*.repo; do
-    [ -r "$f" ] && files="$files $f"
+    [ -r "$file" ] && files="$files $file"
 done
-lines=$(for f in $files; do
-    case $f in
-    *.repo) awk -v f="$f" 'function out() { if (on && u ~ /:/) print f, u } /^\[/ { out(); on = 1; u = "" }
+lines=$(for file in $files; do
+    case $file in
+    *.repo) awk -v f="$file" 'function out() { if (on && u ~ /:/) print f, u } /^\[/ { out(); on = 1; u = "" }
         { l = $0; sub(/[ \t]*=[ \t]*/, "=", l) } l ~ /^enabled=(0|false|no)/ { on = 0 }
-        l ~ /^baseurl=/ { sub(/^baseurl=/, "", l); u = l } END { out() }' "$f" ;;
-    *.sources) awk -v f="$f" 'function out() { if (on && u != "") print f, u } BEGIN { on = 1 }
+        l ~ /^baseurl=/ { sub(/^baseurl=/, "", l); u = l } END { out() }' "$file" ;;
+    *.sources) awk -v f="$file" 'function out() { if (on && u != "") print f, u } BEGIN { on = 1 }
         /^[ \t]*$/ { out(); on = 1; u = "" } tolower($1) == "enabled:" && tolower($2) == "no" { on = 0 }
-        tolower($1) == "uris:" { u = $2 } END { out() }' "$f" ;;
-    *) awk -v f="$f" '$1 == "deb" { i = 2; if ($2 ~ /^\[/) { while ($i !~ /\]$/ && i < NF) i++; i++ } print f, $i }' "$f" ;;
+        tolower($1) == "uris:" { u = $2 } END { out() }' "$file" ;;
+    *) awk -v f="$file" '$1 == "deb" { i = 2; if ($2 ~ /^\[/) { while ($i !~ /\]$/ && i < NF) i++; i++ } print f, $i }' "$file" ;;
     esac
 done 2>/dev/null)
 # LINE…, each `FILE URL`: sets `current` and `frozen` to those of Kubernetes, and `url` to the first one with upstream's layout.
 sort_sources() {
+    local line
     current=; frozen=; url=
     for line; do
         case $line in
@@ -40,14 +42,14 @@ with_lines "$lines" sort_sources
 printf '[sources]\n%s[frozen]\n%s' "$current" "$frozen"
 echo '[keys]'
 keys=
-for f in $(grep -lsE 'core:/(stable|prerelease):/v' /dev/null $files); do
-    for k in $(sed -n -e 's/.*signed-by=\([^] ]*\).*/\1/p' -e 's/^[Ss]igned-[Bb]y:[[:space:]]*\(\/.*\)/\1/p' "$f"); do
-        case " $keys " in *" $k "*) continue ;; esac
-        keys="$keys $k"
-        [ -e "$k" ] || { echo "missing $k"; continue; }
-        command -v gpg >/dev/null || { echo "unread $k"; continue; }
-        limited 10 gpg --homedir /proc/self --lock-never --no-options --no-keyring --batch --list-packets "$k" 2>/dev/null |
-            awk -v k="$k" -v now="$(date +%s)" 'function out() { if (n && (!best || best >= now)) good = 1; best = 0 }
+for file in $(grep -lsE 'core:/(stable|prerelease):/v' /dev/null $files); do
+    for keyring in $(sed -n -e 's/.*signed-by=\([^] ]*\).*/\1/p' -e 's/^[Ss]igned-[Bb]y:[[:space:]]*\(\/.*\)/\1/p' "$file"); do
+        case " $keys " in *" $keyring "*) continue ;; esac
+        keys="$keys $keyring"
+        [ -e "$keyring" ] || { echo "missing $keyring"; continue; }
+        command -v gpg >/dev/null || { echo "unread $keyring"; continue; }
+        limited 10 gpg --homedir /proc/self --lock-never --no-options --no-keyring --batch --list-packets "$keyring" 2>/dev/null |
+            awk -v k="$keyring" -v now="$(date +%s)" 'function out() { if (n && (!best || best >= now)) good = 1; best = 0 }
                 function part(u, x) { if (!match(s, "[0-9]+" u)) return 0; x = substr(s, RSTART, RLENGTH - 1); return x + 0 }
                 /^:public key packet/ { out(); n++; below = 0; fresh = 1 }
                 /^:public sub key packet/ { below = 1 }
@@ -65,10 +67,10 @@ if command -v dpkg-query >/dev/null; then
     print_lines "$(dpkg-query -W -f '${db:Status-Status} ${Version}\n' kubeadm 2>/dev/null)" 'installed '
 else rpm -q --qf '%{VERSION}\n' kubeadm 2>/dev/null | grep -E '^[0-9]'; fi
 echo '[age]'
-for d in /var/lib/apt/lists /var/cache/dnf /var/cache/libdnf5 /var/cache/zypp/raw; do
-    [ -d "$d" ] || continue
+for folder in /var/lib/apt/lists /var/cache/dnf /var/cache/libdnf5 /var/cache/zypp/raw; do
+    [ -d "$folder" ] || continue
     newest=
-    for written in $(find "$d" -maxdepth 4 -type f \( -name '*Release' -o -name '*Packages*' -o -name 'repomd.xml' \) \
+    for written in $(find "$folder" -maxdepth 4 -type f \( -name '*Release' -o -name '*Packages*' -o -name 'repomd.xml' \) \
         -printf '%T@\n' 2>/dev/null); do
         [ "${written%.*}" -lt "${newest:-0}" ] || newest=${written%.*}
     done

@@ -1,12 +1,13 @@
 # Read-only: the fact `host.packages`, parsed by PackageState.
-# shellcheck disable=SC2154 # the libraries set `pm` and `picked`
 . Access/Packages/package-queries.sh
+find_package_manager
 
-echo '[manager]'; echo "$pm"
+echo '[manager]'; echo "$package_manager"
 apt=; rpm=
-if [ "$pm" = apt-get ]; then apt=yes; elif command -v rpm >/dev/null; then rpm=yes; fi
+if [ "$package_manager" = apt-get ]; then apt=yes; elif command -v rpm >/dev/null; then rpm=yes; fi
 # LINE…
 print_unfinished() {
+    local line
     for line; do
         case $line in 'ii |'* | 'hi |'* | 'rc |'* | 'un |'* | 'pn |'*) ;; *) printf '%s\n' "$line" ;; esac
     done
@@ -18,8 +19,8 @@ if [ -n "$apt" ]; then
     with_lines "$all_packages" print_unfinished
 fi
 echo '[interrupted]'
-for f in /var/lib/dpkg/updates/*; do
-    case ${f##*/} in *[!0-9]*) ;; *) echo "${f##*/}" ;; esac
+for file in /var/lib/dpkg/updates/*; do
+    case ${file##*/} in *[!0-9]*) ;; *) echo "${file##*/}" ;; esac
 done
 echo '[kubernetes]'
 if [ -n "$apt" ]; then
@@ -38,17 +39,17 @@ echo '[excluded]'
     sed -n 's/^solvable_name:[[:space:]]*//p' /etc/zypp/locks; } 2>/dev/null
 echo '[locks]'
 set --
-for f in /var/lib/dpkg/lock-frontend /var/lib/dpkg/lock /var/lib/apt/lists/lock /var/cache/apt/archives/lock \
+for file in /var/lib/dpkg/lock-frontend /var/lib/dpkg/lock /var/lib/apt/lists/lock /var/cache/apt/archives/lock \
     /var/lib/rpm/.rpm.lock /usr/lib/sysimage/rpm/.rpm.lock /run/dnf/rpmtransaction.lock; do
-    [ ! -e "$f" ] || set -- "$@" "$f"
+    [ ! -e "$file" ] || set -- "$@" "$file"
 done
 # Each as `PID:INODE`.
 holders=$(awk '$2 != "->" && $5 > 0 { n = split($6, p, ":"); print $5 ":" p[n] }' /proc/locks 2>/dev/null)
 inodes=${holders:+$(stat -Lc '%n %i' "$@" 2>/dev/null)}
 file_systems=${holders:+$(stat -fc '%n %T' "$@" 2>/dev/null)}
-for f; do
-    pick "$inodes" "$f "; inode=$picked
-    pick "$file_systems" "$f "; file_system=$picked
+for file; do
+    pick "$inodes" "$file "; inode=$picked
+    pick "$file_systems" "$file "; file_system=$picked
     searched=
     for holder in $holders; do
         # On an overlay the kernel names another inode than stat does: there every holder of a lock is looked at.
@@ -56,12 +57,12 @@ for f; do
         pid=${holder%:*}
         case "$searched " in *" $pid "*) continue ;; esac
         searched="$searched $pid"
-        for d in "/proc/$pid/fd"/*; do
-            [ "$d" -ef "$f" ] && { echo "$pid $f $(cat "/proc/$pid/comm")"; break; }
+        for descriptor in "/proc/$pid/fd"/*; do
+            [ "$descriptor" -ef "$file" ] && { echo "$pid $file $(cat "/proc/$pid/comm")"; break; }
         done
     done
 done
-for f in /run/dnf.pid /var/cache/dnf/metadata_lock.pid /var/lib/dnf/rpmdb_lock.pid /run/yum.pid /run/zypp.pid; do
-    [ -f "$f" ] && pid=$(cat "$f" 2>/dev/null) && [ -n "$pid" ] && [ -r "/proc/$pid/comm" ] && echo "$pid $f $(cat "/proc/$pid/comm")"
+for file in /run/dnf.pid /var/cache/dnf/metadata_lock.pid /var/lib/dnf/rpmdb_lock.pid /run/yum.pid /run/zypp.pid; do
+    [ -f "$file" ] && pid=$(cat "$file" 2>/dev/null) && [ -n "$pid" ] && [ -r "/proc/$pid/comm" ] && echo "$pid $file $(cat "/proc/$pid/comm")"
 done
 echo '[end]'

@@ -1,5 +1,6 @@
 # Read-only: the fact `host.swap`, parsed by SwapState.
 . Access/Kubernetes/kubelet-files.sh
+read_kubelet
 echo '[active]'; awk 'NR > 1 { print $1 }' /proc/swaps 2>/dev/null
 echo '[target]'; systemctl is-enabled swap.target 2>/dev/null
 echo '[fstab]'; awk '$1 !~ /^#/ && $3 == "swap" && $4 !~ /(^|,)noauto(,|$)/' /etc/fstab 2>/dev/null

@@ -1,5 +1,5 @@
 # Read-only: the fact `host.sysctl`, parsed by SysctlState.
-# shellcheck disable=SC2154 # the libraries set `drop_ins`, `eol` and `picked`
+# Sets: file
 . Basics/drop-ins.sh
 . Basics/file-reading.sh
 # KEY: sets `file`.
@@ -8,12 +8,15 @@ find_file() {
     while [ "$file" != "${file#*.}" ]; do file=${file%%.*}/${file#*.}; done
     file=/proc/sys/$file
 }
-print_files() { for file; do print_file "$file" "$file "; done; }
+print_files() {
+    local file
+    for file; do print_file "$file" "$file "; done
+}
 
 echo '[live]'
 files=
 for key; do find_file "$key"; files=$files$file$eol; done
-values=$(with_lines "$files" exec grep -sH '' /dev/null)
+values=$(with_lines "$files" grep -sH '' /dev/null)
 for key; do
     find_file "$key"
     pick "$values" "$file:"

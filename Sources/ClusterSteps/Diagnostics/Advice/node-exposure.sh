@@ -2,6 +2,7 @@
 #
 # Query the kubelet anonymously, so that flags, drop-ins and defaults all count. Keep only the HTTP status.
 . Access/Kubernetes/kubelet-files.sh
+read_kubelet
 status() { curl -q -gsk --noproxy '*' -m $((3 * ${timeout_factor:-1})) -o /dev/null -w '%{http_code}\n' "$1" 2>/dev/null; }
 # FLAG KEY: the kubelet's flag, else that key of its configuration.
 setting() { kubelet_flag "$1" || kubelet_setting "$2"; }

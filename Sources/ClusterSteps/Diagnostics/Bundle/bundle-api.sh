@@ -3,9 +3,13 @@
 # The API server renders the tables, which contain no pod arguments or environment. The script never requests Secrets or ConfigMaps.
 . Access/Kubernetes/kubernetes-list.sh
 . Diagnostics/Bundle/bundle-items.sh
+set_up_api "$1" "$2" "$3" "$4"
+export LC_ALL=C
+shift 4
 
 events() {
-    all=$(list /api/v1/events 'metadata involvedObject series' '
+    local all
+    all=$(list_objects /api/v1/events 'metadata involvedObject series' '
         function ended(at,   when) {
             if (at != "") return
             when = seen["series.lastObservedTime"]
@@ -17,7 +21,7 @@ events() {
     printf '%s\n' "$all" | grep '^[0-9]' | sort
 }
 most=$1
-item state nodes.txt "$most" K get nodes -o wide
-item state pods.txt "$most" K get pods --all-namespaces -o wide
+item state nodes.txt "$most" run_kubectl get nodes -o wide
+item state pods.txt "$most" run_kubectl get pods --all-namespaces -o wide
 item events events.log "$most" events
 last_item

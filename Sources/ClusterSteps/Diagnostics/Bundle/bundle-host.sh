@@ -6,6 +6,8 @@
 . Diagnostics/Bundle/bundle-items.sh
 . Components/LoadBalancer/balancer-includes.sh
 . Components/LoadBalancer/nginx-routing.sh
+read_kubelet
+export LC_ALL=C
 kubernetes=$1 minutes=$(($2 / 60 + 1)) left=$3
 since=$(($(date +%s) - $2))
 small=262144
@@ -56,6 +58,7 @@ file=$(kubelet_files | head -n 1)
 [ ! -f "/var/lib/kubelet/kubeadm-flags.env" ] || item flags kubelet/kubeadm-flags.env "$small" cat "/var/lib/kubelet/kubeadm-flags.env"
 # PROGRAM READER PLACE…
 configuration() {
+    local program reader
     program=$1 reader=$2
     shift 2
     find_files "$(layout "$program" "$@")"
@@ -69,6 +72,7 @@ configuration nginx nginx_routing "$6"
 
 # MATCH…: reads the newest entries first and stops at the size limit, so that a journal of any size costs the same.
 journal() {
+    local asked
     asked=$(date +%s)
     { timeout 20 journalctl -q --no-pager --no-hostname -r -o short-iso-precise --since "@$since" "$@" 2>/dev/null |
         head -c "$((share + 1))"; echo; } | tac
@@ -90,6 +94,7 @@ log_file() {
 without_audit() { awk '/"apiVersion":"audit[.]k8s[.]io/ || is_open { is_open = $3 == "P"; next } { print }'; }
 # PROGRAM: the logs of all its containers, oldest first. The newest log is always included, because it has the last messages.
 container_logs() {
+    local containers newest
     # shellcheck disable=SC2012 # the kubelet's names are plain
     containers=$(ls -tr "/var/log/pods/kube-system_$1-"*/"$1"/*.log 2>/dev/null)
     newest=$(printf '%s\n' "$containers" | tail -n 1)

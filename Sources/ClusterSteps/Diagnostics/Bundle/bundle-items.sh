@@ -1,10 +1,11 @@
-# Defines `item KIND NAME BYTES COMMAND…`, which prints the last BYTES of what a command prints, for `BundleItem` to read.
+# Defines `item KIND NAME BYTES COMMAND…`, which prints the last BYTES of what a command prints, for `BundleItem` to read. It needs `LC_ALL=C`.
 #
 # An item starts with the byte 036 and the line `KIND whole|cut NAME`. `used` is set to its size. An empty item is left out.
 # `last_item` ends the output, and names the items whose command failed.
-export LC_ALL=C
+# Sets: failed used
 failed=
 item() {
+    local kind name most text extent
     kind=$1 name=$2 most=$3
     shift 3
     # The last letter is the command's result. It also keeps the shell from dropping trailing newlines, which count for the size.

@@ -1,3 +1,4 @@
 # Prints the seconds since the drill $1 started its fault, if it has.
 . Diagnostics/Drills/drill-state.sh
-[ "$drill" != "$1" ] || echo $(($(date +%s) - since))
+lock_drill
+[ "$last_drill" != "$1" ] || echo $(($(date +%s) - drill_start))

@@ -3,9 +3,10 @@
 # $1 the drill, $2 the folder of kubernetes, $3 the fault, $4 its seconds, $5 the ports of SSH.
 . Diagnostics/Drills/drill-way-back.sh
 . Access/Kubernetes/static-pod.sh
+lock_drill
 kubernetes=$2
 ssh_ports=$5
-[ "$drill" != "$1" ] || exit 0
+[ "$last_drill" != "$1" ] || exit 0
 # The fault may break the SSH connection.
 trap '' HUP PIPE TERM
 
@@ -43,6 +44,7 @@ dropping_chain() {
 }
 cut_off() { { dropping_chain input iif && dropping_chain output oif; } | nft -f -; }
 crash_pod() {
+    local running process
     running=$(processes "$pod") || exit
     mv -T "$manifest" "$aside" || exit 1
     for process in $running; do kill -KILL "$process"; done
@@ -56,4 +58,4 @@ healing_commands | arm_way_back "$4" || fail 'the timer that ends the fault cann
 [ "$is_cut_off" = no ] || cut_off || exit 1
 [ -z "$service" ] || systemctl stop "$service" || exit 1
 [ -z "$pod" ] || crash_pod
-echo "$1 $(date +%s)" | replace "$folder/started"
+echo "$1 $(date +%s)" | replace "$drill_folder/started"

@@ -1,3 +1,4 @@
 # Prints `armed` until the fault has healed.
 . Diagnostics/Drills/drill-state.sh
-[ ! -e "$unit.timer" ] || echo armed
+lock_drill
+[ ! -e "$drill_unit.timer" ] || echo armed

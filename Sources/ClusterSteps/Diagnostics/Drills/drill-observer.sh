@@ -12,7 +12,7 @@ start)
     mkdir -p "$folder" && printf %s "$7" >"$folder/clients.py" || exit 1
     # Raise the clients' priority: on a busy master, their own pauses would count as gaps of the cluster.
     systemd-run -q --collect --unit="$unit" -p Nice=-15 -p "RuntimeMaxSec=$6" -p "WorkingDirectory=$folder" \
-        python3 clients.py "$3/admin.conf" "$4" "$5" "$(find_endpoint_name "$3/admin.conf"; echo "${named:-$4}")" || exit 1
+        python3 clients.py "$3/admin.conf" "$4" "$5" "$(find_endpoint_name "$3/admin.conf"; echo "${tls_name:-$4}")" || exit 1
     within 40 test -s "$folder/counts" || {
         systemctl stop "$unit"
         fail "no client gets through the VIP: journalctl -u $unit"

@@ -1,9 +1,11 @@
-# Shared by the scripts of a drill's fault. Takes the same lock as the unit that ends the fault.
+# Defines `lock_drill`, with which each script of a drill's fault begins. It takes the same lock as the unit that ends the fault.
 #
-# Sets `drill` and `since` to the last drill that started its fault on this host.
-# shellcheck disable=SC2034 # sets variables for the scripts that include it
-folder=/var/lib/rollbook-host/drill
-unit=/etc/systemd/system/rollbook-drill
-mkdir -p "$folder" && exec 9>"$folder/lock" && flock -w 60 9 || exit 1
-drill=
-{ read -r drill since <"$folder/started"; } 2>/dev/null
+# `last_drill` and `drill_start` are those of the last drill that started its fault on this host.
+# Sets: drill_folder drill_start drill_unit last_drill
+drill_folder=/var/lib/rollbook-host/drill
+drill_unit=/etc/systemd/system/rollbook-drill
+lock_drill() {
+    mkdir -p "$drill_folder" && exec 9>"$drill_folder/lock" && flock -w 60 9 || exit 1
+    last_drill=
+    { read -r last_drill drill_start <"$drill_folder/started"; } 2>/dev/null
+}

@@ -10,7 +10,7 @@ struct EtcdActivity: ChangingFact {
     let command: RemoteCommand
 
     init(_ paths: ClusterPaths) {
-        let arguments = ["", paths.kubernetes]
+        let arguments = [paths.kubernetes]
         let firstSample = Discovery("found_counters", Script.discoverCounters, arguments, isKept: false)
         command = RemoteCommand(Script.etcdActivity, arguments).using(.etcd(pki: paths.pki), firstSample)
     }

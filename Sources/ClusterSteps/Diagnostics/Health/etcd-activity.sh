@@ -1,14 +1,16 @@
-# Read-only: the fact `etcd.activity`, parsed by EtcdActivity. $1 is empty, and $2 the folder of kubernetes.
+# Read-only: the fact `etcd.activity`, parsed by EtcdActivity. $1 the folder of kubernetes.
 #
 # The first sample is taken before the other facts of the batch, so that there is usually no need to wait for the second.
 . Components/Etcd/etcd-counters.sh
+find_etcd_metrics "$1"
+shift
 
-# etcd's counters start with its process, so only its log says what happened lately. The function replaces its subshell.
+# etcd's counters start with its process, so only its log says what happened lately.
 recent_log() {
-    if [ "$form" = unit ]; then
+    if [ "$etcd_form" = unit ]; then
         timeout 3 journalctl -q -u etcd --since=-15min -o short-iso
     else
-        exec find "/var/log/pods" -path '*/kube-system_etcd-*/etcd/*.log*' ! -name '*.gz' -mmin -15 -exec tail -q -c 4000000 {} +
+        find "/var/log/pods" -path '*/kube-system_etcd-*/etcd/*.log*' ! -name '*.gz' -mmin -15 -exec tail -q -c 4000000 {} +
     fi 2>/dev/null
 }
 [ -n "${found_counters-}" ] || found_counters=$(counters)

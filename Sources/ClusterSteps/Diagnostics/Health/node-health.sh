@@ -1,5 +1,4 @@
 # Read-only: the fact `node.health`, parsed by NodeHealth. $1 kubeadm's folder.
-# shellcheck disable=SC2034,SC2154 # it shares its variables with the libraries
 # shellcheck disable=SC2086 # lists are split into words on purpose
 . Basics/file-reading.sh
 . Basics/time-limit.sh
@@ -8,6 +7,7 @@
 . Access/Kubernetes/manifest-flags.sh
 . Access/Kubernetes/kubelet-dns.sh
 . Access/Kubernetes/kubelet-search.sh
+. Access/Kubernetes/yaml-values.sh
 kubernetes=$1
 
 echo '[units]'
@@ -30,14 +30,14 @@ for component in kube-controller-manager kube-scheduler; do
     echo "$component $picked"
 done
 echo '[image]'
-! find_value "$kubernetes/manifests/kube-apiserver.yaml" image || echo "$file_value"
-find_value "$kubernetes/kubelet.conf" server
-case $file_value in https://*) server=${file_value#https://} ;; *) server= ;; esac
+image_of "$kubernetes/manifests/kube-apiserver.yaml"
+server=$(server_of "$kubernetes/kubelet.conf")
+case $server in https://*) server=${server#https://} ;; *) server= ;; esac
 server=${server%%/*}
 echo '[server]'
 echo "$server"
 echo '[resolved]'
 case $server in '['*) ;; *[a-zA-Z]*) timeout 2 getent ahosts "${server%:*}" | awk '!seen[$1]++ { print $1 }' ;; esac
 echo '[dns]'
-with_lines "$files" kubelet_dns
+with_lines "$files_of_kubelet" kubelet_dns
 echo '[end]'

@@ -5,9 +5,9 @@
 # - It uses the host's network and tolerates every taint, as it must in order to run before the pod network does.
 # - It serves an aggregated API. Only a script that has called `find_api_pods` sees that; `health` checks these APIs themselves.
 #
-# `system_rule` is a piece of an awk program for `list`, whose OBJECTS must have the tolerations. Call `judge(at, SPEC)` first in
+# `system_rule` is a piece of an awk program for `list_objects`, whose OBJECTS must have the tolerations. Call `judge(at, SPEC)` first in
 # `ended`; at the end of an object, `isSystem` then has the result. SPEC is the path of the pod's spec.
-# shellcheck disable=SC2034 # for the scripts that include this one
+# Sets: api_pods system_rule
 . Access/Kubernetes/kubernetes-list.sh
 
 system_rule='
@@ -26,7 +26,8 @@ found_in() { case $1 in *found*) with_input "$1" awk -F '\t' '$1 == "found" && !
 
 # Prints the namespaces besides kube-system that have a DaemonSet of the system; the API server cannot select pods by the rule.
 plugin_namespaces() {
-    daemons=$(list '/apis/apps/v1/daemonsets?resourceVersion=0&fieldSelector=metadata.namespace!=kube-system' \
+    local daemons
+    daemons=$(list_objects '/apis/apps/v1/daemonsets?resourceVersion=0&fieldSelector=metadata.namespace!=kube-system' \
         'metadata spec.template.spec.tolerations' "$system_rule"'
         function ended(at) {
             judge(at, "spec.template.spec")
@@ -36,12 +37,13 @@ plugin_namespaces() {
 }
 
 find_api_pods() {
+    local services one slices targets target
     api_pods=' '
-    services=$(list /apis/apiregistration.k8s.io/v1/apiservices spec.service '
+    services=$(list_objects /apis/apiregistration.k8s.io/v1/apiservices spec.service '
         function ended(at) { if (at == "spec.service") print "found", seen[at ".namespace"] "/" seen[at ".name"] }') || return
     for one in $(found_in "$services"); do
         slices=/apis/discovery.k8s.io/v1/namespaces/${one%/*}/endpointslices
-        targets=$(list "$slices?labelSelector=kubernetes.io/service-name=${one#*/}" endpoints.targetRef '
+        targets=$(list_objects "$slices?labelSelector=kubernetes.io/service-name=${one#*/}" endpoints.targetRef '
             function ended(at) { if (at == "endpoints.targetRef") print "found", seen[at ".namespace"] "/" seen[at ".name"] }') || return
         for target in $(found_in "$targets"); do api_pods="$api_pods$target "; done
     done

@@ -2,6 +2,7 @@
 #
 # The lists of pods come from the API server's cache: from etcd, finding the pods without an address means reading all of them.
 . Diagnostics/Health/system-pods.sh
+set_up_api "$1" "$2" "$3" "$4"
 
 naming='
     function pod() { return seen["metadata.namespace"] "/" seen["metadata.name"] OFS seen["spec.nodeName"] OFS owner }
@@ -15,7 +16,7 @@ statuses='status.containerStatuses.state.waiting status.containerStatuses.state.
 
 # NAMESPACE
 system_pods() {
-    list "/api/v1/namespaces/$1/pods?resourceVersion=0" "metadata.ownerReferences spec.tolerations status.conditions $statuses" \
+    list_objects "/api/v1/namespaces/$1/pods?resourceVersion=0" "metadata.ownerReferences spec.tolerations status.conditions $statuses" \
         "$system_rule$naming"'
         function ended(at,   last) {
             judge(at, "spec"); identify(at)
@@ -37,7 +38,7 @@ system_pods() {
 
 # The phase would not do: after a reboot, a pod that gets no new sandbox is still Running.
 pods_without_address() {
-    list '/api/v1/pods?resourceVersion=0&fieldSelector=status.podIP=,status.phase!=Succeeded,status.phase!=Failed' \
+    list_objects '/api/v1/pods?resourceVersion=0&fieldSelector=status.podIP=,status.phase!=Succeeded,status.phase!=Failed' \
         'metadata.ownerReferences spec status.conditions' "$naming"'
         function ended(at) {
             identify(at)
@@ -61,8 +62,9 @@ place_of_events() {
 
 # PLACE: each pod's last event of three reasons, without the runtime's preamble. A selector can only leave the frequent others out.
 sandbox_events() {
+    local others
     others='reason!=Scheduled,reason!=FailedScheduling,reason!=Pulled,reason!=Created,reason!=Started,reason!=Killing,reason!=Unhealthy'
-    list "$1?fieldSelector=involvedObject.kind=Pod,$others" involvedObject '
+    list_objects "$1?fieldSelector=involvedObject.kind=Pod,$others" involvedObject '
         function ended(at,   kind) {
             if (at != "" || seen["reason"] !~ /^(FailedCreatePodSandBox|SandboxChanged|Pulling)$/) return
             kind = seen["reason"] OFS seen["involvedObject.uid"]

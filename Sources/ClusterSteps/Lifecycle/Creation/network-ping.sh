@@ -1,13 +1,14 @@
 # Read-only: tries the given addresses from the test pod $1, and prints the first one that does not answer.
-# shellcheck disable=SC2016,SC2154 # expanded by bash; the library sets `pid`
 . Lifecycle/Creation/test-pod-process.sh
+find_test_pod "$1"
+shift
 
 answers() {
     if command -v ping >/dev/null 2>&1; then
-        nsenter -t "$pid" -n ping -q -c 1 -W 1 "$1" >/dev/null
+        nsenter -t "$test_pod_pid" -n ping -q -c 1 -W 1 "$1" >/dev/null
     else
         # A test pod listens on no port, so a refusal is its answer.
-        LC_ALL=C timeout 1 nsenter -t "$pid" -n bash --norc -c 'exec 3<>"/dev/tcp/$0/9"' "$1" 2>&1 | grep -q refused
+        LC_ALL=C timeout 1 nsenter -t "$test_pod_pid" -n bash --norc -c 'exec 3<>"/dev/tcp/$0/9"' "$1" 2>&1 | grep -q refused
     fi
 }
 

@@ -1,5 +1,11 @@
 # Read-only: the fact `node.services`, as seen from the test pod $1.
-# shellcheck disable=SC2034,SC2154 # shares variables with its libraries
+. Access/Kubernetes/kubelet-dns.sh
+. Access/Kubernetes/kubelet-files.sh
+. Access/Kubernetes/service-probing.sh
 . Lifecycle/Creation/test-pod-process.sh
-network_of=$pid
-. Access/Kubernetes/service-probe.sh
+find_test_pod "$1"
+shift
+read_kubelet
+network_of=$test_pod_pid
+probe_services "$(with_kubelet_files kubelet_dns)" "$@"
+echo end

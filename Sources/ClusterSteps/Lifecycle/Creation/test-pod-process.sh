@@ -1,5 +1,7 @@
-# Sets `pid` to a process of the test pod named $1, which runs on this node; takes that value off the arguments.
+# Defines `find_test_pod NAME`, which finds a process of that pod on this node, or ends the script.
+# Sets: test_pod_pid
 . Basics/shell-basics.sh
-pid=$(grep -lzsxF "HOSTNAME=$1" /proc/[0-9]*/environ | head -n 1 | cut -d/ -f3)
-[ -n "$pid" ] || fail "the test pod $1 does not run"
-shift
+find_test_pod() {
+    test_pod_pid=$(grep -lzsxF "HOSTNAME=$1" /proc/[0-9]*/environ | head -n 1 | cut -d/ -f3)
+    [ -n "$test_pod_pid" ] || fail "the test pod $1 does not run"
+}

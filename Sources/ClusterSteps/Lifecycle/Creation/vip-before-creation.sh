@@ -2,10 +2,10 @@
 # folder of kubernetes.
 #
 # A new host may have neither curl nor ping. Any attempt to connect makes the kernel look up the address on the link.
-# shellcheck disable=SC2016 # expanded by bash
 link_address() { ip neighbour show to "$1" 2>/dev/null | awk '/REACHABLE|DELAY/ { for (i = 1; i < NF; i++) if ($i == "lladdr") print $(i + 1) }'; }
 # In some clouds the router answers for every address.
 is_neighbour() {
+    local own router
     own=$(link_address "$1")
     [ -n "$own" ] || return 1
     for router in $({ ip -4 route show default; ip -6 route show default; } 2>/dev/null | awk '$2 == "via" { print $3 }'); do

@@ -1,7 +1,8 @@
 # Read-only: the fact `etcd.unit-program`, parsed by EtcdUnitProgram. $1 is a folder of new binaries, or empty.
-# shellcheck disable=SC2154 # etcd-access.sh sets `args` and `told`
 . Components/Etcd/etcd-program.sh
 . Components/Etcd/installed-etcd.sh
+find_etcd_installation "$1"
+shift
 
 program=$(unit_program)
 printf '[path]\n%s\n[version]\n' "$program"
@@ -13,9 +14,9 @@ for file in "$program" "${program%/*}/etcdctl" "${program%/*}/etcdutl"; do
     break
 done
 echo '[flags]'
-printf '%s\n' "$told" | grep -E '^(experimental-|proxy|enable-v2|discovery|v2-deprecation|feature-gates)'
+printf '%s\n' "$etcd_settings" | grep -E '^(experimental-|proxy|enable-v2|discovery|v2-deprecation|feature-gates)'
 echo '[arguments]'
-printf '%s\n' "$args" | sed -n 's/^--*\([a-z0-9-]*\).*/\1/p'
+printf '%s\n' "$etcd_arguments" | sed -n 's/^--*\([a-z0-9-]*\).*/\1/p'
 echo '[offered]'
 if [ -n "$1" ]; then
     echo "etcd=$(version_of "$1/etcd" --version)"

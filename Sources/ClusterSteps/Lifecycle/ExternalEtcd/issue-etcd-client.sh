@@ -2,6 +2,9 @@
 # $1 kubeadm's configuration.
 . Components/Certificates/x509.sh
 . Components/Certificates/kubeadm-apart.sh
+set_up_certificates "$1" "$2"
+make_apart
+shift 2
 # The new CA signs as soon as this member trusts it. The caller ensures that the other members trust it too.
 signer=$pki
 case $(cat "$rotation/phase" 2>/dev/null) in '' | create) ;; *) signer=$rotation/new ;; esac

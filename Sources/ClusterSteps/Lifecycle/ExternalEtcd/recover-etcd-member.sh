@@ -3,6 +3,11 @@
 . Basics/earlier-attempt.sh
 . Components/Certificates/renewal-folder.sh
 . Components/Certificates/kubeadm-issuing.sh
+open_renewal "$1"
+set_up_certificates "$2" "$3"
+read_kubelet
+set_up_issuing "$4"
+shift 4
 await_earlier_attempt certificates 120
 save_certificates
 for leaf; do

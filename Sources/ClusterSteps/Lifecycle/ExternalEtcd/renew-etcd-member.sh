@@ -2,6 +2,11 @@
 # $4 kubeadm's configuration, then their names.
 . Components/Certificates/renewal-folder.sh
 . Components/Certificates/kubeadm-issuing.sh
+open_renewal "$1"
+set_up_certificates "$2" "$3"
+read_kubelet
+set_up_issuing "$4"
+shift 4
 save_certificates
 for leaf; do renew_leaf "$leaf"; done
-. Components/Certificates/renew-certificates-end.sh
+finish_renewal

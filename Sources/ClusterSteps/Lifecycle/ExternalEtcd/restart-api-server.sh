@@ -1,5 +1,6 @@
-# Restarts the API server, and the components that are down; it needs no API.
+# Restarts the API server, and the components that are down; it needs no API. $2 the folder of kubernetes.
 . Basics/file-writing.sh
-pending=/var/lib/rollbook-host/certificates/restart
-{ cat "$pending" 2>/dev/null; echo kube-apiserver; } | replace "$pending" || exit 1
-. Components/Certificates/restart-pending.sh
+. Components/Certificates/pending-restarts.sh
+kubernetes=$2
+{ cat "$pending_restarts" 2>/dev/null; echo kube-apiserver; } | replace "$pending_restarts" || exit 1
+restart_pending

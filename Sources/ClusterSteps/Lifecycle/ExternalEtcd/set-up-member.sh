@@ -3,6 +3,10 @@
 # $1 kubeadm's configuration for certificates, $2 the kubelet's, $3 etcd's data, $4 `first` to create the CA.
 . Basics/earlier-attempt.sh
 . Components/Certificates/kubeadm-issuing.sh
+set_up_certificates "$1" "$2"
+read_kubelet
+set_up_issuing "$3"
+shift 3
 
 make_authority() {
     clear_apart

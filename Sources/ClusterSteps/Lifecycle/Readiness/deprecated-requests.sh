@@ -1,6 +1,6 @@
 # Read-only: the fact `kubernetes.deprecated-requests`, parsed by DeprecatedRequests.
-# shellcheck disable=SC2154 # quick-request.sh sets `raw_answer`
-. Access/Kubernetes/quick-request.sh
+. Access/Kubernetes/api-get.sh
+set_up_api "$1" "$2" "$3" "$4"
 get_raw /metrics || exit
-printf '%s\n' "$raw_answer" | grep '^apiserver_requested_deprecated_apis{'
+printf '%s\n' "$api_answer" | grep '^apiserver_requested_deprecated_apis{'
 echo end

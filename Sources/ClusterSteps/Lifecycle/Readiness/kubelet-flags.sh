@@ -1,12 +1,12 @@
 # Read-only: the fact `kubelet.flags`, parsed by KubeletFlags. $1 kubeadm's folder, $2 a kubelet that checks the flags, if it exists.
-# shellcheck disable=SC2034,SC2154 # it shares `names_files` and `program_file` with the libraries
 . Basics/time-limit.sh
 . Access/Kubernetes/kubelet-files.sh
 . Basics/file-reading.sh
+read_kubelet
 
 # Reads the lines of the files, each behind its name. The kubelet treats an underscore as a dash.
 flags_in_files() {
-    exec awk 'sub(/^#/, "") { file = $0; next } {
+    awk 'sub(/^#/, "") { file = $0; next } {
         gsub(/--feature[-_]gates[ \t=]+["\047]?/, "--feature-gates=")
         count = split($0, words, /[ \t\r"\047\\]+/)
         for (i = 1; i <= count; i++) {
@@ -36,6 +36,7 @@ references="$references|secretKeyRef|secretRef|serviceAccountToken"
 grep -lsE "^[^#]*[ {\"](($references)\"?:|serviceAccountName\"?: *[\"']?[a-z0-9])" "${static_pods:-$1/manifests}"/*
 echo '[configurations]'
 print_configurations() {
+    local file
     for file; do
         # kubeadm writes this one from the ConfigMap.
         [ "$file" = /var/lib/kubelet/config.yaml ] || printf '%s %s\n' "$(base64 -w 0 <"$file" | grep . || echo -)" "$file"
@@ -45,6 +46,7 @@ with_kubelet_files print_configurations
 echo '[unpackaged]'
 # NAME PATH. What a script starts cannot be known, so only a binary counts.
 report_unpackaged() {
+    local packaged
     [ "${2##*/}" = "$1" ] && [ -f "/usr/bin/$1" ] && [ "$2" != "/usr/bin/$1" ] || return 0
     resolve_path "/usr/bin/$1"
     packaged=$resolved_path

@@ -4,6 +4,7 @@
 # their selectors and conditions.
 # shellcheck disable=SC2086 # lists are split into words on purpose
 . Access/Kubernetes/kubectl.sh
+set_up_kubectl "$1" "$2" "$3" "$4"
 
 of_server='clusterrole/system:basic-user clusterrolebinding/system:basic-user role/extension-apiserver-authentication-reader
     rolebinding/system::extension-apiserver-authentication-reader configmap/extension-apiserver-authentication flowschema/catch-all'
@@ -14,19 +15,20 @@ creating='create clusterrole system:rollbook-dry-run --verb=get --non-resource-u
 
 # Usually every write passes, and one kubectl for many objects shows that.
 all_pass() (
-    limit=4
-    K $as_server $patching $of_server --dry-run=server &&
-        K $as_server $creating --dry-run=server &&
-        K $patching $of_kubeadm --dry-run=server
+    kubectl_timeout=4
+    run_kubectl $as_server $patching $of_server --dry-run=server &&
+        run_kubectl $as_server $creating --dry-run=server &&
+        run_kubectl $patching $of_kubeadm --dry-run=server
 )
 # OBJECT, then kubectl's arguments.
 try() {
+    local object said
     object=$1; shift
-    said=$(K "$@" --dry-run=server 2>&1) || printf 'failed\t%s\t%s\n' "$object" "$(printf '%s' "$said" | tr '\t\n' '  ' | cut -c1-400)"
+    said=$(run_kubectl "$@" --dry-run=server 2>&1) || printf 'failed\t%s\t%s\n' "$object" "$(printf '%s' "$said" | tr '\t\n' '  ' | cut -c1-400)"
 }
 
 if all_pass >/dev/null 2>&1; then echo end; exit; fi
-K get --raw /version >/dev/null || exit
+run_kubectl get --raw /version >/dev/null || exit
 # Try all writes in parallel, because each may wait for the full timeout of a webhook that does not answer.
 for object in $of_server; do try "$object" $as_server $patching "$object" & done
 try 'a new clusterrole' $as_server $creating &

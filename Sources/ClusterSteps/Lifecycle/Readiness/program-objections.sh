@@ -1,7 +1,6 @@
 # Read-only: the fact `controlplane.objections`, parsed by ProgramObjections. $1 image, $2 its binary, then flags.
 #
 # The image is mounted read-only until the shell exits. The binary sees only that tree, and has no network.
-# shellcheck disable=SC2034,SC2154 # shares `image` and `tree` with image-tree.sh
 . Access/Kubernetes/image-tree.sh
 
 image=$1; program=$2; shift 2

@@ -1,4 +1,5 @@
 # Disarms every alarm of a restored etcd, whichever member it names.
-. Components/Etcd/etcd-access.sh
+. Components/Etcd/etcd-client.sh
+set_up_etcdctl "$1"
 
-E alarm disarm >/dev/null
+run_etcdctl alarm disarm >/dev/null

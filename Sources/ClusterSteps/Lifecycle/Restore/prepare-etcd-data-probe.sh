@@ -1,4 +1,6 @@
 # $1 run: prints the mark of its prepared data, or removes what is incomplete.
 . Components/Etcd/restored-data.sh
+require_etcd_data "$1"
+shift
 
-beside "$1"; cat -- "$new/member/$mark" 2>/dev/null || forget "$1"
+locate_restored_data "$1"; cat -- "$restored_data/member/$data_marker" 2>/dev/null || remove_restored_data "$1"

@@ -5,9 +5,12 @@
 # Each attempt has its own folder, because an earlier attempt that lost its connection may still be writing.
 # shellcheck disable=SC2174 # only the last folder can be missing
 . Components/Etcd/restored-data.sh
+require_etcd_data "$1"
+shift
 
 # Copies 8 MiB at a time, and waits until they are on disk, so that the live etcd's fsync never queues behind more than that.
 in_small_pieces() {
+    local counted
     while :; do
         counted=$(LC_ALL=C dd bs=1M count=8 iflag=fullblock 2>&1 >&3) || return 1
         sync -f "$part"
@@ -17,7 +20,8 @@ in_small_pieces() {
 
 # The same values. The next script verifies the SHA-256 of the result.
 receive_database() {
-    beside "$1"; part=$new.part-$2; db=$part/member/snap/db
+    local db block
+    locate_restored_data "$1"; part=$restored_data.part-$2; db=$part/member/snap/db
     if [ "$3" = gently ]; then nice "$4" -dc | in_small_pieces; else "$4" -dc; fi >"$db" || return 1
     truncate -s "$5" -- "$db" || return 1
     for block in "$part"/blocks/*; do
@@ -28,7 +32,7 @@ receive_database() {
 
 umask 077
 [ -z "${4-}" ] || { receive_database "$@"; exit; }
-forget rehearsal; forget "$1"; part=$new.part-$2
+remove_restored_data rehearsal; remove_restored_data "$1"; part=$restored_data.part-$2
 mkdir -p -m 0700 -- "$part" || exit 1
 if [ "$3" = gently ]; then
     nice gzip -dc | in_small_pieces | tar --extract --file=- --directory="$part" --no-same-owner

@@ -2,6 +2,10 @@
 # $3 is `etcd/ca` if kubeadm has issued etcd's certificates too; those of another etcd stay as they were.
 . Basics/earlier-attempt.sh
 . Components/Certificates/kubeadm-issuing.sh
+set_up_certificates "$1" "$2"
+read_kubelet
+set_up_issuing "$3"
+shift 3
 await_earlier_attempt rebuild 90
 
 # List the CAs here, because the manifests that would show which are in use are parked.

@@ -1,6 +1,7 @@
 # Replaces the parked manifests of the control plane with those of a record.
 . Lifecycle/Rollback/node-record.sh
 . Basics/file-writing.sh
+open_record "$1" "$2"
 
 [ -f "$record/packages" ] || fail "there is no record $record"
 # An old binary must never start on data that a new one has written.

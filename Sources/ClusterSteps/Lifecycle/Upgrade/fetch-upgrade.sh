@@ -10,6 +10,7 @@
 . Access/Packages/use-minor.sh
 . Access/Kubernetes/runtime-client.sh
 . Basics/file-reading.sh
+set_up_packages
 
 folder=$1; versions=$2; configuration=$3; wanted=$4; running=$5; shift 5
 this=${versions%% *}
@@ -47,7 +48,7 @@ fi
 
 # NAME VERSION. apt has checked the file against the signed list, and checks it again when it installs from its cache.
 fetch_deb() {
-    (cd "$work" && timeout 600 apt-get $source -q -o APT::Sandbox::User=root download "$1=$(exact "$1" "$2")") >&2 || return 1
+    (cd "$work" && timeout 600 apt-get $source_options -q -o APT::Sandbox::User=root download "$1=$(exact_version "$1" "$2")") >&2 || return 1
     if [ "$1" != kubectl ]; then
         dpkg-deb --fsys-tarfile "$work/$1"_*.deb | tar -x -C "$work" "./usr/bin/$1" || return 1
         mkdir -p "$2" && mv -f "$work/usr/bin/$1" "$2/$1" || return 1
@@ -57,7 +58,7 @@ fetch_deb() {
 
 fetch_packages() (
     version=$1; minor=${1#*.}; minor=${minor%.*}
-    if [ -z "$(exact kubeadm "$version")" ]; then
+    if [ -z "$(exact_version kubeadm "$version")" ]; then
         # Use separate package lists, because the plan relies on what the host's own lists offer.
         mkdir -p "$work/$version/partial" && export APT_CONFIG="$work/apt.conf" || exit 1
         printf 'Dir::State::lists "%s"; Dir::Cache::pkgcache ""; Dir::Cache::srcpkgcache ""; APT::Sandbox::User "root";\n' \
@@ -70,12 +71,12 @@ fetch_packages() (
         [ "$version" = "$this" ] || { [ "$name" != kubectl ] && [ ! -x "$version/$name" ]; } || continue
         # Of the versions in between, only kubeadm is needed, to name its images.
         case $version in "$this" | "$last") ;; *) [ "$name" = kubeadm ] || continue ;; esac
-        [ -n "$(exact "$name" "$version")" ] || fail "the repository has no $name $version"
+        [ -n "$(exact_version "$name" "$version")" ] || fail "the repository has no $name $version"
         fetch_deb "$name" "$version" || exit 1
     done
 )
 
-if [ "$pm" = apt-get ] && is_known kubelet; then
+if [ "$package_manager" = apt-get ] && is_known kubelet; then
     archives=
     eval "$(apt-config shell archives Dir::Cache::archives/d)"
     for version in $versions; do

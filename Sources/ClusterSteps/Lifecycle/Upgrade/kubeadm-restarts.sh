@@ -2,7 +2,8 @@
 #
 # kubeadm announces a component in its log, renews the component's certificates, and then moves the new manifest into place. It is paused
 # in between. If that moment is missed, the restart goes ahead without a drain. No manifest is changed here.
-# shellcheck disable=SC2154 # the including script sets `kubeadm_process`, `log`, `node_state` and `tmp`
+# Reads: kubeadm_process kubeadm_tmp kubernetes log node_state
+# Sets: old_api_server old_etcd old_pods
 . Access/Kubernetes/api-server-of-etcd.sh
 . Access/Kubernetes/stuck-kubelet.sh
 
@@ -18,13 +19,14 @@ announcement() { echo "Preparing for \"$1\" upgrade"; }
 # COMPONENT: the log begins with what earlier attempts of the run have announced.
 has_reached() { has_kubeadm_ended || tail -c "+$((earlier_bytes + 1))" "$log" | grep -qF "$(announcement "$1")"; }
 is_unmoved() {
-    set -- "$kubernetes/manifests/$1.yaml" "$tmp"/kubeadm-upgraded-manifests*/"$1.yaml"
+    set -- "$kubernetes/manifests/$1.yaml" "$kubeadm_tmp"/kubeadm-upgraded-manifests*/"$1.yaml"
     [ -f "$1" ] && [ -f "$2" ]
 }
 
 # COMPONENT: fails if the API server still serves. Sets `old_etcd`, `old_api_server` and its `old_pods`.
-# shellcheck disable=SC2086,SC2016 # a list of processes; the inner shell expands its arguments
+# shellcheck disable=SC2086 # a list of processes
 drain_before() {
+    local paused result
     paused=$(kubeadm_processes)
     env kill -STOP $paused
     # kubeadm goes on even if this script dies.
@@ -55,7 +57,7 @@ reconnect_kubelet() {
     may_restart_kubelet || return 0
     for _ in $(seq 45); do
         ! has_reached "$1" || return 0
-        if K get --raw /readyz >/dev/null 2>&1 && ! has_reached "$1"; then
+        if run_kubectl get --raw /readyz >/dev/null 2>&1 && ! has_reached "$1"; then
             note 'the API server is back: restarting the kubelet'
             restart_kubelet
             return
@@ -85,6 +87,7 @@ after_api_server() {
 }
 
 follow_announcements() {
+    local of_etcd of_api_server depends_on_etcd line
     of_etcd=$(announcement etcd)
     of_api_server=$(announcement kube-apiserver)
     depends_on_etcd=no

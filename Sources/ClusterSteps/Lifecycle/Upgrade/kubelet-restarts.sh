@@ -1,10 +1,12 @@
-# Drains the API server for a kubelet of another minor version. It reads `kubernetes`, and sets `of_old_kubelet`.
+# Drains the API server for a kubelet of another minor version.
 #
 #   drain_for_kubelet                before the kubelet's restart
 #   end_pods_of_old_kubelet CHECK    after it; CHECK tells whether the new kubelet is healthy
 #
 # Such a kubelet usually gives the static pods other uids. It starts new pods, and kills the old ones as soon as it reaches the API. By then the
 # new API server would have clients, and would lose its etcd.
+# Reads: kubernetes
+# Sets: of_old_kubelet
 # shellcheck disable=SC2086 # a list of components
 . Access/Kubernetes/api-server-of-etcd.sh
 . Access/Kubernetes/stuck-kubelet.sh

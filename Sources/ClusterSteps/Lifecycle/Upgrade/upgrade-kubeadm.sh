@@ -4,141 +4,185 @@
 #
 # The script finishes the upgrade wherever an earlier run was interrupted. It first repairs what that run left, because kubeadm
 # treats equal manifests as done without checking that they run, and cannot continue when a manifest is missing.
-# shellcheck disable=SC2012 # these file names have no special characters
-. Lifecycle/Upgrade/kubeadm-files.sh
-. Components/Etcd/etcd-data-folder.sh
-. Lifecycle/Upgrade/kubeadm-restarts.sh
+# Sets: cluster_version
 . Access/Kubernetes/manifest-proxies.sh
+. Access/Kubernetes/yaml-values.sh
+. Components/Etcd/etcd-data-folder.sh
+. Lifecycle/Upgrade/kubeadm-files.sh
+. Lifecycle/Upgrade/kubeadm-restarts.sh
+. Lifecycle/Upgrade/settled-pods.sh
+set_up_kubeadm_files "$1"
+version=$2
+role=$3
+data=$4
+servers=$5
+run=$6
+node_state=$7
+shift 7
+logs="/var/lib/rollbook-host/logs"
+log=$logs/kubeadm-upgrade-$run.log
+if [ "$role" = master ]; then kubeconfig=$kubernetes/admin.conf; else kubeconfig=$kubernetes/kubelet.conf; fi
 
-version=$2; role=$3; data=$4; servers=$5; run=$6; node_state=$7; shift 7
+say() { [ ! -d "$ROLLBOOK_OPERATION" ] || printf '%s\n' "$1" >"$ROLLBOOK_OPERATION/said"; }
+get_without_proxy() {
+    NO_PROXY='*' timeout 20 kubectl --kubeconfig "$kubeconfig" --request-timeout=10s --cache-dir=/dev/null/none -n kube-system get "$@" \
+        2>"$log.api"
+}
+get_from_api() {
+    local server
+    for server in $servers; do get_without_proxy --server "$server" "$@" && return 0; done
+    [ "$role" = worker ] && get_without_proxy "$@"
+}
+# COMPONENT
+has_new_image() { images_of "$manifests/$1.yaml" | grep -Eq ":v$version(@.*)?\$"; }
+# PREFIX
+keep_newest() { older_copies "$1" | while IFS= read -r folder; do rm -rf -- "$folder" && echo "removed $folder"; done; }
+free_kib() { df -Pk "$kubernetes" | awk 'NR == 2 { print $4 }'; }
+
+await_other_kubeadm() {
+    local tries pid
+    tries=0
+    while pid=$(upgrading_kubeadm); do
+        tries=$((tries + 1))
+        [ "$tries" -lt 300 ] || fail "another kubeadm upgrade is still running after 25 min (process $pid)"
+        say "waiting for another kubeadm upgrade (process $pid)"
+        sleep 5
+    done
+}
+set_leftovers_aside() {
+    local folder
+    for folder in "$kubeadm_tmp"/kubeadm-upgraded-manifests*; do
+        [ -d "$folder" ] || continue
+        is_repeated=yes
+        mv -T -- "$folder" "$kubeadm_tmp/rollbook-set-aside-$(date +%s)-${folder##*manifests}" || fail "$folder cannot be moved away"
+        echo "set aside what a run of kubeadm left: $folder"
+    done
+}
+# COMPONENT
+restore_manifest() {
+    local old
+    [ ! -f "$manifests/$1.yaml" ] || return 0
+    [ ! -f "/var/lib/rollbook-host/parked/$1.yaml" ] || fail "$1 is parked: $manifests/$1.yaml is kept in /var/lib/rollbook-host/parked"
+    old=$(backup_of "$1")
+    [ -n "$old" ] || fail "$manifests/$1.yaml is missing, and kubeadm kept no copy of it"
+    copy_file "$old" "$manifests/$1.yaml" || fail "$1.yaml cannot be put back"
+    is_repeated=yes
+    echo "put back $manifests/$1.yaml from $old"
+}
+# COMPONENT…: after an earlier attempt, they must be settled at two looks in a row.
+require_settled_pods() {
+    local tries good
+    tries=0
+    good=0
+    while [ "$good" -lt 2 ]; do
+        if have_pods_settled "$@"; then
+            good=$((good + 1))
+        else
+            good=0
+            say "waiting for static pods to settle: $unsettled"
+        fi
+        tries=$((tries + 1))
+        [ "$tries" -lt 60 ] || fail "the static pods have not settled within 5 min: $unsettled"
+        [ "$good" -ge 2 ] || sleep 5
+    done
+}
+# COMPONENT…: after a recent restart, kubeadm would take the kubelet's late report of that for the effect of its own change.
+await_settled_pods() {
+    for _ in $(seq 24); do
+        ! have_pods_settled "$@" || return 0
+        say "waiting for static pods to settle: $unsettled"
+        sleep 5
+    done
+}
+require_space() {
+    local size need
+    size=
+    [ -z "$data" ] || size=$(du -sk "$data" 2>/dev/null | cut -f1)
+    need=$((1048576 + 2 * ${size:-0}))
+    [ "$(free_kib)" -ge "$need" ] || keep_newest kubeadm-backup-etcd-
+    [ "$(free_kib)" -ge "$need" ] ||
+        fail "kubeadm copies etcd's data to $kubeadm_tmp: $((need / 1024)) MiB have to be free, there are $(($(free_kib) / 1024))"
+}
+prepare_master() {
+    local name
+    set -- ${data:+etcd} kube-apiserver kube-controller-manager kube-scheduler
+    for name; do
+        restore_manifest "$name"
+        if has_new_image "$name"; then is_repeated=yes; fi
+    done
+    if [ "$is_repeated" = yes ]; then require_settled_pods "$@"; else await_settled_pods "$@"; fi
+    require_space
+}
+# A worker may have no kubectl or no rights, and `cluster_version` then stays empty.
+read_cluster_version() {
+    local configuration
+    cluster_version=
+    [ "$role" = master ] || command -v kubectl >/dev/null 2>&1 || return 0
+    configuration=$(get_from_api configmap kubeadm-config -o 'jsonpath={.data.ClusterConfiguration}') || [ "$role" = worker ] ||
+        fail "ConfigMap kubeadm-config cannot be read: $(tail -n 1 "$log.api" 2>/dev/null)"
+    cluster_version=$(printf '%s\n' "$configuration" | sed -n 's/^kubernetesVersion: *//p' | tr -d "\"'")
+    rm -f "$log.api"
+}
+# This is the one call without `run_kubeadm`: a timeout could kill kubeadm between two moves of a manifest.
+run_upgrade() {
+    local needs_drain kubeadm_process code
+    # If an earlier attempt has replaced the API server, kubeadm may not restart it, and a drain would stop it for nothing.
+    needs_drain=no
+    if [ "$role" = master ] && ! has_new_image kube-apiserver; then needs_drain=yes; fi
+    KUBECONFIG=$kubeconfig kubeadm "$@" >>"$log" 2>&1 &
+    kubeadm_process=$!
+    if [ "$needs_drain" = yes ]; then
+        (umask 077 && drain_for_kubeadm >>"$logs/kubeadm-restarts-$run.log" 2>&1)
+    fi
+    wait "$kubeadm_process"
+    code=$?
+    sync "$log"
+    [ "$code" = 0 ] || { tail -n 60 "$log" >&2; exit 1; }
+}
+
 if [ -n "$data" ]; then
     find_etcd_data "$kubernetes" "$data" || fail "etcd's data folder cannot be read from $manifests/etcd.yaml"
     data=$etcd_folder
 fi
-say() { [ ! -d "$ROLLBOOK_OPERATION" ] || printf '%s\n' "$1" >"$ROLLBOOK_OPERATION/said"; }
-logs="/var/lib/rollbook-host/logs"; log=$logs/kubeadm-upgrade-$run.log
-(umask 077; mkdir -p "$logs" "${begun%/*}") || exit 1
-own=$(kubeadm version -o short)
-case $own in "v$version" | "v$version".*) ;; *) fail "kubeadm is $own, not v$version" ;; esac
-conf=$kubernetes/admin.conf; [ "$role" = master ] || conf=$kubernetes/kubelet.conf
-i=0; while p=$(upgrading); do
-    i=$((i + 1)); [ "$i" -lt 300 ] || fail "another kubeadm upgrade is still running after 25 min (process $p)"
-    say "waiting for another kubeadm upgrade (process $p)"; sleep 5
-done
-# Query the API servers without the host's proxy.
-ask() {
-    NO_PROXY='*' timeout 20 kubectl --kubeconfig "$conf" --request-timeout=10s --cache-dir=/dev/null/none -n kube-system get "$@" \
-        2>"$log.api"
-}
-api() {
-    for s in $servers; do ask --server "$s" "$@" && return 0; done
-    [ "$role" = worker ] && ask "$@"
-}
-again=; [ ! -e "$begun" ] || again=yes
-for d in "$tmp"/kubeadm-upgraded-manifests*; do
-    [ -d "$d" ] || continue
-    again=yes; mv -T -- "$d" "$tmp/rollbook-set-aside-$(date +%s)-${d##*manifests}" || fail "$d cannot be moved away"
-    echo "set aside what a run of kubeadm left: $d"
-done
+(umask 077; mkdir -p "$logs" "${upgrade_marker%/*}") || exit 1
+kubeadm_version=$(kubeadm version -o short)
+case $kubeadm_version in "v$version" | "v$version".*) ;; *) fail "kubeadm is $kubeadm_version, not v$version" ;; esac
+await_other_kubeadm
+
+is_repeated=no
+[ ! -e "$upgrade_marker" ] || is_repeated=yes
+set_leftovers_aside
+[ "$role" != master ] || prepare_master
+read_cluster_version
 if [ "$role" = master ]; then
-    pods=; for c in $components; do
-        [ "$c" != etcd ] || [ -n "$data" ] || continue
-        pods="$pods $c"
-        [ -f "$manifests/$c.yaml" ] || [ ! -f "/var/lib/rollbook-host/parked/$c.yaml" ] ||
-            fail "$c is parked: $manifests/$c.yaml is kept in /var/lib/rollbook-host/parked"
-        if [ ! -f "$manifests/$c.yaml" ]; then
-            old=$(backup_of "$c"); [ -n "$old" ] || fail "$manifests/$c.yaml is missing, and kubeadm kept no copy of it"
-            copy_file "$old" "$manifests/$c.yaml" || fail "$c.yaml cannot be put back"
-            again=yes; echo "put back $manifests/$c.yaml from $old"
-        fi
-        grep -q "image:.*$c:v$version\$" "$manifests/$c.yaml" && again=yes
-    done
-fi
-# The hash of a static pod is also its uid, and so the name of the kubelet's folder from which its containers have mounts.
-pod_hashes() {
-    for p; do sed -n 's|.*/pods/\([0-9a-f]\{32\}\)/containers/.*|\1|p' "/proc/$p/mountinfo" 2>/dev/null; done | sort -u
-}
-settled() {
-    for c in $pods; do
-        running=$(processes "$c")
-        [ -n "$running" ] || { lacks="$c does not run"; return 1; }
-        # shellcheck disable=SC2086 # a list of processes
-        hash=$(pod_hashes $running)
-        case $hash in
-        '') continue ;; # a process of the host, beside the container runtime: no API server has a pod for it
-        *[!0-9a-f]*) lacks="$c runs twice"; return 1 ;;
-        esac
-        has=$(api pods -l "component=$c" -o 'jsonpath={.items[*].metadata.annotations.kubernetes\.io/config\.hash}') ||
-            { lacks="no API server lists the pods of $c"; return 1; }
-        case " $has " in *" $hash "*) ;; *) lacks="the API still has another $c than the one that runs"; return 1 ;; esac
-    done
-}
-if [ "$role" = master ] && [ -n "$again" ]; then
-    i=0; good=0; while [ "$good" -lt 2 ]; do
-        if settled; then good=$((good + 1)); else good=0; say "waiting for static pods to settle: $lacks"; fi
-        i=$((i + 1)); [ "$i" -lt 60 ] || fail "the static pods have not settled within 5 min: $lacks"
-        [ "$good" -ge 2 ] || sleep 5
-    done
-elif [ "$role" = master ]; then
-    # After a recent restart, kubeadm would take the kubelet's late report of that for the effect of its own change.
-    for _ in $(seq 24); do
-        settled && break
-        say "waiting for static pods to settle: $lacks"
-        sleep 5
-    done
-fi
-keep_newest() { older_copies "$1" | while IFS= read -r d; do rm -rf -- "$d" && echo "removed $d"; done; }
-free() { df -Pk "$kubernetes" | awk 'NR == 2 { print $4 }'; }
-if [ "$role" = master ]; then
-    size=; [ -z "$data" ] || size=$(du -sk "$data" 2>/dev/null | cut -f1); need=$((1048576 + 2 * ${size:-0}))
-    [ "$(free)" -ge "$need" ] || keep_newest kubeadm-backup-etcd-
-    [ "$(free)" -ge "$need" ] || fail "kubeadm copies etcd's data to $tmp: $((need / 1024)) MiB have to be free, there are $(($(free) / 1024))"
-fi
-known=
-if [ "$role" = master ] || command -v kubectl >/dev/null 2>&1; then
-    known=$(api configmap kubeadm-config -o 'jsonpath={.data.ClusterConfiguration}') || [ "$role" = worker ] ||
-        fail "ConfigMap kubeadm-config cannot be read: $(tail -n 1 "$log.api" 2>/dev/null)"
-    known=$(printf '%s\n' "$known" | sed -n 's/^kubernetesVersion: *//p' | tr -d "\"'"); rm -f "$log.api"
-fi
-case $role in
-master)
     # `apply` records the version before its last phases, which `node` does not have.
-    if [ "$known" = "v$version" ] && ! grep -qsxF "apply $version" "$begun"; then set -- upgrade node "$@"; else set -- upgrade apply "v$version" --yes "$@"; fi ;;
-worker)
-    older=$(printf '%s\n' "$known" "$own" | sort -V | head -n 1)
-    [ -z "$known" ] || [ "$older" = "$own" ] || fail "the cluster is at $known by ConfigMap kubeadm-config; its masters come first"
-    set -- upgrade node "$@" ;;
-esac
-if [ "$role" = master ]; then
+    if [ "$cluster_version" = "v$version" ] && ! grep -qsxF "apply $version" "$upgrade_marker"; then
+        set -- upgrade node "$@"
+    else
+        set -- upgrade apply "v$version" --yes "$@"
+    fi
     proxies=$(manifest_proxies "$kubernetes") || fail "kubectl cannot read the proxy variables in $manifests"
     use_proxies "$proxies"
+else
+    older=$(printf '%s\n' "$cluster_version" "$kubeadm_version" | sort -V | head -n 1)
+    [ -z "$cluster_version" ] || [ "$older" = "$kubeadm_version" ] ||
+        fail "the cluster is at $cluster_version by ConfigMap kubeadm-config; its masters come first"
+    set -- upgrade node "$@"
 fi
-printf '%s\n' "$version" "$2 $version" | replace "$begun" || exit 1
+
+printf '%s\n' "$version" "$2 $version" | replace "$upgrade_marker" || exit 1
 (umask 077; printf '%s kubeadm %s\n' "$(date -u +%FT%TZ)" "$*" >>"$log")
 [ ! -d "$ROLLBOOK_OPERATION" ] || ln -sfn -- "$log" "$ROLLBOOK_OPERATION/said"
-# COMPONENT
-has_new_image() { grep -Eq "image:.*[:]v${version}[\"']?(@.*)?\$" "$manifests/$1.yaml"; }
-# If an earlier attempt has replaced the API server, kubeadm may not restart it, and a drain would stop it for nothing.
-needs_drain=no
-if [ "$role" = master ] && ! has_new_image kube-apiserver; then needs_drain=yes; fi
-# This is the one call without `run_kubeadm`: a timeout could kill kubeadm between two moves of a manifest.
-KUBECONFIG=$conf kubeadm "$@" >>"$log" 2>&1 &
-kubeadm_process=$!
-if [ "$needs_drain" = yes ]; then
-    (umask 077 && drain_for_kubeadm >>"$logs/kubeadm-restarts-$run.log" 2>&1)
-fi
-wait "$kubeadm_process"
-code=$?
-sync "$log"
-[ "$code" = 0 ] || { tail -n 60 "$log" >&2; exit 1; }
+run_upgrade "$@"
 if [ "$role" = master ]; then
-    for c in kube-apiserver kube-controller-manager kube-scheduler; do
-        has_new_image "$c" ||
-            fail "kubeadm ended with 0, but $c.yaml has$(sed -n 's/^ *image: */ /p' "$manifests/$c.yaml" | head -n 1)"
+    for name in kube-apiserver kube-controller-manager kube-scheduler; do
+        has_new_image "$name" || fail "kubeadm ended with 0, but $name.yaml has $(image_of "$manifests/$name.yaml")"
     done
 fi
-rm -f "$begun"; sync "${begun%/*}"
-for k in kubeadm-backup-etcd- kubeadm-backup-manifests- kubeadm-kubelet-config kubeadm-kubelet-env rollbook-set-aside-; do
-    keep_newest "$k"
+
+rm -f "$upgrade_marker"
+sync "${upgrade_marker%/*}"
+for prefix in kubeadm-backup-etcd- kubeadm-backup-manifests- kubeadm-kubelet-config kubeadm-kubelet-env rollbook-set-aside-; do
+    keep_newest "$prefix"
 done
 echo "command kubeadm $*"

@@ -16,7 +16,7 @@ struct HostPrograms: ChangingFact {
     }
 
     var command: RemoteCommand {
-        RemoteCommand(Script.hostPrograms, ["", paths.kubernetes]).using(.etcd(pki: paths.pki))
+        RemoteCommand(Script.hostPrograms, [paths.kubernetes]).using(.etcd(pki: paths.pki))
     }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {
@@ -84,7 +84,7 @@ struct ProgramOffer: Sendable {
 
     private func download(into file: CopiedFile, _ context: StepContext) async throws {
         let values =
-            ["", context.cluster.paths.kubernetes, kit.rawValue, version.description] + (image.map { [$0] } ?? [])
+            [context.cluster.paths.kubernetes, kit.rawValue, version.description] + (image.map { [$0] } ?? [])
         let result = try await context.connection(to: host)
             .download(RemoteCommand(Script.packPrograms, values), to: CopySink(file: file), limits: .transfer)
         guard result.succeeded else {

@@ -1,15 +1,29 @@
-# Each load balancer binary checks the files that it was started with.
+# Each load balancer binary checks the files that it was started with. $1 to $3 the files of HAProxy, keepalived and nginx.
 #
 # Output: `\1program code command`, then the command's output.
-check() { program=$1; shift; command -v "$1" >/dev/null 2>&1 || return 0
-    said=$("$@" 2>&1 </dev/null); printf '\001%s %d %s\n%s\n' "$program" "$?" "$*" "$said"; }
-files=; for d in /proc/[0-9]*; do
-    if read -r c 2>/dev/null <"$d/comm" && [ "$c" = haproxy ]; then
-        files=$(tr '\0' '\n' <"$d/cmdline" | sed -n '/^-f$/{n;p;}'); [ -n "$files" ] && break; fi
-done
-[ -n "$files" ] || { [ -e "$1" ] && files=$1; }
-if [ -n "$files" ]; then k=$2; g=$3; set --; for f in $files; do set -- "$@" -f "$f"; done
-    check haproxy haproxy -c "$@"; set -- - "$k" "$g"; fi
-[ -e "$2" ] && check keepalived keepalived -t -f "$2"
-[ -e "$3" ] && check nginx nginx -t -c "$3"
+. Components/LoadBalancer/haproxy-files.sh
+check() {
+    local said
+    command -v "$1" >/dev/null 2>&1 || return 0
+    said=$("$@" 2>&1 </dev/null)
+    printf '\001%s %d %s\n%s\n' "$1" "$?" "$*" "$said"
+}
+# FILE, for a HAProxy that does not run.
+check_haproxy() {
+    local files process program file
+    files=
+    for process in /proc/[0-9]*; do
+        read -r program 2>/dev/null <"$process/comm" && [ "$program" = haproxy ] || continue
+        files=$(haproxy_files_of "${process##*/}")
+        [ -z "$files" ] || break
+    done
+    if [ -z "$files" ] && [ -e "$1" ]; then files=$1; fi
+    set --
+    for file in $files; do set -- "$@" -f "$file"; done
+    [ $# = 0 ] || check haproxy -c "$@"
+}
+
+check_haproxy "$1"
+[ ! -e "$2" ] || check keepalived -t -f "$2"
+[ ! -e "$3" ] || check nginx -t -c "$3"
 exit 0

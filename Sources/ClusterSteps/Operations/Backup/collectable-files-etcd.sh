@@ -1,8 +1,5 @@
 # Lists the files to back up on an etcd host.
-. Operations/Backup/collectable-files-common.sh
+. Operations/Backup/collectable-files.sh
+set_up_collection "$1" "$2" "$3"
 
-roots() {
-    units etcd; etcd
-}
-required=
-. Operations/Backup/collectable-files-epilogue.sh
+print_collectable_files "$(units etcd; etcd)" ''

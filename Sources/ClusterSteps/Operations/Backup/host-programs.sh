@@ -1,6 +1,6 @@
 # Read-only: the fact `cluster.programs`, parsed by HostPrograms.
-# shellcheck disable=SC2154 # program-places.sh sets `version`
 . Operations/Backup/program-places.sh
+find_etcd_installation "$1"
 echo "architecture $(uname -m)"
 for kit in etcd kube-apiserver kubectl; do
     locate "$kit" || continue

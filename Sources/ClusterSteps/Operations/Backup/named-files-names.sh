@@ -5,12 +5,13 @@
 # because it may be `/` or a folder of backups. A capital letter means that the service needs the file, so its absence is reported.
 # Binaries, logs, run-time state and the distribution's own files are never archived.
 #
-# `names FILE…` prints what configurations name; needs `$kube`. It replaces the subshell that calls it.
+# `names FILE…` prints what configurations name.
 #
 # The word before a path says what it is for. Paths in a static pod's flags are those of its container: its mounts
 # say which files of the host they are. Inside certificates nothing is looked for.
-# shellcheck disable=SC2154 # uses variables of the script that includes it
-names() { exec awk -v pods="$kube/manifests/" '
+# Reads: kubernetes
+# shellcheck disable=SC2120 # without arguments, it reads its input
+names() { awk -v pods="$kubernetes/manifests/" '
     function class(word, before) {
         if (word ~ /^[0-9]+$/) word = before
         sub(/:$/, "", word); word = tolower(word)

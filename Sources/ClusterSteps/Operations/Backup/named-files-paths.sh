@@ -1,9 +1,10 @@
 # `usable PATH`, `small PATH MIB`, and `follow PATH`, which adds the links on the way of a path, and where it really is, to `followed`.
-# shellcheck disable=SC2154 # uses variables of the script that includes it
+# Reads: etcd_data
+# Sets: followed known_links link_target
 # shellcheck disable=SC2221,SC2222 # every line of patterns starts with the empty one, so that tests do not relocate its paths
 usable() {
-    case $1/ in "$data"/*) return 1 ;; esac
-    [ ! "$1" -ef "$data" ] || return 1
+    case $1/ in "$etcd_data"/*) return 1 ;; esac
+    [ ! "$1" -ef "$etcd_data" ] || return 1
     case $1 in
         '' |/proc/*|/sys/*|/dev/*|/run/*|/var/run|/var/run/*|/var/lock|/var/log|/var/log/*) return 1 ;;
         '' |/var/lib/containerd|/var/lib/containerd/*|/var/lib/docker|/var/lib/docker/*) return 1 ;;
@@ -19,6 +20,7 @@ small() {
         | awk -v most="$2" '{ bytes += $1 } NR > 5000 || bytes > most * 1048576 { exit 1 }'
 }
 follow() {
+    local rest at hops part
     rest=$1; at=; hops=0
     while [ -n "$rest" ] && [ "$hops" -lt 40 ]; do
         rest=${rest#/}; part=${rest%%/*}; rest=${rest#"$part"}

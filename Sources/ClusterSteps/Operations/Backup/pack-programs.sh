@@ -1,9 +1,10 @@
-# Prints a flat tar.gz of the binaries of the kit $3 in the version $4, with the C library and its loader if they need them.
+# Prints a flat tar.gz of the binaries of the kit $1 in the version $2, with the C library and its loader if they need them.
 #
-# $5 is an image to take them from, in place of what the host runs.
-# shellcheck disable=SC2154 # program-places.sh sets `version`, `tree`, `image` and `folders`
+# $3 is an image to take them from, in place of what the host runs.
 . Basics/shell-basics.sh
 . Operations/Backup/program-places.sh
+find_etcd_installation "$1"
+shift
 kit=$1
 if [ -n "$3" ]; then
     image=$3

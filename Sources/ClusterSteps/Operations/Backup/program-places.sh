@@ -1,17 +1,18 @@
-# Where a host has the cluster's own binaries. $1 is empty, and $2 the folder of kubernetes.
+# Where a host has the cluster's own binaries. `find_etcd_installation` comes first.
 #
 # `locate KIT` sets `version`, and either `tree`, the root of the file system that has the binaries, or `image`, which has them.
 # No binary from a container is run here: its version is the tag in the manifest, and the admin machine tests it in isolation.
-# shellcheck disable=SC2154 # etcd-access.sh sets `kubernetes`, `form`, `source` and `args`
-# shellcheck disable=SC2034 # sets variables for the scripts that include it
+# Reads: component etcd_arguments etcd_form etcd_source flags_of_pod found_etcd kubernetes program_file resolved_path
+# Sets: etcd_pid folders image tree version
 . Basics/file-reading.sh
-. Components/Etcd/etcd-access.sh
+. Components/Etcd/etcd-process.sh
 . Access/Kubernetes/control-plane-processes.sh
 . Access/Kubernetes/image-tree.sh
-unit_program=${args%%"$eol"*}
+. Access/Kubernetes/yaml-values.sh
 
 # TEXT: sets `version` to its first three numbers with dots between them.
 first_version() {
+    local rest number patch
     version=
     rest=$1
     while [ -n "$rest" ]; do
@@ -27,14 +28,14 @@ first_version() {
 }
 
 read_image() {
-    read_images "$1"
-    image_of "$1"
-    image=$unquoted
+    local tagged
+    image=$(image_of "$1")
     tagged=${image%@*}
     case ${tagged##*/} in *:*) first_version "${tagged##*:}" ;; *) version= ;; esac
 }
 
 locate_installed() {
+    local program
     resolve_path "$1" && program=$resolved_path && [ -x "$program" ] || return 1
     shift
     tree=/
@@ -42,26 +43,29 @@ locate_installed() {
     first_version "$(GOMAXPROCS=1 timeout 10 "$program" "$@" 2>/dev/null)"
 }
 
-# Sets `pid`, from the discovery if the batch has it.
+# Sets `etcd_pid`, from the discovery if the batch has it.
 find_running_etcd() {
-    pick "${found_etcd-}" pid=
-    pid=${picked:-$(process 2>/dev/null)} && [ -n "$pid" ]
+    pick "${found_etcd-}" etcd_pid=
+    etcd_pid=${picked:-$(print_etcd_pid 2>/dev/null)} && [ -n "$etcd_pid" ]
 }
 
 locate_etcd() {
-    if [ "$form" = static-pod ]; then
-        read_image "$source"
-        if find_running_etcd && is_installed_etcd; then tree=/proc/$pid/root; else has_image; fi
+    local unit_program
+    unit_program=${etcd_arguments%%"$eol"*}
+    if [ "$etcd_form" = static-pod ]; then
+        read_image "$etcd_source"
+        if find_running_etcd && is_installed_etcd; then tree=/proc/$etcd_pid/root; else has_image; fi
     elif [ "${unit_program##*/}" = etcd ]; then
         locate_installed "$unit_program" --version
     else
         # A unit that starts a container: Kubespray copies the binaries out of it.
-        [ "$form" = unit ] && locate_installed "$(command -v etcd)" --version
+        [ "$etcd_form" = unit ] && locate_installed "$(command -v etcd)" --version
     fi
 }
 
 # Any pod can have the name of an API server, but only one process has its port.
 locate_api_server() {
+    local listeners pid
     read_image "$kubernetes/manifests/kube-apiserver.yaml"
     read_flags "$kubernetes/manifests/kube-apiserver.yaml"
     pick "$flags_of_pod" --secure-port=

@@ -1,5 +1,6 @@
 # Read-only: the API server's encryption configuration, if it has one; $1 is the folder of kubernetes.
 . Access/Kubernetes/manifest-flags.sh
+. Basics/file-packing.sh
 # MANIFEST PATH: prints where a path of the container is on the host, by the volume that is mounted closest to it.
 on_host() {
     tr -d "\"'\r" <"$1" | awk -v file="$2" '
@@ -27,5 +28,4 @@ manifest=$1/manifests/kube-apiserver.yaml
 pick_flag "$manifest" encryption-provider-config
 named=$picked
 [ -n "$named" ] || exit 0
-set -- "$(on_host "$manifest" "$named")"
-. Basics/pack-files.sh
+pack_files "$(on_host "$manifest" "$named")"

@@ -5,17 +5,20 @@
 # controller has added.
 . Basics/shell-basics.sh
 . Access/Kubernetes/kubectl.sh
+set_up_kubectl "$1" "$2" "$3" "$4"
+shift 4
 identities='{{range .items}}{"apiVersion":"{{.apiVersion}}","kind":"{{.kind}}","metadata":{
 {{- with .metadata.namespace}}"namespace":"{{.}}",{{end}}"name":{{printf "%q" .metadata.name}}}}{{"\n"}}{{end}}'
 # RESOURCE: the configuration may name one whose CRD is not installed. If it is built in, `encryption.prove` finds its objects.
 lacks_definition() {
+    local found
     case $1 in *.*.*) ;; *) return 1 ;; esac
-    found=$(K get customresourcedefinition "$1" --ignore-not-found -o name) && [ -z "$found" ]
+    found=$(run_kubectl get customresourcedefinition "$1" --ignore-not-found -o name) && [ -z "$found" ]
 }
 for resource; do
-    objects=$(K get "$resource" --all-namespaces -o go-template="$identities") || lacks_definition "$resource" || exit
+    objects=$(run_kubectl get "$resource" --all-namespaces -o go-template="$identities") || lacks_definition "$resource" || exit
     [ -n "$objects" ] || continue
-    said=$(printf '%s\n' "$objects" | K patch -f - --type=merge -p '{}' 2>&1 >/dev/null) && continue
+    said=$(printf '%s\n' "$objects" | run_kubectl patch -f - --type=merge -p '{}' 2>&1 >/dev/null) && continue
     code=$?
     # An object that was deleted meanwhile needs no rewriting.
     deleted='^Error from server (NotFound)'

@@ -1,10 +1,12 @@
-# Defines `config`, containerd's file, and `is_as_packaged`: whether no operator has changed it.
+# Defines `containerd_config`, containerd's file, and `is_as_packaged`: whether no operator has changed it.
 #
 # Packages of containerd come with CRI turned off, or without systemd's cgroups.
+# Sets: containerd_config
 . Basics/packaged-file.sh
-config=/etc/containerd/config.toml
+containerd_config=/etc/containerd/config.toml
 is_as_packaged() {
-    settings=$(grep -Evs '^[[:space:]]*(#|$)' "$config")
+    local settings
+    settings=$(grep -Evs '^[[:space:]]*(#|$)' "$containerd_config")
     case $settings in '' | 'disabled_plugins = ["cri"]') return 0 ;; esac
-    is_packaged_file "$config" containerd containerd.io
+    is_packaged_file "$containerd_config" containerd containerd.io
 }

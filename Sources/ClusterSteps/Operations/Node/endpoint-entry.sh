@@ -8,6 +8,7 @@ name=$1
 entry_in() { awk -v name="$name" '{ sub(/#.*/, ""); for (i = 2; i <= NF; i++) if (tolower($i) == tolower(name)) { print $1; exit } }' "$1"; }
 # ADDRESS FILE: appends to the file, because /etc/hosts may be a mount point.
 add_entry() {
+    local found
     found=$(entry_in "$2")
     [ "$found" != "$1" ] || return 0
     [ -z "$found" ] || fail "$2 has $name as $found, not $1: delete that line"

@@ -1,9 +1,9 @@
 # Read-only: defines `describe_image_sources`, which prints what missing-images.sh needs to ask registries as containerd does.
 #
 # It prints `unsupported` if ctr cannot do that.
-# shellcheck disable=SC2154 # runtime-client.sh sets `of_daemon`
+# Reads: of_daemon
+# Sets: configured
 . Access/Kubernetes/runtime-client.sh
-export GOMAXPROCS=1
 
 describe_image_sources() {
     configured=$(containerd_configuration)

@@ -1,8 +1,8 @@
 # Read-only: the fact `host.missing-images`, parsed by MissingImages. Prints the images that are not here, and that their registry does not have.
 #
 # Only containerd can ask a registry without pulling. Any other answer than "not found" may be for lack of the kubelet's credentials.
-# shellcheck disable=SC2154 # the libraries set `eol`, `picked` and `full_name`
 . Operations/Node/image-sources.sh
+export GOMAXPROCS=1
 
 [ -n "${found_image_sources-}" ] || found_image_sources=$(describe_image_sources)
 echo '[missing]'
@@ -11,8 +11,7 @@ if [ "$found_image_sources" != unsupported ]; then
     folder=$picked
     with_picked "$found_image_sources" 'variable ' export_proxies
     for image; do
-        full_image_name "$image" >/dev/null
-        name=$full_name
+        name=$(full_image_name "$image")
         case $found_image_sources$eol in *"${eol}present $name$eol"*) continue ;; esac
         said=$(timeout 5 ctr content fetch-object ${folder:+"--hosts-dir=$folder"} "$name" 2>&1 >/dev/null)
         # A registry that does not answer would cost this time for each image.

@@ -1,16 +1,21 @@
-# Defines `look`, which sets `version cordoned by`, and `write PATCH`, which ends with 75 when the node was changed meanwhile.
-# shellcheck disable=SC2086 # lists are split into words on purpose
-# shellcheck disable=SC2034 # sets variables for the scripts that include it
+# Defines `read_cordon NODE`, and `patch_node NODE PATCH`, which fails if the node was changed since.
+# Sets: cordoned_by is_cordoned node_version
 . Access/Kubernetes/kubectl.sh
 
-node=$1; run=$2
-look() {
-    seen=$(K get node "$node" -o go-template='{{.metadata.resourceVersion}} {{if .spec.unschedulable}}yes{{else}}no{{end -}}
+read_cordon() {
+    local seen
+    seen=$(run_kubectl get node "$1" -o go-template='{{.metadata.resourceVersion}} {{if .spec.unschedulable}}yes{{else}}no{{end -}}
 {{with .metadata.annotations}}{{with index . "rollbook.io/cordoned-by"}} {{.}}{{end}}{{end}}') || exit 1
-    set -- $seen; version=$1 cordoned=$2 by=${3:-}
+    # shellcheck disable=SC2086 # the answer is split into words on purpose
+    set -- $seen
+    node_version=$1
+    is_cordoned=$2
+    cordoned_by=${3:-}
 }
-write() {
-    if said=$(K patch node "$node" --type=merge -p "$1" 2>&1); then return 0; fi
-    case $said in *Conflict* | *'has been modified'*) return 75 ;; esac
-    printf '%s\n' "$said" >&2; exit 1
+patch_node() {
+    local said
+    said=$(run_kubectl patch node "$1" --type=merge -p "$2" 2>&1) && return 0
+    case $said in *Conflict* | *'has been modified'*) return 1 ;; esac
+    printf '%s\n' "$said" >&2
+    exit 1
 }

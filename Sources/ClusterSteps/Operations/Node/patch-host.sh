@@ -2,21 +2,23 @@
 # shellcheck disable=SC2086 # lists are split into words on purpose
 . Operations/Node/patch-list.sh
 . Access/Kubernetes/runtime-client.sh
+set_up_packages
+export LC_ALL=C
 finish_interrupted || exit 1
 # dnf needs -y to accept the key of a repository's index; apt-cache refuses that option.
-if [ "$pm" = dnf ]; then set -- -y; else set --; fi
+if [ "$package_manager" = dnf ]; then set -- -y; else set --; fi
 names=$(patches "$@") || exit 1
 names=$(printf '%s\n' "$names" | awk 'NF == 2 { print $1 }')
 [ -n "$names" ] || exit 0
 had_runtime=no
 if runtime_answers; then had_runtime=yes; fi
-mkdir -p "$store" && : >"$store/installing"
+mkdir -p "$package_store" && : >"$package_store/installing"
 unset NEEDRESTART_SUSPEND
-case $pm in
+case $package_manager in
 apt-get) NEEDRESTART_MODE=a apt-get -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confold -yq --no-remove --only-upgrade install $names ;;
 dnf) dnf -y upgrade $names ;;
 esac || end_as toolFailed "the package manager ended with $?"
-rm -f "$store/installing"
+rm -f "$package_store/installing"
 case $names in *containerd*) systemctl try-restart containerd ;; *cri-o*) systemctl try-restart crio ;; esac || exit 1
 # The Node stays Ready for a while without its runtime, so no gate would notice.
 [ "$had_runtime" = no ] || within 60 runtime_answers ||

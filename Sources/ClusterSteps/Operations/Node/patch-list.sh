@@ -3,9 +3,10 @@
 # A new major version of the container runtime does not count as a patch, because it may reject the old configuration. Nor does a containerd
 # that skips a minor version, which is unsupported. Both are printed as `NAME VERSION withheld`.
 # An update that would remove a package, or change a held one, Kubernetes or such a runtime, is printed as `NAME VERSION blocked`.
+# Reads: minor package_manager
+# Sets: runtimes
 . Access/Packages/package-manager.sh
 . Access/Packages/update-lists.sh
-export LC_ALL=C
 runtimes='containerd([.]io)?|runc|crun|cri-o'
 is_runtime() { printf '%s\n' "$1" | grep -Eqx "$runtimes"; }
 major() { printf '%s\n' "${1#*:}" | sed 's/[^0-9].*//'; }
@@ -15,7 +16,7 @@ is_too_far() {
     [ "$(major "$2")" = "$(major "$3")" ] || return 0
     case $1 in containerd*) [ "$(minor "$3")" -gt "$(($(minor "$2") + 1))" ] ;; *) return 1 ;; esac
 }
-version_of() { if [ "$pm" = apt-get ]; then dpkg-query -W -f '${Version}' "$1"; else rpm -q --qf '%{VERSION}' "$1"; fi; }
+version_of() { if [ "$package_manager" = apt-get ]; then dpkg-query -W -f '${Version}' "$1"; else rpm -q --qf '%{VERSION}' "$1"; fi; }
 # NAME INSTALLED_VERSION OPTION…: an ordinary update that came after a security update hides where that came from.
 has_security_update() (
     name=$1 installed=$2
@@ -48,8 +49,10 @@ can_install() (
             if is_runtime "$name" && is_too_far "$name" "$installed" "$version"; then exit 1; fi
         done
 )
+dnf_updates() { dnf -q repoquery "$@" --refresh --upgrades --latest-limit 1 --qf '%{name} %{evr}\n'; }
 patches() {
-    case $pm in
+    local upgrade all more wanted
+    case $package_manager in
     apt-get)
         update_lists "$@"
         upgrade=$(apt-get "$@" -s --with-new-pkgs upgrade) || exit 1
@@ -64,8 +67,7 @@ patches() {
             kept_back_patches "$upgrade" "$@")
         ;;
     dnf)
-        query() { dnf -q repoquery "$@" --refresh --upgrades --latest-limit 1 --qf '%{name} %{evr}\n'; }
-        all=$(query "$@" --security) && more=$(query "$@") || exit 1
+        all=$(dnf_updates "$@" --security) && more=$(dnf_updates "$@") || exit 1
         all=$(
             printf '%s\n' "$all"
             printf '%s\n' "$more" | grep -E "^($runtimes) "
@@ -84,7 +86,7 @@ patches() {
     done)
     [ -n "$all" ] || return 0
     wanted=$(printf '%s\n' "$all" | awk 'NF == 2 { print $1 }')
-    if [ "$pm" != apt-get ] || [ -z "$wanted" ] || can_install "$wanted" "$@"; then
+    if [ "$package_manager" != apt-get ] || [ -z "$wanted" ] || can_install "$wanted" "$@"; then
         printf '%s\n' "$all"
         return 0
     fi

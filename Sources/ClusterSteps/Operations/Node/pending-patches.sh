@@ -1,10 +1,15 @@
 # Read-only: the fact `host.patches`, parsed by PendingPatches. The lists are read into a folder that is removed again.
 . Operations/Node/patch-list.sh
 . Access/Packages/private-lists.sh
+set_up_packages
+export LC_ALL=C
+make_private_lists
+# shellcheck disable=SC2086 # a list of options
+set -- $list_options
 echo '[packages]'
 patches "$@"
 echo '[security]'
-if [ "$pm" = apt-get ]; then
+if [ "$package_manager" = apt-get ]; then
     if apt-cache "$@" policy | grep -qi '[-/]security'; then echo yes; else echo no; fi
 else
     if dnf "$@" -q updateinfo list --all --security 2>/dev/null | grep -q .; then echo yes; else echo no; fi

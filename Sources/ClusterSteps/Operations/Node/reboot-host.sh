@@ -1,15 +1,15 @@
 # Reboots two seconds after printing the boot id, so that the operation's record is complete first. $1 the folder of kubernetes.
-set -- '' "$@"
-. Components/Etcd/etcd-search.sh
+. Components/Etcd/installed-etcd.sh
 . Access/Kubernetes/api-server-drain.sh
 . Components/Etcd/installed-etcd-drain.sh
+kubernetes=$1
 command -v systemctl >/dev/null || { echo 'there is no systemctl' >&2; exit 1; }
 
 # The drain of etcd lasts only a few seconds, so it comes last.
 drain_etcd_later() {
     # A kubelet with graceful node shutdown delays the stop until the drain is over, and the clients would have waited in vain.
     if timeout 2 systemd-inhibit --list | grep -q kubelet; then return 0; fi
-    find_installation
+    find_etcd_installation "$kubernetes"
     sleep 2
     drain_installed_etcd
 }

@@ -2,22 +2,26 @@
 #
 # $1 the folder of certificates, $2 that of kubernetes, $3 etcd's data, $4 the suffix that it gets, $5 `all`, or `attempt`
 # to keep the network and this run's claim for another try. $6 is `unit` where its etcd member is etcd.service.
+# Sets: chains
 . Basics/earlier-attempt.sh
 . Components/Etcd/etcd-data-folder.sh
 . Operations/Node/node-files.sh
 . Access/Kubernetes/runtime-client.sh
-. Components/LoadBalancer/kube-vip-processes.sh
-kubernetes=$2
 . Access/Kubernetes/kube-vip-pod.sh
+. Basics/addresses.sh
+kubernetes=$2
+find_kube_vip
 kubelet=$(readlink -m /var/lib/kubelet)
 
 # Prints what is mounted below the kubelet's folder, the deepest first.
 mounts() {
+    local all
     all=$(findmnt -ln -o TARGET) || return 1
     printf '%s\n' "$all" | grep "^$kubelet/" | sort -r
 }
 # Volumes are mounted below the kubelet's folder, so nothing there is deleted while anything is mounted.
 unmount_volumes() {
+    local mounted
     mounts | while IFS= read -r place; do timeout 30 umount "$place"; done
     mounted=$(mounts) || fail 'findmnt cannot list the mounts; nothing was deleted'
     [ -z "$mounted" ] || fail "$(printf '%s\n' "$mounted" | head -n 1) is still mounted; nothing was deleted"
@@ -30,6 +34,7 @@ move_etcd_data() {
 }
 # PKI: the folder may hold other files too, such as the CA of an identity provider. So only kubeadm's files are deleted.
 delete_certificates() {
+    local name folder
     rm -rf --one-file-system -- "${1:?}/rotation" || exit 1
     rm -f -- "$1"/sa.key "$1"/sa.pub "$1"/retired/*.pem || exit 1
     for name in apiserver apiserver-kubelet-client apiserver-etcd-client front-proxy-ca front-proxy-client \
@@ -57,6 +62,7 @@ move_kube_vip() {
 }
 # nerdctl and Podman keep their networks beside those of Kubernetes, and share the leases and the chains `CNI-`.
 delete_cni_files() {
+    local is_shared entry
     chains='KUBE-|CNI-|FLANNEL-|CILIUM_|cali[-:]'
     is_shared=no
     for entry in /etc/cni/net.d/*; do
@@ -76,6 +82,7 @@ delete_cni_files() {
 }
 # Most of these links and tables do not exist on a given host, so no failure counts.
 delete_network() {
+    local link family rules
     for link in cni0 flannel.1 flannel-wg kube-ipvs0 vxlan.calico cilium_host cilium_vxlan; do
         ip link delete "$link"
     done

@@ -15,6 +15,7 @@ mounted() {
 }
 # A flag may name the same file through a link.
 is_of_one_master() {
+    local own_file
     for own_file in "$pki"/apiserver* "$pki"/front-proxy-client.* "$pki"/etcd/* \
         "$kubernetes/scheduler.conf" "$kubernetes/controller-manager.conf"; do
         [ ! "$1" -ef "$own_file" ] || return 0

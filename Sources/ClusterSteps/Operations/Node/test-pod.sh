@@ -3,18 +3,25 @@
 # It is a static pod, so that a node can check a change and roll it back without the admin machine. The node must be drained:
 # the kubelet would evict other pods to make room for a static one.
 #
+#   set_up_test_pod             comes first
 #   runs_test_pod IMAGE PULL_POLICY SECONDS
 #   pause_image                 prints the newest that the node has
 #   kubelet_complaint SINCE     prints why the kubelet has ended, or else why the test pod does not run
+# Reads: static_pods
+# Sets: test_manifest tests
 . Basics/file-writing.sh
 . Access/Kubernetes/runtime-client.sh
 . Access/Kubernetes/kubelet-files.sh
-find_static_pods
-test_manifest=$static_pods/rollbook-test.yaml
 tests=0
 
+set_up_test_pod() {
+    read_kubelet
+    find_static_pods
+    test_manifest=$static_pods/rollbook-test.yaml
+}
 pause_image() { list_images | grep '/pause[^/@]*:[0-9]' | sort -V | tail -n 1; }
 runs_container() {
+    local container
     if has_crictl; then
         [ -n "$(crictl ps --quiet --state running --name "^$1\$" 2>/dev/null)" ]
         return
@@ -27,6 +34,7 @@ runs_container() {
 has_ended() { ! runs_container "$1"; }
 remove_test_pod() { [ -z "$static_pods" ] || rm -f -- "$test_manifest"; }
 runs_test_pod() {
+    local test_name has_run
     [ -n "$static_pods" ] && [ -n "$1" ] || return 1
     # Use a unique name, so that a container of an earlier test is not mistaken for this one.
     tests=$((tests + 1))

@@ -1,3 +1,4 @@
 # The change is verified, so the kubelet's old configuration is no longer needed for a rollback.
 . Operations/NodeConfiguration/kubelet-configuration.sh
-discard
+open_kubelet_change
+discard_change

@@ -2,10 +2,12 @@
 #
 # The rules of existing Services outlive kube-proxy, so only a new Service shows that it works. With $1 `end`, only removes it.
 . Access/Kubernetes/kubectl.sh
-K -n kube-system delete service/rollbook-test endpointslice/rollbook-test --ignore-not-found >/dev/null || exit
+set_up_kubectl "$1" "$2" "$3" "$4"
+shift 4
+run_kubectl -n kube-system delete service/rollbook-test endpointslice/rollbook-test --ignore-not-found >/dev/null || exit
 [ "$1" != end ] || exit 0
-case $address in *:*) family=IPv6 ;; *) family=IPv4 ;; esac
-K create -f - >/dev/null <<TEXT || exit
+case $api_address in *:*) family=IPv6 ;; *) family=IPv4 ;; esac
+run_kubectl create -f - >/dev/null <<TEXT || exit
 apiVersion: v1
 kind: Service
 metadata: { name: rollbook-test, namespace: kube-system }
@@ -18,7 +20,7 @@ metadata:
   namespace: kube-system
   labels: { kubernetes.io/service-name: rollbook-test, endpointslice.kubernetes.io/managed-by: rollbook.io }
 addressType: $family
-ports: [{ name: https, port: $port }]
-endpoints: [{ addresses: ["$(printf %s "$address" | tr -d '[]')"], conditions: { ready: true } }]
+ports: [{ name: https, port: $api_port }]
+endpoints: [{ addresses: ["$(printf %s "$api_address" | tr -d '[]')"], conditions: { ready: true } }]
 TEXT
-K -n kube-system get service rollbook-test -o 'jsonpath={.spec.clusterIP}'
+run_kubectl -n kube-system get service rollbook-test -o 'jsonpath={.spec.clusterIP}'

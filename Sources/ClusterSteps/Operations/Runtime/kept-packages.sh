@@ -3,10 +3,12 @@
 #
 #   keep_package NAME FOLDER     writes it into FOLDER
 #   install_kept FOLDER          installs those of them that the host no longer has in that version
+# Reads: package_manager package_store
+# Sets: said
 . Access/Packages/package-manager.sh
 . Operations/Runtime/download-rpm.sh
 
-keep_package() { if [ "$pm" = dnf ]; then download_rpm "$1-$(installed "$1")" "$2" && sync "$2"/*.rpm; else pack_again "$@"; fi; }
+keep_package() { if [ "$package_manager" = dnf ]; then download_rpm "$1-$(installed_version "$1")" "$2" && sync "$2"/*.rpm; else pack_again "$@"; fi; }
 pack_again() (
     name=$1
     tree=$2/$name.tree
@@ -28,30 +30,30 @@ pack_again() (
 
 # FILES…: fails only while another process holds dpkg's lock; rpm waits for its own lock. The caller checks the result afterwards.
 gets_its_turn() {
-    if [ "$pm" = dnf ]; then
+    if [ "$package_manager" = dnf ]; then
         said=$(rpm --upgrade --oldpackage --replacepkgs "$@" 2>&1)
         return 0
     fi
     said=$(LC_ALL=C dpkg --force-confold --install "$@" 2>&1) && return 0
     case $said in *locked*) return 1 ;; esac
 }
-name_in() { if [ "$pm" = dnf ]; then rpm -qp --qf '%{NAME}' "$1"; else dpkg-deb --field "$1" Package; fi; }
-version_in() { if [ "$pm" = dnf ]; then rpm -qp --qf '%{VERSION}-%{RELEASE}' "$1"; else dpkg-deb --field "$1" Version; fi; }
-is_installed_from() { [ "$(installed "$(name_in "$1")")" = "$(version_in "$1")" ]; }
+name_in() { if [ "$package_manager" = dnf ]; then rpm -qp --qf '%{NAME}' "$1"; else dpkg-deb --field "$1" Package; fi; }
+version_in() { if [ "$package_manager" = dnf ]; then rpm -qp --qf '%{VERSION}-%{RELEASE}' "$1"; else dpkg-deb --field "$1" Version; fi; }
+is_installed_from() { [ "$(installed_version "$(name_in "$1")")" = "$(version_in "$1")" ]; }
 install_kept() (
     folder=$1
     ending=deb
-    [ "$pm" != dnf ] || ending=rpm
+    [ "$package_manager" != dnf ] || ending=rpm
     set --
     for kept in "$folder"/*."$ending"; do
         is_installed_from "$kept" && continue
-        release "$(name_in "$kept")"
+        release_holds "$(name_in "$kept")"
         set -- "$@" "$kept"
     done
     [ $# = 0 ] || within 300 gets_its_turn "$@"
     for kept; do
         is_installed_from "$kept" || fail "$kept cannot be installed: $(printf '%s\n' "$said" | tail -n 1)"
     done
-    rm -f "$store/installing"
-    restore
+    rm -f "$package_store/installing"
+    restore_holds
 )

@@ -3,6 +3,8 @@
 #   keep_settings FOLDER        notes them
 #   put_settings_back FOLDER    after an installation
 #   forget_limit FOLDER         after a rollback, when the old unit has the limit itself again
+# Reads: containerd_config containerd_package
+# Sets: limit_file
 . Basics/file-writing.sh
 . Basics/packaged-file.sh
 . Operations/Runtime/containerd-unit.sh
@@ -15,14 +17,14 @@ open_files() {
 }
 keep_settings() {
     open_files | replace "$1/open-files" || return 1
-    if [ -e "$config" ]; then replace "$1/config.toml" <"$config" || [ ! -s "$config" ]; else echo none | replace "$1/no-config"; fi
+    if [ -e "$containerd_config" ]; then replace "$1/config.toml" <"$containerd_config" || [ ! -s "$containerd_config" ]; else echo none | replace "$1/no-config"; fi
 }
 # An installation replaces an unmodified file. A modified file was edited by an operator, perhaps just now, so it stays.
 put_settings_back() {
-    if is_packaged_file "$config" "$package" && [ -e "$1/no-config" ]; then
-        rm -- "$config" || return 1
-    elif is_packaged_file "$config" "$package" && [ -e "$1/config.toml" ] && ! cmp -s "$1/config.toml" "$config"; then
-        replace "$config" <"$1/config.toml" || return 1
+    if is_packaged_file "$containerd_config" "$containerd_package" && [ -e "$1/no-config" ]; then
+        rm -- "$containerd_config" || return 1
+    elif is_packaged_file "$containerd_config" "$containerd_package" && [ -e "$1/config.toml" ] && ! cmp -s "$1/config.toml" "$containerd_config"; then
+        replace "$containerd_config" <"$1/config.toml" || return 1
     fi
     systemctl daemon-reload || return 1
     [ "$(open_files)" != "$(cat "$1/open-files")" ] || return 0

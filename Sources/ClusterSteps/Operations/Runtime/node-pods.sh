@@ -19,6 +19,7 @@ names_of() {
 }
 has_no_container() { [ -z "$(running_containers)" ]; }
 stop_node() {
+    local id
     systemctl stop kubelet || return 1
     # A containerd that does not answer has started no containers.
     runtime_answers || return 0

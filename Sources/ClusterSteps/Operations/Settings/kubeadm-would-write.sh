@@ -5,6 +5,7 @@
 # With --dry-run these phases ask no API server, and stop or start nothing.
 . Access/Kubernetes/kubeadm.sh
 . Access/Kubernetes/manifest-proxies.sh
+. Basics/file-packing.sh
 . Basics/shell-basics.sh
 kubeadm=${4:-kubeadm}
 work=$(mktemp -d) && mkdir "$work/written" || exit 1
@@ -24,5 +25,4 @@ use_proxies "$proxies"
 write "$1" control-plane all
 write "$2" etcd local
 write "$3" kubelet-start
-set -- "$work/written"
-. Basics/pack-files.sh
+pack_files "$work/written"

@@ -1,0 +1,74 @@
+# A GET from the API server. Exit code 124 means a timeout.
+#
+#   set_up_api FOLDER ADDRESS PORT SECONDS    comes first, in place of `set_up_kubectl`
+#   get_raw PATH                              sets `api_answer`
+#   api_get READER PATH [ARGUMENT…]           runs `READER CLIENT PATH [ARGUMENT…]`, where `CLIENT PATH` prints the answer
+#
+# curl takes a fifth of kubectl's processor time, but a host can lack it, or a kubeconfig as kubeadm writes it: one cluster, one user, and
+# embedded certificates. Only kubectl explains a failure, so it also repeats a request for which READER has failed with curl.
+# The key reaches curl through a pipe: it is in no file and on no command line.
+# Reads: api_kubeconfig api_url kubectl_timeout timeout_factor tls_name
+# Sets: api_answer api_ca api_certificate api_key has_curl_credentials
+. Access/Kubernetes/kubectl.sh
+
+set_up_api() {
+    set_up_kubectl "$1" "$2" "$3" "$4"
+    has_curl_credentials=no
+    if command -v curl >/dev/null 2>&1 && with_lines "$(embedded_credentials 2>/dev/null)" decode_credentials 2>/dev/null; then
+        has_curl_credentials=yes
+    fi
+}
+# Prints the CA, the certificate and the key in base64, or nothing unless the kubeconfig is a plain one.
+embedded_credentials() {
+    awk '
+        { sub(/\r$/, "") }
+        $1 ~ /^(certificate-authority|client-certificate|client-key)-data:$/ { embedded[$1] = $2; count++ }
+        $1 ~ /^(tls-server-name|proxy-url|token|tokenFile|exec|as):/ { needsKubectl = 1 }
+        END {
+            if (needsKubectl || count != 3) exit
+            print embedded["certificate-authority-data:"]
+            print embedded["client-certificate-data:"]
+            print embedded["client-key-data:"]
+        }' "$api_kubeconfig"
+}
+# CA CERTIFICATE KEY
+decode_credentials() {
+    [ $# = 3 ] || return 1
+    api_ca=$(with_input "$1" base64 -d) || return 1
+    api_certificate=$(with_input "$2" base64 -d) || return 1
+    api_key=$(with_input "$3" base64 -d)
+}
+
+get_with_kubectl() { run_kubectl get --raw "$1"; }
+get_with_curl() {
+    with_input "$api_key" curl_with_key "$1" 2>/dev/null
+    case $? in
+    0) return 0 ;;
+    28) return 124 ;;
+    *) return 1 ;;
+    esac
+}
+curl_with_key() { with_input "$api_certificate" curl_with_certificate "$1" 4<&0; }
+curl_with_certificate() {
+    # The API server indents its JSON for a client that calls itself curl.
+    with_input "$api_ca" curl -q --silent --fail --location --max-redirs 0 --globoff --user-agent rollbook \
+        --max-time "$((kubectl_timeout * ${timeout_factor:-1}))" --capath /dev/null --cacert /dev/stdin --cert /dev/fd/3 --key /dev/fd/4 \
+        "$api_url$1" 3<&0
+}
+
+api_get() {
+    local reader
+    reader=$1
+    shift
+    if [ "$has_curl_credentials" = yes ] && [ -z "$tls_name" ]; then
+        "$reader" get_with_curl "$@"
+        # After a timeout, kubectl would only wait as long again.
+        case $? in
+        0) return 0 ;;
+        124) return 124 ;;
+        esac
+    fi
+    "$reader" get_with_kubectl "$@"
+}
+keep_answer() { api_answer=$("$@"); }
+get_raw() { api_get keep_answer "$1"; }

@@ -81,7 +81,8 @@ lint-swift:
 	swift format lint --strict --parallel --recursive Package.swift Plugins Sources Tests Runbooks Benchmarks Fuzz
 
 lint-host-scripts:
-	cd Sources/ClusterSteps && printf '%s\n' */*.sh */*/*.sh | xargs -P "$$(nproc)" -n 20 shellcheck --external-sources --shell=dash
+	python3 -B -m unittest discover --quiet Tests/Scripts
+	python3 -B Tests/Scripts/lint_host_scripts.py Sources/ClusterSteps
 
 lint-other-scripts:
 	.ci/lint-scripts

@@ -25,14 +25,16 @@ struct KubeVIPFront: APIFront {
         }
 
         let holder = next.pod.holder.isEmpty ? "no master" : next.pod.holder
+        // Only IPv4 addresses have the label by which the copy is found again.
+        let copy = "ip addr add \(own.address)/32 dev lo, until the open requests are answered"
         let move = PlannedChange(
             "if \(target.name) has the VIP at its turn (now \(holder) has it), hand kube-vip's lease to "
                 + "\(able.map(\.master.name.text).joined(separator: " or ")); open connections are reset",
-            commands: own.leases.map { "kubectl -n \($0.namespace) patch lease \($0.name)" } + [
-                "ip addr add \(own.address)/32 dev lo, until the open requests are answered",
-                "kill the process of kube-vip", "ss -K src \(own.address)",
-                "afterwards, if kube-vip stays in its back-off: systemctl try-restart kubelet",
-            ]
+            commands: own.leases.map { "kubectl -n \($0.namespace) patch lease \($0.name)" }
+                + (own.address.contains(":") ? [] : [copy]) + [
+                    "kill the process of kube-vip", "ss -K src \(own.address)",
+                    "afterwards, if kube-vip stays in its back-off: systemctl try-restart kubelet",
+                ]
         )
         return await terms.checking(
             .change([move] + Self.remarks(on: own).map { PlannedChange($0) }),

@@ -96,11 +96,13 @@ struct InstallEtcd: RepeatableStep {
         if let obstacle = try await EtcdSurvivors(UnboundFacts(facts), of: host).obstacle(toRemoving: host) {
             return .blocked(obstacle)
         }
-        let (peer, manifest, _) = try await files(facts, for: target)
+        let (peer, manifest, kubelet) = try await files(facts, for: target)
+        let allowsCgroupV1 = BlockYAML(kubelet)["failCgroupV1"] == "false"
         return .change([
             PlannedChange(
                 "copy etcd's CA and the kubelet's settings from \(peer.name), and issue the member's certificates",
                 diff: try Self.sharedFiles(of: manifest).map { "  and copy \($0)" }
+                    + (allowsCgroupV1 ? ["  the kubelet gets failCgroupV1: false"] : [])
             ),
             PlannedChange("create \(Self.parked), from \(peer.name)'s", diff: manifest.lines.map { "+ \($0)" }),
         ])

@@ -3,7 +3,9 @@ runbook: ca-rotate-finish
 summary: "Finish a CA rotation: remove the old CAs."
 group: certificates
 useWhen: After `ca-rotate`, when all pods and kubeconfigs trust the new CA.
-impact: OLD KUBECONFIGS STOP WORKING. The API stays up. Clients reconnect their watches when an API server restarts.
+impact: >-
+  OLD KUBECONFIGS STOP WORKING. The API stays up. Clients reconnect their watches when an API server restarts. It takes about 6
+  minutes on a small cluster.
 description: >-
   Switches the API servers' certificates, removes the old CAs, deletes their keys, and takes a backup. The plan lists what still
   depends on the old CAs.

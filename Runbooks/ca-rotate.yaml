@@ -5,7 +5,7 @@ group: certificates
 useWhen: A CA expires soon, or its key has leaked.
 impact: >-
   The API stays up. Clients reconnect their watches when an API server restarts. Each control plane restarts twice. Old
-  kubeconfigs keep working until `ca-rotate-finish`.
+  kubeconfigs keep working until `ca-rotate-finish`. It takes about 11 minutes on a small cluster.
 description: >-
   Takes a backup, and creates new CAs. All nodes first trust them, and then use them, with new keys. Afterwards, restart your
   pods, hand out new kubeconfigs, and run `ca-rotate-finish`.

@@ -3,7 +3,8 @@ runbook: certificates-install
 summary: Install certificates that an external CA has signed.
 group: certificates
 useWhen: Your CA has signed the requests of `certificates-request`.
-impact: The API stays up. Clients reconnect their watches when an API server restarts.
+impact: >-
+  The API stays up. Clients reconnect their watches when an API server restarts. It takes about 2 minutes for each master.
 description: >-
   Checks every signed certificate. Installs them and restarts the control plane, one master at a time. Then does the same for
   the workers' kubelets.

@@ -3,7 +3,9 @@ runbook: certificates-recover
 summary: Repair a cluster whose certificates have expired or are damaged.
 group: recovery
 useWhen: "You see `x509: certificate has expired`, or a certificate file is damaged."
-impact: No data is lost. Only components that cannot work are restarted, and their kubelet.
+impact: >-
+  No data is lost. Only components that cannot work are restarted, and their kubelet. It takes about a minute on a small
+  cluster.
 description: Corrects clocks, and replaces certificates and CAs that have expired or are damaged. It needs SSH, but no API.
 prerequisites:
   - The masters have kubeadm.

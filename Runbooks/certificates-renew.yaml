@@ -4,7 +4,7 @@ runbook: certificates-renew
 summary: Renew certificates before they expire, one master at a time.
 group: certificates
 useWhen: Certificates expire soon. You can run it every night, because it does nothing until one is due.
-impact: The API stays up. Clients reconnect their watches when an API server restarts.
+impact: The API stays up. Clients reconnect their watches when an API server restarts. It takes 1 to 2 minutes for each master.
 description: >-
   Takes a master out of the load balancers, and renews the certificates that kubeadm manages. Restarts etcd, the API server, the
   controller manager and the scheduler one by one, and puts the master back.

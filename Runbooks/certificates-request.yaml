@@ -3,7 +3,7 @@ runbook: certificates-request
 summary: Write certificate signing requests for an external CA.
 group: certificates
 useWhen: An external CA signs your certificates, and they expire soon or have expired.
-impact: No host is changed.
+impact: No host is changed. It takes seconds.
 description: >-
   Writes a request for each certificate of the masters and kubelets into a folder on this machine. Have them signed, then run
   `certificates-install`.

@@ -6,7 +6,7 @@ group: nodes
 useWhen: You have new hosts, and no cluster yet.
 impact: >-
   Installs packages and changes system settings on all hosts. If a host has files from an earlier cluster, Rollbook stops, and
-  never resets that host.
+  never resets that host. It takes about 4 minutes on a small cluster.
 description: >-
   Prepares the hosts, configures the load balancers, and starts an external etcd if the inventory has one. Runs kubeadm, applies
   a CNI plugin, and tests the pod network, a Service, DNS and a backup.

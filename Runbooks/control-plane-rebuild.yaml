@@ -4,8 +4,8 @@ summary: Rebuild all masters on new or reinstalled hosts, from a backup.
 group: recovery
 useWhen: All masters are lost.
 impact: >-
-  DATA LOSS: all writes after the backup are lost, unless an external etcd still works. Workers reconnect, and keep the pods that
-  the backup knows; newer pods are stopped.
+  DATA LOSS: all writes after the backup are lost, unless an external etcd still works. Workers reconnect, and keep the pods
+  that the backup knows; newer pods are stopped. It takes about 4 minutes on a small cluster.
 description: >-
   Tests the backup, and installs its version on the new masters. Gives them the old masters' files, new certificates and etcd's
   data. Updates the load balancers, starts the control plane, restarts the workers' kubelets, and takes a backup.

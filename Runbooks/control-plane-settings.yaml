@@ -5,7 +5,7 @@ group: configuration
 useWhen: You want other flags, OIDC, an audit policy, or other settings of kubelets or kube-proxy.
 impact: >-
   The API stays up. Clients reconnect their watches when an API server restarts. New kubelet settings can drain nodes, so that
-  their pods move.
+  their pods move. It takes about a minute for each node that changes.
 description: >-
   Edits manifests and files on one master at a time, restarts what has changed, and records the settings in `kubeadm-config`.
   Then changes kubelets and kube-proxy. If a node does not work with the settings, it is rolled back, and the run stops.

@@ -8,7 +8,7 @@ group: certificates
 useWhen: The key that encrypts Secrets in etcd is old, or has leaked.
 impact: >-
   The API stays up. Clients reconnect their watches when an API server restarts. Each API server restarts three times, and all
-  Secrets are written again.
+  Secrets are written again. It takes about 8 minutes on a small cluster.
 description: >-
   Adds a new key, and writes all encrypted objects again. Proves in a snapshot that none needs an old key, takes a backup, and
   removes the old keys.

@@ -5,8 +5,8 @@ summary: Replace the CA of an external etcd, one host at a time.
 group: certificates
 useWhen: The CA of an external etcd expires soon, or its key has leaked.
 impact: >-
-  The API stays up. Clients reconnect their watches when an API server restarts. Each member and each API server restarts twice. A
-  few writes can fail when a member of an external etcd stops.
+  The API stays up. Clients reconnect their watches when an API server restarts. Each member and each API server restarts twice.
+  A few writes can fail when a member of an external etcd stops. It takes about 8 minutes on a small cluster.
 description: Makes members and API servers trust a new CA, gives them new keys, removes the old CA, and takes a backup.
 prerequisites:
   - Rollbook has created this etcd.

@@ -3,7 +3,7 @@ runbook: etcd-endpoints
 summary: Point the API servers at the members of an external etcd.
 group: configuration
 useWhen: The members of an external etcd have changed.
-impact: The API stays up. Clients reconnect their watches when an API server restarts.
+impact: The API stays up. Clients reconnect their watches when an API server restarts. It takes about a minute for each master.
 description: >-
   Sets `--etcd-servers` of each API server, and the list in `kubeadm-config`, to port 2379 of the inventory's etcd hosts.
 prerequisites:

@@ -4,7 +4,9 @@ runbook: etcd-host-replace
 summary: Replace a lost host of an external etcd.
 group: recovery
 useWhen: A host of an external etcd was reinstalled, or is new.
-impact: No outage, and no data is lost. If the address is new, the API servers restart one at a time.
+impact: >-
+  No outage, and no data is lost. If the address is new, the API servers restart one at a time. It takes about 2 minutes on a
+  small cluster.
 description: >-
   Prepares the host, takes a snapshot, and removes an old member with the same name and address. Sets the host up like the other
   members, adds it, and updates the API servers. Take a backup afterwards, because the one of this run lacks the new member.

@@ -7,6 +7,7 @@ group: maintenance
 useWhen: etcd's database has grown, or you see `database space exceeded`.
 impact: >-
   No outage: clients use the other masters while a member is defragmented. With the alarm NOSPACE, old revisions are compacted.
+  It takes about a minute on a small cluster.
 description: >-
   Takes a backup. Defragments each member where that frees enough space, the leader last. With the alarm NOSPACE, it first
   compacts, and disarms the alarm at the end.

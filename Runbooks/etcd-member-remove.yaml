@@ -3,7 +3,7 @@ runbook: etcd-member-remove
 summary: Remove the etcd member of a lost host from the member list.
 group: recovery
 useWhen: An etcd host is lost or was reinstalled, and you cannot replace it yet.
-impact: No outage, and no data is lost. etcd has one member fewer afterwards.
+impact: No outage, and no data is lost. etcd has one member fewer afterwards. It takes less than a minute.
 description: Takes a backup from the other members, and removes the member, so that it no longer counts for quorum.
 prerequisites:
   - The host does not answer, or has no etcd.

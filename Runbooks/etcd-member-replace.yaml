@@ -7,7 +7,7 @@ group: recovery
 useWhen: One member's data is lost or damaged, its host is up, and etcd has quorum.
 impact: >-
   No outage, and no data is lost. With three members, no other member may fail until the run ends. A few writes can fail when a
-  member of an external etcd stops.
+  member of an external etcd stops. It takes about a minute on a small cluster.
 description: >-
   Takes a backup from the other members, and takes the master out of the load balancers. Removes the member and moves its data
   aside. Adds it again as a learner and promotes it, or as a voter if other API servers use it too. Compares the keys.

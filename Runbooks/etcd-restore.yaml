@@ -5,7 +5,7 @@ group: recovery
 useWhen: etcd has lost quorum for good, or its data is wrong on all members.
 impact: >-
   OUTAGE: the API is down during the restore. DATA LOSS: all writes after the backup are lost. Pods that the backup knows keep
-  running; newer pods are stopped.
+  running; newer pods are stopped. It takes about 2 minutes on a small cluster.
 description: >-
   Tests the backup, and copies its data to every member. Blocks clients, stops all API servers and etcd, and swaps the data.
   Starts etcd, compares it with the backup, starts the API servers, and restarts every kubelet.

@@ -3,7 +3,7 @@ runbook: etcd-save-member
 summary: Save the data of one etcd member as a backup, even without quorum.
 group: recovery
 useWhen: etcd has lost quorum for good, and one member still answers. Its data is newer than your last backup.
-impact: No host is changed.
+impact: No host is changed. It takes seconds for a small database.
 description: >-
   Saves a snapshot of the member, and its host's configuration, as a backup. Restore that backup with `etcd-restore`; `rollbook
   health` prints the command. The backup is marked as degraded, so `latest` does not select it.

@@ -6,7 +6,7 @@ group: upgrade
 useWhen: You want a newer patch or the next minor version of etcd, also of an external etcd.
 impact: >-
   The API stays up. Clients reconnect their watches when an API server restarts. A few writes can fail when a member of an
-  external etcd stops.
+  external etcd stops. It takes 1 to 3 minutes for each member.
 description: >-
   Takes a backup. Restarts one member after another with the new etcd, the leader last. If the next minor version needs a
   certain patch release, installs that first. Updates `kubeadm-config`, and ends with a backup.

@@ -3,7 +3,7 @@ runbook: failover-drill
 summary: Test the failover with real faults, and measure what clients notice.
 group: maintenance
 useWhen: Every month, to prove that the cluster survives the loss of a host.
-impact: The faults are real. Clients can notice gaps of some seconds.
+impact: The faults are real. Clients can notice gaps of some seconds. It takes about a minute for each fault.
 description: >-
   Causes one fault at a time, and measures the gap against the limits in `drills:` of the inventory. The next fault starts only
   when the cluster is healthy again.

@@ -3,7 +3,7 @@ runbook: firewall-open
 summary: Open the ports that the cluster needs in firewalld and ufw.
 group: configuration
 useWhen: Hosts run firewalld or ufw, and you are about to create a cluster or join a node.
-impact: Rules are only added, and none is removed.
+impact: Rules are only added, and none is removed. It takes seconds.
 description: Adds rules for the traffic between the hosts of the inventory and their pods, on hosts where a firewall is on.
 prerequisites:
   - For a running cluster, its API works, or the inventory has `cluster.networks.pods`.

@@ -5,7 +5,8 @@ group: maintenance
 useWhen: Every month, or when there are security updates.
 impact: >-
   The API stays up. Clients reconnect their watches when an API server restarts. Nodes are drained, so their pods move. When the
-  VIP moves, clients can notice a gap of a second. A few writes can fail when a member of an external etcd stops.
+  VIP moves, clients can notice a gap of a second. A few writes can fail when a member of an external etcd stops. It takes about
+  2 minutes for each host, plus its drain, updates and boot.
 description: >-
   Installs security updates and patches of the container runtime, and reboots where needed: masters, then workers, etcd hosts
   and load balancers. A host with nothing to do stays in service. A host that does not come back stops the run.

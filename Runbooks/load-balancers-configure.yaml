@@ -5,7 +5,7 @@ group: configuration
 useWhen: The load balancers are new, the masters have changed, or `health` reports their configuration.
 impact: >-
   Clients notice nothing. The standby load balancer is changed first, so a harmful change is rolled back before clients reach
-  it.
+  it. It takes less than a minute.
 description: >-
   Installs what is missing, and writes the configuration for the API and the ingress. All other parts of the files stay.
 prerequisites:

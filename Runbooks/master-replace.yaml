@@ -4,7 +4,7 @@ runbook: master-replace
 summary: Replace a lost master with a new or reinstalled host.
 group: recovery
 useWhen: One master is lost or was reinstalled, and the others work.
-impact: No outage, and no data is lost.
+impact: No outage, and no data is lost. It takes about 2 minutes on a small cluster.
 description: >-
   Prepares the new host. Removes the old etcd member and the old Node, with its labels and taints. Joins the new host,
   updates the load balancers, and checks the new host's pod network.

@@ -4,7 +4,9 @@ summary: Back up etcd and the configuration of masters and load balancers.
 report: backup
 group: backup
 useWhen: Every night, and before any risky change.
-impact: No host is changed, and clients notice nothing. The data in volumes is not in the backup.
+impact: >-
+  No host is changed, and clients notice nothing. The data in volumes is not in the backup. It takes seconds for a small
+  database.
 description: >-
   Streams a snapshot of each etcd member to this machine, reads every page of it, and compares the members. Collects the
   configuration files, and the binaries of a new version. Publishes everything as one backup, or nothing. Then tests and copies

@@ -3,7 +3,9 @@ runbook: node-join
 summary: Join the new masters and workers of the inventory to the cluster.
 group: nodes
 useWhen: You have added hosts to the inventory.
-impact: Clients notice nothing. A new master also becomes an etcd member, unless etcd is external.
+impact: >-
+  Clients notice nothing. A new master also becomes an etcd member, unless etcd is external. It takes 1 to 2 minutes, plus the
+  downloads.
 description: >-
   Joins every host that is not in the cluster yet, with the cluster's version, package repository and registry. Checks the pod
   network from each new node. Adds new masters to the load balancers, and new workers to the ingress.

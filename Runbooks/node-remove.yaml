@@ -3,7 +3,9 @@ runbook: node-remove
 summary: Drain a master or worker, and remove it from the cluster.
 group: nodes
 useWhen: You no longer need a node, or it is lost and will not be replaced.
-impact: The node's pods move to other nodes. Its certificates and Kubernetes configuration are deleted.
+impact: >-
+  The node's pods move to other nodes. Its certificates and Kubernetes configuration are deleted. It takes about a minute, plus
+  the drain.
 description: Drains the node, removes it from etcd, the API and the load balancers, and cleans the host.
 prerequisites:
   - The host is still in the inventory, and the API works.

@@ -3,7 +3,9 @@ runbook: objects-restore
 summary: Restore a deleted namespace, or single objects, from a backup.
 group: recovery
 useWhen: Objects were deleted or changed by mistake, and the cluster works.
-impact: No outage, and nothing is deleted. Objects come back as they were in the backup. The data in volumes is not in the backup.
+impact: >-
+  No outage, and nothing is deleted. Objects come back as they were in the backup. The data in volumes is not in the backup. It
+  takes less than a minute, plus the start of the pods.
 description: >-
   Creates the objects that the cluster lacks, and what they need in order to run. Ends with 0 only when the workloads have the
   ready pods that they had in the backup.

@@ -3,7 +3,7 @@ runbook: preflight
 summary: Check that every host is ready for Kubernetes, and fix what is safe.
 group: maintenance
 useWhen: Before you create, extend or upgrade a cluster, and once a week.
-impact: Without `--fix`, no setting is changed. With it, the plan shows each change.
+impact: Without `--fix`, no setting is changed. With it, the plan shows each change. It takes seconds.
 description: >-
   Checks each host as it is now, and as it will be after the next boot. A failed check does not stop the others. `--only CHECK`
   and `--skip CHECK` select checks.

@@ -3,7 +3,7 @@ runbook: restore-rehearsal
 summary: Test that a backup can be restored, without an outage.
 group: backup
 useWhen: Every week, to know that `etcd-restore` will work when you need it.
-impact: Clients notice nothing. Each etcd host holds a temporary copy of the data.
+impact: Clients notice nothing. Each etcd host holds a temporary copy of the data. It takes about a minute on a small cluster.
 description: >-
   Does all that `etcd-restore` does before its outage, on the real hosts, and cleans up. Lets Kubernetes read the backup.
   Reports what a restore would lose now, and how long its outage would be.

@@ -12,7 +12,8 @@ group: upgrade
 useWhen: You want a newer patch or minor version of Kubernetes.
 impact: >-
   The API stays up. Clients reconnect their watches when an API server restarts. Nodes are drained, so their pods move. After
-  the first master is upgraded, a rollback needs an outage and loses later writes.
+  the first master is upgraded, a rollback needs an outage and loses later writes. Each minor version takes about 4 minutes for
+  each master, and a minute and a drain for each batch of workers.
 description: >-
   For each minor version on the way, in a run of its own: checks compatibility, takes a backup, downloads, tests the new API
   server on the backup, and prepares etcd. Then upgrades the masters one by one, kube-proxy and CoreDNS with your edits, and the

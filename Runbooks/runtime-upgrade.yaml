@@ -5,7 +5,8 @@ summary: Upgrade containerd node by node, with automatic rollback.
 group: upgrade
 useWhen: You want a newer containerd, or the next version of Kubernetes needs one.
 impact: >-
-  The API stays up. Clients reconnect their watches when an API server restarts. Each node is drained once, so its pods move.
+  The API stays up. Clients reconnect their watches when an API server restarts. Each node is drained once, so its pods move. It
+  takes about 2 minutes for each node, plus its drain.
 description: >-
   Drains a node, installs each release on the way, and starts a test pod. Workers come first, then masters. If a node cannot run
   pods afterwards, it gets its old containerd back, and the run stops.

@@ -4,7 +4,8 @@ summary: Test an upgrade in advance, without upgrading any node.
 hops: first
 group: upgrade
 useWhen: Some days before an upgrade.
-impact: Clients notice nothing. The downloaded packages and images stay on the nodes.
+impact: >-
+  Clients notice nothing. The downloaded packages and images stay on the nodes. It takes 1 to 2 minutes, plus the downloads.
 description: >-
   Downloads the upgrade, takes a backup, tests your flags with the new binaries, and starts the new API server on the backup.
   Afterwards, the plan of `rolling-upgrade` also uses the new binaries.

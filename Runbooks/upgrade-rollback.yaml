@@ -3,7 +3,9 @@ runbook: upgrade-rollback
 summary: Roll back an upgrade with its backup; later writes are lost.
 group: upgrade
 useWhen: An upgrade has left the cluster unusable, and you cannot finish it.
-impact: "OUTAGE: the API is down during the rollback. DATA LOSS: all writes since the start of the upgrade are lost."
+impact: >-
+  OUTAGE: the API is down during the rollback. DATA LOSS: all writes since the start of the upgrade are lost. It takes about 3
+  minutes on a small cluster.
 description: >-
   Puts back the packages, kubelet files and manifests from before the upgrade, and restores the upgrade's first backup. An older
   control plane cannot read what a newer one has written, so the restore cannot be left out. Ends with a backup.

@@ -20,7 +20,7 @@ struct RunbookHelpTests {
             #expect([help.group, help.useWhen, help.impact, help.rollback].allSatisfy { $0 != nil }, "\(runbook.name)")
             #expect(!help.examples.isEmpty && runbook.inputs.allSatisfy { $0.summary != nil }, "\(runbook.name)")
             #expect(try await RunbookCheck(runbook.name, cluster: nil, trial.surroundings).diagnostics == [])
-            let lines = HelpText.text(of: RunbookPage(runbook)).lines.filter {
+            let lines = HelpText.text(of: RunbookPage(runbook), isBuiltIn: true).lines.filter {
                 !$0.contains("rollbook run \(runbook.name)")
             }
             #expect(lines.allSatisfy { $0.count <= 100 }, "\(runbook.name)")

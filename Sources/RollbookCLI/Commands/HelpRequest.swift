@@ -20,7 +20,7 @@ struct HelpRequest {
         if let script = try completionScript() { return script.text }
         guard let name = runbook else { return nil }
         let entry = try RunbookSource(try Surroundings.current(), registry: .shipped).find(name)
-        return HelpText.text(of: RunbookPage(entry.runbook, calledAs: name.asShellWord))
+        return HelpText.text(of: RunbookPage(entry.runbook, calledAs: name.asShellWord), isBuiltIn: entry.path == nil)
     }
 
     private var runbook: String? {

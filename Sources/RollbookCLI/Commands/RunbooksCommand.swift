@@ -61,7 +61,9 @@ struct RunbooksShowCommand: ParsableCommand {
         if source { return try Terminal.machineAnswer(String(decoding: entry.bytes, as: UTF8.self)) }
         let runbook = entry.runbook
         if state.format == .json { return try JSONAnswer.print(json(of: runbook)) }
-        Terminal.answer(HelpText.text(of: RunbookPage(runbook, calledAs: name.asShellWord)))
+        Terminal.answer(
+            HelpText.text(of: RunbookPage(runbook, calledAs: name.asShellWord), isBuiltIn: entry.path == nil)
+        )
         var lines = ["", "Stages (\(entry.path ?? "built in")):"]
         for (index, stage) in runbook.stages.enumerated() {
             lines.append("\(index + 1). \(stage.name)  on \(stage.selector)")

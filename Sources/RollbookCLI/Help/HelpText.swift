@@ -47,13 +47,18 @@ enum HelpText {
     }
 
     /// `rollbook run NAME --help`.
-    static func text(of page: RunbookPage) -> String {
+    static func text(of page: RunbookPage, isBuiltIn: Bool) -> String {
         let head = wrapped("\(page.runbook.name): \(page.runbook.summary)", indent: 0)
         let sections = page.sections.map { [$0.title + ":"] + lines(of: $0) }
-        let more = page.runbook.help.seeAlso.map { ["More: \($0)"] } ?? []
+        let more = page.runbook.help.seeAlso.map { [isBuiltIn ? place(ofPage: $0) : "More: \($0)"] } ?? []
         let foot =
             ["Add --dry-run to see the plan and change nothing. Flags of all runbooks: rollbook run --help"] + more
         return blocks([head, ["Usage: \(page.usage)"]] + sections + [foot])
+    }
+
+    /// The packages and the archive have the pages of `Docs` without that folder.
+    private static func place(ofPage page: String) -> String {
+        "More: /usr/share/doc/rollbook/\(page.trimmingPrefix("Docs/")), or share/doc/rollbook in the archive"
     }
 
     private static func lines(of section: RunbookPage.Section) -> [String] {

@@ -45,6 +45,17 @@ struct ProgressLinesTests {
         #expect(lines(events + last, isVerbose: true).count == 11)
     }
 
+    @Test("a wait repeats an unchanged line twice a minute, and a changed one at once")
+    func waits() throws {
+        var lines = ProgressLines(isVerbose: false)
+        let (step, host) = (try #require(StepID("1.a.reboot")), try #require(HostName("a")))
+        let printed = stride(from: 0, to: 70, by: 2).filter { second in
+            let event = RunEvent.progress(step, host: host, text: second < 64 ? "it is down" : "it boots")
+            return !lines.take(event, at: .seconds(second)).isEmpty
+        }
+        #expect(printed == [0, 30, 60, 64])
+    }
+
     @Test("what the plan said of a step that is blocked is not said again")
     func foretold() throws {
         var lines = ProgressLines(isVerbose: false)

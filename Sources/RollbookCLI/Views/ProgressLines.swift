@@ -13,6 +13,9 @@ struct ProgressLines {
         var isLasting = false
     }
 
+    /// An unchanged line of a wait only shows that the run is alive.
+    private static let repetition = Duration.seconds(30)
+
     /// Whether to print the events that are normally left out.
     let isVerbose: Bool
     /// Steps that the plan already showed as blocked.
@@ -21,11 +24,13 @@ struct ProgressLines {
     private var headings: [Int: Line] = [:]
     private var newestStage = 0
     private var failures: Set<[String]> = []
+    /// What each step that waits has said last, and when that was printed.
+    private var waits: [StepID: (text: String, printed: Duration)] = [:]
 
     init(isVerbose: Bool) { self.isVerbose = isVerbose }
 
     /// The lines to print for an event; often none.
-    mutating func take(_ event: RunEvent) -> [Line] {
+    mutating func take(_ event: RunEvent, at uptime: Duration = .zero) -> [Line] {
         switch event {
         case .stageBegan(let index, let name, let hosts):
             let count = hosts > 1 ? " (\(hosts) hosts)" : ""
@@ -37,7 +42,10 @@ struct ProgressLines {
         case .stepBegan(let step, let host, let kind, let attempt):
             let again = attempt > 1 ? " (attempt \(attempt))" : ""
             return headed([Line(text: "  \(host) \(kind) begins\(again)")], of: step)
-        case .progress(let step, let host, let text): return headed([Line(text: "  \(host) … \(text)")], of: step)
+        case .progress(let step, let host, let text):
+            if let last = waits[step], last.text == text, uptime - last.printed < Self.repetition { return [] }
+            waits[step] = (text, uptime)
+            return headed([Line(text: "  \(host) … \(text)")], of: step)
         case .stepEnded(let step, let host, let kind, let result, let message, let duration):
             let isFailure = result != .ok && result != .skipped
             let isForetold = result == .refused && foretold.contains(step)

@@ -60,7 +60,7 @@ final class ProgressView: Sendable {
         guard !isQuiet else { return true }
         let clock = time.now.description.dropFirst(11).prefix(8)
         let view = screen.withLock { $0 }
-        let shown = lines.withLock { $0.take(event) }.filter { view == nil || $0.isLasting }
+        let shown = lines.withLock { $0.take(event, at: time.uptime) }.filter { view == nil || $0.isLasting }
         let texts = shown.map { "\(clock) \($0.text)".escapedOnOneLine }
         if let view { return view.take(event, leaving: texts) }
         return texts.allSatisfy { Terminal.error($0) }

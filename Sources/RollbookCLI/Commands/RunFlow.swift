@@ -54,14 +54,14 @@ struct RunFlow: Sendable {
 
     func finish(_ ending: Executor.Ending, plan: Plan, run: RunID, since began: Duration) throws -> RunOutcome {
         let recorded = try JournalReader.verify(session.state.folder(of: run))
-        let facts = RunSummary.facts(of: plan, recorded.state) + RunSummary.health(of: plan, recorded)
+        let summary = RunSummary(plan, recorded, isBackup: plan.isOnlyBackup)
         let sessions = recorded.state.sessions
         let own = session.surroundings.time.uptime - began
         let time = RunTime(took: sessions > 1 ? recorded.duration ?? own : own, sessions: sessions)
-        try view.show(ending, of: plan, run: run, facts: facts, time)
+        try view.show(ending, of: plan, run: run, summary, time)
         if ending.result == .partial { try FollowingRun(notedIn: recorded)?.announce() }
         let causes = SharedCauses(plan.cluster).merged(ending.problems)
-        var outcome = RunOutcome(ending.exitCode, ending.spokenResult, problems: causes, facts: facts)
+        var outcome = RunOutcome(ending.exitCode, ending.spokenResult, problems: causes, facts: summary.facts)
         outcome.certificates =
             plan.steps.compactMap { recorded.state[$0.id]?.output.flatMap(CertificateExpiry.noted) }.first
         return outcome

@@ -2,7 +2,7 @@ import ClusterModel
 import Journal
 import RunEngine
 
-/// What a run prints besides its progress: the plan before, problems and one summary line after.
+/// What a run prints besides its progress: the plan before, problems and its summary after.
 struct RunView: Sendable {
     let format: OutputFormat
     let isQuiet: Bool
@@ -50,8 +50,8 @@ struct RunView: Sendable {
         for obstacle in SharedCauses(plan.cluster).merged(plan.obstacles) { Terminal.error(obstacle.description) }
     }
 
-    /// The end of a run: each cause of a problem on standard error, one summary line on standard output.
-    func show(_ ending: Executor.Ending, of plan: Plan, run: RunID, facts: [String], _ time: RunTime) throws {
+    /// The end of a run: each cause of a problem on standard error, the summary on standard output.
+    func show(_ ending: Executor.Ending, of plan: Plan, run: RunID, _ summary: RunSummary, _ time: RunTime) throws {
         // An operator must not resume before an unexpected host key or machine is explained.
         let command = ending.exitCode == .security ? nil : ending.nextCommand
         let next = command ?? "rollbook show \(run)"
@@ -66,13 +66,16 @@ struct RunView: Sendable {
                     "runbook": .string(plan.runbook), "result": .string(result),
                     "exitCode": .integer(Int64(ending.exitCode.rawValue)),
                     "durationMs": .integer(time.took.milliseconds),
-                    "problems": try JSONValue(encoding: ending.problems), "summary": .array(facts.map { .string($0) }),
+                    "problems": try JSONValue(encoding: ending.problems),
+                    "summary": .array(summary.facts.map { .string($0) }),
                 ]),
                 readerMayLeave: true
             )
             return
         }
-        let details = facts.isEmpty ? "" : ": " + facts.joined(separator: ", ")
+        for line in summary.details { Terminal.answer("  \(line)".escapedOnOneLine) }
+        let headline = summary.headline
+        let details = headline.isEmpty ? "" : ": " + headline
         let advice = command != nil && !ending.mayNeedNewRun ? ". Next: \(next)" : ""
         Terminal.answer(
             "rollbook: \(plan.runbook) \(result) on \(plan.cluster.id) in \(time.text)\(details) (run \(run))\(advice)"

@@ -68,7 +68,7 @@ struct DrillResult: Codable, Sendable {
         }
     }
 
-    private static func seconds(_ milliseconds: Int64) -> String { "\(Double((milliseconds + 5) / 10) / 100) s" }
+    static func seconds(_ milliseconds: Int64) -> String { "\(Double((milliseconds + 5) / 10) / 100) s" }
 }
 
 extension [DrillResult.Client] {

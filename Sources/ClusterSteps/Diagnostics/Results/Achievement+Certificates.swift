@@ -1,0 +1,57 @@
+import ClusterModel
+import RunEngine
+
+/// Renewals and rotations.
+extension FinishedWork {
+    var rotation: Achievement? {
+        guard let nodes = hosts("node", of: RotateAuthorities.kind) else { return nil }
+        let phases = entries(of: RotateAuthorities.kind).compactMap { $0.parameter("phase") }
+        if phases.contains("drop") { return Achievement("the old CAs are no longer trusted on \(nodes)") }
+        guard phases.contains("issue") else { return nil }
+        return Achievement(
+            "the new CAs sign, and the old ones are still trusted, on \(nodes)",
+            next: "rollbook plan ca-rotate-finish lists what still needs the new CA"
+        )
+    }
+
+    var etcdRotation: Achievement? {
+        guard entries(of: RotateEtcdAuthority.kind).contains(where: { $0.parameter("phase") == "drop" }) else {
+            return nil
+        }
+        return hosts("member", of: RotateEtcdAuthority.kind).map { Achievement("etcd's CA replaced on \($0)") }
+    }
+
+    var certificates: Achievement? {
+        if let renewal {
+            return Achievement(renewal, next: oldCopies == nil ? nil : "replace the old copies of admin.conf")
+        }
+        if let hosts = hosts("host", of: RenewEtcdMember.kind, RenewEtcdClient.kind) {
+            return Achievement("etcd's certificates renewed on \(hosts)")
+        }
+        if let hosts = hosts("host", of: InstallCertificates.kind, InstallKubeletCertificate.kind) {
+            return Achievement("signed certificates installed on \(hosts)")
+        }
+        let recovered = hosts(
+            "host",
+            of: RecoverCertificates.kind,
+            RecoverKubelet.kind,
+            RecoverEtcdMember.kind,
+            RecoverEtcdClient.kind
+        )
+        return recovered.map { Achievement("certificates recovered on \($0)") }
+    }
+
+    package var renewal: String? {
+        let masters = outputs(of: RenewCertificates.self)
+        guard let end = masters.compactMap(\.firstEnd).min() else { return nil }
+        return "certificates of \(counted(masters.count, "master")) renewed, the first expires on \(end.date)"
+    }
+
+    package var oldCopies: String? {
+        let copies = entries(of: RenewCertificates.kind).flatMap { entry in
+            let output = try? entry.output?.decode(RenewCertificates.Output.self)
+            return (output?.copies ?? []).map { "\($0) on \(entry.step.host)" }
+        }
+        return copies.isEmpty ? nil : "old copies of admin.conf: \(copies.joined(separator: ", "))"
+    }
+}

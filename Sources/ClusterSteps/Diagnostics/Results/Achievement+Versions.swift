@@ -1,0 +1,65 @@
+import ClusterModel
+import RunEngine
+
+/// Upgrades, and the way back to a backup.
+extension FinishedWork {
+    var kubernetesUpgrade: Achievement? {
+        guard let nodes = hosts("node", of: UpgradeKubeadm.kind, UpgradeKubelet.kind),
+            let version = entries(of: UpgradeKubeadm.kind, UpgradeKubelet.kind).first?.parameter("version")
+        else { return nil }
+        // After an interruption, a step may no longer know its old version.
+        let earlier =
+            outputs(of: UpgradeKubeadm.self).map(\.previous)
+            + outputs(of: UpgradeKubelet.self).compactMap { $0.previous["kubelet"] }
+        let oldest = earlier.compactMap { KubernetesVersion($0) }.filter { $0.description != version }.min()
+        return Achievement("\(oldest?.description ?? "upgraded") to \(version) on \(nodes)")
+    }
+
+    var etcdUpgrade: Achievement? {
+        guard let members = hosts("member", of: UpgradeEtcd.kind),
+            let version = entries(of: UpgradeEtcd.kind).first?.parameter("version")
+        else { return hosts("member", of: PatchEtcd.kind).map { Achievement("etcd patched on \($0)") } }
+        return Achievement("etcd upgraded to \(version) on \(members)")
+    }
+
+    var runtimeUpgrade: Achievement? {
+        guard let version = entries(of: UpgradeRuntime.kind).first?.parameter("version") else { return nil }
+        return hosts("node", of: UpgradeRuntime.kind).map { Achievement("containerd upgraded to \(version) on \($0)") }
+    }
+
+    var rollback: Achievement? {
+        guard let nodes = hosts("node", of: RevertNode.kind, RevertControlPlane.kind), let restoredBackup else {
+            return nil
+        }
+        return afterRestore("\(nodes) rolled back to the versions of backup \(restoredBackup)")
+    }
+
+    var rebuild: Achievement? {
+        guard let masters = hosts("master", of: RebuildMaster.kind), let restoredBackup else { return nil }
+        return afterRestore("\(masters) rebuilt from backup \(restoredBackup)")
+    }
+
+    var restore: Achievement? {
+        guard let members = hosts("member", of: RestoreEtcdData.kind), let restoredBackup else { return nil }
+        return afterRestore("backup \(restoredBackup) restored on \(members)")
+    }
+
+    /// The steps from the first stop of the API to its start.
+    package static let kindsOfOutage = (
+        stopping: [CloseLoadBalancer.kind, ParkControlPlane.kind], starting: StartControlPlane.kind,
+        opening: OpenLoadBalancer.kind
+    )
+
+    private var restoredBackup: String? { entries(of: OpenRestore.kind, OpenRebuild.kind).first?.parameter("backup") }
+
+    private func afterRestore(_ text: String) -> Achievement {
+        // A rebuild can keep an external etcd as it is.
+        guard !entries(of: RestoreEtcdData.kind).isEmpty else { return Achievement(text) }
+        let backup = entries(of: PublishBackup.kind).isEmpty ? ", then take a backup: rollbook run nightly-backup" : ""
+        return Achievement(
+            text,
+            loss: "all writes after that backup are lost",
+            next: "check your applications" + backup
+        )
+    }
+}

@@ -65,6 +65,14 @@ package final class BackgroundProgram: Sendable {
         throw Ended(command: command)
     }
 
+    /// Skips the lines before one that has `text`.
+    package func waitForLine(containing text: String) async throws {
+        while try await !nextLine().contains(text) {}
+    }
+
+    /// Like `kill`, without the wait, for a `defer`.
+    package func stop() { stopping.finish() }
+
     /// Sends SIGKILL, and waits until the program has ended.
     package func kill() async throws {
         stopping.finish()

@@ -37,4 +37,17 @@ package struct FinishedProgram: Sendable {
         let exitCode: Int32? = if case .exited(let code) = result.terminationStatus { code } else { nil }
         return FinishedProgram(exitCode: exitCode, output: result.standardOutput, errors: result.standardError)
     }
+
+    package struct Failed: Error {
+        let command: [String]
+        let errors: String
+    }
+
+    /// The standard output of a program that has to succeed.
+    @discardableResult
+    package static func output(of command: [String]) async throws -> String {
+        let program = try await run(command)
+        guard program.exitCode == 0 else { throw Failed(command: command, errors: program.errors) }
+        return program.text
+    }
 }

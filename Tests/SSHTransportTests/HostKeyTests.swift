@@ -2,6 +2,7 @@ import ClusterModel
 import Foundation
 import Logging
 import RemoteShell
+import TestSupport
 import Testing
 
 @testable import SSHTransport
@@ -23,11 +24,11 @@ struct HostKeyTests {
     }
 
     @Test("our fingerprints are ssh-keygen's")
-    func fingerprints() throws {
+    func fingerprints() async throws {
         let server = try TestServer.shared
         for type in ["ed25519", "ecdsa", "rsa"] {
             let file = server.folder.appending(path: "host_\(type).pub").path
-            let shown = try ChildProcess.run(["/usr/bin/ssh-keygen", "-lf", file])
+            let shown = try await FinishedProgram.output(of: ["/usr/bin/ssh-keygen", "-lf", file])
             #expect(shown.contains(" \(HostKey.fingerprint(of: try server.hostKey(type))) "))
         }
     }

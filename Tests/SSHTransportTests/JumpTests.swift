@@ -2,6 +2,7 @@ import ClusterModel
 import Foundation
 import Logging
 import RemoteShell
+import TestSupport
 import Testing
 
 @testable import SSHTransport
@@ -110,7 +111,9 @@ struct JumpTests {
             for await _ in started { break }
             // A session has a monitor and a child, and with OpenSSH 10 that child outlives its monitor.
             let monitors = "$(pgrep -P \(second.listener))"
-            try ChildProcess.run(["/bin/sh", "-c", "for m in \(monitors); do kill -KILL $(pgrep -P $m) $m; done; :"])
+            try await FinishedProgram.output(of: [
+                "/bin/sh", "-c", "for m in \(monitors); do kill -KILL $(pgrep -P $m) $m; done; :",
+            ])
             let error = await #expect(throws: TransportError.self) { try await task.value }
             #expect(error?.kind == .lost)
             #expect(error?.commandMayHaveStarted == true)

@@ -1,4 +1,5 @@
 import Foundation
+import TestSupport
 import Testing
 
 @testable import SSHTransport
@@ -12,8 +13,8 @@ struct KeyFormatTests {
             ("rsa", "secret", "ssh-rsa"),
         ]
     )
-    func containers(type: String, passphrase: String, name: String) throws {
-        try withKey(type, passphrase: passphrase) { file, line in
+    func containers(type: String, passphrase: String, name: String) async throws {
+        try await withKey(type, passphrase: passphrase) { file, line in
             let key = try #require(PrivateKeyFile(file))
             #expect(key.isEncrypted == !passphrase.isEmpty)
             #expect(key.isRSA == (type == "rsa"))
@@ -23,8 +24,8 @@ struct KeyFormatTests {
     }
 
     @Test("a passphrase comes off, and what is left has the same key", arguments: ["aes256-ctr", "aes128-ctr"])
-    func decryption(cipher: String) throws {
-        try withKey("ed25519", passphrase: "correct horse", options: ["-Z", cipher]) { file, line in
+    func decryption(cipher: String) async throws {
+        try await withKey("ed25519", passphrase: "correct horse", options: ["-Z", cipher]) { file, line in
             let container = try #require(PrivateKeyFile(file)?.container)
             guard case .plain(let plain) = container.decrypted(with: "correct horse") else {
                 Issue.record("not decrypted")
@@ -43,23 +44,23 @@ struct KeyFormatTests {
                     attributes: [.posixPermissions: 0o600]
                 )
             )
-            let shown = try ChildProcess.run(["/usr/bin/ssh-keygen", "-y", "-f", copy.path])
+            let shown = try await FinishedProgram.output(of: ["/usr/bin/ssh-keygen", "-y", "-f", copy.path])
             #expect(PrivateKeyFile.publicKey(inLine: Array(shown.utf8)) == bare.publicKey)
             #expect(container.decrypted(with: "correct hors") == .wrongPassphrase)
         }
     }
 
     @Test("a cipher that is not ours is left to the library")
-    func otherCipher() throws {
-        try withKey("ed25519", passphrase: "x1234", options: ["-Z", "aes256-cbc"]) { file, _ in
+    func otherCipher() async throws {
+        try await withKey("ed25519", passphrase: "x1234", options: ["-Z", "aes256-cbc"]) { file, _ in
             let container = try #require(PrivateKeyFile(file)?.container)
             #expect(container.decrypted(with: "x1234") == .unsupported)
         }
     }
 
     @Test("damaged key files are no keys, and no crash")
-    func damaged() throws {
-        try withKey("ed25519", passphrase: "") { file, _ in
+    func damaged() async throws {
+        try await withKey("ed25519", passphrase: "") { file, _ in
             for length in stride(from: 0, to: file.count - 40, by: 7) {
                 #expect(PrivateKeyFile(Array(file.prefix(length)))?.publicKey?.count ?? 51 <= 51)
             }
@@ -161,15 +162,15 @@ struct KeyFormatTests {
         _ type: String,
         passphrase: String,
         options: [String] = [],
-        _ body: ([UInt8], [UInt8]) throws -> Void
-    ) throws {
+        _ body: ([UInt8], [UInt8]) async throws -> Void
+    ) async throws {
         let file = FileManager.default.temporaryDirectory.appending(path: "rollbook-key-\(UUID().uuidString)")
         let line = file.appendingPathExtension("pub")
         defer { for each in [file, line] { try? FileManager.default.removeItem(at: each) } }
-        try ChildProcess.run(
-            ["/usr/bin/ssh-keygen", "-q", "-t", type, "-N", passphrase, "-a", "1", "-C", "test", "-f", file.path]
+        try await FinishedProgram.output(
+            of: ["/usr/bin/ssh-keygen", "-q", "-t", type, "-N", passphrase, "-a", "1", "-C", "test", "-f", file.path]
                 + options
         )
-        try body(Array(Data(contentsOf: file)), Array(Data(contentsOf: line)))
+        try await body(Array(Data(contentsOf: file)), Array(Data(contentsOf: line)))
     }
 }

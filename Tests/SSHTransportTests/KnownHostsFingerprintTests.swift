@@ -8,12 +8,12 @@ struct KnownHostsFingerprintTests {
     private let text = "SHA256:K7NIND68S4eRYo2FyC251K3I+pK3Oet0M0QYcjWUN0w"
 
     @Test("a fingerprint is what ssh-keygen -l prints")
-    func printed() throws {
+    func printed() async throws {
         let folder = try TemporaryFolder()
         let keys = KnownHostsSamples.keys.dropLast()
         for (index, key) in keys.enumerated() { try folder.write("\(key)\n", to: "\(index).pub") }
         let keygen = try OpenSSH.program("/usr/bin/ssh-keygen")
-        let output = try OpenSSH.shell(keys.indices.map { "'\(keygen)' -l -f \($0).pub\n" }.joined(), in: folder)
+        let output = try await OpenSSH.shell(keys.indices.map { "'\(keygen)' -l -f \($0).pub\n" }.joined(), in: folder)
         let theirs = output.split(separator: "\n").map { String($0.split(separator: " ")[1]) }
         #expect(theirs == keys.map { HostKeyFingerprint(ofKey: KnownHostsTests.blob($0)).description })
         #expect(HostKeyFingerprint.text(ofKey: blob, fallbackType: "x") == "ssh-ed25519 \(text)")

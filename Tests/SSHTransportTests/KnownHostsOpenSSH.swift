@@ -18,16 +18,10 @@ enum OpenSSH {
     }
 
     /// Runs a shell script to its end; returns the standard output.
-    ///
-    /// Output goes to a file, so that nothing can block on a full pipe.
     @discardableResult
-    static func shell(_ script: String, in folder: TemporaryFolder) throws -> String {
-        let name = "script-\(UUID().uuidString)"
-        let file = try folder.write(script, to: name)
-        let output = "\(file).out"
-        let command = #"cd "$1" || exit; /bin/sh "$2" >"$3" 2>"$2.err" || :"#
-        try ChildProcess.run(["/bin/sh", "-c", command, "sh", folder.path, file, output])
-        return String(decoding: try Data(contentsOf: URL(fileURLWithPath: output)), as: UTF8.self)
+    static func shell(_ script: String, in folder: TemporaryFolder) async throws -> String {
+        let file = try folder.write(script, to: "script-\(UUID().uuidString)")
+        return try await FinishedProgram.run(["/bin/sh", file], in: folder.path).text
     }
 }
 

@@ -13,7 +13,7 @@ struct KnownHostsOracleTests {
     }
 
     @Test("1,000 generated files give the same lines for every name")
-    func generatedFiles() throws {
+    func generatedFiles() async throws {
         let keygen = try OpenSSH.program("/usr/bin/ssh-keygen")
         let folder = try TemporaryFolder()
         var samples = KnownHostsSamples(seed: 20_261_120)
@@ -33,7 +33,7 @@ struct KnownHostsOracleTests {
                 script += "echo '#### \(index) \(name)'\n'\(keygen)' -l -F '\(name)' -f heap\(index)\n"
             }
         }
-        let output = try OpenSSH.shell(script, in: folder)
+        let output = try await OpenSSH.shell(script, in: folder)
         let known = heaps.indices.map { index in
             (try? folder.bytes(of: "heap\(index)")).map { KnownHosts(files: [.init(path: "f", bytes: $0)]) }
         }

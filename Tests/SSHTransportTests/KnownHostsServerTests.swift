@@ -16,9 +16,9 @@ struct KnownHostsServerTests {
     }
 
     @Test("strict checking by ssh gives the same verdict for 24 generated files, and every verdict occurs")
-    func verdicts() throws {
+    func verdicts() async throws {
         let folder = try TemporaryFolder()
-        let server = try Server(in: folder)
+        let server = try await Server(in: folder)
         var random = SplitMix64(seed: 2222)
         let questions = (0..<24).map { _ in Self.question(&random, server: server) }
         var script = ""
@@ -31,7 +31,9 @@ struct KnownHostsServerTests {
                 knownHosts: "known\(index)"
             )
         }
-        let answers = try OpenSSH.shell(script, in: folder).split(separator: "\n").map { Answer(rawValue: String($0)) }
+        let answers = try await OpenSSH.shell(script, in: folder).split(separator: "\n").map {
+            Answer(rawValue: String($0))
+        }
         try #require(answers.count == questions.count)
         for (question, answer) in zip(questions, answers) {
             let known = KnownHosts(files: [.init(path: "known", bytes: Array(question.file.utf8))])
@@ -58,12 +60,12 @@ struct KnownHostsServerTests {
         private let command: String
         private let ssh: String
 
-        init(in folder: TemporaryFolder) throws {
+        init(in folder: TemporaryFolder) async throws {
             ssh = try OpenSSH.program("/usr/bin/ssh")
             let keygen = try OpenSSH.program("/usr/bin/ssh-keygen")
             let sshd = try OpenSSH.program("/usr/sbin/sshd")
             let script = ["ed25519", "ecdsa"].map { "'\(keygen)' -q -t \($0) -N '' -C '' -f \($0)\n" }.joined()
-            try OpenSSH.shell(script, in: folder)
+            try await OpenSSH.shell(script, in: folder)
             for name in ["ed25519", "ecdsa"] {
                 let words = String(decoding: try folder.bytes(of: "\(name).pub"), as: UTF8.self).split(separator: " ")
                 keys[String(words[0])] = "\(words[0]) \(words[1].filter { !$0.isNewline })"

@@ -84,7 +84,7 @@ struct KnownHostsStoreTests {
     }
 
     @Test("another key of the same type is refused with the command that removes the old one")
-    func rival() throws {
+    func rival() async throws {
         let folder = try TemporaryFolder()
         let own = try folder.write("", to: "own")
         let path = try folder.write("h1 \(Self.first)\na,h2 \(Self.first)\n", to: "global")
@@ -100,7 +100,7 @@ struct KnownHostsStoreTests {
         #expect(shared.next == "that line names other hosts as well: edit line 2 of \(path)")
         #expect(try folder.bytes(of: "own").isEmpty)
         // The command given does what is needed.
-        try OpenSSH.shell("'\(try OpenSSH.program("/usr/bin/ssh-keygen"))' -R 'h1' -f '\(path)'", in: folder)
+        try await OpenSSH.shell("'\(try OpenSSH.program("/usr/bin/ssh-keygen"))' -R 'h1' -f '\(path)'", in: folder)
         #expect(try appender.trust(try key(Self.second), forHost: "h1", port: 22) != .alreadyTrusted)
     }
 

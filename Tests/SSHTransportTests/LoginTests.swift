@@ -1,6 +1,7 @@
 import ClusterModel
 import Foundation
 import RemoteShell
+import TestSupport
 import Testing
 
 @testable import SSHTransport
@@ -14,7 +15,7 @@ struct LoginTests {
     )
     func keyFiles(type: String, passphrase: String) async throws {
         let server = try TestServer.shared
-        let key = try newKey(type, passphrase: passphrase)
+        let key = try await newKey(type, passphrase: passphrase)
         try server.authorize(key.appendingPathExtension("pub"))
         var passphraseFile: String?
         if !passphrase.isEmpty { passphraseFile = try secretFile("\(passphrase)\n") }
@@ -28,14 +29,16 @@ struct LoginTests {
     func pem(type: String, format: String) async throws {
         let server = try TestServer.shared
         let key = server.folder.appending(path: UUID().uuidString)
-        try ChildProcess.run(["/usr/bin/ssh-keygen", "-q", "-t", type, "-m", format, "-N", "", "-f", key.path])
+        try await FinishedProgram.output(of: [
+            "/usr/bin/ssh-keygen", "-q", "-t", type, "-m", format, "-N", "", "-f", key.path,
+        ])
         try server.authorize(key.appendingPathExtension("pub"))
         try await expectLogin(with: [.file(path: key.path, passphraseFile: nil)])
     }
 
     @Test("a wrong passphrase is named as such")
     func wrongPassphrase() async throws {
-        let key = try newKey("ed25519", passphrase: "right")
+        let key = try await newKey("ed25519", passphrase: "right")
         try TestServer.shared.authorize(key.appendingPathExtension("pub"))
         let error = try await loginError(with: [.file(path: key.path, passphraseFile: try secretFile("wrong\n"))])
         #expect(error.kind == .authenticationFailed)
@@ -45,7 +48,7 @@ struct LoginTests {
 
     @Test("an encrypted key without a passphrase says what to do")
     func missingPassphrase() async throws {
-        let key = try newKey("ed25519", passphrase: "right")
+        let key = try await newKey("ed25519", passphrase: "right")
         let error = try await loginError(with: [.file(path: key.path, passphraseFile: nil)])
         #expect(error.event == "key \(key.path) needs a passphrase")
         #expect(error.next?.contains("ssh-add \(key.path)") == true)
@@ -53,14 +56,14 @@ struct LoginTests {
 
     @Test("every curve of ECDSA signs", arguments: [256, 384, 521])
     func curves(bits: Int) async throws {
-        let key = try newKey("ecdsa", bits: bits)
+        let key = try await newKey("ecdsa", bits: bits)
         try TestServer.shared.authorize(key.appendingPathExtension("pub"))
         try await expectLogin(with: [.file(path: key.path, passphraseFile: nil)])
     }
 
     @Test("a refused key is named with its fingerprint, file and user")
     func refused() async throws {
-        let key = try newKey("ed25519")
+        let key = try await newKey("ed25519")
         let error = try await loginError(with: [.file(path: key.path, passphraseFile: nil)])
         #expect(error.kind == .authenticationFailed)
         #expect(error.event.hasPrefix("the server refused user \(NSUserName()) with key ssh-ed25519 SHA256:"))
@@ -72,9 +75,7 @@ struct LoginTests {
     func manyKeys() async throws {
         let server = try TestServer.shared
         let good = SSHIdentity.file(path: server.folder.appending(path: "user").path, passphraseFile: nil)
-        let bad = try (0..<6).map { _ in
-            SSHIdentity.file(path: try newKey("ed25519").path, passphraseFile: nil)
-        }
+        let bad = try await newKeys(6).map { SSHIdentity.file(path: $0.path, passphraseFile: nil) }
         try await expectLogin(with: bad.prefix(4) + [good])
         let error = try await loginError(with: bad + [good])
         #expect(error.event.contains("Too many authentication failures"))
@@ -86,11 +87,11 @@ struct LoginTests {
     func heldKeys() async throws {
         let server = try TestServer.shared
         let (right, other) = (
-            try newKey("ed25519", passphrase: "x1234"), try (0..<6).map { _ in try newKey("ed25519") }
+            try await newKey("ed25519", passphrase: "x1234"), try await newKeys(6)
         )
         try server.authorize(right.appendingPathExtension("pub"))
         try await withAgent(holding: other) { socket in
-            try ChildProcess.run([
+            try await FinishedProgram.output(of: [
                 "/bin/sh", "-c",
                 """
                 export SSH_AUTH_SOCK="$1" SSH_ASKPASS_REQUIRE=force SSH_ASKPASS="$2.ask"
@@ -107,7 +108,7 @@ struct LoginTests {
 
     @Test("every problem is told, and the remedy is that of the key's file")
     func allProblems() async throws {
-        let key = try newKey("ed25519")
+        let key = try await newKey("ed25519")
         try FileManager.default.setAttributes([.posixPermissions: 0o644], ofItemAtPath: key.path)
         let error = try await loginError(with: [.agent, .file(path: key.path, passphraseFile: nil)])
         #expect(
@@ -119,7 +120,7 @@ struct LoginTests {
 
     @Test("a key file that others can read is refused before anything is contacted", arguments: [0o644, 0o640, 0o604])
     func mode(mode: Int) async throws {
-        let key = try newKey("ed25519")
+        let key = try await newKey("ed25519")
         try FileManager.default.setAttributes([.posixPermissions: mode], ofItemAtPath: key.path)
         let error = try await loginError(with: [.file(path: key.path, passphraseFile: nil)])
         #expect(error.kind == .localFile)
@@ -147,7 +148,7 @@ struct LoginTests {
     @Test("keys of an agent log in", arguments: ["ed25519", "ecdsa", "rsa"])
     func agent(type: String) async throws {
         let server = try TestServer.shared
-        let key = try newKey(type)
+        let key = try await newKey(type)
         try server.authorize(key.appendingPathExtension("pub"))
         try await withAgent(holding: [key]) { socket in
             try await expectLogin(with: [.agent], agent: socket)
@@ -159,7 +160,7 @@ struct LoginTests {
         let server = try TestServer.shared
         let socket = server.folder.appending(path: "token-\(UUID().uuidString.prefix(8))")
         let script = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Fixtures/fido-agent")
-        let agent = try ChildProcess([script.path, socket.path])
+        let agent = try await BackgroundProgram(["sh", "-c", #"exec "$@" 2>&1"#, "sh", script.path, socket.path])
         defer { agent.stop() }
         try await agent.waitForLine(containing: "listening")
         try server.authorize(socket.appendingPathExtension("pub"))
@@ -191,9 +192,15 @@ struct LoginTests {
 
     // MARK: Helpers
 
-    private func newKey(_ type: String, bits: Int? = nil, passphrase: String = "") throws -> URL {
+    private func newKeys(_ count: Int) async throws -> [URL] {
+        var keys: [URL] = []
+        for _ in 0..<count { keys.append(try await newKey("ed25519")) }
+        return keys
+    }
+
+    private func newKey(_ type: String, bits: Int? = nil, passphrase: String = "") async throws -> URL {
         let file = try TestServer.shared.folder.appending(path: UUID().uuidString)
-        try TestServer.makeKey(file, type: type, bits: bits, passphrase: passphrase)
+        try await TestServer.makeKey(file, type: type, bits: bits, passphrase: passphrase)
         return file
     }
 
@@ -227,11 +234,13 @@ struct LoginTests {
 
     private func withAgent(holding keys: [URL], _ body: (String) async throws -> Void) async throws {
         let socket = try TestServer.shared.folder.appending(path: "agent-\(UUID().uuidString.prefix(8))").path
-        let agent = try ChildProcess(["/usr/bin/ssh-agent", "-D", "-a", socket])
+        let agent = try await BackgroundProgram(["/usr/bin/ssh-agent", "-D", "-a", socket])
         defer { agent.stop() }
         try await agent.waitForLine(containing: "SSH_AUTH_SOCK")
         for key in keys {
-            try ChildProcess.run(["/usr/bin/env", "SSH_AUTH_SOCK=\(socket)", "/usr/bin/ssh-add", "-q", key.path])
+            try await FinishedProgram.output(of: [
+                "/usr/bin/env", "SSH_AUTH_SOCK=\(socket)", "/usr/bin/ssh-add", "-q", key.path,
+            ])
         }
         try await body(socket)
     }

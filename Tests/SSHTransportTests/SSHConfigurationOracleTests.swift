@@ -14,7 +14,7 @@ struct SSHConfigurationOracleTests {
         "generated configurations give the same settings for every name",
         .enabled(if: FileManager.default.isExecutableFile(atPath: program), "there is no ssh to compare with")
     )
-    func generatedConfigurations() throws {
+    func generatedConfigurations() async throws {
         let ssh = Self.program
         let folder = try TemporaryFolder()
         var samples = SSHConfigurationSamples(seed: 99, folder: folder.path)
@@ -30,7 +30,7 @@ struct SSHConfigurationOracleTests {
                     "echo '#### '; '\(ssh)' -G -F '\(file)' -o 'IgnoreUnknown=XUnknown*' '\(name)'; echo \"status $?\"\n"
             }
         }
-        let answers = try OpenSSH.shell(script, in: folder).components(separatedBy: "#### ").dropFirst().map(
+        let answers = try await OpenSSH.shell(script, in: folder).components(separatedBy: "#### ").dropFirst().map(
             Answer.init
         )
         try #require(answers.count == questions.count + 1)

@@ -14,7 +14,7 @@ struct TestServer: Sendable {
     let folder: URL
     let address: String
     let port: Int
-    let process: ChildProcess
+    let process: BackgroundProgram
     /// The listening process, whose children serve the connections.
     let listener: Int32
 
@@ -27,9 +27,7 @@ struct TestServer: Sendable {
         extra: [String] = [],
         hostKeys: [String] = ["ed25519"]
     ) async throws -> TestServer {
-        guard FileManager.default.isExecutableFile(atPath: program) else {
-            throw ChildProcess.Failed(description: "\(program) is missing: apt-get install openssh-server")
-        }
+        _ = try OpenSSH.program(program)
         if getuid() == 0 {
             try FileManager.default.createDirectory(atPath: "/run/sshd", withIntermediateDirectories: true)
         }
@@ -39,8 +37,8 @@ struct TestServer: Sendable {
             withIntermediateDirectories: true,
             attributes: [.posixPermissions: 0o700]
         )
-        for type in hostKeys { try makeKey(folder.appending(path: "host_\(type)"), type: type) }
-        for name in ["user", "authority"] { try makeKey(folder.appending(path: name), type: "ed25519") }
+        for type in hostKeys { try await makeKey(folder.appending(path: "host_\(type)"), type: type) }
+        for name in ["user", "authority"] { try await makeKey(folder.appending(path: name), type: "ed25519") }
         try FileManager.default.copyItem(
             at: folder.appending(path: "user.pub"),
             to: folder.appending(path: "authorized")
@@ -57,10 +55,12 @@ struct TestServer: Sendable {
             ]
         let config = folder.appending(path: "sshd_config")
         try Data((lines.joined(separator: "\n") + "\n").utf8).write(to: config)
-        let process = try ChildProcess([program, "-D", "-e", "-f", config.path])
-        let pid = try await process.waitForLine(containing: "pid ").split(separator: " ").last.flatMap { Int32($0) }
+        let process = try await BackgroundProgram([
+            "sh", "-c", #"echo $$; exec "$0" -D -e -f "$1" 2>&1"#, program, config.path,
+        ])
+        let pid = try #require(Int32(try await process.nextLine()))
         try await process.waitForLine(containing: "Server listening")
-        return TestServer(folder: folder, address: address, port: port, process: process, listener: pid ?? 0)
+        return TestServer(folder: folder, address: address, port: port, process: process, listener: pid)
     }
 
     func stop() {
@@ -68,10 +68,11 @@ struct TestServer: Sendable {
         try? FileManager.default.removeItem(at: folder)
     }
 
-    static func makeKey(_ file: URL, type: String, bits: Int? = nil, passphrase: String = "") throws {
+    static func makeKey(_ file: URL, type: String, bits: Int? = nil, passphrase: String = "") async throws {
         let size = bits.map { ["-b", "\($0)"] } ?? []
-        try ChildProcess.run(
-            ["/usr/bin/ssh-keygen", "-q", "-t", type, "-N", passphrase, "-a", "1", "-C", "test", "-f", file.path] + size
+        try await FinishedProgram.output(
+            of: ["/usr/bin/ssh-keygen", "-q", "-t", type, "-N", passphrase, "-a", "1", "-C", "test", "-f", file.path]
+                + size
         )
     }
 

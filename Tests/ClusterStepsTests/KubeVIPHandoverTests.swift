@@ -20,6 +20,8 @@ struct KubeVIPHandoverTests {
         var relapses = 0
         /// These masters do not reach the VIP.
         var cutOff: Set<String> = []
+        /// These have another port in their manifest.
+        var drifted: Set<String> = []
         var events: [String] = []
         /// What is done for the clients after the last stop.
         var clients: [String] = []
@@ -29,6 +31,7 @@ struct KubeVIPHandoverTests {
             case "\(Script.kubeVipLease)":
                 return Fixtures.answer(KubeVIP.name, withAddress.contains(master) ? "holder" : "standby").text
                     .replacing(/\tmaster[12]\t/, with: "\t\(master)\t")
+                    .replacing("\t6443", with: drifted.contains(master) ? "\t8443" : "\t6443")
                     .replacing(/\tok\t.*/, with: "\tok\t\(holder) \(isRenewed ? "now" : "")")
             case "\(Script.runKubectl)":
                 holder = String(arguments.last?.firstMatch(of: /master[0-9]/)?.0 ?? "")
@@ -72,6 +75,7 @@ struct KubeVIPHandoverTests {
             }
         }
         let plan = try await trial.plan(.toy([.toy(on: "master1", [ShellTrial.call(DrainBackend.kind, [:])])]))
+        guard plan.obstacles.isEmpty else { return (world, plan.obstacles.map { "\($0)" }.joined()) }
         let problems = try await trial.execute(plan, on: trial.foldJournal(for: plan)).problems
         return (shared.world.withLock { $0 }, problems.map { "\($0)" }.joined())
     }
@@ -107,6 +111,17 @@ struct KubeVIPHandoverTests {
     func interrupted() async throws {
         let (events, problem) = try await drain(World(holder: "master2", withAddress: ["master1", "master2"]))
         #expect(events == ["stop on master1"] && problem == "", "\(problem)")
+    }
+
+    @Test("the only master with the VIP is not stopped if its lease is not the one that was read")
+    func unknownLease() async throws {
+        let (events, problem) = try await drain(World(holder: ""))
+        #expect(events == [] && problem.contains("does not name master1"), "\(problem)")
+    }
+
+    @Test("a master with another VIP is passed over, although it shares the lease")
+    func otherVIP() async throws {
+        #expect(try await drain(World(drifted: ["master2"])).events == ["lease to master3", "stop on master1"])
     }
 
     @Test("a master that does not take the lease is passed over")

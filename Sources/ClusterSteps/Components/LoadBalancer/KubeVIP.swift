@@ -45,7 +45,10 @@ struct KubeVIP: ChangingFact {
         let leaseDuration: Int
         let renewDeadline: Int
         let retryPeriod: Int
+        /// `vip_preserve_on_leadership_loss`; nil for no.
+        let keepsAddress: Bool?
 
+        var endpointAndLease: String { "\(address.withPort(port)) and the lease \(namespace)/\(name)" }
         var hasLease: Bool { !leases.isEmpty }
         var problemOfLeases: String? { leases.lazy.compactMap(\.problem).first }
         /// Newer releases of kube-vip write a host name in lower case.
@@ -84,7 +87,8 @@ struct KubeVIP: ChangingFact {
             balances: switches.contains("lb_enable"),
             leaseDuration: seconds("vip_leaseduration") ?? 15,
             renewDeadline: seconds("vip_renewdeadline") ?? 10,
-            retryPeriod: seconds("vip_retryperiod") ?? 2
+            retryPeriod: seconds("vip_retryperiod") ?? 2,
+            keepsAddress: switches.contains("vip_preserve_on_leadership_loss") ? true : nil
         )
     }
 

@@ -24,6 +24,18 @@ struct KubeVIPFront: APIFront {
             return isLost && !terms.isRequired ? .warning(event, next: advice) : .blocked(.refusal(event, next: advice))
         }
 
+        // Without the lease there is nothing to hand over, and the end of this kube-vip would take the VIP away.
+        let isOnlyHolder = own.hasAddress && masters.pods.count(where: \.pod.hasAddress) == 1
+        if isOnlyHolder, own.hasLease, !next.pod.leases.contains(where: own.holds) {
+            return .blocked(
+                .refusal(
+                    "it has the VIP, but the lease \(own.namespace)/\(own.name) does not name \(own.node)",
+                    next:
+                        "if kube-vip gets these names from flags or a file, set vip_leasename and vip_nodename in \(own.manifest) instead"
+                )
+            )
+        }
+
         let holder = next.pod.holder.isEmpty ? "no master" : next.pod.holder
         // Only IPv4 addresses have the label by which the copy is found again.
         let copy = "ip addr add \(own.address)/32 dev lo, until the open requests are answered"
@@ -57,6 +69,11 @@ struct KubeVIPFront: APIFront {
         // The new holder's duplicate address detection fails while the old one has the address.
         if pod.address.contains(":") {
             remarks.append("warning: an IPv6 VIP can be away for some seconds when it moves")
+        }
+        if pod.keepsAddress == true {
+            remarks.append(
+                "warning: with vip_preserve_on_leadership_loss, this master can keep the VIP too, and the drain then fails"
+            )
         }
         if pod.balances {
             remarks.append("warning: with lb_enable, the VIP's holder still sends clients to this master")

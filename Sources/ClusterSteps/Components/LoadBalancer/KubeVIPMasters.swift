@@ -49,8 +49,9 @@ struct KubeVIPMasters {
             Obstacle("\($0.name) has no manifest of kube-vip", next: Self.wayToInstall)
         }
         obstacles += unseen.filter { $0.master.name != host }.map { Obstacle(unseen: $0.master.name, $0.why) }
+        let own = pods.first { $0.master.name == host }?.pod
         for candidate in pods where candidate.master.name != host {
-            if let obstacle = await Self.obstacle(of: candidate, facts) {
+            if let obstacle = await Self.obstacle(of: candidate, succeeding: own, facts) {
                 obstacles.append(obstacle)
             } else {
                 able.append(candidate)
@@ -59,7 +60,11 @@ struct KubeVIPMasters {
         return (able, obstacles)
     }
 
-    private static func obstacle(of candidate: Member, _ facts: any FactReader) async -> Obstacle? {
+    private static func obstacle(
+        of candidate: Member,
+        succeeding own: KubeVIP.Pod?,
+        _ facts: any FactReader
+    ) async -> Obstacle? {
         let (master, pod) = candidate
         guard pod.isRunning else {
             return Obstacle(
@@ -71,6 +76,12 @@ struct KubeVIPMasters {
             return Obstacle(
                 "kube-vip takes no lease on \(master.name)",
                 next: "give \(pod.manifest) there the settings of the other masters"
+            )
+        }
+        if let own, own.hasLease, own.endpointAndLease != pod.endpointAndLease {
+            return Obstacle(
+                "kube-vip on \(master.name) has \(pod.endpointAndLease), not \(own.endpointAndLease)",
+                next: "give \(pod.manifest) the same settings on all masters"
             )
         }
         switch await facts.look(at: APIServerReadiness(of: master, in: facts.cluster), on: master.name) {

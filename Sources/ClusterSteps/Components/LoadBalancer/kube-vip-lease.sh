@@ -39,7 +39,7 @@ if [ -n "$kube_vip" ]; then
     for name in vip_leaseduration vip_renewdeadline vip_retryperiod; do
         printf 'setting\t%s\t%s\n' "$name" "$(kube_vip_setting "$name" '')"
     done
-    for name in svc_election lb_enable; do
+    for name in svc_election lb_enable vip_preserve_on_leadership_loss; do
         ! kube_vip_has "$name" || printf 'on\t%s\n' "$name"
     done
     if has_vip_lease; then print_lease api "$(kube_vip_setting vip_leasename plndr-cp-lock)"; fi

@@ -32,10 +32,35 @@ struct InstallEtcd: RepeatableStep {
                 next: "set \(host.name) up by hand, then: rollbook run etcd-member-replace --reason new-host"
             )
         }
+        if let flag = unfitFlags(theirs, changedBy: part, for: host).first {
+            throw OperatorMessage.refusal(
+                "the manifest of \(peer.name) has a --\(flag) that does not fit another member",
+                next: "set \(host.name) up by hand, then: rollbook run etcd-member-replace --reason new-host"
+            )
+        }
         var pod = BlockYAML(try part.applied(toManifest: text))
         let annotation = ["metadata", "annotations", "kubeadm.kubernetes.io/etcd.advertise-client-urls"]
         try pod.replace(annotation, with: part.flags["advertise-client-urls"].map(BlockYAML.quoted))
         return pod.text
+    }
+
+    /// What would give the new member a peer's address or key, a certificate that is not issued, or a cluster of its own.
+    private static func unfitFlags(
+        _ flags: [String: [String]],
+        changedBy part: ControlPlaneSettings.Part,
+        for host: Host
+    ) -> [String] {
+        let issued = ["cert-file": "/etcd/server.crt", "peer-cert-file": "/etcd/peer.crt"]
+        let local = ["localhost", "127.0.0.1", "::1", "0.0.0.0", "::"]
+        return flags.keys.sorted().filter { flag in
+            let value = part.flags[flag] ?? flags[flag]?.last ?? ""
+            if flag.hasSuffix("-urls") {
+                let addresses = value.split(separator: ",").map { String($0).hostOfURL }
+                return addresses.contains { !host.hasAddress($0) && !local.contains($0) }
+            }
+            if let ending = issued[flag] { return !value.hasSuffix(ending) }
+            return flag.hasSuffix("client-cert-file") || (flag == "force-new-cluster" && value != "false")
+        }
     }
 
     /// The files that the flags name besides the member's own certificates and the CA, such as a certificate revocation list.

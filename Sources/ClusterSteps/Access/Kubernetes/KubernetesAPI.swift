@@ -67,7 +67,7 @@ struct KubernetesAPI: Sendable, Hashable {
 
     /// A script that may call `K ARGS…`, kubectl on this master's API server; its own values begin at `$1`.
     ///
-    /// `limit` is how long one call of `K` may take before it is killed; a request within it may take 20 s, or as long as that.
+    /// `limit` is how long one kubectl may take before it is killed; a request within it may take 20 s, or as long as that.
     func command(
         _ script: StaticString,
         with arguments: [String] = [],

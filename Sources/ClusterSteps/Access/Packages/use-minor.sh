@@ -30,7 +30,7 @@ use_copy() {
     zypper) source_options="$source_options --reposd-dir ${1%/*}" ;;
     esac
 }
-# FOLDER MINOR ADDRESS, then the entry as `entries` prints it. Without an address, it is the entry's own with that minor.
+# FOLDER MINOR ADDRESS, then the entry as `repository_entries` prints it. Without an address, it is the entry's own with that minor.
 use_entry() {
     local address copy suite_of_minor
     address=${3:-$(of_minor "$5" "$2")}

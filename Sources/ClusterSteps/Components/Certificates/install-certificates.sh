@@ -1,4 +1,4 @@
-# $1 run, then alternating names and certificates. They are checked again: the files may have changed since the plan.
+# Installs alternating names and certificates. They are checked again: the files may have changed since the plan.
 . Components/Certificates/check-signed.sh
 . Components/Certificates/leaf-writing.sh
 . Components/Certificates/renewal-folder.sh

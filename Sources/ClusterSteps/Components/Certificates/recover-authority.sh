@@ -1,4 +1,4 @@
-# $1 run, $2 CA, $3 `new`, or `copy` when another master's CA is copied next. Components read CAs only when they start.
+# $1 the CA, $2 `new`, or `copy` when another master's CA is copied next. Components read CAs only when they start.
 . Basics/earlier-attempt.sh
 . Components/Certificates/x509.sh
 . Components/Certificates/renewal-folder.sh

@@ -1,4 +1,4 @@
-# $1 run, $2 kubeadm's configuration, then leaves, each followed by its `LeafRepairs.Action`.
+# Repairs the given leaves, each followed by its `LeafRepairs.Action`.
 . Basics/earlier-attempt.sh
 . Components/Certificates/leaves.sh
 . Components/Certificates/renewal-folder.sh

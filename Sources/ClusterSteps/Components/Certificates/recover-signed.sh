@@ -1,4 +1,4 @@
-# $1 run, then alternating names and certificates from an external CA.
+# Installs alternating names and certificates from an external CA.
 . Basics/earlier-attempt.sh
 . Components/Certificates/check-signed.sh
 . Components/Certificates/leaf-writing.sh

@@ -1,4 +1,4 @@
-# Changes a master's files for a phase of a CA rotation. $1 kubeadm's configuration, $2 the phase.
+# Changes a master's files for a phase of a CA rotation. $1 the phase.
 #
 # Each phase can be repeated after an interruption at any point.
 . Components/Certificates/authority-pairs.sh

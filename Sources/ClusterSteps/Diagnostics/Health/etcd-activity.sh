@@ -3,7 +3,6 @@
 # The first sample is taken before the other facts of the batch, so that there is usually no need to wait for the second.
 . Components/Etcd/etcd-counters.sh
 find_etcd_metrics "$1"
-shift
 
 # etcd's counters start with its process, so only its log says what happened lately.
 recent_log() {

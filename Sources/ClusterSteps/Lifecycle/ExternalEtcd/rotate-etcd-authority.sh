@@ -1,4 +1,4 @@
-# Changes the files of an external etcd's member for a phase of a rotation. $1 kubeadm's configuration, $2 the phase.
+# Changes the files of an external etcd's member for a phase of a rotation. $1 the phase.
 #
 # Each phase can be repeated after an interruption at any point.
 . Components/Certificates/authority-pairs.sh

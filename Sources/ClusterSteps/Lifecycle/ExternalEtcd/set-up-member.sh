@@ -1,6 +1,6 @@
 # Gives a host the certificates of an etcd member, and a kubelet that belongs to no cluster. etcd is not started.
 #
-# $1 kubeadm's configuration for certificates, $2 the kubelet's, $3 etcd's data, $4 `first` to create the CA.
+# $1 the kubelet's configuration, $2 etcd's data, $3 `first` to create the CA.
 . Basics/earlier-attempt.sh
 . Components/Certificates/kubeadm-issuing.sh
 set_up_certificates "$1" "$2"

@@ -1,5 +1,5 @@
-# Gives a rebuilt master certificates of its own. $1 kubeadm's configuration, $2 `same` or `moved`: whether its name and address are the old ones.
-# $3 is `etcd/ca` if kubeadm has issued etcd's certificates too; those of another etcd stay as they were.
+# Gives a rebuilt master certificates of its own. $1 is `same` or `moved`: whether its name and address are the old ones.
+# $2 is `etcd/ca` if kubeadm has issued etcd's certificates too; those of another etcd stay as they were.
 . Basics/earlier-attempt.sh
 . Components/Certificates/kubeadm-issuing.sh
 set_up_certificates "$1" "$2"

@@ -1,6 +1,7 @@
 import ClusterModel
 import Foundation
 import RunEngine
+import TestSupport
 import Testing
 
 @testable import ClusterSteps
@@ -18,7 +19,8 @@ struct AchievementTests {
         let steps = plan.steps.filter { !$0.decision.isNothingToDo }
         return FinishedWork(
             steps.filter { $0.host.text != waiting }.map { FinishedWork.Entry($0, output: outputs[$0.kind]) },
-            unfinished: steps.filter { $0.host.text == waiting }
+            unfinished: steps.filter { $0.host.text == waiting },
+            in: plan.cluster
         )
     }
 
@@ -29,7 +31,10 @@ struct AchievementTests {
         let version = try #require(whole.entries(of: UpgradeKubelet.kind).first?.parameter("version"))
         #expect(whole.achievement?.text == "1.30.2 to \(version) on 5 nodes")
         let held = try work(of: "rolling-upgrade", waiting: "worker2")
-        #expect(held.achievement?.text == "upgraded to \(version) on 4 of 5 nodes")
+        #expect(
+            held.achievement?.text
+                == "upgraded to \(version) in part (kubeadm has run on 4 of 5 nodes, the kubelet is new on 4 of 5 nodes)"
+        )
     }
 
     @Test("a restore names its backup, the loss, and the backup that is still to take")
@@ -44,6 +49,14 @@ struct AchievementTests {
         #expect(work.achievement == expected)
     }
 
+    @Test("a restore has lost no writes before an API server has started")
+    func heldRestore() throws {
+        let whole = try work(of: "etcd-restore")
+        let entries = whole.entries.filter { $0.step.kind != StartControlPlane.kind }
+        let held = FinishedWork(entries, unfinished: [], in: whole.cluster)
+        #expect(held.achievement?.loss == "the API is not started yet")
+    }
+
     @Test("a removed node is not taken for a replaced one")
     func removal() throws {
         let achievement = try #require(try work(of: "node-remove").achievement)
@@ -52,5 +65,5 @@ struct AchievementTests {
     }
 
     @Test("a run that has done nothing has achieved nothing")
-    func nothing() { #expect(FinishedWork([], unfinished: []).achievement == nil) }
+    func nothing() { #expect(FinishedWork([], unfinished: [], in: .sample()).achievement == nil) }
 }

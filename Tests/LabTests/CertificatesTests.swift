@@ -66,7 +66,7 @@ extension LabSuite {
             let (watch, written) = try await OutageWatch.during {
                 try await drill.writing(through: drill.members, fromPod: true) {
                     try await Lab.here.withKubeconfigReader(on: "master1") {
-                        let summary = "certificates of 3 masters renewed, the first expires on "
+                        let summary = "certificates of 3 masters renewed, the first of them expires on "
                         try await drill.controller.run(Self.inputs, killedIn: .eachKind, saying: summary)
                     }
                 }

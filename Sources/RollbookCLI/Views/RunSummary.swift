@@ -10,6 +10,7 @@ struct RunSummary {
     private let plan: Plan
     private let recorded: RecordedRun
     private let isBackup: Bool
+    private let hasRollback: Bool
     private let work: FinishedWork
     private let clients: ClientExperience
 
@@ -18,11 +19,13 @@ struct RunSummary {
         self.plan = plan
         self.isBackup = isBackup
         self.recorded = recorded
+        let undone = Set(plan.steps.filter { $0.undoID.flatMap { state[$0] } != nil }.map(\.id))
+        hasRollback = !undone.isEmpty
         work = FinishedWork(
-            plan.steps.filter { state[$0.id]?.phase == .ok }.map {
-                FinishedWork.Entry($0, output: state[$0.id]?.output)
-            },
-            unfinished: plan.steps.filter { state[$0.id]?.isSatisfied != true }
+            plan.steps.filter { state[$0.id]?.phase == .ok && !undone.contains($0.id) }
+                .map { FinishedWork.Entry($0, output: state[$0.id]?.output) },
+            unfinished: plan.steps.filter { state[$0.id]?.isSatisfied != true || undone.contains($0.id) },
+            in: plan.cluster
         )
         clients = ClientExperience(plan, state)
     }
@@ -44,29 +47,41 @@ struct RunSummary {
     private var isDone: Bool { recorded.state.status == .done }
 
     private var parts: [String] {
-        // What an abandoned run had achieved is rolled back, or its problems say why not.
-        let achievement = recorded.state.status == .abandoned ? nil : work.achievement
-        let achieved = achievement.map { recorded.state.status == .held ? "so far \($0.text)" : $0.text }
+        let achievement = work.achievement
+        let leftOut = plan.without.map { "without \($0.map(\.text).shortened(to: 5))" }
         let noticed = [outage, achievement?.loss, requests].compactMap(\.self) + health
-        let next = isDone ? achievement?.next : nil
-        let notes = work.notesToRead.count { $0 != achieved && $0 != next }
-        let advice = notes == 0 ? nil : "read the \(notes == 1 ? "note" : "\(notes) notes") above"
-        return [achieved ?? otherWork].compactMap(\.self) + noticed + [next, advice].compactMap(\.self)
+
+        let isOver = isDone || recorded.state.status == .partial
+        let next = isOver ? achievement?.next : nil
+        let warnings = plan.steps.count { if case .warning = $0.decision { true } else { false } }
+        let notes = work.notesToRead.count { $0 != achievement?.text && $0 != next }
+        let left = [
+            next, warnings == 0 ? nil : "the plan has \(counted(warnings, "warning"))",
+            notes == 0 ? nil : "read the \(notes == 1 ? "note" : "\(notes) notes") above",
+        ]
+        return [achieved(achievement?.text), leftOut].compactMap(\.self) + noticed + left.compactMap(\.self)
+    }
+
+    private func achieved(_ text: String?) -> String? {
+        switch recorded.state.status {
+        case .done: text ?? otherWork
+        case .partial: text
+        case .abandoned: text.map { "not rolled back: \($0)" }
+        case .held, .open, .notBegun: hasRollback ? "the rollback is not finished" : text.map { "so far \($0)" }
+        }
     }
 
     /// For a run whose steps `Achievement` does not know.
-    private var otherWork: String? {
-        guard isDone else { return nil }
+    private var otherWork: String {
         let done = plan.steps.filter { recorded.state[$0.id]?.phase == .ok }
-        let warnings = plan.steps.count { if case .warning = $0.decision { true } else { false } }
-        let remark = warnings == 0 ? "" : ", \(counted(warnings, "warning"))"
         if !plan.steps.isEmpty, plan.steps.allSatisfy({ $0.kind.hasPrefix("preflight.") }) {
-            let fixes = done.count { $0.stepClass != .read }
-            return "all checks passed on \(counted(Set(plan.steps.map(\.host)).count, "host"))"
-                + (fixes == 0 ? "" : ", \(counted(fixes, "problem")) fixed") + remark
+            let checks = counted(Set(plan.steps.map(\.kind)).count, "check")
+            let fixes = done.count { $0.stepClass != .read && $0.parameters["fix"] == .bool(true) }
+            return "\(checks) passed on \(counted(Set(plan.steps.map(\.host)).count, "host"))"
+                + (fixes == 0 ? "" : ", \(counted(fixes, "problem")) fixed")
         }
-        guard !done.isEmpty else { return "nothing had to be done" + remark }
-        return "\(counted(done.count, "step")) done on \(counted(Set(done.map(\.host)).count, "host"))" + remark
+        guard !done.isEmpty else { return "nothing had to be done" }
+        return "\(counted(done.count, "step")) done on \(counted(Set(done.map(\.host)).count, "host"))"
     }
 
     /// From the first stop of the API until the load balancers open; without any, until the gates after its start have opened.

@@ -1,4 +1,4 @@
-import ClusterModel
+package import ClusterModel
 import Journal
 
 extension Executor {
@@ -180,10 +180,13 @@ extension Executor {
 }
 
 extension PlannedStep {
-    /// The undo of this step as a step of its own: `undo.<step id>`, repeatable by contract.
+    /// Under which the journal records the undo of this step; nil if that id would be too long.
+    package var undoID: StepID? { StepID("undo.\(id.text)") }
+
+    /// The undo of this step as a step of its own, repeatable by contract.
     fileprivate var undoing: PlannedStep {
         get throws {
-            guard let id = StepID("undo.\(id.text)") else {
+            guard let id = undoID else {
                 throw OperatorMessage(.fault, at: id.text, "its undo cannot be named")
             }
             return PlannedStep(

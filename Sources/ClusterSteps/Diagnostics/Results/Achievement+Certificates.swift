@@ -4,21 +4,22 @@ import RunEngine
 /// Renewals and rotations.
 extension FinishedWork {
     var rotation: Achievement? {
-        guard let nodes = hosts("node", of: RotateAuthorities.kind) else { return nil }
-        let phases = entries(of: RotateAuthorities.kind).compactMap { $0.parameter("phase") }
-        if phases.contains("drop") { return Achievement("the old CAs are no longer trusted on \(nodes)") }
-        guard phases.contains("issue") else { return nil }
-        return Achievement(
-            "the new CAs sign, and the old ones are still trusted, on \(nodes)",
-            next: "rollbook plan ca-rotate-finish lists what still needs the new CA"
-        )
+        if let nodes = inPhase("drop").hosts("node", of: RotateAuthorities.kind) {
+            return Achievement("the old CAs are no longer trusted on \(nodes)")
+        }
+        if let masters = inPhase("serve").hosts("master", of: RotateAuthorities.kind) {
+            return Achievement("the API server has a certificate of the new CA on \(masters)")
+        }
+        return inPhase("issue").hosts("node", of: RotateAuthorities.kind).map {
+            Achievement(
+                "the new CAs sign, and the old ones are still trusted, on \($0)",
+                next: "rollbook plan ca-rotate-finish lists what still needs the new CA"
+            )
+        }
     }
 
     var etcdRotation: Achievement? {
-        guard entries(of: RotateEtcdAuthority.kind).contains(where: { $0.parameter("phase") == "drop" }) else {
-            return nil
-        }
-        return hosts("member", of: RotateEtcdAuthority.kind).map { Achievement("etcd's CA replaced on \($0)") }
+        inPhase("drop").hosts("member", of: RotateEtcdAuthority.kind).map { Achievement("etcd's CA replaced on \($0)") }
     }
 
     var certificates: Achievement? {
@@ -44,7 +45,7 @@ extension FinishedWork {
     package var renewal: String? {
         let masters = outputs(of: RenewCertificates.self)
         guard let end = masters.compactMap(\.firstEnd).min() else { return nil }
-        return "certificates of \(counted(masters.count, "master")) renewed, the first expires on \(end.date)"
+        return "certificates of \(counted(masters.count, "master")) renewed, the first of them expires on \(end.date)"
     }
 
     package var oldCopies: String? {

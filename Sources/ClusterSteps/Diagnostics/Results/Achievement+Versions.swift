@@ -12,7 +12,16 @@ extension FinishedWork {
             outputs(of: UpgradeKubeadm.self).map(\.previous)
             + outputs(of: UpgradeKubelet.self).compactMap { $0.previous["kubelet"] }
         let oldest = earlier.compactMap { KubernetesVersion($0) }.filter { $0.description != version }.min()
-        return Achievement("\(oldest?.description ?? "upgraded") to \(version) on \(nodes)")
+        let change = "\(oldest?.description ?? "upgraded") to \(version)"
+        guard unfinished.contains(where: { [UpgradeKubeadm.kind, UpgradeKubelet.kind].contains($0.kind) }) else {
+            return Achievement("\(change) on \(nodes)")
+        }
+        // The control planes may all be upgraded before the first kubelet is.
+        let parts = [
+            hosts("node", of: UpgradeKubeadm.kind).map { "kubeadm has run on \($0)" },
+            hosts("node", of: UpgradeKubelet.kind).map { "the kubelet is new on \($0)" },
+        ]
+        return Achievement("\(change) in part (\(parts.compactMap(\.self).joined(separator: ", ")))")
     }
 
     var etcdUpgrade: Achievement? {
@@ -55,6 +64,10 @@ extension FinishedWork {
     private func afterRestore(_ text: String) -> Achievement {
         // A rebuild can keep an external etcd as it is.
         guard !entries(of: RestoreEtcdData.kind).isEmpty else { return Achievement(text) }
+        // Until an API server has run on the restored data, `abandon` puts the old data back.
+        guard !entries(of: StartControlPlane.kind).isEmpty else {
+            return Achievement(text, loss: "the API is not started yet")
+        }
         let backup = entries(of: PublishBackup.kind).isEmpty ? ", then take a backup: rollbook run nightly-backup" : ""
         return Achievement(
             text,

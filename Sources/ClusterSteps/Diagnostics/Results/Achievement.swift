@@ -47,10 +47,11 @@ extension FinishedWork {
         guard let removed = entries(of: ForgetNode.kind).first?.parameter("host") else {
             return joined.map { Achievement("\($0) joined") }
         }
-        if entries(of: JoinNode.kind).contains(where: { $0.step.host.text == removed }) {
-            return Achievement("\(removed) replaced")
-        }
-        return Achievement("\(removed) removed from the cluster", next: "remove it from the inventory")
+        if let joined { return Achievement("\(removed) replaced" + (joined == removed ? "" : " by \(joined)")) }
+        let staysInEtcd = cluster.topology == .external && cluster.etcdHosts.contains { $0.name.text == removed }
+        let first =
+            staysInEtcd ? "if etcd still lists it: rollbook run etcd-member-remove --host \(removed), then " : ""
+        return Achievement("\(removed) removed from the cluster", next: first + "remove it from the inventory")
     }
 
     private var memberChange: Achievement? {
@@ -81,7 +82,7 @@ extension FinishedWork {
         let members = outputs(of: DefragmentEtcd.self)
         guard !members.isEmpty else { return nil }
         let freed = members.reduce(0) { $0 + Int64(clamping: $1.bytesBefore) - Int64(clamping: $1.bytesAfter) }
-        return "\(members.count) etcd members defragmented, \(byteCount(max(0, freed))) freed"
+        return "\(counted(members.count, "etcd member")) defragmented, \(byteCount(max(0, freed))) freed"
     }
 
     private var drills: Achievement? {

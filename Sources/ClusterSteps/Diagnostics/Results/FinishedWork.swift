@@ -19,13 +19,24 @@ package struct FinishedWork {
     let entries: [Entry]
     /// The steps that have neither ended well nor been skipped.
     let unfinished: [PlannedStep]
+    let cluster: Cluster
 
-    package init(_ entries: [Entry], unfinished: [PlannedStep]) {
+    package init(_ entries: [Entry], unfinished: [PlannedStep], in cluster: Cluster) {
+        self.cluster = cluster
         self.entries = entries
         self.unfinished = unfinished.filter { !$0.decision.isNothingToDo }
     }
 
     func entries(of kinds: String...) -> [Entry] { entries.filter { kinds.contains($0.step.kind) } }
+
+    /// Only the steps with this parameter.
+    func inPhase(_ phase: String) -> FinishedWork {
+        FinishedWork(
+            entries.filter { $0.parameter("phase") == phase },
+            unfinished: unfinished.filter { $0.parameters["phase"]?.stringValue == phase },
+            in: cluster
+        )
+    }
 
     func outputs<S: Step>(of type: S.Type) -> [S.Output] {
         entries(of: S.kind).compactMap { try? $0.output?.decode(S.Output.self) }
@@ -47,7 +58,7 @@ package struct FinishedWork {
     /// The notes that may ask for attention; the others only confirm what the achievement says.
     package var notesToRead: [String] {
         let confirming = [
-            InitCluster.kind, JoinNode.kind, ProveNetwork.kind, ProveBackup.kind, RehearseUpgrade.kind,
+            InitCluster.kind, JoinNode.kind, ProveNetwork.kind, ProveBackup.kind,
             RecoverCertificates.kind, RecoverEtcdMember.kind, InstallCertificates.kind, RotateAuthorities.kind,
             DrillFault.kind,
         ]

@@ -26,7 +26,7 @@ help:
 	@echo "make vm-test [PART=NAME]  tests on a virtual machine; part of make test-long (Tests/VM/README.md)"
 	@echo "make editor-test  tries the schemas in a YAML language server (Docs/Tutorial.md)"
 	@echo "make bench      speed, compared with other tools (Benchmarks/README.md)"
-	@echo "make endurance  500 kills, 10,000 runs with faults, 100 silent connections (Docs/Measurements.md)"
+	@echo "make endurance  500 kills, 10,000 runs with faults, 100 silent connections (Benchmarks/Figures.md)"
 	@echo "make fuzz       every parser fuzzed, FUZZ_SECONDS=300 each (Fuzz/README.md)"
 	@echo "make lab-up, make lab-down, make unit-test, make program-test, make crash-test, make kubeadm-test, make release-test, make download-test, make lab-test, make ansible-test"
 	@echo "make lint, make format, make clean"
@@ -172,7 +172,7 @@ test:
 		SECONDS=0; $(MAKE) --no-print-directory $$part || exit; echo "make $$part took $$SECONDS s"; \
 	done
 
-# The numbers of Docs/Measurements.md: the tests that kill and disturb, many times as often.
+# The numbers of Benchmarks/Figures.md: the tests that kill and disturb, many times as often.
 endurance: build
 	@.ci/install lab-packages
 	ROLLBOOK_CRASH_DEPTH2=400 ROLLBOOK_RANDOM_RUNS=4000 ROLLBOOK_SILENT_LINKS=100 ROLLBOOK_INTERLEAVINGS=200 ROLLBOOK_QUOTED=1000000 ROLLBOOK_CONFIGURATIONS=1000 ROLLBOOK_CANARIES=all swift test --skip-build --skip LabTests --skip KubeadmIssuesTests

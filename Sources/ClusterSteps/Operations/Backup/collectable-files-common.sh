@@ -43,6 +43,7 @@ processes() {
         started_with=$started_with$(tr '\0' ' ' 2>/dev/null <"$process/cmdline")$eol
         set -- "$@" "$process/environ"
     done
+    # shellcheck disable=SC2119 # `names` must read the pipe, not the files in $@
     [ $# = 0 ] || { printf %s "$started_with"; cat "$@" 2>/dev/null; } | tr '\0' '\n' | names
 }
 is_in_container() {

@@ -203,7 +203,7 @@ let package = Package(
             fixtures: true
         ),
         tests("JournalTests", ["ClusterModel", "Journal", "TestSupport", crypto, system], fixtures: true),
-        tests("LabTests", ["TestSupport", subprocess, system]),
+        tests("LabTests", ["TestSupport"]),
         tests(
             "ManifestsTests",
             ["ClusterModel", "ClusterSteps", "Manifests", "RunEngine", "TestSupport"],

@@ -9,50 +9,59 @@ package final class BackgroundProgram: Sendable {
         let command: [String]
     }
 
-    /// The shell becomes the program, and its child kills their process group when standard input ends.
-    private static let script = #"exec 3<&0; { read end <&3; kill -KILL 0; } >/dev/null & exec "$@" </dev/null 3<&-"#
+    /// The shell becomes the program, and its child kills their process group when standard input ends without a line.
+    private static let script = #"exec 3<&0; { read end <&3 || kill -KILL 0; } >/dev/null & exec "$@" </dev/null 3<&-"#
 
+    /// If the program writes its output elsewhere, the number stays its own until `kill` or `wait`.
+    package let processID: Int32
     private let command: [String]
     private let lines: AsyncStream<String>
-    private let stopping: AsyncStream<Never>.Continuation
-    private let running: Task<Void, any Error>
+    private let stopping: AsyncStream<String>.Continuation
+    private let running: Task<Int32, any Error>
 
-    /// Returns when the program has been started.
-    package init(_ command: [String]) async throws {
+    /// Returns when the program has been started. Without `environment` it gets that of the tests.
+    package init(_ command: [String], environment: [String: String]? = nil, in folder: String? = nil) async throws {
         let (lines, printed) = AsyncStream.makeStream(of: String.self)
-        let (untilStarted, starting) = AsyncStream.makeStream(of: Void.self)
-        let (untilStopped, stopping) = AsyncStream.makeStream(of: Never.self)
+        let (untilStarted, starting) = AsyncStream.makeStream(of: Int32.self)
+        let (untilStopped, stopping) = AsyncStream.makeStream(of: String.self)
         self.command = command
         self.lines = lines
         self.stopping = stopping
-        running = Task {
+        let running = Task {
             defer {
                 starting.finish()
                 printed.finish()
             }
             var options = PlatformOptions()
             options.createSession = true
-            _ = try await Subprocess.run(
+            let result = try await Subprocess.run(
                 .path("/bin/sh"),
                 arguments: Arguments(["-c", Self.script, "sh"] + command),
+                environment: .only(environment),
+                workingDirectory: folder.map { FilePath($0) },
                 platformOptions: options,
                 input: .inputWriter,
                 output: .sequence,
                 error: .fileDescriptor(.standardError, closeAfterSpawningProcess: false)
             ) { execution in
-                starting.yield()
+                starting.yield(execution.processIdentifier.value)
                 try await withThrowingTaskGroup { group in
                     group.addTask {
-                        for await _ in untilStopped {}
+                        for await line in untilStopped { _ = try await execution.standardInputWriter.write(line) }
                         try await execution.standardInputWriter.finish()
                     }
                     for try await line in execution.standardOutput.strings() { printed.yield(line) }
                     printed.finish()
                 }
             }
+            return result.terminationStatus.number
         }
-        for await _ in untilStarted { return }
-        try await running.value
+        self.running = running
+        guard let started = await untilStarted.first(where: { _ in true }) else {
+            _ = try await running.value
+            throw Ended(command: command)
+        }
+        processID = started
     }
 
     deinit { stopping.finish() }
@@ -76,6 +85,13 @@ package final class BackgroundProgram: Sendable {
     /// Sends SIGKILL, and waits until the program has ended.
     package func kill() async throws {
         stopping.finish()
-        try await running.value
+        _ = try await running.value
+    }
+
+    /// Waits until the program has ended, and leaves its children alone. Returns the exit code, or minus the number of the signal.
+    package func wait() async throws -> Int32 {
+        stopping.yield("\n")
+        stopping.finish()
+        return try await running.value
     }
 }

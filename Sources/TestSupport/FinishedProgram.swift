@@ -3,11 +3,13 @@ import SystemPackage
 
 /// A program of this machine that a test has run to its end.
 package struct FinishedProgram: Sendable {
-    /// Nil if a signal ended the program.
-    package let exitCode: Int32?
+    /// The exit code, or minus the number of the signal that ended the program.
+    package let status: Int32
     package let output: [UInt8]
     package let errors: String
 
+    /// Nil if a signal ended the program.
+    package var exitCode: Int32? { status < 0 ? nil : status }
     package var text: String { String(decoding: output, as: UTF8.self) }
 
     /// Runs `command`, and kills it after `timeout`.
@@ -20,22 +22,24 @@ package struct FinishedProgram: Sendable {
         in folder: String? = nil,
         timeout: Duration = .seconds(600)
     ) async throws -> FinishedProgram {
-        let variables = environment?.map { (Environment.Key(stringLiteral: $0.key), $0.value) }
         // SIGKILL would end only `timeout`, which passes SIGTERM on to the program.
         var options = PlatformOptions()
         options.teardownSequence = [.gracefulShutDown(allowedDurationToNextStep: .seconds(5))]
         let result = try await Subprocess.run(
             .path("/usr/bin/timeout"),
             arguments: Arguments(["-s", "KILL", "\(timeout.components.seconds)"] + command),
-            environment: variables.map { .custom(Dictionary(uniqueKeysWithValues: $0)) } ?? .inherit,
+            environment: .only(environment),
             workingDirectory: folder.map { FilePath($0) },
             platformOptions: options,
             input: .string(input),
-            output: .bytes(limit: 16 << 20),
-            error: .string(limit: 16 << 20)
+            output: .bytes(limit: 256 << 20),
+            error: .string(limit: 256 << 20)
         )
-        let exitCode: Int32? = if case .exited(let code) = result.terminationStatus { code } else { nil }
-        return FinishedProgram(exitCode: exitCode, output: result.standardOutput, errors: result.standardError)
+        return FinishedProgram(
+            status: result.terminationStatus.number,
+            output: result.standardOutput,
+            errors: result.standardError
+        )
     }
 
     package struct Failed: Error {
@@ -49,5 +53,22 @@ package struct FinishedProgram: Sendable {
         let program = try await run(command)
         guard program.exitCode == 0 else { throw Failed(command: command, errors: program.errors) }
         return program.text
+    }
+}
+
+extension Environment {
+    /// These variables, or without them those of the tests.
+    static func only(_ variables: [String: String]?) -> Self {
+        guard let variables else { return .inherit }
+        return .custom(Dictionary(uniqueKeysWithValues: variables.map { (Key(stringLiteral: $0.key), $0.value) }))
+    }
+}
+
+extension TerminationStatus {
+    var number: Int32 {
+        switch self {
+        case .exited(let code): Int32(code)
+        case .signaled(let signal): -Int32(signal)
+        }
     }
 }

@@ -1,5 +1,4 @@
 import Foundation
-import Subprocess
 import Testing
 
 extension LabSuite {
@@ -11,10 +10,10 @@ extension LabSuite {
         @Test(
             "a signal ends it after the step that runs, held, with its own code; resume ends it",
             arguments: [
-                ("INT", Signal.interrupt, Int32(130)), ("TERM", .terminate, 143), ("HUP", .terminalClosed, 129),
+                ("INT", SIGINT, Int32(130)), ("TERM", SIGTERM, 143), ("HUP", SIGHUP, 129),
             ]
         )
-        func signals(_ name: String, _ signal: Signal, _ code: Int32) async throws {
+        func signals(_ name: String, _ signal: Int32, _ code: Int32) async throws {
             let drill = try await Drill(RollingRunTests.runbook(middle: "sleep 1"))
             let answer = try await drill.controller.process(drill.run).run { running in
                 try await running.line(with: "\"step.began\"", "master1", "shell.run-2")
@@ -49,9 +48,9 @@ extension LabSuite {
             let drill = try await Drill(RollingRunTests.runbook(middle: "sleep 1"))
             let answer = try await drill.controller.process(drill.run).run { running in
                 try await running.line(with: "\"step.began\"", "master2", "shell.run-2")
-                try running.send(.suspend)
+                try running.send(SIGSTOP)
                 try await Task.sleep(for: .seconds(20))
-                try running.send(.resume)
+                try running.send(SIGCONT)
             }
             #expect(answer.code == 0, "\(answer)")
             try await drill.expectEnd()

@@ -1,6 +1,5 @@
 import Foundation
-import Subprocess
-import SystemPackage
+import TestSupport
 import Testing
 
 /// What a program said and how it ended.
@@ -42,102 +41,62 @@ struct Process: Sendable {
 
     /// Runs it to its end with nothing on standard input; it is killed when the deadline passes.
     func run() async throws -> Answer {
-        try await within(deadline, of: summary) { [self] in
-            let result = try await Subprocess.run(
-                .path(FilePath(program)),
-                arguments: Arguments(arguments),
-                environment: custom,
-                workingDirectory: directory.map { FilePath($0) },
-                input: .none,
-                output: .string(limit: 256 << 20),
-                error: .string(limit: 256 << 20)
-            )
-            Transcript.noteRunbook(endedIn: result.standardOutput, state: environment["ROLLBOOK_STATE_DIR"])
-            return Answer(
-                command: summary,
-                code: result.terminationStatus.number,
-                output: result.standardOutput,
-                errors: result.standardError
-            )
-        }
+        let end = ContinuousClock.now + deadline
+        let finished = try await FinishedProgram.run(
+            [program] + arguments,
+            environment: environment,
+            in: directory,
+            timeout: deadline
+        )
+        guard ContinuousClock.now < end else { throw tooLate }
+        Transcript.noteRunbook(endedIn: finished.text, state: environment["ROLLBOOK_STATE_DIR"])
+        return Answer(command: summary, code: finished.status, output: finished.text, errors: finished.errors)
     }
 
     /// Runs it while `body` watches it and disturbs it; returns when it has ended.
     func run(_ body: @escaping @Sendable (RunningProcess) async throws -> Void) async throws -> Answer {
         let folder = try TemporaryFolder()
         let files = (output: folder.path + "/output", errors: folder.path + "/errors")
-        return try await within(deadline, of: summary) { [self] in
-            let output = try Self.create(files.output)
-            let errors = try Self.create(files.errors)
-            let result = try await Subprocess.run(
-                .path(FilePath(program)),
-                arguments: Arguments(arguments),
-                environment: custom,
-                workingDirectory: directory.map { FilePath($0) },
-                input: .none,
-                output: .fileDescriptor(output, closeAfterSpawningProcess: true),
-                error: .fileDescriptor(errors, closeAfterSpawningProcess: true)
-            ) { execution in
-                let process = execution.processIdentifier.value
-                let running = RunningProcess(process, output: files.output, errors: files.errors) {
-                    try execution.send(signal: $0)
-                }
-                do { try await body(running) } catch {
-                    try? execution.send(signal: .kill)
-                    throw error
-                }
+        let redirected = #"exec >"$1" 2>"$2" && shift 2 && exec "$@""#
+        let background = try await BackgroundProgram(
+            ["/bin/sh", "-c", redirected, "sh", files.output, files.errors, program] + arguments,
+            environment: environment,
+            in: directory
+        )
+        defer { background.stop() }
+        let running = RunningProcess(process: background.processID, output: files.output, errors: files.errors)
+        try await withThrowingTaskGroup { group in
+            group.addTask {
+                try await body(running)
+                while !running.hasEnded { try await Task.sleep(for: .milliseconds(10)) }
             }
-            Transcript.noteRunbook(endedIn: text(of: files.output), state: environment["ROLLBOOK_STATE_DIR"])
-            if result.terminationStatus.number == -9, ["run", "resume"].contains(arguments.first) {
-                Transcript.noteKill(state: environment["ROLLBOOK_STATE_DIR"])
+            group.addTask {
+                try await Task.sleep(for: deadline)
+                throw tooLate
             }
-            return Answer(
-                command: summary,
-                code: result.terminationStatus.number,
-                output: text(of: files.output),
-                errors: text(of: files.errors)
-            )
+            defer { group.cancelAll() }
+            try await group.next()
         }
+        let code = try await background.wait()
+        Transcript.noteRunbook(endedIn: text(of: files.output), state: environment["ROLLBOOK_STATE_DIR"])
+        if code == -9, ["run", "resume"].contains(arguments.first) {
+            Transcript.noteKill(state: environment["ROLLBOOK_STATE_DIR"])
+        }
+        return Answer(command: summary, code: code, output: text(of: files.output), errors: text(of: files.errors))
     }
 
     private var summary: String {
         ([program.split(separator: "/").last.map(String.init) ?? program] + arguments).joined(separator: " ")
     }
 
-    private var custom: Environment {
-        .custom(
-            Dictionary(uniqueKeysWithValues: environment.map { (Environment.Key(stringLiteral: $0.key), $0.value) })
-        )
-    }
-
-    private static func create(_ path: String) throws -> FileDescriptor {
-        try FileDescriptor.open(
-            FilePath(path),
-            .writeOnly,
-            options: [.create, .truncate],
-            permissions: .ownerReadWrite
-        )
-    }
+    private var tooLate: TooLate { TooLate(description: "\(summary) did not end within \(deadline)") }
 }
 
 /// A program while it runs.
 struct RunningProcess: Sendable {
-    private let process: Int32
-    private let output: String
-    private let errors: String
-    private let signal: @Sendable (Subprocess.Signal) throws -> Void
-
-    init(
-        _ process: Int32,
-        output: String,
-        errors: String,
-        signal: @escaping @Sendable (Subprocess.Signal) throws -> Void
-    ) {
-        self.process = process
-        self.output = output
-        self.errors = errors
-        self.signal = signal
-    }
+    fileprivate let process: Int32
+    fileprivate let output: String
+    fileprivate let errors: String
 
     /// Nobody has waited for it yet, so its number is still its own.
     var hasEnded: Bool {
@@ -145,10 +104,10 @@ struct RunningProcess: Sendable {
         return end.hasPrefix("Z")
     }
 
-    func kill() throws { try signal(.kill) }
-    func terminate() throws { try signal(.terminate) }
-    func interrupt() throws { try signal(.interrupt) }
-    func send(_ signal: Subprocess.Signal) throws { try self.signal(signal) }
+    func kill() throws { try send(SIGKILL) }
+    func terminate() throws { try send(SIGTERM) }
+    func interrupt() throws { try send(SIGINT) }
+    func send(_ signal: Int32) throws { try #require(Glibc.kill(process, signal) == 0) }
 
     /// Waits until one line on either stream holds all of `words`, and returns that line.
     @discardableResult
@@ -207,33 +166,4 @@ final class TemporaryFolder: Sendable {
 /// What a file holds; nothing when it cannot be read.
 func text(of path: String) -> String {
     String(decoding: FileManager.default.contents(atPath: path) ?? Data(), as: UTF8.self)
-}
-
-/// Runs `work` for at most `limit`; then it is cancelled, which kills its program.
-private func within<Value: Sendable>(
-    _ limit: Duration,
-    of what: String,
-    _ work: @escaping @Sendable () async throws -> Value
-) async throws -> Value {
-    try await withThrowingTaskGroup(of: Value?.self) { group in
-        group.addTask { try await work() }
-        group.addTask {
-            try await Task.sleep(for: limit)
-            return nil
-        }
-        defer { group.cancelAll() }
-        guard let first = try await group.next(), let value = first else {
-            throw TooLate(description: "\(what) did not end within \(limit)")
-        }
-        return value
-    }
-}
-
-extension TerminationStatus {
-    fileprivate var number: Int32 {
-        switch self {
-        case .exited(let code): Int32(code)
-        case .signaled(let signal): -Int32(signal)
-        }
-    }
 }

@@ -4,8 +4,12 @@
 # Few nodes have dig, so bash opens the sockets. Without bash, no problem is reported.
 # `network_of` may name a process from whose network they are opened.
 # Reads: network_of timeout_factor
-# Sets: dns_query
-in_bash() { timeout "${timeout_factor:-1}" ${network_of:+nsenter -t "$network_of" -n} bash --norc -c "$@" 2>/dev/null; }
+# Sets: bash_output dns_query
+
+# SCRIPT VALUE…: sets `bash_output`.
+in_bash() {
+    bash_output=$(timeout "${timeout_factor:-1}" ${network_of:+nsenter -t "$network_of" -n} bash --norc -c "$@" 2>/dev/null)
+}
 
 # One attempt may reach a terminating pod, so try three times.
 connects() {
@@ -27,13 +31,13 @@ make_query() {
     dns_query=$dns_query'\000\000\001\000\001'
 }
 # ADDRESS/PORT WORD: prints a row with the code of the answer to `dns_query`, or `none`.
-# dd makes one datagram of what bash would send line by line.
+# The program printf sends one datagram; the printf of bash would send one for each line.
 resolves() {
     local code
     for _ in 1 2 3; do
-        code=$(in_bash 'exec 3<>"/dev/udp/$0" && printf "$1" | dd ibs=1 obs=512 >&3 && exec od -An -tu1 -N 4 <&3' "$1" "$dns_query")
+        in_bash 'exec 3<>"/dev/udp/$0" && env printf "$1" >&3 && exec od -An -tu1 -N 4 <&3' "$1" "$dns_query"
         # The code is in the last of these four bytes.
-        code=${code##* }
+        code=${bash_output##* }
         [ -z "$code" ] || break
     done
     code=${code:+$((code % 16))}

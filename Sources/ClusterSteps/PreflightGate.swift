@@ -70,7 +70,7 @@ struct PreflightGate: Gate {
         guard let first = findings.first else {
             return .open(
                 detail:
-                    "\(checks.count) checks on \(counted(hosts.count, "host")) find nothing to fix",
+                    "\(counted(checks.count, "check")) on \(counted(hosts.count, "host")) \(checks.count == 1 ? "finds" : "find") nothing to fix",
                 remarks: remarks
             )
         }

@@ -1,3 +1,4 @@
+import BackupStore
 import ClusterModel
 import Foundation
 import RunEngine
@@ -62,6 +63,31 @@ struct AchievementTests {
         let achievement = try #require(try work(of: "node-remove").achievement)
         #expect(achievement.text.hasSuffix(" removed from the cluster"))
         #expect(achievement.next == "remove it from the inventory")
+    }
+
+    @Test(
+        "a backup is the result only if no change has followed it",
+        arguments: [
+            (nil, "saved"), (CompareKeyspace.kind, "saved, and nothing else had to be changed"), (CordonNode.kind, nil),
+        ] as [(String?, String?)]
+    )
+    func onlyBackup(later: String?, result: String?) throws {
+        let id = try #require(BackupID("20270105T195756Z-e03b21ce"))
+        let published = PublishBackup.Output(
+            id: id,
+            path: "",
+            manifestSHA256: "",
+            result: .complete,
+            bytes: 1,
+            revision: nil,
+            snapshotBytes: nil
+        )
+        let whole = try work(of: "rolling-upgrade", outputs: [PublishBackup.kind: JSONValue(encoding: published)])
+        let entries = try [PublishBackup.kind, later].compactMap(\.self).map {
+            try #require(whole.entries(of: $0).first)
+        }
+        let achievement = FinishedWork(entries, unfinished: [], in: whole.cluster).achievement
+        #expect(achievement?.text == result.map { "backup \(id) \($0)" })
     }
 
     @Test("a run that has done nothing has achieved nothing")

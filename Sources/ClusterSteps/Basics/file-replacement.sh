@@ -30,7 +30,7 @@ cat >"$tmp" || exit 1
 [ "$(digest_of "$tmp")" = "$wanted" ] || fail 'it did not arrive as it was sent'
 if [ $# != 0 ]; then
     said=$(restore_login_environment; timeout 60 "$@" "$tmp" </dev/null 2>&1) \
-        || fail "the check of the new file ended with $?: $(printf '%s\n' "$said" | tail -n 1)"
+        || fail "the check of the new file ended with $?${said:+: $(printf '%s\n' "$said" | tail -n 1)}"
     [ "$(digest_of "$tmp")" = "$wanted" ] || fail 'the check changed the new file'
 fi
 save_old "$path" && note_written "$path" "$tmp" && sync "$tmp" || exit 1

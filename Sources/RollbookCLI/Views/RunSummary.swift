@@ -81,7 +81,8 @@ struct RunSummary {
                 + (fixes == 0 ? "" : ", \(counted(fixes, "problem")) fixed")
         }
         guard !done.isEmpty else { return "nothing had to be done" }
-        return "\(counted(done.count, "step")) done on \(counted(Set(done.map(\.host)).count, "host"))"
+        let hosts = Set(done.map(\.host)).subtracting([.controller])
+        return "\(counted(done.count, "step")) done on \(hosts.isEmpty ? "this machine" : counted(hosts.count, "host"))"
     }
 
     /// From the first stop of the API until the load balancers open; without any, until the gates after its start have opened.

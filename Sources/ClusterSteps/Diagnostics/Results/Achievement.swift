@@ -117,10 +117,12 @@ extension FinishedWork {
         return Achievement("requests written for \(hosts)", next: entries(of: RequestCertificates.kind).first?.note)
     }
 
-    /// A backup that comes first is only a precaution.
+    /// A backup that comes before a change is only a precaution.
     private var savedBackup: Achievement? {
-        guard entries.last?.step.kind == PublishBackup.kind, unfinished.isEmpty else { return nil }
-        return outputs(of: PublishBackup.self).last.map { Achievement("backup \($0.id) saved") }
+        let later = entries.reversed().prefix { $0.step.kind != PublishBackup.kind }
+        guard unfinished.isEmpty, later.allSatisfy({ $0.step.stepClass == .read }) else { return nil }
+        let rest = later.isEmpty ? "" : ", and nothing else had to be changed"
+        return outputs(of: PublishBackup.self).last.map { Achievement("backup \($0.id) saved" + rest) }
     }
 
     private func joined(_ parts: [String?]) -> Achievement? {

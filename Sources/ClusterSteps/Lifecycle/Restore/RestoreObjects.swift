@@ -179,7 +179,9 @@ struct RestoreObjects: RepeatableStep {
         }
         if orders > 0 { notable.append("\(orders) custom resources were left out, since they would run again") }
         var note = StepNote(
-            (["\(entries.count(where: \.isChange)) objects restored from \(backup)"] + notable).joined(separator: "; ")
+            (["\(counted(entries.count(where: \.isChange), "object")) restored from \(backup)"] + notable).joined(
+                separator: "; "
+            )
         )
         note.details = entries.filter { $0.action != .leaveOut(.notNeeded) }.map(line)
         return note

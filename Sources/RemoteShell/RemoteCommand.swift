@@ -40,7 +40,7 @@ package struct RemoteCommand: Sendable, Hashable {
 
     package func using(_ discoveries: Discovery...) -> RemoteCommand {
         var command = self
-        command.discoveries = discoveries
+        command.discoveries += discoveries
         return command
     }
 

@@ -41,7 +41,7 @@ package struct APIServerReadiness: Fact {
     }
 
     package var command: RemoteCommand {
-        api.command(Script.apiServerReadiness, limit: .seconds(5))
+        api.reading(Script.apiServerReadiness, limit: .seconds(5))
     }
 
     package func parse(_ answer: ProbeBatch.Answer) throws -> Value {

@@ -87,7 +87,7 @@ struct ClusterNodes: Fact {
         }
     }
 
-    var command: RemoteCommand { api.listing(Script.clusterNodes, with: arguments) }
+    var command: RemoteCommand { api.reading(Script.clusterNodes, with: arguments) }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         let rows = try KubernetesRows(answer)

@@ -87,7 +87,7 @@ struct ClusterPods: Fact {
     }
 
     var command: RemoteCommand {
-        api.listing(Script.clusterPods, with: selector.map { [$0] } ?? [])
+        api.reading(Script.clusterPods, with: selector.map { [$0] } ?? [])
     }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value { try Self.read(answer) }

@@ -23,7 +23,7 @@ struct ClusterWebhooks: Fact {
         let failing: [Webhook]
     }
 
-    var command: RemoteCommand { api.listing(Script.clusterWebhooks) }
+    var command: RemoteCommand { api.reading(Script.clusterWebhooks) }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         let rows = try KubernetesRows(answer)

@@ -72,7 +72,7 @@ struct ClusterWorkloads: Fact {
         var all: [WorkloadEntry] { workloads + (daemons ?? []) }
     }
 
-    var command: RemoteCommand { api.listing(Script.clusterWorkloads, with: namespaces) }
+    var command: RemoteCommand { api.reading(Script.clusterWorkloads, with: namespaces) }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> Value {
         let rows = try KubernetesRows(answer)

@@ -22,7 +22,7 @@ struct ConfigMapText: ChangingFact {
         Self(api: api, namespace: "kube-public", map: "cluster-info", key: "kubeconfig")
     }
 
-    var command: RemoteCommand { api.command(Script.configMapText, with: [namespace, map]) }
+    var command: RemoteCommand { api.reading(Script.configMapText, with: [namespace, map], limit: .seconds(30)) }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> String {
         _ = try KubernetesRows(answer)

@@ -35,7 +35,7 @@ struct ControlPlaneState: Fact {
     }
 
     var command: RemoteCommand {
-        api.command(
+        api.reading(
             Script.controlPlaneState,
             with: [through],
             limit: .seconds(5)

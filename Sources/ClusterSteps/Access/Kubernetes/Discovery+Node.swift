@@ -12,4 +12,9 @@ extension Discovery {
     static func flags(in kubernetes: String) -> Discovery {
         Discovery("found_flags", Script.discoverFlags, [kubernetes], isKept: false)
     }
+
+    /// The certificates and the key of admin.conf, which never leave the host.
+    static func credentials(in kubernetes: String) -> Discovery {
+        Discovery("found_credentials", Script.discoverCredentials, [kubernetes], isKept: false)
+    }
 }

@@ -7,7 +7,7 @@ struct EssentialServices: ChangingFact {
 
     let command: RemoteCommand
 
-    init(_ api: KubernetesAPI) { command = api.command(Script.essentialServices, limit: .seconds(10)) }
+    init(_ api: KubernetesAPI) { command = api.reading(Script.essentialServices, limit: .seconds(10)) }
 
     struct Address: Codable, Sendable, Hashable {
         let host: String

@@ -65,7 +65,7 @@ struct KubernetesAPI: Sendable, Hashable {
         throw OperatorMessage(.refused, "\(which): \(why)", next: lacking.first?.next)
     }
 
-    /// A script that may call `K ARGS…`, kubectl on this master's API server; its own values begin at `$1`.
+    /// A script that asks this master's API server; its first four values are those of `set_up_kubectl`.
     ///
     /// `limit` is how long one kubectl may take before it is killed; a request within it may take 20 s, or as long as that.
     func command(
@@ -79,9 +79,10 @@ struct KubernetesAPI: Sendable, Hashable {
         ).using(.flags(in: kubernetes))
     }
 
-    /// A command whose script reads lists, with 20 s for each page.
-    func listing(_ script: StaticString, with arguments: [String] = []) -> RemoteCommand {
-        command(script, with: arguments, limit: .seconds(20))
+    /// A fact's script that calls `set_up_api`; `limit` is for each request, and so for each page of a list.
+    func reading(_ script: StaticString, with arguments: [String] = [], limit: Duration = .seconds(20)) -> RemoteCommand
+    {
+        command(script, with: arguments, limit: limit).using(.credentials(in: kubernetes))
     }
 
     /// kubectl's last error message, ignoring its log lines; nil if there is none.

@@ -16,7 +16,7 @@ struct LocalVolumes: ChangingFact {
         let nodes: [String]
     }
 
-    var command: RemoteCommand { api.listing(Script.localVolumes) }
+    var command: RemoteCommand { api.reading(Script.localVolumes) }
 
     func parse(_ answer: ProbeBatch.Answer) throws -> [Volume] {
         let rows = try KubernetesRows(answer)

@@ -21,7 +21,7 @@ package struct VIPReadiness: Fact {
     }
 
     package var command: RemoteCommand {
-        api.command(Script.vipReadiness, with: [through], limit: .seconds(3))
+        api.reading(Script.vipReadiness, with: [through], limit: .seconds(3))
     }
 
     package func parse(_ answer: ProbeBatch.Answer) throws -> Value {

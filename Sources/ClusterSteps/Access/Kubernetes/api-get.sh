@@ -4,39 +4,27 @@
 #   get_raw PATH                              sets `api_answer`
 #   api_get READER PATH [ARGUMENT…]           runs `READER CLIENT PATH [ARGUMENT…]`, where `CLIENT PATH` prints the answer
 #
-# curl takes a fifth of kubectl's processor time, but a host can lack it, or a kubeconfig as kubeadm writes it: one cluster, one user, and
-# embedded certificates. Only kubectl explains a failure, so it also repeats a request for which READER has failed with curl.
+# curl takes a fifth of kubectl's processor time, but a host can lack it, or an admin.conf as kubeadm writes it.
+# Only kubectl explains a failure, so it also repeats a request for which READER has failed with curl.
 # The key reaches curl through a pipe: it is in no file and on no command line.
-# Reads: api_kubeconfig api_url kubectl_timeout timeout_factor tls_name
+# Reads: api_url found_credentials kubectl_timeout timeout_factor tls_name
 # Sets: api_answer api_ca api_certificate api_key has_curl_credentials
+. Access/Kubernetes/admin-credentials.sh
 . Access/Kubernetes/kubectl.sh
 
 set_up_api() {
     set_up_kubectl "$1" "$2" "$3" "$4"
     has_curl_credentials=no
-    if command -v curl >/dev/null 2>&1 && with_lines "$(embedded_credentials 2>/dev/null)" decode_credentials 2>/dev/null; then
-        has_curl_credentials=yes
-    fi
-}
-# Prints the CA, the certificate and the key in base64, or nothing unless the kubeconfig is a plain one.
-embedded_credentials() {
-    awk '
-        { sub(/\r$/, "") }
-        $1 ~ /^(certificate-authority|client-certificate|client-key)-data:$/ { embedded[$1] = $2; count++ }
-        $1 ~ /^(tls-server-name|proxy-url|token|tokenFile|exec|as):/ { needsKubectl = 1 }
-        END {
-            if (needsKubectl || count != 3) exit
-            print embedded["certificate-authority-data:"]
-            print embedded["client-certificate-data:"]
-            print embedded["client-key-data:"]
-        }' "$api_kubeconfig"
+    command -v curl >/dev/null 2>&1 || return 0
+    with_parts '|' "${found_credentials:-$(print_admin_credentials "$1" 2>/dev/null)}" take_credentials
 }
 # CA CERTIFICATE KEY
-decode_credentials() {
-    [ $# = 3 ] || return 1
-    api_ca=$(with_input "$1" base64 -d) || return 1
-    api_certificate=$(with_input "$2" base64 -d) || return 1
-    api_key=$(with_input "$3" base64 -d)
+take_credentials() {
+    [ $# = 3 ] || return 0
+    api_ca=$1
+    api_certificate=$2
+    api_key=$3
+    has_curl_credentials=yes
 }
 
 get_with_kubectl() { run_kubectl get --raw "$1"; }

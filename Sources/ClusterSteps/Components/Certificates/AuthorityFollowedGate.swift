@@ -28,7 +28,7 @@ struct AuthorityFollowedGate: Gate {
             "node \($0) is not in the inventory"
         }
         behind += try await facts.read(
-            Stragglers(command: api.listing(Script.clusterStragglers, with: [paths.pki])),
+            Stragglers(command: api.reading(Script.clusterStragglers, with: [paths.pki])),
             on: api.master.name
         )
         for node in nodes {

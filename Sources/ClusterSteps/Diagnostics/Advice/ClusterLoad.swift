@@ -7,7 +7,7 @@ struct ClusterLoad: ChangingFact {
 
     let command: RemoteCommand
 
-    init(_ api: KubernetesAPI) { command = api.command(Script.clusterLoad, limit: .seconds(120)) }
+    init(_ api: KubernetesAPI) { command = api.reading(Script.clusterLoad, limit: .seconds(120)) }
 
     /// An amount of the resources that the scheduler counts.
     struct Amount: Codable, Sendable, Hashable {

@@ -6,7 +6,7 @@ struct NodeCapacities: ChangingFact {
     static let name = "kubernetes.node-capacities"
     let command: RemoteCommand
 
-    init(_ api: KubernetesAPI) { command = api.listing(Script.nodeCapacities) }
+    init(_ api: KubernetesAPI) { command = api.reading(Script.nodeCapacities) }
 
     struct Capacity: Codable, Sendable, Hashable {
         let labels: [String: String]

@@ -7,7 +7,7 @@ struct ClusterMembers: ChangingFact {
 
     let command: RemoteCommand
 
-    init(_ api: KubernetesAPI) { command = api.listing(Script.clusterMembers) }
+    init(_ api: KubernetesAPI) { command = api.reading(Script.clusterMembers) }
 
     struct Node: Codable, Sendable, Hashable {
         let name: String

@@ -10,7 +10,7 @@ struct TroubledPods: ChangingFact {
 
     let command: RemoteCommand
 
-    init(_ api: KubernetesAPI) { command = api.command(Script.troubledPods, limit: .seconds(20)) }
+    init(_ api: KubernetesAPI) { command = api.reading(Script.troubledPods) }
 
     struct Pod: Codable, Sendable, Hashable {
         let namespace: String

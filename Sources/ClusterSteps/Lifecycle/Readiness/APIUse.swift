@@ -6,7 +6,7 @@ struct DeprecatedRequests: ChangingFact {
     static let name = "kubernetes.deprecated-requests"
     let command: RemoteCommand
 
-    init(_ api: KubernetesAPI) { command = api.command(Script.deprecatedRequests) }
+    init(_ api: KubernetesAPI) { command = api.reading(Script.deprecatedRequests, limit: .seconds(30)) }
 
     struct Request: Codable, Sendable, Hashable {
         /// `GROUP/VERSION`.

@@ -42,7 +42,7 @@ struct RecordedPodAddresses: ChangingFact {
     static let name = "kubernetes.pod-addresses"
     let command: RemoteCommand
 
-    init(_ api: KubernetesAPI) { command = api.listing(Script.recordedPodAddresses, with: []) }
+    init(_ api: KubernetesAPI) { command = api.reading(Script.recordedPodAddresses, with: []) }
 
     struct Pod: Codable, Sendable, Hashable {
         /// `NAMESPACE/NAME`.

@@ -5,7 +5,7 @@ extension LabSuite {
     /// `Docs/Tutorial.md`, run as it stands.
     @Suite("the tutorial")
     struct TutorialTests {
-        /// A fenced block: `yaml NAME` is a file, `sh` is run, `text` is what the one before it prints.
+        /// A fenced block: `yaml NAME` is a file, `sh` is run, `text` has lines that the one before it prints.
         private struct Block {
             let language: String
             let name: String
@@ -34,6 +34,12 @@ extension LabSuite {
                 }
             }
             return blocks
+        }
+
+        /// In a line of the page, `…` stands for any text.
+        private static func pattern(of line: Substring) throws -> Regex<AnyRegexOutput> {
+            let parts = line.split(separator: "…", omittingEmptySubsequences: false)
+            return try Regex(parts.map { NSRegularExpression.escapedPattern(for: String($0)) }.joined(separator: ".*"))
         }
 
         private static func apiServers() async throws -> Set<String> {
@@ -68,9 +74,10 @@ extension LabSuite {
                     try #require(last?.code == 0, "\(block.text)\(last.map(String.init(describing:)) ?? "")")
                 default:
                     let said = (last?.output ?? "") + (last?.errors ?? "")
-                    for line in block.text.split(separator: "\n") {
-                        let wanted = line.trimmingCharacters(in: .whitespaces)
-                        #expect(said.contains(wanted), "'\(wanted)' is not in:\n\(said)")
+                    for shown in block.text.split(separator: "\n") {
+                        let pattern = try Self.pattern(of: shown)
+                        let isPrinted = said.split(separator: "\n").contains { $0.wholeMatch(of: pattern) != nil }
+                        #expect(isPrinted, "'\(shown)' is not a line of:\n\(said)")
                     }
                 }
             }

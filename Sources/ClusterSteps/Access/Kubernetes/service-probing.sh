@@ -31,11 +31,11 @@ make_query() {
     dns_query=$dns_query'\000\000\001\000\001'
 }
 # ADDRESS/PORT WORD: prints a row with the code of the answer to `dns_query`, or `none`.
-# The program printf sends one datagram; the printf of bash would send one for each line.
+# The query contains a newline, and the printf of bash or of Rust's coreutils writes line by line. dd makes one datagram of it.
 resolves() {
     local code
     for _ in 1 2 3; do
-        in_bash 'exec 3<>"/dev/udp/$0" && env printf "$1" >&3 && exec od -An -tu1 -N 4 <&3' "$1" "$dns_query"
+        in_bash 'exec 3<>"/dev/udp/$0" && printf "$1" | dd ibs=1 obs=512 >&3 && exec od -An -tu1 -N 4 <&3' "$1" "$dns_query"
         # The code is in the last of these four bytes.
         code=${bash_output##* }
         [ -z "$code" ] || break

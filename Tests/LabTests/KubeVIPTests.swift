@@ -116,6 +116,24 @@ extension LabSuite {
             try await moveVIP(to: "master3")
         }
 
+        @Test("a kube-vip with health_check_port never ends by itself, and can take the VIP again after its drain")
+        func withHealthCheck() async throws {
+            func replaceManifest(with file: String) async throws {
+                let started = #"timeout 120 sh -c "until pgrep -x kube-vip | grep -vx $old; do sleep 1; done""#
+                try await lab.shell("master1", "old=$(pgrep -x kube-vip); cp \(file) \(Self.manifest); \(started)")
+            }
+            let variable = #"s/^    env:$/&\n    - name: health_check_port\n      value: "2113"/"#
+            try await lab.shell("master1", "cp \(Self.manifest) /run/usual; sed '\(variable)' /run/usual >/run/checked")
+            try await replaceManifest(with: "/run/checked")
+            try await moveVIP(to: "master1")
+            #expect(try await lab.shell("master1", "curl -s -m 5 http://127.0.0.1:2113/healthz") == "OK")
+            try await Clients.undisturbed(by: "a drain with health_check_port") { try await drain("master1") }
+            #expect(try await !holders().contains("master1"))
+            try await moveVIP(to: "master1")
+            try await replaceManifest(with: "/run/usual")
+            try await tour.waitUntilHealthy()
+        }
+
         @Test("failover-drill: the VIP leaves a master that is cut off, or whose API server has died")
         func drill() async throws {
             try await controller.backup()

@@ -16,13 +16,22 @@ keep_address() {
     [ "$had_address" = true ] || return 1
     ip addr add "$vip/32" dev lo label "$kept_label" scope host valid_lft 15 preferred_lft 15 2>/dev/null
 }
+has_released_vip() { ! ip -o addr show to "$vip" | grep -qv "$kept_label"; }
 has_ended() {
     local process
     for process in $old; do [ ! -d "/proc/$process" ] || return 1; done
-    ! ip -o addr show to "$vip" | grep -qv "$kept_label"
+}
+# SIGNAL
+signal_old() {
+    local process
+    for process in $old; do kill -s "$1" "$process" 2>/dev/null; done
 }
 
 old=$(kube_vip_processes "$vip")
 keep_address || reset_connections "$vip" "$port"
-for process in $old; do kill "$process"; done
-within 20 has_ended || fail "kube-vip does not end, or does not release the VIP $vip"
+signal_old TERM
+# A kube-vip that is killed would leave its addresses on the host.
+within 20 has_released_vip || fail "kube-vip does not release the VIP $vip"
+# With `health_check_port` or UPnP, kube-vip 1.2 leaves the election but never ends, so it would never take the VIP again.
+within 10 has_ended || signal_old KILL
+within 10 has_ended || fail "kube-vip does not end"

@@ -15,9 +15,20 @@ struct KubeVIPManifest {
     }
 
     /// The value of one of its environment variables; nil also where the kubelet fills that in.
-    func setting(_ name: String) -> String? {
-        let container = pod["containers"]?.arrayValue?.first { $0["image"]?.stringValue?.contains("kube-vip") == true }
-        return container?["env"]?.arrayValue?.first { $0["name"]?.stringValue == name }?["value"]?.stringValue
+    func setting(_ name: String) -> String? { variable(name)?["value"]?.stringValue }
+
+    /// Whether it takes its leases under a name from its command line. The variable would override that flag.
+    var isNamedByFlag: Bool {
+        let words = ["command", "args"].flatMap { container?[$0]?.arrayValue ?? [] }.compactMap(\.stringValue)
+        return variable("vip_nodename") == nil && words.contains { $0.contains("--nodeName") }
+    }
+
+    private var container: JSONValue? {
+        pod["containers"]?.arrayValue?.first { $0["image"]?.stringValue?.contains("kube-vip") == true }
+    }
+
+    private func variable(_ name: String) -> JSONValue? {
+        container?["env"]?.arrayValue?.first { $0["name"]?.stringValue == name }
     }
 
     /// The files and folders of the host that it mounts.

@@ -60,6 +60,9 @@ struct KubeVIPCopy {
         if manifest.text != before { differences.append("\(host.clusterAddress) for \(source.clusterAddress)") }
 
         // Two masters with one name would both take the lease.
+        guard !manifest.isNamedByFlag else {
+            throw OperatorMessage.refusal("its flag --nodeName would give both masters the same name")
+        }
         if manifest.setting("vip_nodename") != nil {
             try manifest.set("vip_nodename", to: host.name.text.lowercased())
             differences.append("its own vip_nodename")

@@ -19,7 +19,9 @@ package final class BackgroundProgram: Sendable {
     private let stopping: AsyncStream<String>.Continuation
     private let running: Task<Int32, any Error>
 
-    /// Returns when the program has been started. Without `environment` it gets that of the tests.
+    /// Returns when the program has been started.
+    ///
+    /// Without `environment` it gets that of the tests.
     package init(_ command: [String], environment: [String: String]? = nil, in folder: String? = nil) async throws {
         let (lines, printed) = AsyncStream.makeStream(of: String.self)
         let (untilStarted, starting) = AsyncStream.makeStream(of: Int32.self)
@@ -88,7 +90,9 @@ package final class BackgroundProgram: Sendable {
         _ = try await running.value
     }
 
-    /// Waits until the program has ended, and leaves its children alone. Returns the exit code, or minus the number of the signal.
+    /// Waits until the program has ended, and leaves its children alone.
+    ///
+    /// Returns the exit code, or minus the number of the signal.
     package func wait() async throws -> Int32 {
         stopping.yield("\n")
         stopping.finish()

@@ -17,7 +17,9 @@ struct KubeVIPManifest {
     /// The value of one of its environment variables; nil also where the kubelet fills that in.
     func setting(_ name: String) -> String? { variable(name)?["value"]?.stringValue }
 
-    /// Whether it takes its leases under a name from its command line. The variable would override that flag.
+    /// Whether it takes its leases under a name from its command line.
+    ///
+    /// The variable `vip_nodename` would override that flag.
     var isNamedByFlag: Bool {
         let words = ["command", "args"].flatMap { container?[$0]?.arrayValue ?? [] }.compactMap(\.stringValue)
         return variable("vip_nodename") == nil && words.contains { $0.contains("--nodeName") }

@@ -75,7 +75,7 @@ extension LabSuite {
             try await Clients.undisturbed(by: "20 drains", fromPod: true, ofService: true) {
                 for _ in 1...20 {
                     let holder = try #require(try await holders().first)
-                    try await drain(holder, saying: "the addresses of Services move in the same way")
+                    try await drain(holder, saying: "the addresses of Services leave this master with the VIP")
                     let now = try await holders() + holders(of: 101)
                     #expect(now.count == 2 && !now.contains(holder), "\(holder) to \(now)")
                     try await lab.shell(holder, "pgrep -x kube-vip")

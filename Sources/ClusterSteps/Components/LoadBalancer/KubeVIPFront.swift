@@ -16,8 +16,8 @@ struct KubeVIPFront: APIFront {
         }
         let (able, obstacles) = await masters.successors(of: target.name, facts)
         guard let next = able.first else {
-            let event =
-                "no other master can take the VIP \(own.address): \(obstacles.map(\.text).joined(separator: "; "))"
+            let reasons = obstacles.isEmpty ? ["the other masters are left out"] : obstacles.map(\.text)
+            let event = "no other master can take the VIP \(own.address): \(reasons.joined(separator: "; "))"
             let advice = obstacles.first?.next ?? "plan again without --without"
             // A master whose API server is down has lost the VIP already, and its repair must not wait.
             let isLost = own.problemOfLeases != nil && !own.hasAddress
@@ -58,7 +58,7 @@ struct KubeVIPFront: APIFront {
     private static func remarks(on pod: KubeVIP.Pod) -> [String] {
         var remarks: [String] = []
         if pod.carriesServices {
-            remarks.append("the addresses of Services move in the same way, and their connections break")
+            remarks.append("the addresses of Services leave this master with the VIP, and their connections break")
         }
         if pod.electsPerService {
             remarks.append(

@@ -8,13 +8,14 @@ import Testing
 
 @Suite("stopping kube-vip, in a real shell")
 struct KubeVIPStopShellTests {
-    /// The second case is what kube-vip 1.2.3 does with `health_check_port`.
+    /// The second case is what kube-vip 1.2.3 does with `health_check_port`, and in the last one `ip` fails.
     @Test(
         "a kube-vip is killed only if it has released the VIP and does not end",
         arguments: [
-            (onSignal: "rm address; exit 0", errors: "", end: "0"),
-            (onSignal: "rm address", errors: "", end: "137"),
+            (onSignal: ": >address; exit 0", errors: "", end: "0"),
+            (onSignal: ": >address", errors: "", end: "137"),
             (onSignal: ":", errors: "kube-vip does not release the VIP 10.77.0.100", end: nil),
+            (onSignal: "rm address", errors: "kube-vip does not release the VIP 10.77.0.100", end: nil),
         ] as [(onSignal: String, errors: String, end: String?)]
     )
     func stop(onSignal: String, errors: String, end: String?) async throws {

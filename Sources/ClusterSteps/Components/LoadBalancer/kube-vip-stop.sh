@@ -16,7 +16,12 @@ keep_address() {
     [ "$had_address" = true ] || return 1
     ip addr add "$vip/32" dev lo label "$kept_label" scope host valid_lft 15 preferred_lft 15 2>/dev/null
 }
-has_released_vip() { ! ip -o addr show to "$vip" | grep -qv "$kept_label"; }
+# An `ip` that fails has not seen that the VIP is gone.
+has_released_vip() {
+    local addresses
+    addresses=$(ip -o addr show to "$vip") || return 1
+    ! printf '%s' "$addresses" | grep -qv "$kept_label"
+}
 has_ended() {
     local process
     for process in $old; do [ ! -d "/proc/$process" ] || return 1; done

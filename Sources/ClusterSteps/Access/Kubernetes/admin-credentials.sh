@@ -1,6 +1,7 @@
 # Defines `print_admin_credentials FOLDER`, which prints the CA, the certificate and the key of admin.conf, each with `|` behind it.
 #
 # It prints nothing unless the file is as kubeadm writes it: one cluster, one user, and embedded certificates.
+# It fails if a value is damaged, and the caller must then discard what it has printed.
 . Basics/lines.sh
 
 print_admin_credentials() {
@@ -18,9 +19,9 @@ print_admin_credentials() {
     with_lines "$encoded" print_decoded
 }
 print_decoded() {
-    local text decoded
+    local text
     for text; do
-        decoded=$(with_input "$text" base64 -d) || return
-        printf '%s|' "$decoded"
+        with_input "$text" base64 -d || return
+        printf '|'
     done
 }

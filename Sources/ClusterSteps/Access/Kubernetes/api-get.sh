@@ -13,10 +13,12 @@
 . Access/Kubernetes/kubectl.sh
 
 set_up_api() {
+    local credentials
     set_up_kubectl "$1" "$2" "$3" "$4"
     has_curl_credentials=no
     command -v curl >/dev/null 2>&1 || return 0
-    with_parts '|' "${found_credentials:-$(print_admin_credentials "$1" 2>/dev/null)}" take_credentials
+    credentials=${found_credentials:-$(print_admin_credentials "$1" 2>/dev/null)} || return 0
+    with_parts '|' "$credentials" take_credentials
 }
 # CA CERTIFICATE KEY
 take_credentials() {

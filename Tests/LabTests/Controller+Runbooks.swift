@@ -168,3 +168,11 @@ extension Lab {
         )
     }
 }
+
+extension Answer {
+    /// The seconds for which a run's last line says that the API was stopped.
+    func reportedOutage() throws -> Double {
+        let time = try #require(lines.last?.firstMatch(of: /kept the API stopped for (?:(\d+)m)?([\d.]+)s/), "\(self)")
+        return (time.1.flatMap { Double($0) } ?? 0) * 60 + (try #require(Double(time.2)))
+    }
+}

@@ -60,6 +60,7 @@ extension LabSuite {
         /// Runs a restore, and reports how long it took and how long clients waited.
         private func restore(_ title: String, _ process: Process) async throws {
             let stopped = Mutex(Date.now)
+            let reported = Mutex(0.0)
             let started = Date.now
             let clients = try await Clients.during {
                 let answer = try await process.run { running in
@@ -68,12 +69,12 @@ extension LabSuite {
                 }
                 try #require(answer.code == 0, "\(answer)")
                 print("\(title): \(answer.errors)\(answer.output)")
+                try reported.withLock { $0 = try answer.reportedOutage() }
             }
             let served = try #require(clients.firstWrite, "no write succeeded")
-            Figure.note(
-                "outage of a restore, \(title)",
-                seconds: served.timeIntervalSince(stopped.withLock { $0 })
-            )
+            let outage = served.timeIntervalSince(stopped.withLock { $0 })
+            Figure.note("outage of a restore, \(title)", seconds: outage)
+            Figure.note("error of a reported outage, \(title)", seconds: abs(reported.withLock { $0 } - outage))
             Figure.note("run of a restore, \(title)", seconds: -started.timeIntervalSinceNow)
         }
 

@@ -85,20 +85,10 @@ struct RunSummary {
         return "\(counted(done.count, "step")) done on \(hosts.isEmpty ? "this machine" : counted(hosts.count, "host"))"
     }
 
-    /// From the first stop of the API until the load balancers open; without any, until the gates after its start have opened.
     private var outage: String? {
-        let kinds = FinishedWork.kindsOfOutage
-        let steps = Dictionary(plan.steps.map { ($0.id, $0) }) { first, _ in first }
-        let events = recorded.records.compactMap { record in
-            record.event.step.flatMap { steps[$0] }.map { (step: $0, time: record.time) }
-        }
-        let done = events.filter { recorded.state[$0.step.id]?.phase == .ok }
-        guard let stop = done.first(where: { kinds.stopping.contains($0.step.kind) }),
-            let start = done.last(where: { $0.step.kind == kinds.starting }),
-            let end = done.last(where: { $0.step.kind == kinds.opening })
-                ?? events.first(where: { $0.step.stage > start.step.stage })
-        else { return nil }
-        return "the run kept the API stopped for \(Duration.seconds(end.time.seconds - stop.time.seconds).brief)"
+        let kinds = Dictionary(plan.steps.map { ($0.id, $0.kind) }) { first, _ in first }
+        guard let outage = APIOutage(recorded.records, recorded.state, kinds: kinds) else { return nil }
+        return "the run kept the API stopped for \(outage.duration.brief)"
     }
 
     private var requests: String? {

@@ -1,4 +1,6 @@
 import Foundation
+import Synchronization
+import TestSupport
 import Testing
 
 extension LabSuite.TourTests {
@@ -23,10 +25,21 @@ extension LabSuite.TourTests {
         try await expectWorkingCluster()
 
         try await lab.kubectl("delete configmap note")
-        try await run(["upgrade-rollback", "confirm=lab"])
+        try await rollBack()
         try await expectVersion(UpgradeDrill.old)
         #expect(try await note() == word)
         try await expectWorkingCluster()
+    }
+
+    /// Compares the outage that the run reports with the one that clients see.
+    private func rollBack() async throws {
+        let reported = Mutex(0.0)
+        let clients = try await Clients.during {
+            let answer = try await run(["upgrade-rollback", "confirm=lab"])
+            try reported.withLock { $0 = try answer.reportedOutage() }
+        }
+        Figure.note("outage of a rollback", seconds: clients.longestGap())
+        Figure.note("error of a reported outage", seconds: abs(reported.withLock { $0 } - clients.longestGap()))
     }
 
     private func expectVersion(_ version: String) async throws {

@@ -3,9 +3,9 @@ import RunEngine
 
 /// `loadBalancer.close`: blocks all clients of the API servers, before all API servers are stopped.
 ///
-/// The servers go into maintenance, so that a starting API server gets no clients just by passing its check. `loadBalancer.open` lets
-/// clients in when the whole cluster is ready. A load balancer that cannot be closed gives a warning and does not block a restore:
-/// the API servers behind it are stopped anyway.
+/// The servers go into maintenance, so that a starting API server gets no clients just by passing its check. `loadBalancer.enable-backend`
+/// opens one that is verified, and `loadBalancer.open` all of them. A load balancer that cannot be closed gives a warning and does not
+/// block a restore: the API servers behind it are stopped anyway.
 struct CloseLoadBalancer: Step {
     static let kind = "loadBalancer.close"
     static let summary = "Block all clients of the API servers"

@@ -53,10 +53,10 @@ extension FinishedWork {
         return afterRestore("backup \(restoredBackup) restored on \(members)")
     }
 
-    /// The steps from the first stop of the API to its start.
+    /// The steps that take the API away from its clients, and those that give it back.
     package static let kindsOfOutage = (
-        stopping: [CloseLoadBalancer.kind, ParkControlPlane.kind], starting: StartControlPlane.kind,
-        opening: OpenLoadBalancer.kind
+        closing: CloseLoadBalancer.kind, stopping: ParkControlPlane.kind, starting: StartControlPlane.kind,
+        opening: [EnableBackend.kind, OpenLoadBalancer.kind]
     )
 
     private var restoredBackup: String? { entries(of: OpenRestore.kind, OpenRebuild.kind).first?.parameter("backup") }

@@ -321,7 +321,8 @@ extension LabSuite {
             try await destroy(drill)
             let hit = try await drill.controller.run(
                 ["etcd-restore", "backup=\(backup)", "confirm=lab"],
-                killedIn: .eachKind
+                killedIn: .eachKind,
+                saying: "the run kept the API stopped for up to "
             )
             let outage = [
                 "loadBalancer.close", "controlplane.park", "etcd.park", "etcd.set-aside", "etcd.restore-data",

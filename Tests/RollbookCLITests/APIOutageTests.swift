@@ -9,8 +9,9 @@ import Testing
 struct APIOutageTests {
     /// A journal whose steps run one after another, and are named `HOST:KIND`.
     private final class Run {
-        let time = TestTime()
+        private let time = TestTime()
         private let journal: InMemoryJournal
+        private let admin = Operator(program: "rollbook test", host: "c", user: "u", pid: 1)
         private var kinds: [StepID: String] = [:]
 
         init() throws {
@@ -19,7 +20,7 @@ struct APIOutageTests {
             journal = InMemoryJournal(run: RunID(moment: time.now, random: 7), plan: plan, clock: clock)
             let begin = RunBegin(
                 plan: plan,
-                by: Operator(program: "rollbook test", host: "c", user: "u", pid: 1),
+                by: admin,
                 cluster: try #require(ClusterID("lab")),
                 runbook: "etcd-restore",
                 steps: 0,
@@ -29,6 +30,12 @@ struct APIOutageTests {
         }
 
         var outage: Duration? { APIOutage(journal.records, journal.state, kinds: kinds)?.duration }
+        var isUpperLimit: Bool? { APIOutage(journal.records, journal.state, kinds: kinds)?.isUpperLimit }
+
+        func resume(after seconds: Int) throws {
+            time.advance(by: .seconds(seconds))
+            _ = try journal.append(.runResumed(RunResumed(purpose: .resume, by: admin)))
+        }
 
         func step(_ kind: String, on host: String, seconds: Int = 0, _ result: StepOutcome.Result = .ok) throws {
             let id = try #require(StepID("\(host):\(kind)"))
@@ -58,15 +65,17 @@ struct APIOutageTests {
         }
     }
 
-    @Test("the first API server ends it; its slow start and the other masters do not count")
+    @Test("the first API server ends it; its slow start, the other masters and a later resume do not count")
     func firstServer() throws {
         let run = try Run()
         try run.stopAndStartFirstMaster()
         try run.step("loadBalancer.enable-backend", on: "master1", seconds: 60)
         try run.step("controlplane.start", on: "master2", seconds: 15)
         try run.step("loadBalancer.enable-backend", on: "master2", seconds: 60)
+        try run.resume(after: 600)
         try run.step("loadBalancer.open", on: "lb1", seconds: 1)
         #expect(run.outage == .seconds(21))
+        #expect(run.isUpperLimit == false)
     }
 
     @Test("behind a load balancer that could not be closed, it ends with the first start")
@@ -98,15 +107,16 @@ struct APIOutageTests {
         #expect(run.outage == .seconds(36))
     }
 
-    @Test("a failed attempt and the wait for the resume count")
+    @Test("with a resume in it, only an upper limit is known")
     func held() throws {
         let run = try Run()
         try run.stopAndStartFirstMaster()
         try run.step("loadBalancer.enable-backend", on: "master1", seconds: 180, .failed)
         #expect(run.outage == nil)
-        run.time.advance(by: .seconds(600))
+        try run.resume(after: 600)
         try run.step("loadBalancer.enable-backend", on: "master1", seconds: 3)
         #expect(run.outage == .seconds(801))
+        #expect(run.isUpperLimit == true)
     }
 
     @Test("a rebuild starts an API that it has not stopped")

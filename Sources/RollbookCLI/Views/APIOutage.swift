@@ -2,7 +2,7 @@ import ClusterModel
 import ClusterSteps
 import Journal
 
-/// How long a run has kept all API servers from their clients, with the time in which the run was held.
+/// How long a run has kept all API servers from their clients.
 ///
 /// The outage ends with the first API server that clients may use, because the others only add capacity.
 struct APIOutage {
@@ -14,14 +14,18 @@ struct APIOutage {
     }
 
     let duration: Duration
+    /// Whether the run was resumed meanwhile; its journal cannot tell whether clients were served while it was held.
+    let isUpperLimit: Bool
 
     /// Nil if the run has not stopped the API, or has not given it back yet.
     init?(_ records: [JournalRecord], _ state: RunState, kinds: [StepID: String]) {
         let role = FinishedWork.kindsOfOutage
         let attempts = Self.attempts(in: records, kinds: kinds.filter { state[$0.key]?.phase == .ok })
-        guard let stop = attempts.first(where: { [role.closing, role.stopping].contains($0.kind) })?.begin else {
-            return nil
+        let stop = records.first { record in
+            guard case .stepIntent(let intent) = record.event else { return false }
+            return [role.closing, role.stopping].contains(kinds[intent.step])
         }
+        guard let stop else { return nil }
         let starts = attempts.filter { $0.kind == role.starting && $0.begin.number > stop.number }
         guard var end = starts.map(\.end).min(by: { $0.number < $1.number }) else { return nil }
         if attempts.contains(where: { $0.kind == role.closing }) {
@@ -33,6 +37,8 @@ struct APIOutage {
         // Only the clock spans a reboot of the admin machine.
         let byClock = Duration.milliseconds(end.time.milliseconds - stop.time.milliseconds)
         duration = max(.zero, end.boot == stop.boot ? end.uptime - stop.uptime : byClock)
+        let span = stop.number...end.number
+        isUpperLimit = records.contains { if case .runResumed = $0.event { span.contains($0.number) } else { false } }
     }
 
     /// The newest attempt of each step in `kinds`, in the order in which they began.

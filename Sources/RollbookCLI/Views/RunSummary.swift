@@ -88,7 +88,7 @@ struct RunSummary {
     private var outage: String? {
         let kinds = Dictionary(plan.steps.map { ($0.id, $0.kind) }) { first, _ in first }
         guard let outage = APIOutage(recorded.records, recorded.state, kinds: kinds) else { return nil }
-        return "the run kept the API stopped for \(outage.duration.brief)"
+        return "the run kept the API stopped for \(outage.isUpperLimit ? "up to " : "")\(outage.duration.brief)"
     }
 
     private var requests: String? {
